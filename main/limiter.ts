@@ -1,5 +1,5 @@
 /** Limits how many tasks hold a slot at once. The others wait in a queue, in order of arrival. */
-export interface Limiter {
+export interface ConcurrencyLimiter {
   /**
    * Waits for a slot and resolves with an idempotent function that releases it. Aborting `signal` removes the request
    * from the queue.
@@ -17,7 +17,7 @@ export interface Limiter {
   readonly queuedCount: number;
 }
 
-export function createLimiter(initialLimit: number): Limiter {
+export function createConcurrencyLimiter(initialLimit: number): ConcurrencyLimiter {
   let limit = initialLimit;
   let activeCount = 0;
   const queue: (() => void)[] = [];

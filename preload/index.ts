@@ -1,5 +1,5 @@
 import { contextBridge, ipcRenderer } from "electron";
-import { eventChannel, eventNames, requestChannel, requestNames } from "../contract/ipc/channel-names";
+import { ipcEventChannelName, eventNames, ipcRequestChannelName, requestNames } from "../contract/ipc/channel-names";
 
 /**
  * The request functions exposed to the renderer, one per IPC request name. They wrap ipcRenderer so that the renderer
@@ -8,7 +8,7 @@ import { eventChannel, eventNames, requestChannel, requestNames } from "../contr
 const request = Object.fromEntries(
   requestNames.map((name) => [
     name,
-    (argument: unknown): Promise<unknown> => ipcRenderer.invoke(requestChannel, name, argument),
+    (argument: unknown): Promise<unknown> => ipcRenderer.invoke(ipcRequestChannelName, name, argument),
   ]),
 );
 const on = Object.fromEntries(
@@ -18,8 +18,8 @@ const on = Object.fromEntries(
       const handleEvent = (_event: unknown, eventName: unknown, payload: unknown): void => {
         if (eventName === name) listener(payload);
       };
-      ipcRenderer.on(eventChannel, handleEvent);
-      return () => void ipcRenderer.removeListener(eventChannel, handleEvent);
+      ipcRenderer.on(ipcEventChannelName, handleEvent);
+      return () => void ipcRenderer.removeListener(ipcEventChannelName, handleEvent);
     },
   ]),
 );

@@ -2,13 +2,13 @@ import { IconBellOff, IconLayoutList, IconSearch, IconServer2, IconSettings, Ico
 import { memo, useMemo, type ReactElement } from "react";
 import type { ClusterSummary } from "../contract/model/assessment";
 import { modifierKeyLabel } from "./search/modifier-key";
-import { useNotificationResult } from "./state/notification-result";
+import { useLastDesktopNotificationResult } from "./state/notification-result";
 import { openSearch } from "./search/shortcuts";
 import { useTranslator } from "./i18n/translator";
-import { LevelIcon, useIsStale, useCurrentHealthLevel } from "./components/level-icon";
+import { LevelIcon, useIsPollDataStale, useCurrentHealthLevel } from "./components/level-icon";
 import { useElapsedTimeText } from "./components/time";
 import { navigate, useStore } from "./state/store";
-import { usePlatforms } from "./state/use-platforms";
+import { useRelatedClusterGroups } from "./state/use-platforms";
 import { groupClusterIdsByPlatform, groupByEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model";
 
 type SidebarCluster = Pick<ClusterSummary, "clusterId" | "environment" | "level" | "name">;
@@ -20,9 +20,9 @@ type SidebarCluster = Pick<ClusterSummary, "clusterId" | "environment" | "level"
 export function SideBar(): ReactElement {
   const { t } = useTranslator();
   const groups = useEnvironmentGroups();
-  const platforms = usePlatforms();
+  const platforms = useRelatedClusterGroups();
   const place = useStore((state) => state.place);
-  const hasNotificationFailed = useNotificationResult(({ result }) => result?.isShown === false);
+  const hasNotificationFailed = useLastDesktopNotificationResult(({ result }) => result?.isShown === false);
   const wantsNotifications = useStore((state) => state.preferences.notifies !== false);
   const current = place.kind === "cluster" ? place.clusterId : null;
   return (
@@ -149,7 +149,7 @@ function ClusterLinkButton({
   readonly isCurrent: boolean;
 }): ReactElement {
   const level = useCurrentHealthLevel(cluster);
-  const since = useIsStale(cluster) ? undefined : cluster.worstFinding?.firstSeenAt;
+  const since = useIsPollDataStale(cluster) ? undefined : cluster.worstFinding?.firstSeenAt;
   return (
     <button
       type="button"

@@ -1,6 +1,6 @@
 import { IntlMessageFormat } from "intl-messageformat";
 import { metricUnitSchema } from "../model/metric";
-import { formatValueWithUnit, messageFormats } from "./format";
+import { formatValueWithUnit, placeholderFormatters } from "./format";
 import type { Catalogue, MessageParam, Language, Message } from "./message";
 
 /**
@@ -103,7 +103,7 @@ function formatMessageParam(
 ): string {
   const unit = format === "unit" ? metricUnitSchema.safeParse(facts["unit"]).data : undefined;
   if (unit !== undefined) return formatValueWithUnit(fact, unit, language);
-  const formatted = format === undefined ? undefined : messageFormats[format];
+  const formatted = format === undefined ? undefined : placeholderFormatters[format];
   return typeof fact === "number" && formatted !== undefined ? formatted(fact, language) : String(fact);
 }
 

@@ -102,7 +102,7 @@ function formatRatio(value: number, language: Language): string {
 }
 
 /** The formats that message templates can use, as in `{{lagBytes, bytes}}`. */
-export const messageFormats: Readonly<Record<string, (value: number, language: Language) => string>> = {
+export const placeholderFormatters: Readonly<Record<string, (value: number, language: Language) => string>> = {
   bytes: formatByteSize,
   bytesPerSecond: (value, language) => `${formatByteSize(value, language)}/s`,
   count: (value, language) => formatDecimal(value, language, 2),

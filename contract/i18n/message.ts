@@ -19,8 +19,8 @@ export type Message = z.infer<typeof messageSchema>;
  * through TypeScript declaration merging.
  */
 // oxlint-disable-next-line typescript/no-empty-object-type -- filled by the parts that own message files
-export interface Messages {}
-export type MessageCode = Extract<keyof Messages, string>;
+export interface MessageCodeRegistry {}
+export type MessageCode = Extract<keyof MessageCodeRegistry, string>;
 
 export function createMessage(code: MessageCode, facts: Readonly<Record<string, MessageParam>> = {}): Message {
   return { code, facts: { ...facts } };

@@ -99,5 +99,5 @@ export const eventNames = [
 export type EventName = (typeof eventNames)[number];
 
 /** The two Electron IPC channels that carry all requests and events. */
-export const requestChannel = "evenkeel:request";
-export const eventChannel = "evenkeel:event";
+export const ipcRequestChannelName = "evenkeel:request";
+export const ipcEventChannelName = "evenkeel:event";

@@ -9,9 +9,9 @@ import {
   autoRecoveryDelaySecondsSchema,
   scheduledRecoverySchema,
 } from "../model/automatic";
-import { serviceCertificateSchema, serviceEndpointSchema } from "../model/certificates";
+import { pinnedAndPresentedCertificatesSchema, serviceEndpointSchema } from "../model/certificates";
 import { corruptFileSchema } from "../model/corrupt-file";
-import { desktopStateSchema, notificationResultSchema } from "../model/desktop";
+import { trayAndAutostartStatusSchema, notificationResultSchema } from "../model/desktop";
 import { evidenceDetailSchema } from "../model/metric";
 import { healthLevelSchema } from "../model/health";
 import { historyRequestSchema, metricHistorySchema } from "../model/metric-history";
@@ -32,7 +32,7 @@ import {
   engineDescriptionSchema,
   environmentSchema,
   knownHostSchema,
-  loginChangeSchema,
+  sshLoginUpdateSchema,
   loginSchema,
   nodeSchema,
   userPromptSchema,
@@ -81,8 +81,8 @@ export const ipcRequests = {
   "catalogue:read": defineRequest(z.object({ language: languageSchema }).strict(), catalogueSchema),
   "preferences:read": defineRequest(voidSchema, preferencesSchema),
   "preferences:write": defineRequest(preferencesSchema.strict(), preferencesSchema),
-  "desktop:read": defineRequest(voidSchema, desktopStateSchema),
-  "desktop:start-at-login": defineRequest(z.object({ isOn: z.boolean() }).strict(), desktopStateSchema),
+  "desktop:read": defineRequest(voidSchema, trayAndAutostartStatusSchema),
+  "desktop:start-at-login": defineRequest(z.object({ isOn: z.boolean() }).strict(), trayAndAutostartStatusSchema),
   /** Shows a test system notification. The `notification:settled` event reports whether it was shown. */
   "desktop:test-notification": defineRequest(voidSchema, voidSchema),
 
@@ -121,7 +121,7 @@ export const ipcRequests = {
       .strict(),
     z.array(memberSettingsSchema),
   ),
-  "certificates:read": defineRequest(clusterId, z.array(serviceCertificateSchema)),
+  "certificates:read": defineRequest(clusterId, z.array(pinnedAndPresentedCertificatesSchema)),
   /**
    * Replaces the pinned TLS certificates with the certificates that the services present now. The user must confirm by
    * typing the cluster name, and the fingerprints in the request must still match.
@@ -142,7 +142,7 @@ export const ipcRequests = {
           .max(10_000),
       })
       .strict(),
-    z.array(serviceCertificateSchema),
+    z.array(pinnedAndPresentedCertificatesSchema),
   ),
   "cluster:set-environment": defineRequest(
     z.object({ clusterId: z.string().max(64), environment: environmentSchema.nullable() }).strict(),
@@ -274,7 +274,7 @@ export const ipcRequests = {
       .object({
         clusterId: z.string().max(64),
         nodes: z.array(z.string().max(255)).min(1).max(10_000),
-        change: loginChangeSchema.strict(),
+        change: sshLoginUpdateSchema.strict(),
       })
       .strict(),
     z.array(nodeSchema),

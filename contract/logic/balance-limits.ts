@@ -1,7 +1,7 @@
-import type { Balance } from "../model/balance";
+import type { ClusterLoadDistribution } from "../model/balance";
 import type { ObservedMetric } from "../model/metric";
 
-export interface BalanceLimits {
+export interface ImbalanceThresholds {
   readonly mean: number;
   /**
    * The allowed range (`low` to `high`) of a balanced quantity, such as disk usage, on each server. Null means no limit
@@ -21,7 +21,11 @@ export function getNumericMetricValue(figure: ObservedMetric | undefined): numbe
  * Computes the per-server mean and the allowed range of a balanced quantity, such as disk usage. Returns null if any
  * server's value is missing, because the mean would be misleading.
  */
-export function computeBalanceLimits({ shares, tolerance, limits }: Balance): BalanceLimits | null {
+export function computeImbalanceThresholds({
+  shares,
+  tolerance,
+  limits,
+}: ClusterLoadDistribution): ImbalanceThresholds | null {
   if (limits !== undefined) return limits;
   const values = shares.flatMap(({ amount }) => getNumericMetricValue(amount) ?? []);
   if (values.length === 0 || shares.some(({ amount }) => amount.state === "missing")) return null;
@@ -33,8 +37,11 @@ export function computeBalanceLimits({ shares, tolerance, limits }: Balance): Ba
  * Returns the servers that hold too much or too little of a quantity, such as disk usage, with the most extreme first.
  * Both lists are empty unless the quantity was rated as unevenly distributed (`skewed`).
  */
-export function findImbalancedMembers(balance: Balance): { readonly above: string[]; readonly below: string[] } {
-  const limits = balance.verdict === "skewed" ? computeBalanceLimits(balance) : null;
+export function findImbalancedMembers(balance: ClusterLoadDistribution): {
+  readonly above: string[];
+  readonly below: string[];
+} {
+  const limits = balance.verdict === "skewed" ? computeImbalanceThresholds(balance) : null;
   const sorted = balance.shares
     .flatMap(({ member, amount }) => {
       const value = getNumericMetricValue(amount);
@@ -54,7 +61,11 @@ export function findImbalancedMembers(balance: Balance): { readonly above: strin
  * Predicts how much of the balanced quantity, such as data size, each server will hold after the rebalancing plan has
  * run. Returns an empty map if there is no plan or its effect is unknown.
  */
-export function predictRebalancedAmounts({ shares, plan, unit }: Balance): ReadonlyMap<string, number> {
+export function predictMemberLoadAfterRebalance({
+  shares,
+  plan,
+  unit,
+}: ClusterLoadDistribution): ReadonlyMap<string, number> {
   if (plan === null) return new Map();
   if (unit !== "count" && unit !== "bytes")
     return new Map(shares.flatMap(({ member, after }) => (after === undefined ? [] : [[member, after] as const])));

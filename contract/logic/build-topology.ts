@@ -1,5 +1,5 @@
 import type { Assessment } from "../model/assessment";
-import type { DetailTableData } from "../model/consistency";
+import type { ConsistencyDetailsTable } from "../model/consistency";
 import type { ObservedMetric } from "../model/metric";
 import type { ReplicationLink, Topology } from "../model/topology";
 
@@ -67,7 +67,7 @@ function listReplicationLinks(assessment: TopologyInput): readonly ReplicationLi
     });
 }
 
-function parseLinkRow(table: DetailTableData, at: number): readonly ReplicationLink[] {
+function parseLinkRow(table: ConsistencyDetailsTable, at: number): readonly ReplicationLink[] {
   const row = table.rows[at];
   const from = row === undefined ? null : findCell(table, row, columnPatterns.giver);
   if (row === undefined || from?.state !== "known") return [];
@@ -87,8 +87,8 @@ function parseLinkRow(table: DetailTableData, at: number): readonly ReplicationL
 }
 
 function findCell(
-  { columns }: DetailTableData,
-  row: DetailTableData["rows"][number],
+  { columns }: ConsistencyDetailsTable,
+  row: ConsistencyDetailsTable["rows"][number],
   name: RegExp,
 ): ObservedMetric | null {
   return row.cells[columns.findIndex((column) => name.test(column.name))] ?? null;

@@ -2,10 +2,10 @@ import type { EventHistory } from "../model/event-history";
 import type { RunRecord } from "../model/recovery";
 import {
   listFindingSpans,
-  listLoggedEvents,
+  listMatchedLogLineEvents,
   listLeaderChanges,
   type TimelineEvent,
-  type LoggedEvent,
+  type MatchedLogLineEvent,
   type LeaderChangeEvent,
 } from "./timeline";
 import { isLeaderRole } from "./build-topology";
@@ -18,7 +18,7 @@ export interface TakeoverExplanation {
    */
   readonly steps: readonly TimelineEvent[];
   /** The first log line in which another server reports losing the old leader; null if there is no such line. */
-  readonly noticed: LoggedEvent | null;
+  readonly noticed: MatchedLogLineEvent | null;
   /** True if this computer was running a recovery on the cluster when the leader changed. */
   readonly isFromHere: boolean;
 }
@@ -30,7 +30,7 @@ const causeLookbackMs = 5 * 60_000;
  */
 const maxPollDelayMs = 60_000;
 /** The longest expected delay between a poll observing a change and the server writing that change to its log. */
-export const maxLogDelayMs = 5_000;
+export const maxLogWriteDelayMs = 5_000;
 
 /** Collects the events that led up to a leader change. Events that belong to an earlier leader change are excluded. */
 export function explainTakeover(
@@ -47,7 +47,7 @@ export function explainTakeover(
       .filter((atMs) => atMs < endedMs),
   );
   const isAround = ({ fromMs }: { readonly fromMs: number }): boolean => fromMs > afterMs && fromMs <= untilMs;
-  const lines = listLoggedEvents(past).filter(isAround);
+  const lines = listMatchedLogLineEvents(past).filter(isAround);
   const found = listFindingSpans(past).filter(isAround);
   const own = runs.filter(
     ({ state, approvedAt, endedAt }) =>
@@ -77,11 +77,11 @@ function findFirstDetection(
   past: Pick<EventHistory, "episodes">,
   afterMs: number,
   endedMs: number,
-): LoggedEvent | null {
+): MatchedLogLineEvent | null {
   const old = takeover.before?.member;
-  const lines = listLoggedEvents(past).filter(
+  const lines = listMatchedLogLineEvents(past).filter(
     ({ member, noticesLoss, fromMs }) =>
-      noticesLoss === true && member !== old && fromMs > afterMs && fromMs <= takeover.fromMs + maxLogDelayMs,
+      noticesLoss === true && member !== old && fromMs > afterMs && fromMs <= takeover.fromMs + maxLogWriteDelayMs,
   );
   const led = past.episodes.findLast(
     ({ told, fromMs }) => told.kind === "role" && told.member === old && isLeaderRole(told.role) && fromMs < endedMs,

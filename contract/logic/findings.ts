@@ -14,7 +14,7 @@ export function listRootCauseFindings(findings: readonly Finding[]): readonly Fi
     shown.push(one);
     for (const other of [one, ...listFindingsCausedBy(one, findings)]) covered.add(other);
   }
-  const possibleOutage = findPossibleOutage(shown);
+  const possibleOutage = findSuspectedOutageFinding(shown);
   const getRank = (one: Finding): number => (one.level === "critical" ? 0 : one === possibleOutage ? 1 : 2);
   return shown.sort((one, other) => getRank(one) - getRank(other) || compareSeverity(one.level, other.level));
 }
@@ -24,7 +24,7 @@ export function listRootCauseFindings(findings: readonly Finding[]): readonly Fi
  * other hosts also fail to reach the affected host, or if the cluster is confirmed to be degraded. Otherwise this
  * computer has probably just lost its own connection.
  */
-export function findPossibleOutage(findings: readonly Finding[]): Finding | undefined {
+export function findSuspectedOutageFinding(findings: readonly Finding[]): Finding | undefined {
   const isDegraded = findings.some(({ level }) => level === "degraded");
   return findings.find((one) => one.mayBeCritical && (isDegraded || one.isCorroborated));
 }
@@ -42,7 +42,10 @@ export function listFindingsCausedBy(finding: Finding, findings: readonly Findin
  * Returns the findings that the given finding caused, in the order in which they were first seen. Among findings first
  * seen in the same poll, those about a stopped or hung server come first.
  */
-export function listCausedFindingsInOrder(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
+export function listConsequentFindingsChronologically(
+  finding: Finding,
+  findings: readonly Finding[],
+): readonly Finding[] {
   const getRank = ({ code, subject, explainedBy: above }: Finding): number => {
     if (subject.kind !== "member") return 3;
     if (!/(?:Stopped|Hung)$/.test(code)) return 2;
@@ -80,7 +83,7 @@ const seenOnceCode = "assess/seen-once";
  * Returns true if a finding became critical in the last poll and is not yet confirmed. A single poll can be wrong, so
  * the cluster is polled again immediately.
  */
-export function isAwaitingConfirmation({ reason }: Pick<Finding, "reason">): boolean {
+export function isFindingSeenOnlyOnce({ reason }: Pick<Finding, "reason">): boolean {
   return reason?.code === `${seenOnceCode}.reason`;
 }
 
@@ -96,10 +99,10 @@ function isFirstTimeout({ reason }: Finding): boolean {
  * Returns true if polling again immediately could confirm or clear a finding. A timeout triggers only one such extra
  * poll.
  */
-export function shouldPollAgain(findings: readonly Finding[], before: readonly Finding[]): boolean {
+export function shouldRepollToConfirmFindings(findings: readonly Finding[], before: readonly Finding[]): boolean {
   const timedOutBefore = new Set(before.filter(isFirstTimeout).map(({ subject }) => JSON.stringify(subject)));
   return findings.some(
-    (one) => isAwaitingConfirmation(one) || (isFirstTimeout(one) && !timedOutBefore.has(JSON.stringify(one.subject))),
+    (one) => isFindingSeenOnlyOnce(one) || (isFirstTimeout(one) && !timedOutBefore.has(JSON.stringify(one.subject))),
   );
 }
 
@@ -114,7 +117,7 @@ export function getFindingMessage(
   part: "title" | "meaning" | "remedy" = "title",
 ): Message {
   const { code, facts, level } = finding;
-  if (isAwaitingConfirmation(finding))
+  if (isFindingSeenOnlyOnce(finding))
     return { code: part === "title" ? seenOnceCode : `${seenOnceCode}.${part}`, facts: { ...facts, seenOnce: code } };
   const messageCode = level === "unknown" && has(`${code}.doubt`) ? `${code}.doubt` : code;
   return { code: part === "title" ? messageCode : `${messageCode}.${part}`, facts };

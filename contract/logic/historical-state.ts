@@ -1,8 +1,8 @@
 import type { Finding, HealthLevel } from "../model/health";
-import type { EventInterval, EventHistory } from "../model/event-history";
+import type { EventActivePeriod, EventHistory } from "../model/event-history";
 
 /** What Evenkeel knew about a cluster at a point in time. */
-export interface HistoricalState {
+export interface ClusterStateAtTime {
   /** The cluster's health level; null if the cluster was not being monitored at the requested time. */
   readonly level: HealthLevel | null;
   /** The active findings, each with the parameters that it had when it was first raised. */
@@ -12,10 +12,10 @@ export interface HistoricalState {
 }
 
 /** Returns the state of a cluster at `atMs`, without any information that was learned later. */
-export function getHistoricalState(
+export function getClusterStateAtTime(
   { episodes, watched }: Pick<EventHistory, "episodes" | "watched">,
   atMs: number,
-): HistoricalState {
+): ClusterStateAtTime {
   // An ongoing event shows that the cluster is still being monitored. In that case `atMs` counts as monitored even if
   // it is later than the last poll.
   const isOngoing = episodes.some((one) => one.end === "lasts" && wasActiveAt(one, atMs));
@@ -32,6 +32,6 @@ export function getHistoricalState(
  * Returns true if a recorded event was active at `atMs`. An event that was seen to end is no longer active at
  * `untilMs`, but one that was cut off by the end of monitoring still is. For an ongoing event, `untilMs` is ignored.
  */
-function wasActiveAt({ fromMs, untilMs, end }: EventInterval, atMs: number): boolean {
+function wasActiveAt({ fromMs, untilMs, end }: EventActivePeriod, atMs: number): boolean {
   return fromMs <= atMs && (end === "lasts" || (end === "over" ? atMs < untilMs : atMs <= untilMs));
 }

@@ -1,5 +1,5 @@
 import type { Assessment } from "../model/assessment";
-import type { HealthLevel, MemberView } from "../model/health";
+import type { HealthLevel, MemberHealthAndMetrics } from "../model/health";
 import { compareSeverity, isStale, getMostSevereLevel } from "./level";
 import type { RecoveryRiskLevel } from "../model/recovery";
 import { createMessage, type Message } from "../i18n/message";
@@ -25,10 +25,10 @@ export interface HostShutdownImpact {
  * Whether a host can be stopped safely. The value "after" means safe only after its leader roles have been moved to
  * other hosts. The value "watch" means that an operator would have to act as soon as the host stops.
  */
-export type HostStopVerdict = "ok" | "after" | "watch" | "unknown" | "critical";
+export type HostShutdownSafety = "ok" | "after" | "watch" | "unknown" | "critical";
 
 /** Decides whether a host can be stopped, based on the worst impact on any of its clusters. */
-export function getHostStopVerdict(stops: readonly HostShutdownImpact[]): HostStopVerdict {
+export function getHostShutdownSafety(stops: readonly HostShutdownImpact[]): HostShutdownSafety {
   const level = getMostSevereLevel(stops);
   if (level === "critical" || level === "unknown") return level;
   if (stops.some((one) => one.level !== "ok" && one.first.length === 0)) return "watch";
@@ -39,7 +39,7 @@ export function getHostStopVerdict(stops: readonly HostShutdownImpact[]): HostSt
  * Returns the impact of stopping a host on each cluster that has a server there, worst first. The impact is unknown for
  * a cluster whose last poll is too old.
  */
-export function assessHostStop(
+export function assessHostShutdownImpact(
   assessments: readonly Assessment[],
   node: string,
   nowMs: number,
@@ -74,7 +74,11 @@ type MemberStopImpact = Omit<HostShutdownImpact["members"][number], "member">;
 
 const staleImpact: MemberStopImpact = { level: "unknown", outcome: createMessage("assess/stop.stale") };
 
-function assessMemberImpact(assessment: Assessment, { member, role }: MemberView, isShared: boolean): MemberStopImpact {
+function assessMemberImpact(
+  assessment: Assessment,
+  { member, role }: MemberHealthAndMetrics,
+  isShared: boolean,
+): MemberStopImpact {
   const impact = (isShared ? assessment.ifHostGone : assessment.ifGone).find((one) => one.member === member);
   if (impact !== undefined) return { level: impact.level, outcome: impact.outcome };
   const isStopped = role.state === "known" && String(role.value).endsWith("/role.stopped");
@@ -90,7 +94,7 @@ function assessMemberImpact(assessment: Assessment, { member, role }: MemberView
 function findHandoverAction(
   assessment: Assessment,
   member: string,
-  own: readonly MemberView[],
+  own: readonly MemberHealthAndMetrics[],
 ): HostShutdownImpact["first"] {
   const coLocatedMembers = new Set(own.map((one) => one.member));
   coLocatedMembers.delete(member);

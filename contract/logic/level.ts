@@ -31,19 +31,19 @@ const clockToleranceMs = 2_000;
  * Returns true if a poll's timestamp is in the future. This means that this computer's clock was set back, so the age
  * of the polled data is unknown.
  */
-export function isInFuture(takenAt: number, nowMs: number): boolean {
+export function isPollTimeInFuture(takenAt: number, nowMs: number): boolean {
   return takenAt - nowMs > clockToleranceMs;
 }
 
 export function isStale({ takenAt, staleAfterMs }: PollFreshness, nowMs: number): boolean {
-  return takenAt === null || staleAfterMs <= 0 || nowMs - takenAt > staleAfterMs || isInFuture(takenAt, nowMs);
+  return takenAt === null || staleAfterMs <= 0 || nowMs - takenAt > staleAfterMs || isPollTimeInFuture(takenAt, nowMs);
 }
 
 /**
  * Returns the health level to show, given the age of the last poll. If the poll is too old, a healthy level becomes
  * unknown, while a degraded or critical level is kept.
  */
-export function getLevelWithStaleness(
+export function downgradeStaleHealthLevel(
   seen: PollFreshness & { readonly level: HealthLevel },
   nowMs: number,
 ): HealthLevel {

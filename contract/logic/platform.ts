@@ -1,7 +1,10 @@
 import type { ClusterSummary } from "../model/assessment";
 import { isStale } from "./level";
 
-export type ClusterHosts = Pick<ClusterSummary, "clusterId" | "engine" | "nodes" | "aliases" | "dependencies">;
+export type ClusterHostsAndDependencies = Pick<
+  ClusterSummary,
+  "clusterId" | "engine" | "nodes" | "aliases" | "dependencies"
+>;
 
 export interface ClusterDependency {
   readonly from: string;
@@ -28,7 +31,7 @@ function isSameHost(one: string, other: string): boolean {
   return short === long || (/^[a-z][^.]*$/.test(short) && long.startsWith(`${short}.`));
 }
 
-function findDependency(from: ClusterHosts, on: ClusterHosts): ClusterDependency | null {
+function findDependency(from: ClusterHostsAndDependencies, on: ClusterHostsAndDependencies): ClusterDependency | null {
   const hosts = from.dependencies?.find(({ engine }) => engine === on.engine)?.hosts;
   if (hosts === undefined) return null;
   const isConfigured = hosts.length > 0;
@@ -42,7 +45,9 @@ function findDependency(from: ClusterHosts, on: ClusterHosts): ClusterDependency
  * Groups clusters of different engines that share hosts or depend on each other, such as Kafka and its ZooKeeper.
  * Standalone clusters are omitted.
  */
-export function groupRelatedClusters<T extends ClusterHosts>(fleet: readonly T[]): readonly RelatedClusterGroup<T>[] {
+export function groupRelatedClusters<T extends ClusterHostsAndDependencies>(
+  fleet: readonly T[],
+): readonly RelatedClusterGroup<T>[] {
   const dependencies = fleet
     .filter((from) => (from.dependencies?.length ?? 0) > 0)
     .flatMap((from) => fleet.flatMap((on) => findDependency(from, on) ?? []));
@@ -124,8 +129,8 @@ export interface RelatedCluster<T> {
  * Lists the clusters that are related to the given cluster by a shared host or a dependency. The clusters that the
  * given cluster depends on come first.
  */
-export function findRelatedClusters<T extends ClusterHosts>(
-  own: ClusterHosts,
+export function findRelatedClusters<T extends ClusterHostsAndDependencies>(
+  own: ClusterHostsAndDependencies,
   fleet: Iterable<T>,
 ): readonly RelatedCluster<T>[] {
   const hosts = new Set(own.nodes);

@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../i18n/message";
-import type { RecoveryOptionValues, RecoveryOffer, RecoveryOption } from "../model/recovery";
+import type { RecoveryOptionValues, RecoveryActionAvailability, RecoveryOption } from "../model/recovery";
 
 export function getOptionValue(option: RecoveryOption, values: RecoveryOptionValues = {}): number {
   return values[option.name] ?? option.default;
 }
 
 /** Validates the option values for a recovery, and returns a message for each unknown option or out-of-range value. */
-export function listOptionProblems(
+export function listRecoveryOptionErrors(
   options: readonly RecoveryOption[],
   values: RecoveryOptionValues,
 ): readonly Message[] {
@@ -26,8 +26,8 @@ export function listOptionProblems(
  * computed for the default values, so those that depend on a changed option are dropped. Planning checks them again
  * with the chosen values.
  */
-export function listBlockersForOptions(
-  { objections, options = [] }: RecoveryOffer,
+export function listBlockersGivenChosenOptions(
+  { objections, options = [] }: RecoveryActionAvailability,
   values?: RecoveryOptionValues,
 ): readonly Message[] {
   const changed = options.filter((option) => getOptionValue(option, values) !== option.default);

@@ -1,15 +1,15 @@
 import type { Assessment } from "../model/assessment";
 import { listFindingsCausedBy } from "./findings";
 import type { Finding } from "../model/health";
-import type { Plan, RecoveryOffer } from "../model/recovery";
+import type { Plan, RecoveryActionAvailability } from "../model/recovery";
 import { createMessage, type Message } from "../i18n/message";
 import { isLeaderChangeAction } from "./build-topology";
-import { listBlockersForOptions } from "./recovery-options";
+import { listBlockersGivenChosenOptions } from "./recovery-options";
 
 /** A recovery suggested for a finding, with its target and anything that blocks it. */
 export interface SuggestedAction {
   readonly action: string;
-  readonly risk: RecoveryOffer["risk"];
+  readonly risk: RecoveryActionAvailability["risk"];
   readonly target: string | null;
   /** The reasons why the recovery cannot run now; empty if it can. */
   readonly objections: readonly Message[];
@@ -23,7 +23,7 @@ export interface SuggestedAction {
 export function listSuggestedActions(
   finding: Finding,
   findings: readonly Finding[],
-  recoveries: readonly RecoveryOffer[],
+  recoveries: readonly RecoveryActionAvailability[],
 ): readonly SuggestedAction[] {
   if (finding.level === "unknown") return [];
   const relatedFindings = [finding, ...listFindingsCausedBy(finding, findings)].filter(
@@ -55,7 +55,7 @@ const maxBlockedActions = 2;
 export function selectTopSuggestedActions(
   finding: Finding,
   findings: readonly Finding[],
-  recoveries: readonly RecoveryOffer[],
+  recoveries: readonly RecoveryActionAvailability[],
 ): readonly SuggestedAction[] {
   const suggestions = listSuggestedActions(finding, findings, recoveries);
   const open = suggestions.filter(({ objections }) => objections.length === 0);
@@ -79,14 +79,18 @@ export function selectTopSuggestedActions(
  * Returns false if the recovery has no server to act on, such as "start a standby" when no standby is stopped. Such a
  * recovery is treated as irrelevant instead of being shown as blocked.
  */
-function hasApplicableTarget({ targets, objections }: RecoveryOffer): boolean {
+function hasApplicableTarget({ targets, objections }: RecoveryActionAvailability): boolean {
   return targets.length > 0 || objections.some(({ code }) => code !== "recovery/nobody-to-act-on");
 }
 
-type OfferTarget = RecoveryOffer["targets"][number];
+type OfferTarget = RecoveryActionAvailability["targets"][number];
 
 /** Chooses the target of a recovery that would fix the finding. Returns undefined if there is no suitable target. */
-function chooseTarget(offer: RecoveryOffer, finding: Finding, findings: readonly Finding[]): OfferTarget | undefined {
+function chooseTarget(
+  offer: RecoveryActionAvailability,
+  finding: Finding,
+  findings: readonly Finding[],
+): OfferTarget | undefined {
   const { action, risk, targets } = offer;
   const pick = (some: readonly OfferTarget[]): OfferTarget | undefined =>
     some.find(({ objections }) => objections.length === 0) ?? some[0];
@@ -104,7 +108,10 @@ function chooseTarget(offer: RecoveryOffer, finding: Finding, findings: readonly
   return pick(targets.filter(({ target }) => !affectedTargets.has(target)));
 }
 
-function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: Finding): readonly OfferTarget[] {
+function findOwnTargets(
+  { action, targets }: RecoveryActionAvailability,
+  { subject, facts }: Finding,
+): readonly OfferTarget[] {
   if (!("member" in subject)) return [];
   const { member } = subject;
   const object = "object" in subject ? subject.object : null;
@@ -135,7 +142,7 @@ export function findNewPlanBlockers(
 ): readonly Message[] {
   const offer = recoveries.find((one) => one.action === action);
   if (offer === undefined || undoes !== null || takenAt <= madeAt) return [];
-  const blockers = listBlockersForOptions(offer, options);
+  const blockers = listBlockersGivenChosenOptions(offer, options);
   if (blockers.length > 0) return blockers;
   return (
     offer.targets.find((one) => one.target === target)?.objections ?? [

@@ -1,7 +1,7 @@
 import { listRootCauseFindings } from "./findings";
 import type { Finding, HealthLevel } from "../model/health";
 import { compareSeverity } from "./level";
-import type { EventInterval, EventHistory, TimeInterval, HistoryEvent } from "../model/event-history";
+import type { EventActivePeriod, EventHistory, TimeInterval, HistoryEvent } from "../model/event-history";
 import type { RunRecord } from "../model/recovery";
 import { isLeaderRole } from "./build-topology";
 
@@ -12,7 +12,7 @@ import { isLeaderRole } from "./build-topology";
 export interface FindingTimeSpan extends TimeInterval {
   /** The finding as it was when it was most severe during this time span. */
   readonly finding: Finding;
-  readonly end: EventInterval["end"];
+  readonly end: EventActivePeriod["end"];
   /** How many times the finding was raised during the span. */
   readonly times: number;
 }
@@ -35,14 +35,14 @@ export interface LeaderChangeEvent {
 }
 
 /** A log line that matches a known pattern. */
-export type LoggedEvent = Extract<HistoryEvent, { kind: "log" }> & { readonly fromMs: number };
+export type MatchedLogLineEvent = Extract<HistoryEvent, { kind: "log" }> & { readonly fromMs: number };
 
 /** An event on a cluster's timeline. */
 export type TimelineEvent =
   | ({ readonly kind: "finding" } & FindingTimeSpan)
   /** A member took over the leader role. */
   | LeaderChangeEvent
-  | LoggedEvent
+  | MatchedLogLineEvent
   | { readonly kind: "run"; readonly fromMs: number; readonly run: RunRecord };
 
 const spanMergeGapMs = 60_000;
@@ -98,7 +98,7 @@ export function buildEventTimeline(
 }
 
 /** Returns the stored log lines in the order in which they were written. */
-export function listLoggedEvents({ episodes }: Pick<EventHistory, "episodes">): readonly LoggedEvent[] {
+export function listMatchedLogLineEvents({ episodes }: Pick<EventHistory, "episodes">): readonly MatchedLogLineEvent[] {
   return episodes
     .flatMap(({ told }) => (told.kind === "log" ? [{ ...told, fromMs: told.atMs }] : []))
     .sort((one, other) => one.fromMs - other.fromMs);
@@ -110,9 +110,9 @@ const logRepeatWindowMs = 10 * 60_000;
  * Returns the server log lines that report a problem. A repeating line is returned only once, at its first occurrence
  * on any server.
  */
-function listLoggedProblems(past: Pick<EventHistory, "episodes">): readonly LoggedEvent[] {
+function listLoggedProblems(past: Pick<EventHistory, "episodes">): readonly MatchedLogLineEvent[] {
   const lastAt = new Map<string, number>();
-  return listLoggedEvents(past).filter(({ code, level, fromMs }) => {
+  return listMatchedLogLineEvents(past).filter(({ code, level, fromMs }) => {
     const isNew = fromMs - (lastAt.get(code) ?? -Infinity) > logRepeatWindowMs;
     lastAt.set(code, fromMs);
     return isNew && level !== "ok";
@@ -143,9 +143,9 @@ const pollSkewMs = 15_000;
 
 /** Finds the member whose leadership ended shortly before `atMs`. Returns null if there is none or more than one. */
 function findPreviousLeader(
-  leads: ReadonlyMap<string, EventInterval>,
+  leads: ReadonlyMap<string, EventActivePeriod>,
   atMs: number,
-  resumed: ReadonlySet<EventInterval>,
+  resumed: ReadonlySet<EventActivePeriod>,
 ): LeaderChangeEvent["before"] {
   const ended = [...leads].filter(
     ([, { end, untilMs }]) => end === "over" && untilMs <= atMs + pollSkewMs && untilMs > atMs - maxLeaderGapMs,
@@ -159,9 +159,9 @@ function findPreviousLeader(
  * Finds the history records in which a server's role appears to end, although the server's next record has the same
  * role. The role did not really change; the server just could not be queried for a while.
  */
-function findResumedRoles(episodes: readonly EventInterval[]): ReadonlySet<EventInterval> {
-  const last = new Map<string, { readonly episode: EventInterval; readonly role: string }>();
-  const resumed = new Set<EventInterval>();
+function findResumedRoles(episodes: readonly EventActivePeriod[]): ReadonlySet<EventActivePeriod> {
+  const last = new Map<string, { readonly episode: EventActivePeriod; readonly role: string }>();
+  const resumed = new Set<EventActivePeriod>();
   for (const episode of episodes) {
     if (episode.told.kind !== "role") continue;
     const { member, role } = episode.told;
@@ -174,9 +174,9 @@ function findResumedRoles(episodes: readonly EventInterval[]): ReadonlySet<Event
 
 /** Lists the times at which a member changed from another role to a leader role. */
 export function listLeaderChanges({ episodes }: Pick<EventHistory, "episodes">): readonly LeaderChangeEvent[] {
-  const roles = new Map<string, EventInterval & { readonly role: string }>();
+  const roles = new Map<string, EventActivePeriod & { readonly role: string }>();
   /** Each server's most recent period as leader. An entry is removed when another server takes over the role. */
-  const leads = new Map<string, EventInterval>();
+  const leads = new Map<string, EventActivePeriod>();
   const resumed = findResumedRoles(episodes);
   return episodes.flatMap((episode): readonly LeaderChangeEvent[] => {
     const { fromMs, told } = episode;

@@ -1,8 +1,8 @@
 import { listSuggestedActions } from "./suggested-actions";
 import type { Assessment } from "../model/assessment";
-import type { Balance } from "../model/balance";
+import type { ClusterLoadDistribution } from "../model/balance";
 import { findImbalancedMembers } from "./balance-limits";
-import type { DetailTableData } from "../model/consistency";
+import type { ConsistencyDetailsTable } from "../model/consistency";
 import { listDownMembers, getFindingMessage } from "./findings";
 import type { Finding, HealthLevel } from "../model/health";
 import { compareSeverity, getMostSevereLevel } from "./level";
@@ -10,7 +10,7 @@ import { createMessage, type Message } from "../i18n/message";
 import { markStaleStatusUnknown, type ClusterStatus } from "../model/status";
 
 /** The summary shown at the top of the Balance or Consistency view. */
-export interface BalanceOrConsistencyVerdict {
+export interface BalanceOrConsistencySummary {
   readonly level: HealthLevel;
   /** The verdict's headline: either a message, or a finding that `getVerdictHeadline` turns into a message. */
   readonly headline: Message | Finding;
@@ -40,7 +40,7 @@ export function getCurrentClusterStatus(assessment: Assessment, nowMs: number): 
   return markStaleStatusUnknown(getStatusAtLastPoll(assessment), assessment, nowMs);
 }
 
-export function getVerdictHeadline({ headline }: BalanceOrConsistencyVerdict, has: (code: string) => boolean): Message {
+export function getVerdictHeadline({ headline }: BalanceOrConsistencySummary, has: (code: string) => boolean): Message {
   return "level" in headline ? getFindingMessage(headline, has) : headline;
 }
 
@@ -68,7 +68,7 @@ const dataFindings = new RegExp(
  * Returns true if a detail table describes the state of data replicas, as opposed to activity such as slow calls or
  * consumer groups.
  */
-export function isReplicaStateTable({ name }: Pick<DetailTableData, "name">): boolean {
+export function describesDataReplicaHealth({ name }: Pick<ConsistencyDetailsTable, "name">): boolean {
   return /\/table\.(?:replicas|roles|raft|partitions|lostFiles|shards|openSlots|hints|repairs)$|^(?:hdfs|zookeeper)\/table\.transactions$/.test(
     name,
   );
@@ -78,10 +78,10 @@ interface Concern {
   readonly level: HealthLevel;
   readonly headline: Message | Finding;
   readonly details?: readonly Message[];
-  readonly action?: BalanceOrConsistencyVerdict["action"];
+  readonly action?: BalanceOrConsistencySummary["action"];
 }
 
-export function evaluateBalance(assessment: VerdictInput): BalanceOrConsistencyVerdict {
+export function evaluateBalance(assessment: VerdictInput): BalanceOrConsistencySummary {
   const { balances } = assessment;
   const findings = selectFindings(assessment, placementFindings);
   const concerns = [
@@ -106,13 +106,13 @@ export function evaluateBalance(assessment: VerdictInput): BalanceOrConsistencyV
  * Returns the health level for how evenly a quantity, such as disk usage, is spread over the servers. Returns null if
  * all values are known but the quantity has no limit to compare them with.
  */
-export function getBalanceHealthLevel(balance: Balance): HealthLevel | null {
+export function getBalanceHealthLevel(balance: ClusterLoadDistribution): HealthLevel | null {
   if (balance.verdict === "skewed") return balance.goal === "must" || balance.plan !== null ? "degraded" : "watch";
   if (findUnreadShares(balance).length > 0) return "unknown";
   return balance.verdict === "balanced" ? "ok" : null;
 }
 
-function findImbalance(balance: Balance, { recoveries }: VerdictInput): readonly Concern[] {
+function findImbalance(balance: ClusterLoadDistribution, { recoveries }: VerdictInput): readonly Concern[] {
   if (balance.verdict !== "skewed") return [];
   const { measure, plan, shares } = balance;
   const { above, below } = findImbalancedMembers(balance);
@@ -140,7 +140,7 @@ function findImbalance(balance: Balance, { recoveries }: VerdictInput): readonly
   ];
 }
 
-function findUnreadShares({ measure, shares, verdict }: Balance): readonly Concern[] {
+function findUnreadShares({ measure, shares, verdict }: ClusterLoadDistribution): readonly Concern[] {
   // List the servers that reported no value for this quantity. A rate that still needs its second sample is not listed
   // if the quantity has no limit (`no-goal`), because the rate could not change the verdict.
   const unread = shares.flatMap(({ member, amount }) =>
@@ -163,7 +163,7 @@ function findUnreadShares({ measure, shares, verdict }: Balance): readonly Conce
   ];
 }
 
-export function evaluateConsistency(assessment: VerdictInput): BalanceOrConsistencyVerdict {
+export function evaluateConsistency(assessment: VerdictInput): BalanceOrConsistencySummary {
   const { witnesses, tables, maps, states = [] } = assessment.consistency;
   // Collect the servers that gave no value for the consistency comparison. If such a server is known to be down, the
   // code below adds that finding to the verdict, to explain the gap and suggest a recovery.
@@ -199,7 +199,7 @@ export function evaluateConsistency(assessment: VerdictInput): BalanceOrConsiste
       const details = [createMessage("report/verdict.differs", { claim, members: name(false) })];
       return [{ level: "degraded", headline: createMessage("report/verdict.disagree"), details }];
     }),
-    ...[...tables.filter(isReplicaStateTable), ...maps]
+    ...[...tables.filter(describesDataReplicaHealth), ...maps]
       .filter(({ complete }) => !complete)
       .map(({ name }) => unknown(createMessage("report/verdict.partly-read", { what: name }))),
     // Consistency is unknown if a server's role could not be read, because that server may be a second leader.
@@ -249,7 +249,7 @@ function combineConcerns(
   concerns: readonly Concern[],
   findings: readonly Finding[],
   [headline, detail]: readonly [Message, Message],
-): BalanceOrConsistencyVerdict {
+): BalanceOrConsistencySummary {
   const sorted = concerns.toSorted((one, other) => compareSeverity(one.level, other.level));
   const [worst] = sorted;
   if (worst === undefined) return { level: "ok", headline, details: [detail], findings, action: null };

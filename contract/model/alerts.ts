@@ -28,7 +28,7 @@ export type SecretField = z.infer<typeof secretFieldSchema>;
 export const savedSecretPlaceholder = "key-storage";
 
 /** The secrets that each kind of channel needs. A proxy is always optional. */
-export const channelSecretRequirements: Readonly<
+export const requiredSecretsByChannelKind: Readonly<
   Record<AlertChannelKind, Record<"url" | "key", "required" | "optional" | "unused">>
 > = {
   webhook: { url: "required", key: "optional" },

@@ -1,12 +1,12 @@
 import { z } from "zod";
 import { autoRecoveryPolicySchema } from "./automatic";
-import { balanceSchema, dataMoveProgressSchema } from "./balance";
-import { consistencySchema } from "./consistency";
+import { clusterLoadDistributionSchema, runningTransferProgressSchema } from "./balance";
+import { clusterConsistencyReportSchema } from "./consistency";
 import { evidenceSchema } from "./metric";
-import { findingSchema, healthLevelSchema, memberViewSchema, nodeViewSchema } from "./health";
+import { findingSchema, healthLevelSchema, memberHealthAndMetricsSchema, hostHealthAndMetricsSchema } from "./health";
 import { environmentSchema } from "./inventory";
 import { muteSchema } from "./mutes";
-import { recoveryOfferSchema } from "./recovery";
+import { recoveryActionAvailabilitySchema } from "./recovery";
 import { clusterStatusSchema } from "./status";
 import { failureImpactSchema, faultToleranceSchema } from "./tolerance";
 import { topologyLayoutSchema } from "./topology";
@@ -31,18 +31,18 @@ export const assessmentSchema = z.object({
    * so that the user sees incomplete checks even when there is a confirmed problem.
    */
   unknowns: z.number(),
-  nodes: z.array(nodeViewSchema),
-  members: z.array(memberViewSchema),
+  nodes: z.array(hostHealthAndMetricsSchema),
+  members: z.array(memberHealthAndMetricsSchema),
   findings: z.array(findingSchema),
   /**
    * Findings that are suppressed because their host is in maintenance. They do not affect the cluster's health level or
    * trigger alerts.
    */
   setAside: z.array(findingSchema).default([]),
-  balances: z.array(balanceSchema),
+  balances: z.array(clusterLoadDistributionSchema),
   /** The data transfers in progress, such as a Kafka reassignment; absent if the engine does not report transfers. */
-  moves: z.array(dataMoveProgressSchema).optional(),
-  consistency: consistencySchema,
+  moves: z.array(runningTransferProgressSchema).optional(),
+  consistency: clusterConsistencyReportSchema,
   tolerances: z.array(faultToleranceSchema),
   /** The predicted impact of losing each running server, if it can be predicted. */
   ifGone: z.array(failureImpactSchema),
@@ -51,7 +51,7 @@ export const assessmentSchema = z.object({
    * host.
    */
   ifHostGone: z.array(failureImpactSchema),
-  recoveries: z.array(recoveryOfferSchema),
+  recoveries: z.array(recoveryActionAvailabilitySchema),
   /**
    * Layout hints for the topology diagram. Omitted if the diagram can be drawn from the replication status tables
    * alone.

@@ -29,7 +29,7 @@ const balancePlanSchema = z.object({
 });
 export type BalancePlan = z.infer<typeof balancePlanSchema>;
 
-export const balanceSchema = z.object({
+export const clusterLoadDistributionSchema = z.object({
   /** Message code of the resource that is distributed across members, for example `postgresql/balance.connections`. */
   measure: z.string(),
   unit: metricUnitSchema,
@@ -79,7 +79,7 @@ export const balanceSchema = z.object({
   /** The rebalancing plan; null if nothing needs to move or no plan can be computed. */
   plan: balancePlanSchema.nullable(),
 });
-export type Balance = z.infer<typeof balanceSchema>;
+export type ClusterLoadDistribution = z.infer<typeof clusterLoadDistributionSchema>;
 
 /** A data transfer that is running in the cluster, such as the HDFS balancer or a Kafka reassignment. */
 const dataMoveSchema = z.object({
@@ -96,9 +96,9 @@ const dataMoveSchema = z.object({
    */
   pause: z.object({ action: z.string(), target: z.string() }).nullable(),
 });
-export type DataMove = z.infer<typeof dataMoveSchema>;
+export type RunningDataTransfer = z.infer<typeof dataMoveSchema>;
 
-export const dataMoveProgressSchema = dataMoveSchema.extend({
+export const runningTransferProgressSchema = dataMoveSchema.extend({
   /**
    * The time and remaining bytes when this transfer was first measured, used to compute its rate. Null until the first
    * measurement.
@@ -110,4 +110,4 @@ export const dataMoveProgressSchema = dataMoveSchema.extend({
    */
   leftMs: z.number().nullable(),
 });
-export type DataMoveProgress = z.infer<typeof dataMoveProgressSchema>;
+export type RunningTransferProgress = z.infer<typeof runningTransferProgressSchema>;

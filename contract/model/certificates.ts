@@ -20,28 +20,28 @@ export type Certificate = z.infer<typeof certificateSchema>;
 export const serviceEndpointSchema = z.object({ node: z.string(), service: z.string(), target: z.string() });
 export type ServiceEndpoint = z.infer<typeof serviceEndpointSchema>;
 
-export const knownCertificateSchema = serviceEndpointSchema.extend({
+export const pinnedTlsCertificateSchema = serviceEndpointSchema.extend({
   certificate: certificateSchema,
   /** When the certificate was pinned, by this computer's clock. */
   knownSince: z.number(),
 });
-export type KnownCertificate = z.infer<typeof knownCertificateSchema>;
+export type PinnedTlsCertificate = z.infer<typeof pinnedTlsCertificateSchema>;
 
 /**
  * The pinned certificate of a TLS service and the certificate that it presents now. A presented certificate is not
  * automatically trusted.
  */
-export const serviceCertificateSchema = serviceEndpointSchema.extend({
+export const pinnedAndPresentedCertificatesSchema = serviceEndpointSchema.extend({
   member: z.string(),
   known: certificateSchema.nullable(),
   presented: certificateSchema.nullable(),
   /** Why the service's current certificate could not be fetched; null if it was fetched. */
   problem: messageSchema.nullable(),
 });
-export type ServiceCertificate = z.infer<typeof serviceCertificateSchema>;
+export type PinnedAndPresentedCertificates = z.infer<typeof pinnedAndPresentedCertificatesSchema>;
 
 /** One entry of the certificate log: a service's first certificate, or a replacement that an operator accepted. */
-export const certificateRecordSchema = serviceEndpointSchema.extend({
+export const certificateAuditEntrySchema = serviceEndpointSchema.extend({
   at: z.number(),
   operator: z.string(),
   /** The fingerprint of the replaced certificate; null if this is the first certificate seen for the service. */
@@ -49,4 +49,4 @@ export const certificateRecordSchema = serviceEndpointSchema.extend({
   newFingerprint: z.string(),
   reason: z.string(),
 });
-export type CertificateRecord = z.infer<typeof certificateRecordSchema>;
+export type CertificateAuditEntry = z.infer<typeof certificateAuditEntrySchema>;

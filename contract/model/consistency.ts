@@ -13,7 +13,7 @@ const memberAgreementSchema = z.object({
   verdict: z.enum(["holds", "broken", "unknown"]),
   witnesses: z.array(z.object({ member: z.string(), says: observedMetricSchema, agrees: z.boolean().nullable() })),
 });
-export type MemberValueComparison = z.infer<typeof memberAgreementSchema>;
+export type CrossServerAgreementCheck = z.infer<typeof memberAgreementSchema>;
 
 /**
  * A table of similar items, such as replicas with their lag, slots or in-doubt transactions. An empty table means that
@@ -31,7 +31,7 @@ const detailTableSchema = z.object({
   complete: z.boolean(),
   evidence: z.array(evidenceIdSchema),
 });
-export type DetailTableData = z.infer<typeof detailTableSchema>;
+export type ConsistencyDetailsTable = z.infer<typeof detailTableSchema>;
 
 /** A fixed number of slots distributed among owners, as in a token ring or hash slot map. */
 const slotMapSchema = z.object({
@@ -69,15 +69,15 @@ const dataStatesSchema = z.object({
   of: z.enum(["partitions", "blocks"]),
   counts: z.array(z.object({ state: z.string(), level: healthLevelSchema, count: observedMetricSchema })),
 });
-export type PartitionOrBlockStateCounts = z.infer<typeof dataStatesSchema>;
+export type DataCountsByReplicationState = z.infer<typeof dataStatesSchema>;
 
 /** Kafka partition states, worst first. Stored partition maps refer to them by index, so the order must not change. */
-export const partitionStates = ["offline", "below-min-isr", "under-replicated", "in-sync"] as const;
+export const kafkaPartitionHealthStates = ["offline", "below-min-isr", "under-replicated", "in-sync"] as const;
 
 const partitionMapSchema = z.object({
   /**
    * Each topic with the states of its partitions. The `states` string has one character per partition: an index into
-   * `partitionStates`, or `-` if the partition was not reported.
+   * `kafkaPartitionHealthStates`, or `-` if the partition was not reported.
    */
   topics: z.array(z.object({ topic: z.string(), states: z.string() })),
   /** Partition details. For a large cluster, only the worst partitions are included. */
@@ -93,9 +93,9 @@ const partitionMapSchema = z.object({
   ),
   evidence: evidenceIdSchema,
 });
-export type PartitionMap = z.infer<typeof partitionMapSchema>;
+export type KafkaPartitionHealthMap = z.infer<typeof partitionMapSchema>;
 
-export const consistencySchema = z.object({
+export const clusterConsistencyReportSchema = z.object({
   witnesses: z.array(memberAgreementSchema),
   tables: z.array(detailTableSchema),
   maps: z.array(slotMapSchema),
@@ -106,4 +106,4 @@ export const consistencySchema = z.object({
   states: z.array(dataStatesSchema).optional(),
   partitions: partitionMapSchema.optional(),
 });
-export type Consistency = z.infer<typeof consistencySchema>;
+export type ClusterConsistencyReport = z.infer<typeof clusterConsistencyReportSchema>;

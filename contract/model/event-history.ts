@@ -26,7 +26,7 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
 export type HistoryEvent = z.infer<typeof historyEventSchema>;
 
 /** The interval during which an event was active, by this computer's clock. */
-export const eventIntervalSchema = z.object({
+export const eventActivePeriodSchema = z.object({
   fromMs: z.number(),
   /**
    * When the event ended: the time of the first poll that no longer showed it. If the end was not observed, this is the
@@ -40,7 +40,7 @@ export const eventIntervalSchema = z.object({
   end: z.enum(["over", "unwatched", "lasts"]),
   told: historyEventSchema,
 });
-export type EventInterval = z.infer<typeof eventIntervalSchema>;
+export type EventActivePeriod = z.infer<typeof eventActivePeriodSchema>;
 
 export const timeIntervalSchema = z.object({ fromMs: z.number(), untilMs: z.number() });
 /** A time interval, by this computer's clock. */
@@ -55,7 +55,7 @@ export const eventHistorySchema = z.object({
   untilMs: z.number(),
   watched: z.array(timeIntervalSchema),
   /** The recorded events with their time intervals, sorted by start time. */
-  episodes: z.array(eventIntervalSchema),
+  episodes: z.array(eventActivePeriodSchema),
   /** If the result was truncated, events before this time are missing. Null if the result is complete. */
   missingBeforeMs: z.number().nullable(),
   /** The reason why events cannot be saved to the history; null if saving works. */

@@ -84,7 +84,7 @@ const namedMetricSchema = z.object({
 });
 export type NamedMetric = z.infer<typeof namedMetricSchema>;
 
-export const nodeViewSchema = z.object({
+export const hostHealthAndMetricsSchema = z.object({
   node: z.string(),
   address: z.string(),
   level: healthLevelSchema,
@@ -96,9 +96,9 @@ export const nodeViewSchema = z.object({
   transport: z.object({ how: messageSchema, isOpen: z.boolean() }).nullable(),
   figures: z.array(namedMetricSchema),
 });
-export type NodeView = z.infer<typeof nodeViewSchema>;
+export type HostHealthAndMetrics = z.infer<typeof hostHealthAndMetricsSchema>;
 
-export const memberViewSchema = z.object({
+export const memberHealthAndMetricsSchema = z.object({
   member: z.string(),
   node: z.string(),
   level: healthLevelSchema,
@@ -109,4 +109,4 @@ export const memberViewSchema = z.object({
   role: observedMetricSchema,
   figures: z.array(namedMetricSchema),
 });
-export type MemberView = z.infer<typeof memberViewSchema>;
+export type MemberHealthAndMetrics = z.infer<typeof memberHealthAndMetricsSchema>;

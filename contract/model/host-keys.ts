@@ -20,7 +20,7 @@ export type HostKeys = z.infer<typeof hostKeysSchema>;
  * One entry of the audit log of SSH host key replacements. An entry marked `begun` is written before the known_hosts
  * file is modified.
  */
-export const hostKeyRecordSchema = z.object({
+export const hostKeyAuditEntrySchema = z.object({
   state: z.enum(["begun", "done", "failed"]),
   at: z.number(),
   operator: z.string(),
@@ -30,7 +30,7 @@ export const hostKeyRecordSchema = z.object({
   newFingerprint: z.string(),
   reason: z.string(),
 });
-export type HostKeyRecord = z.infer<typeof hostKeyRecordSchema>;
+export type HostKeyAuditEntry = z.infer<typeof hostKeyAuditEntrySchema>;
 
 /**
  * An account for which Evenkeel has stopped trying passwords after failed logins, until the user re-enables password

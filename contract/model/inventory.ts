@@ -13,7 +13,7 @@ export const clusterNameSchema = nameSchema.min(1).max(80);
 
 export const sshClientTypes = ["auto", "built-in", "system"] as const;
 export const sshClientTypeSchema = z.enum(sshClientTypes);
-export type Transport = z.infer<typeof sshClientTypeSchema>;
+export type SshClientType = z.infer<typeof sshClientTypeSchema>;
 
 /** The SSH login settings that the user entered for a host. Omitted fields come from ssh_config and its defaults. */
 export const loginSchema = z.object({
@@ -35,12 +35,12 @@ export type Login = z.infer<typeof loginSchema>;
 /**
  * A change to a saved host's login. Null resets a field to ssh_config and its defaults; an omitted field is unchanged.
  */
-export const loginChangeSchema = z.object({
+export const sshLoginUpdateSchema = z.object({
   user: loginSchema.shape.user.unwrap().nullable().optional(),
   port: loginSchema.shape.port.unwrap().nullable().optional(),
   transport: sshClientTypeSchema.optional(),
 });
-export type LoginChange = z.infer<typeof loginChangeSchema>;
+export type SshLoginUpdate = z.infer<typeof sshLoginUpdateSchema>;
 
 /**
  * The credentials that discovery uses to connect to a cluster's services. File paths refer to this computer, unless the
@@ -51,7 +51,7 @@ export const serviceCredentialsSchema = z.object({
   certFile: z.string().max(4096),
   keyFile: z.string().max(4096),
 });
-export type ServiceAccess = z.infer<typeof serviceCredentialsSchema>;
+export type ServiceLoginCredentials = z.infer<typeof serviceCredentialsSchema>;
 
 export const settingValueSchema = z.union([z.string(), z.number(), z.boolean()]);
 export type SettingValue = z.infer<typeof settingValueSchema>;
@@ -167,7 +167,7 @@ const memberChangeSchema = z.object({
   kind: z.enum(["added", "updated", "unchanged", "not-found"]),
   settings: z.array(z.object({ name: z.string(), before: z.string().nullable(), after: z.string().nullable() })),
 });
-export type MemberChange = z.infer<typeof memberChangeSchema>;
+export type RediscoveredMemberDiff = z.infer<typeof memberChangeSchema>;
 
 export const rediscoverySchema = discoverySchema
   .omit({ clusters: true })

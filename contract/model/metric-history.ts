@@ -35,7 +35,7 @@ export const healthLevelsBestFirst: readonly HealthLevel[] = ["ok", "watch", "un
  * point, so the chart shows a gap instead of zero.
  */
 const historyPointSchema = z.object({ atMs: z.number(), low: z.number(), mean: z.number(), high: z.number() });
-export type HistoryPoint = z.infer<typeof historyPointSchema>;
+export type MetricMinMeanMaxPoint = z.infer<typeof historyPointSchema>;
 
 /**
  * The mean of a metric over one 24-hour period. Periods are counted back from now, so `daysAgo` is 0 for the last 24

@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { listCausedFindingsInOrder, listRootCauseFindings } from "../logic/findings";
+import { listConsequentFindingsChronologically, listRootCauseFindings } from "../logic/findings";
 import { findingSchema, healthLevelSchema, type HealthLevel } from "./health";
 import {
-  eventIntervalSchema,
+  eventActivePeriodSchema,
   timeIntervalSchema,
-  type EventInterval,
+  type EventActivePeriod,
   type EventHistory,
   type TimeInterval,
 } from "./event-history";
@@ -12,7 +12,7 @@ import { runRecordSchema, type RunRecord } from "./recovery";
 import { listFindingSpans, listLeaderChanges } from "../logic/timeline";
 import { isLeaderChangeAction } from "../logic/build-topology";
 
-const endSchema = eventIntervalSchema.shape.end;
+const endSchema = eventActivePeriodSchema.shape.end;
 
 /** An interval in which a cluster was critical, with its cause and the recoveries that ran. */
 export const incidentSchema = timeIntervalSchema.extend({
@@ -80,7 +80,8 @@ const incidentGraceMs = 60_000;
 
 /** Returns the incidents in an event history in chronological order. */
 export function listIncidents(past: Pick<EventHistory, "episodes">, runs: readonly RunRecord[]): Incident[] {
-  const criticalIntervals: (TimeInterval & { readonly end: EventInterval["end"]; readonly criticalMs: number })[] = [];
+  const criticalIntervals: (TimeInterval & { readonly end: EventActivePeriod["end"]; readonly criticalMs: number })[] =
+    [];
   for (const { told, fromMs, untilMs, end } of past.episodes) {
     if (told.kind !== "level" || told.level !== "critical") continue;
     const last = criticalIntervals.at(-1);
@@ -104,7 +105,9 @@ export function listIncidents(past: Pick<EventHistory, "episodes">, runs: readon
       ...interval,
       cause,
       consequences:
-        cause === null ? [] : listCausedFindingsInOrder(cause, findings).filter(({ level }) => level !== "unknown"),
+        cause === null
+          ? []
+          : listConsequentFindingsChronologically(cause, findings).filter(({ level }) => level !== "unknown"),
       takeovers: leads.filter(({ fromMs }) => isWithinIncident(interval, fromMs)).map(({ kind: _kind, ...one }) => one),
       runs: runs.filter(
         (run) => isWithinIncident(interval, run.approvedAt) || wasRecoveryRunningAt(run, interval.fromMs),
@@ -120,7 +123,7 @@ export function summarizePeriod(past: EventHistory, runs: readonly RunRecord[]):
   const levelMs: Record<HealthLevel, number> = { ok: 0, watch: 0, degraded: 0, critical: 0, unknown: 0 };
   for (const one of past.episodes) if (one.told.kind === "level") levelMs[one.told.level] += getOverlapMs(one);
   const outages = listIncidents(past, runs).map((one) => clipIncident(past, one));
-  const planned = outages.filter((one) => findPlannedOutageRun(past, one) !== undefined);
+  const planned = outages.filter((one) => findPlannedOperationCausingOutage(past, one) !== undefined);
   const incidents = outages.filter((one) => !planned.includes(one));
   const possibleOutages = listPossibleOutages(past);
   const causes = new Set(outages.map(({ cause }) => cause));
@@ -180,7 +183,7 @@ export function wasRecoveryRunningAt(
  * before the outage, it succeeded, and the outage ended with it. A failover of an already unhealthy cluster does not
  * count as planned.
  */
-export function findPlannedOutageRun(
+export function findPlannedOperationCausingOutage(
   { episodes }: Pick<EventHistory, "episodes">,
   outage: Incident,
 ): RunRecord | undefined {

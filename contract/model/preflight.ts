@@ -28,7 +28,7 @@ const preflightRecoverySchema = z.object({
    */
   reasons: z.array(messageSchema),
 });
-export type PreflightRecovery = z.infer<typeof preflightRecoverySchema>;
+export type RecoveryActionPreflightResult = z.infer<typeof preflightRecoverySchema>;
 
 export const preflightSchema = z.object({
   clusterId: z.string(),
@@ -52,7 +52,7 @@ export function countPreflightResults({
 }
 
 /** Groups the preflight results of a recovery by blocking reason, listing the targets that each reason blocks. */
-export function groupPreflightBlockers({ checks }: PreflightRecovery) {
+export function groupPreflightBlockers({ checks }: RecoveryActionPreflightResult) {
   const groups = new Map<string, { blocker: PreflightCheck["blockers"][number]; targets: Set<string> }>();
   for (const { target, blockers } of checks)
     for (const blocker of blockers) {
@@ -63,7 +63,7 @@ export function groupPreflightBlockers({ checks }: PreflightRecovery) {
 }
 
 /** Lists the targets for which the recovery passed every preflight check. */
-export function listTargetsPassingPreflight({ checks }: PreflightRecovery): readonly string[] {
+export function listTargetsPassingPreflight({ checks }: RecoveryActionPreflightResult): readonly string[] {
   const blocked = new Set(checks.filter(({ blockers }) => blockers.length > 0).map(({ target }) => target));
   return [...new Set(checks.map(({ target }) => target))].filter((target) => !blocked.has(target));
 }

@@ -29,7 +29,7 @@ export const recoveryOptionValuesSchema = z.record(z.string().max(64), z.number(
 export type RecoveryOptionValues = Readonly<z.infer<typeof recoveryOptionValuesSchema>>;
 
 /** The current availability of a recovery: its possible targets and anything that blocks it. */
-export const recoveryOfferSchema = z.object({
+export const recoveryActionAvailabilitySchema = z.object({
   /** The recovery's ID, in the form `<engine>/<action-name>`. It is also the message code of its title. */
   action: z.string(),
   risk: riskSchema,
@@ -59,7 +59,7 @@ export const recoveryOfferSchema = z.object({
   canPowerOff: z.array(z.string()).optional(),
   options: z.array(recoveryOptionSchema).optional(),
 });
-export type RecoveryOffer = z.infer<typeof recoveryOfferSchema>;
+export type RecoveryActionAvailability = z.infer<typeof recoveryActionAvailabilitySchema>;
 
 const operationShape = {
   title: messageSchema,
@@ -168,7 +168,7 @@ const rollingStateSchema = z.object({
  * `action` names the recovery that fences the server once the host is back.
  */
 const deferredFenceSchema = z.object({ action: z.string(), member: z.string(), node: z.string() });
-export type DeferredFence = z.infer<typeof deferredFenceSchema>;
+export type ServerAwaitingFencing = z.infer<typeof deferredFenceSchema>;
 
 const deferredFenceShape = {
   /**
@@ -295,7 +295,7 @@ const operatorEventSchema = z.object({
   fingerprint: z.string().nullable(),
   note: z.string(),
 });
-export type OperatorEvent = z.infer<typeof operatorEventSchema>;
+export type OperatorActionOnRun = z.infer<typeof operatorEventSchema>;
 
 export const runRecordSchema = z.object({
   runId: z.string(),

@@ -63,7 +63,7 @@ const reportSchema = z.object({
 export type Report = z.infer<typeof reportSchema>;
 
 /** The data saved from a report so that the next report can be compared with it. */
-export const reportBaselineSchema = z.object({
+export const previousReportDataSchema = z.object({
   clusterId: z.string(),
   untilMs: z.number(),
   /** The text-valued metrics of each member, such as its role, version and state. */
@@ -72,4 +72,4 @@ export const reportBaselineSchema = z.object({
   ),
   tolerances: z.array(z.object({ object: messageSchema, tolerates: z.number() })),
 });
-export type ReportBaseline = z.infer<typeof reportBaselineSchema>;
+export type PreviousReportData = z.infer<typeof previousReportDataSchema>;

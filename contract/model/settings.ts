@@ -26,7 +26,7 @@ export const settingsChangeSchema = z.record(z.string().max(64), settingValueSch
 export type SettingsChange = z.infer<typeof settingsChangeSchema>;
 
 /** One entry of the audit log of changes to saved clusters. It is written before the change is applied. */
-export const clusterChangeSchema = z.object({
+export const clusterChangeAuditEntrySchema = z.object({
   at: z.number(),
   operator: z.string(),
   cluster: z.string(),
@@ -38,4 +38,4 @@ export const clusterChangeSchema = z.object({
   /** The old and new value of each changed field as text; null if unset. */
   changes: z.array(z.object({ name: z.string(), before: z.string().nullable(), after: z.string().nullable() })),
 });
-export type ClusterChange = z.infer<typeof clusterChangeSchema>;
+export type ClusterChangeAuditEntry = z.infer<typeof clusterChangeAuditEntrySchema>;

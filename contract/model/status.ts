@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { healthLevelSchema } from "./health";
-import { getLevelWithStaleness, type PollFreshness } from "../logic/level";
+import { downgradeStaleHealthLevel, type PollFreshness } from "../logic/level";
 
 export const clusterStatusCategories = ["health", "balance", "consistency"] as const;
 export type ClusterStatusCategory = (typeof clusterStatusCategories)[number];
@@ -19,6 +19,6 @@ export const unknownStatus: ClusterStatus = { health: "unknown", balance: "unkno
  */
 export function markStaleStatusUnknown(status: ClusterStatus, seen: PollFreshness, nowMs: number): ClusterStatus {
   const age = (aspect: ClusterStatusCategory): ClusterStatus[ClusterStatusCategory] =>
-    getLevelWithStaleness({ takenAt: seen.takenAt, staleAfterMs: seen.staleAfterMs, level: status[aspect] }, nowMs);
+    downgradeStaleHealthLevel({ takenAt: seen.takenAt, staleAfterMs: seen.staleAfterMs, level: status[aspect] }, nowMs);
   return { health: age("health"), balance: age("balance"), consistency: age("consistency") };
 }

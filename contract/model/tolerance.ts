@@ -48,6 +48,6 @@ export const failureImpactSchema = z.object({
 export type FailureImpact = z.infer<typeof failureImpactSchema>;
 
 /** Lists the members that no other member could replace if they failed. */
-export function listIrreplaceableMembers(all: readonly FailureImpact[]): readonly string[] {
+export function listSinglePointsOfFailure(all: readonly FailureImpact[]): readonly string[] {
   return all.filter(({ level }) => level === "critical").map(({ member }) => member);
 }

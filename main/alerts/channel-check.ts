@@ -1,7 +1,7 @@
 // Validates the settings of an alert channel, and identifies the secrets that must not be saved in plain text.
 import { z } from "zod";
 import {
-  channelSecretRequirements,
+  requiredSecretsByChannelKind,
   savedSecretPlaceholder,
   alertChannelSecretFields,
   type AlertChannel,
@@ -53,7 +53,7 @@ const addressSchema = z.string().regex(/^[^\s<>,;"@]+@[^\s<>,;"@]+$/);
 export function validateAlertChannel(channel: AlertChannel): Message | null {
   const { kind } = channel;
   for (const field of alertChannelSecretFields) {
-    const need = field === "proxy" ? "optional" : channelSecretRequirements[kind][field];
+    const need = field === "proxy" ? "optional" : requiredSecretsByChannelKind[kind][field];
     if (channel[field] === "" && need === "required") return createMessage("alerts/field-required", { field, kind });
     if (channel[field] !== "" && need === "unused") return createMessage("alerts/field-unused", { field, kind });
     const problem = checkSource(channel, field);

@@ -7,7 +7,7 @@ import { resolveSecrets, type SecretReaders } from "./secrets";
 import { alertServices } from "./services/registry";
 import type { DeliveryResult } from "./services/service";
 import { createAlertEvent, getChannelQueue, updateChannelQueue, type AlertEvent, type AlertState } from "./state";
-import { isClusterInChannelScope, pruneAlertState, updateAlertsFromPoll, type AlertPollInput } from "./track";
+import { isClusterInChannelScope, pruneAlertState, updateAlertsFromPoll, type PollResultForAlerting } from "./track";
 import type { AlertTranslator } from "./text";
 
 export interface AlertDispatcherDeps extends SecretReaders {
@@ -29,7 +29,7 @@ export interface AlertDispatcherDeps extends SecretReaders {
 }
 
 export interface AlertDispatcher {
-  notePoll(poll: Omit<AlertPollInput, "channels" | "wording">): void;
+  notePoll(poll: Omit<PollResultForAlerting, "channels" | "wording">): void;
   /**
    * Queues a notification about an automatic recovery. Mutes, quiet hours and minimum levels do not suppress it,
    * because the cluster is being changed.

@@ -2,8 +2,8 @@
 import type { AlertChannelStatus } from "../../contract/model/alerts";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import type { MetricUnit } from "../../contract/model/metric";
-import { healthLevelSchema, type MemberView } from "../../contract/model/health";
-import { isStale, getLevelWithStaleness } from "../../contract/logic/level";
+import { healthLevelSchema, type MemberHealthAndMetrics } from "../../contract/model/health";
+import { isStale, downgradeStaleHealthLevel } from "../../contract/logic/level";
 import { getCurrentClusterStatus } from "../../contract/logic/verdicts";
 
 export interface ClusterMetricsSource {
@@ -73,7 +73,7 @@ function formatLabels(labels: Sample[1]): string {
 
 /** Returns the samples of one cluster. A missing or stale value is omitted, never reported as zero. */
 function sampleCluster({ summary, assessment }: ClusterMetricsSource, nowMs: number): readonly Sample[] {
-  const current = getLevelWithStaleness(summary, nowMs);
+  const current = downgradeStaleHealthLevel(summary, nowMs);
   const always: readonly Sample[] = [
     ...healthLevelSchema.options.map((level): Sample => ["cluster_level", { level }, level === current]),
     ["cluster_muted", {}, summary.mute !== null],
@@ -115,7 +115,7 @@ const lagMetrics: Partial<Record<MetricUnit, readonly [MetricName, number]>> = {
   count: ["member_lag_entries", 1],
 };
 
-function sampleLag({ member, figures }: MemberView): readonly Sample[] {
+function sampleLag({ member, figures }: MemberHealthAndMetrics): readonly Sample[] {
   return figures.flatMap(({ name, figure }): readonly Sample[] => {
     if (!/\/figure\.(?:lag|behind)/.test(name) || figure.state !== "known" || typeof figure.value !== "number")
       return [];

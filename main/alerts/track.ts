@@ -1,14 +1,14 @@
 // Compares successive assessments to decide when alerts fire and resolve.
 import { alertLevels, type AlertChannel } from "../../contract/model/alerts";
 import type { Assessment } from "../../contract/model/assessment";
-import { isAwaitingConfirmation, getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
+import { isFindingSeenOnlyOnce, getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Finding, FindingSubject } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import { enqueueAlertEvent } from "./queue";
 import type { AlertTranslator } from "./text";
 import { createAlertEvent, type ActiveAlert, type Alert, type AlertEvent, type AlertState } from "./state";
 
-export interface AlertPollInput {
+export interface PollResultForAlerting {
   readonly cluster: Cluster;
   readonly assessment: Assessment;
   readonly channels: readonly AlertChannel[];
@@ -33,11 +33,11 @@ export function isClusterInChannelScope(
 }
 
 /** Returns the alert state updated with one poll of a cluster. */
-export function updateAlertsFromPoll(state: AlertState, poll: AlertPollInput): AlertState {
+export function updateAlertsFromPoll(state: AlertState, poll: PollResultForAlerting): AlertState {
   const { cluster, assessment } = poll;
   // Leave the alerts unchanged if the poll's result is already stale. Do the same if a critical finding has been seen
   // only once: it may be masking other findings, and the next poll will confirm or dismiss it.
-  if (assessment.staleAfterMs <= 0 || assessment.findings.some(isAwaitingConfirmation)) return state;
+  if (assessment.staleAfterMs <= 0 || assessment.findings.some(isFindingSeenOnlyOnce)) return state;
   const confirmed = listConfirmedAlerts(poll);
   const known = state.active.filter(({ clusterId }) => clusterId === cluster.clusterId);
   const events: (readonly [channel: string, event: AlertEvent])[] = [];
@@ -102,14 +102,14 @@ export function pruneAlertState(
  * Returns true if the alert should be sent on this channel now. An alert held back by a mute or quiet hours is sent
  * afterwards if it is still firing.
  */
-function isDue(channel: AlertChannel, { level }: Alert, { cluster, isMuted, isQuiet }: AlertPollInput): boolean {
+function isDue(channel: AlertChannel, { level }: Alert, { cluster, isMuted, isQuiet }: PollResultForAlerting): boolean {
   if (isMuted || (isQuiet && !channel.ignoresQuietHours)) return false;
   return (
     isClusterInChannelScope(channel, cluster) && alertLevels.indexOf(level) <= alertLevels.indexOf(channel.minLevel)
   );
 }
 
-function listConfirmedAlerts({ cluster, assessment, wording }: AlertPollInput): readonly Alert[] {
+function listConfirmedAlerts({ cluster, assessment, wording }: PollResultForAlerting): readonly Alert[] {
   const roots = listRootCauseFindings(assessment.findings);
   // Normally only root-cause findings raise alerts. If no root cause is critical, their critical consequences raise
   // alerts too. Otherwise, channels that accept only critical alerts would receive nothing.

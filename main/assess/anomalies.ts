@@ -13,9 +13,9 @@ import {
   smoothingSampleCount,
   listAnomalyCheckedMetrics,
   appendMetricSamples,
-  type PolledMetrics,
+  type ClusterMetricsWithEvidence,
   type RecentMetricSamples,
-  type WatchedMetric,
+  type ServerOrHostMetric,
 } from "./watched-metrics";
 
 /**
@@ -36,7 +36,7 @@ export interface AnomalyHistory {
  * ignored.
  */
 interface SmoothedMetric {
-  readonly of: WatchedMetric;
+  readonly of: ServerOrHostMetric;
   readonly value: number;
   readonly own: ValueRange | null;
 }
@@ -48,7 +48,7 @@ interface MetricAnomaly {
   readonly facts: Readonly<Record<string, MessageParam>>;
 }
 
-export interface AnomalyDetections {
+export interface ServerAndClusterWideAnomalies {
   readonly alone: readonly DetectedProblem[];
   readonly together: readonly DetectedProblem[];
 }
@@ -65,10 +65,10 @@ const minPeerCount = 4;
  * because they already have a more serious finding.
  */
 export function detectAnomalies(
-  now: PolledMetrics,
+  now: ClusterMetricsWithEvidence,
   before: AnomalyHistory,
   unhealthyHosts: ReadonlySet<string>,
-): AnomalyDetections {
+): ServerAndClusterWideAnomalies {
   const together: MetricAnomaly[] = [];
   const alone = new Map<string, MetricAnomaly[]>();
   for (const group of groupSmoothedMetrics(now, before)) {
@@ -94,7 +94,7 @@ export function detectAnomalies(
  * count as an anomaly.
  */
 function groupSmoothedMetrics(
-  now: PolledMetrics,
+  now: ClusterMetricsWithEvidence,
   { usual, last }: AnomalyHistory,
 ): readonly (readonly SmoothedMetric[])[] {
   const seen = appendMetricSamples(last, now);
@@ -173,7 +173,7 @@ function reportWorstAnomaly(anomaly: readonly MetricAnomaly[], subject?: Finding
 }
 
 /** Health rules that report metric anomalies. Their level is only `watch`, because an anomaly is not a failure. */
-export const anomalyRules: readonly HealthRule<AnomalyDetections>[] = [
+export const anomalyRules: readonly HealthRule<ServerAndClusterWideAnomalies>[] = [
   { code: "assess/OddTogether", level: "watch", explains: ["assess/OddFigure"], find: ({ together }) => together },
   { code: "assess/OddFigure", level: "watch", find: ({ alone }) => alone },
 ];

@@ -1,28 +1,28 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { Evidence } from "../../contract/model/metric";
-import { isAwaitingConfirmation } from "../../contract/logic/findings";
+import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
 import { buildSeriesId } from "../../contract/model/metric-history";
 import type {
   Finding,
   FindingCode,
   HealthLevel,
-  MemberView,
-  NodeView,
+  MemberHealthAndMetrics,
+  HostHealthAndMetrics,
   FindingSubject,
 } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import { getMostSevereLevel } from "../../contract/logic/level";
-import type { RecoveryOffer } from "../../contract/model/recovery";
+import type { RecoveryActionAvailability } from "../../contract/model/recovery";
 import { createMessage } from "../../contract/i18n/message";
-import type { PossiblyUnconfirmedProblem, HealthRule } from "../engine/api/rules";
+import type { ProblemWithOptionalUncertainty, HealthRule } from "../engine/api/rules";
 import type { Engine } from "../engine/api/engine";
-import type { EngineMember, MemberReadings, SettingFields } from "../engine/api/member";
+import type { EngineMember, MemberProbeResults, SettingFields } from "../engine/api/member";
 import type { Probes } from "../probe/probe";
 import { certificateRules } from "./certificates";
 import { suppressMaintenanceFindings, type MaintenanceByHost } from "./maintenance";
 import { capacityRules, type DailyMeansBySeries } from "./capacity-forecast";
 import { detectAnomalies, anomalyRules, type AnomalyHistory } from "./anomalies";
-import { trackDataMoveProgress } from "./move-progress";
+import { trackDataTransferProgress } from "./move-progress";
 import { lostRedundancyRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 
@@ -36,15 +36,15 @@ export interface AssessmentInput<
 > {
   readonly cluster: Cluster;
   readonly engine: Engine<F, P, S>;
-  readonly members: readonly MemberReadings<F, P>[];
+  readonly members: readonly MemberProbeResults<F, P>[];
   readonly host: Engine<HF, HP, HS>;
-  readonly hosts: readonly MemberReadings<HF, HP>[];
+  readonly hosts: readonly MemberProbeResults<HF, HP>[];
   /** The hosts in maintenance; absent means none. */
   readonly inMaintenance?: MaintenanceByHost;
   /** Metric history. If it is absent, no forecasts are made and no anomalies are detected. */
   readonly past?: AnomalyHistory & { readonly days: DailyMeansBySeries };
   /** The SSH client (built-in or system `ssh`) used for each host. */
-  readonly transports: ReadonlyMap<string, NodeView["transport"]>;
+  readonly transports: ReadonlyMap<string, HostHealthAndMetrics["transport"]>;
   readonly evidence: readonly Evidence[];
   readonly previous: Assessment | null;
   readonly cycle: number;
@@ -127,7 +127,7 @@ export function buildAssessment<
     level,
     unknowns: findings.filter((finding) => finding.level === "unknown").length,
     nodes: buildNodeViews(input, hostEntries, findings),
-    members: entries.map((entry): MemberView => ({
+    members: entries.map((entry): MemberHealthAndMetrics => ({
       ...entry,
       figures: [...entry.figures],
       // A server whose role could not be read gets the health level "unknown", even if there is no finding about it.
@@ -139,7 +139,9 @@ export function buildAssessment<
     findings: [...findings],
     setAside: [...setAside],
     balances: [...engine.balance(snapshot)],
-    ...(engine.moves && { moves: trackDataMoveProgress(engine.moves(snapshot), input.previous?.moves ?? [], takenAt) }),
+    ...(engine.moves && {
+      moves: trackDataTransferProgress(engine.moves(snapshot), input.previous?.moves ?? [], takenAt),
+    }),
     consistency: engine.consistency(snapshot),
     tolerances: [...engine.tolerance(snapshot)],
     ifGone,
@@ -183,7 +185,7 @@ function groupCoLocatedMembers(entries: readonly EngineMember[]): readonly Reado
 
 function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonly Finding[] {
   return rules.flatMap((rule) =>
-    rule.find(snapshot).map((seen: PossiblyUnconfirmedProblem): Finding => {
+    rule.find(snapshot).map((seen: ProblemWithOptionalUncertainty): Finding => {
       const facts = { ...seen.facts };
       const level = seen.level ?? rule.level;
       return {
@@ -238,15 +240,18 @@ function findPreviousFinding(previous: Assessment | null, finding: Finding): Fin
 
 function requireSecondPoll(previous: Assessment | null, finding: Finding): Finding {
   const before = findPreviousFinding(previous, finding);
-  const isNew = before === undefined || (before.level !== "critical" && !isAwaitingConfirmation(before));
+  const isNew = before === undefined || (before.level !== "critical" && !isFindingSeenOnlyOnce(before));
   return finding.level === "critical" && isNew
     ? { ...finding, level: "unknown", reason: createMessage("assess/seen-once.reason") }
     : finding;
 }
 
-function blockUntilConfirmed(offer: RecoveryOffer, findings: readonly Finding[]): RecoveryOffer {
+function blockUntilConfirmed(
+  offer: RecoveryActionAvailability,
+  findings: readonly Finding[],
+): RecoveryActionAvailability {
   const isUnconfirmed = findings.some(
-    (finding) => isAwaitingConfirmation(finding) && offer.answers.includes(finding.code),
+    (finding) => isFindingSeenOnlyOnce(finding) && offer.answers.includes(finding.code),
   );
   return isUnconfirmed
     ? { ...offer, objections: [createMessage("assess/seen-once.reason"), ...offer.objections] }
@@ -270,7 +275,7 @@ function buildNodeViews<F extends SettingFields, P extends Probes, S, HF extends
   input: AssessmentInput<F, P, S, HF, HP, HS>,
   entries: ReturnType<Engine<HF, HP, HS>["members"]>,
   findings: readonly Finding[],
-): NodeView[] {
+): HostHealthAndMetrics[] {
   const about = findings.filter(({ code, subject }) => subject.kind === "node" || code.startsWith(`${input.host.id}/`));
   return input.cluster.nodes.map(({ node, login }) => ({
     node,
@@ -287,7 +292,7 @@ function buildNodeViews<F extends SettingFields, P extends Probes, S, HF extends
 function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   snapshot: S,
-): RecoveryOffer[] {
+): RecoveryActionAvailability[] {
   return engine.recoveries.map((recovery) => {
     const targets = recovery.targets(snapshot).map(({ target, objections, relieves, bytesPerSecond }) => ({
       target,

@@ -1,6 +1,6 @@
 import type { DailyMetricMean } from "../../contract/model/metric-history";
 import type { DetectedProblem, HealthRule } from "../engine/api/rules";
-import { selectMetrics, type WatchedMetric, type ClusterMetrics } from "./watched-metrics";
+import { selectMetrics, type ServerOrHostMetric, type ClusterMetrics } from "./watched-metrics";
 
 const dayMs = 86_400_000;
 /**
@@ -61,12 +61,12 @@ function isCleanedUp(means: readonly DailyMetricMean[]): boolean {
 }
 
 /** Returns the metrics that measure how full a resource is, as a fraction from 0 to 1. */
-export function listCapacityMetrics(shown: ClusterMetrics): readonly WatchedMetric[] {
+export function listCapacityMetrics(shown: ClusterMetrics): readonly ServerOrHostMetric[] {
   return selectMetrics(shown, ({ fillsUp }) => fillsUp === true);
 }
 
 interface CapacityWarning {
-  readonly of: WatchedMetric;
+  readonly of: ServerOrHostMetric;
   readonly inMs: number;
   readonly detection: DetectedProblem;
 }

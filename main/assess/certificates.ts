@@ -1,5 +1,5 @@
 import type { HealthRule } from "../engine/api/rules";
-import type { MemberReadings, SettingFields } from "../engine/api/member";
+import type { MemberProbeResults, SettingFields } from "../engine/api/member";
 import type { Probes } from "../probe/probe";
 
 const dayMs = 86_400_000;
@@ -14,7 +14,7 @@ function isNearExpiry(leftMs: number, lifeMs: number, maxMs: number, share: numb
 }
 
 /** Expiry rules for the TLS certificates of all engines' services. */
-export const certificateRules: readonly HealthRule<readonly MemberReadings<SettingFields, Probes>[]>[] = [
+export const certificateRules: readonly HealthRule<readonly MemberProbeResults<SettingFields, Probes>[]>[] = [
   {
     code: "assess/CertificateEnds",
     level: "watch",
@@ -34,7 +34,7 @@ export const certificateRules: readonly HealthRule<readonly MemberReadings<Setti
   },
 ];
 
-function listCertificateLifetimes(members: readonly MemberReadings<SettingFields, Probes>[]) {
+function listCertificateLifetimes(members: readonly MemberProbeResults<SettingFields, Probes>[]) {
   return members.flatMap(({ memberConfig: { member }, certificates = [] }) =>
     certificates.flatMap((reading) => {
       if (reading.kind !== "value") return [];

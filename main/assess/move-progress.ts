@@ -1,4 +1,4 @@
-import type { DataMove, DataMoveProgress } from "../../contract/model/balance";
+import type { RunningDataTransfer, RunningTransferProgress } from "../../contract/model/balance";
 
 /**
  * If a data transfer's remaining bytes grow by more than this fraction of the initial amount, it is treated as a new
@@ -10,11 +10,11 @@ const newBatchShare = 0.1;
  * Estimates the remaining time of each running data transfer from its measured rate. The configured throttle is not
  * used, because it is only an upper bound.
  */
-export function trackDataMoveProgress(
-  moves: readonly DataMove[],
-  previous: readonly DataMoveProgress[],
+export function trackDataTransferProgress(
+  moves: readonly RunningDataTransfer[],
+  previous: readonly RunningTransferProgress[],
   nowMs: number,
-): DataMoveProgress[] {
+): RunningTransferProgress[] {
   return moves.map((move) => {
     const { leftBytes } = move;
     const before = previous.find(({ id }) => id === move.id);

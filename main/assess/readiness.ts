@@ -1,5 +1,5 @@
 import type { DailyMetricMean } from "../../contract/model/metric-history";
-import { listIrreplaceableMembers, type FailureImpact } from "../../contract/model/tolerance";
+import { listSinglePointsOfFailure, type FailureImpact } from "../../contract/model/tolerance";
 import type { HealthRule } from "../engine/api/rules";
 
 /**
@@ -9,7 +9,7 @@ import type { HealthRule } from "../engine/api/rules";
 const maxRestartFraction = 0.1;
 const minDayCoverage = 0.5;
 
-export interface LostRedundancyInput {
+export interface RedundancyLossRuleInput {
   readonly now: readonly FailureImpact[];
   /**
    * The impact of losing each server, as predicted at the previous poll. It is needed because a missing failover
@@ -24,7 +24,7 @@ export interface LostRedundancyInput {
  * Detects redundancy that was lost since yesterday without any failure, such as a replica that was removed, paused or
  * excluded from failover.
  */
-export const lostRedundancyRules: readonly HealthRule<LostRedundancyInput>[] = [
+export const lostRedundancyRules: readonly HealthRule<RedundancyLossRuleInput>[] = [
   {
     code: "assess/NoSuccessor",
     level: "watch",
@@ -32,7 +32,9 @@ export const lostRedundancyRules: readonly HealthRule<LostRedundancyInput>[] = [
       const yesterday = days.find(({ daysAgo }) => daysAgo === 1);
       if (yesterday === undefined || yesterday.coverage < minDayCoverage || yesterday.mean > maxRestartFraction)
         return [];
-      const names = listIrreplaceableMembers(now).filter((member) => listIrreplaceableMembers(before).includes(member));
+      const names = listSinglePointsOfFailure(now).filter((member) =>
+        listSinglePointsOfFailure(before).includes(member),
+      );
       return names.length === 0
         ? []
         : [{ subject: { kind: "cluster" }, facts: { members: names.join(", ") }, evidence: [] }];

@@ -4,7 +4,7 @@ import {
   listThroughputMetrics,
   throughputWindowMinutes,
   appendMetricSamples,
-  type PolledMetrics,
+  type ClusterMetricsWithEvidence,
 } from "./watched-metrics";
 
 /**
@@ -19,7 +19,10 @@ const maxBaselineFraction = 0.25;
  * because a failover only moves traffic between servers. Nothing is reported if any server lacks a recent rate or a
  * known normal rate.
  */
-export function findThroughputDrops(now: PolledMetrics, { usual, last }: AnomalyHistory): readonly DetectedProblem[] {
+export function findThroughputDrops(
+  now: ClusterMetricsWithEvidence,
+  { usual, last }: AnomalyHistory,
+): readonly DetectedProblem[] {
   const all = listThroughputMetrics(now).filter(({ figure }) => figure.state !== "none");
   const [first] = all;
   if (first === undefined || all.some(({ series }) => usual.get(series) == null)) return [];

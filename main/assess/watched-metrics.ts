@@ -16,12 +16,12 @@ export interface ClusterMetrics {
   readonly nodes: readonly { readonly node: string; readonly figures: readonly NamedMetric[] }[];
 }
 
-export interface PolledMetrics extends ClusterMetrics {
+export interface ClusterMetricsWithEvidence extends ClusterMetrics {
   readonly evidence: readonly Evidence[];
 }
 
 /** One metric of one server or host. */
-export interface WatchedMetric {
+export interface ServerOrHostMetric {
   readonly series: string;
   readonly name: string;
   readonly figure: ObservedMetric;
@@ -37,24 +37,24 @@ export interface WatchedMetric {
 }
 
 /** Returns the metrics that are checked for unusually high values, which are those that define an anomaly threshold. */
-export function listAnomalyCheckedMetrics(shown: ClusterMetrics): readonly WatchedMetric[] {
+export function listAnomalyCheckedMetrics(shown: ClusterMetrics): readonly ServerOrHostMetric[] {
   return selectMetrics(shown, ({ notableRise }) => notableRise !== undefined);
 }
 
 /** Returns each server's throughput metric, which is checked for unusually low values. */
-export function listThroughputMetrics({ members }: ClusterMetrics): readonly WatchedMetric[] {
+export function listThroughputMetrics({ members }: ClusterMetrics): readonly ServerOrHostMetric[] {
   return selectMetrics({ members, nodes: [] }, ({ name }) => /\/figure\.(?:commandRate|requests|messages)$/.test(name));
 }
 
 export function selectMetrics(
   { members, nodes }: ClusterMetrics,
   isMarked: (figure: NamedMetric) => boolean,
-): readonly WatchedMetric[] {
+): readonly ServerOrHostMetric[] {
   const toWatchedMetrics = (
     kind: "member" | "node",
     figures: readonly NamedMetric[],
-    owner: Pick<WatchedMetric, "who" | "subject" | "node" | "kind">,
-  ): readonly WatchedMetric[] =>
+    owner: Pick<ServerOrHostMetric, "who" | "subject" | "node" | "kind">,
+  ): readonly ServerOrHostMetric[] =>
     figures.filter(isMarked).map(({ name, figure, notableRise = 0 }) => ({
       series: buildSeriesId({ kind, name: owner.who, figure: name }),
       name,
@@ -96,7 +96,7 @@ const maxSampleGapMs = 600_000;
  * Adds the current poll's values to each metric's recent samples. If a metric could not be read in this poll, its
  * earlier samples are discarded. A cached value that appears in several polls is added only once.
  */
-export function appendMetricSamples(before: RecentMetricSamples, now: PolledMetrics): RecentMetricSamples {
+export function appendMetricSamples(before: RecentMetricSamples, now: ClusterMetricsWithEvidence): RecentMetricSamples {
   const takenAt = new Map(now.evidence.map((one) => [one.id, one.takenAt]));
   const last = new Map<string, readonly MetricSample[]>();
   for (const { series, figure } of listAnomalyCheckedMetrics(now)) {

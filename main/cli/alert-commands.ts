@@ -16,9 +16,9 @@ import {
   rejectInvalidValue,
   type CommandContext,
 } from "./context";
-import type { CoreCommand, OptionName, Options } from "./definition";
+import type { CliCommandRequiringCore, OptionName, Options } from "./definition";
 import { parseDurationMs } from "./duration";
-import { toJsonMessage } from "./output";
+import { addTranslatedText } from "./output";
 
 const channelOptions: readonly OptionName[] = [
   ...(["url", "key", "proxy", "from", "to"] as const),
@@ -80,7 +80,7 @@ export function describeChannelFailure(
   return `${translate(createMessage("alerts/status.failing", { name: channel.name, count }))}: ${translate(failure.reason)}`;
 }
 
-export const alertCommands: readonly CoreCommand[] = [
+export const alertCommands: readonly CliCommandRequiringCore[] = [
   {
     name: "alerts",
     arguments: "",
@@ -93,8 +93,8 @@ export const alertCommands: readonly CoreCommand[] = [
         ...channel,
         queuedCount,
         lastDeliveredAt,
-        failure: failure && { at: failure.at, reason: toJsonMessage(context, failure.reason) },
-        dropped: dropped.map((one) => ({ ...one, reason: toJsonMessage(context, one.reason) })),
+        failure: failure && { at: failure.at, reason: addTranslatedText(context, failure.reason) },
+        dropped: dropped.map((one) => ({ ...one, reason: addTranslatedText(context, one.reason) })),
       }));
       context.data({ channels });
       for (const status of statuses) printStatus(context, status);
@@ -141,7 +141,7 @@ export const alertCommands: readonly CoreCommand[] = [
     access: "read",
     run: async (context, [name = ""]) => {
       const { problem } = await sendCoreRequest(context, "alerts:test", { name });
-      context.data({ isDelivered: problem === null, problem: problem && toJsonMessage(context, problem) });
+      context.data({ isDelivered: problem === null, problem: problem && addTranslatedText(context, problem) });
       context.deps.out(context.translate(problem ?? createMessage("alerts/test-delivered", { name })));
       return problem === null ? 0 : 2;
     },

@@ -3,7 +3,7 @@ import type { Plan, RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { sendCoreRequest, failCommand, UsageError, type CommandContext } from "./context";
 import type { OptionName, Options } from "./definition";
-import { toJsonMessage, toOneLine } from "./output";
+import { addTranslatedText, toOneLine } from "./output";
 import { findClusterRecoveryBlockers } from "./read-runs";
 import {
   formatRunHeadline,
@@ -30,9 +30,13 @@ export function checkApprovalOptions(options: Options): void {
 }
 
 /** Prints why the plan was refused and returns the exit code for "no command was sent". */
-export function reportRefusal(context: CommandContext, reasons: readonly Message[], plan: Plan | null = null): number {
+export function printPlanRefusalReasons(
+  context: CommandContext,
+  reasons: readonly Message[],
+  plan: Plan | null = null,
+): number {
   const { deps, translate } = context;
-  const blockers = reasons.map((one) => toJsonMessage(context, one));
+  const blockers = reasons.map((one) => addTranslatedText(context, one));
   context.data({ outcome: "refused", plan: plan && toPlanJson(context, plan), run: null, blockers });
   deps.out(translate(createMessage("cli/refused")));
   for (const line of blockers.flatMap(({ text }) => text.split("\n"))) deps.out(`  ${line}`);
@@ -48,22 +52,24 @@ export async function approveAndRunPlan(
 ): Promise<number> {
   const { deps, translate, isJson } = context;
   if (!reply.ok)
-    return reply.kind === "refused" ? reportRefusal(context, [reply.sentence]) : failCommand(context, reply.sentence);
-  if (reply.value.state === "refused") return reportRefusal(context, reply.value.objections);
+    return reply.kind === "refused"
+      ? printPlanRefusalReasons(context, [reply.sentence])
+      : failCommand(context, reply.sentence);
+  if (reply.value.state === "refused") return printPlanRefusalReasons(context, reply.value.objections);
   const { plan } = reply.value;
   const blockers = await findClusterRecoveryBlockers(context, plan.clusterId, plan.undoes);
-  if (blockers.length > 0 && !options["dry-run"]) return reportRefusal(context, blockers, plan);
+  if (blockers.length > 0 && !options["dry-run"]) return printPlanRefusalReasons(context, blockers, plan);
   // With --json, standard output is reserved for the result, so the plan is shown on standard error.
   const show = isJson ? deps.err : deps.out;
   if (!(isJson && options["dry-run"])) formatPlan(translate, plan, cluster).forEach((line) => show(line));
   if (options["dry-run"]) {
-    if (blockers.length > 0) return reportRefusal(context, blockers, plan);
+    if (blockers.length > 0) return printPlanRefusalReasons(context, blockers, plan);
     context.data({ outcome: "planned", plan: toPlanJson(context, plan), run: null, blockers: [] });
     deps.out(translate(createMessage("cli/dry-run", { fingerprint: plan.fingerprint })));
     return 0;
   }
   const typed = await getConfirmation(context, plan, options);
-  if (typeof typed !== "string") return reportRefusal(context, [typed], plan);
+  if (typeof typed !== "string") return printPlanRefusalReasons(context, [typed], plan);
 
   const follower = followRuns(context, plan, show);
   try {
@@ -76,7 +82,7 @@ export async function approveAndRunPlan(
     });
     if (!started.ok)
       return started.kind === "refused" || started.kind === "not-found"
-        ? reportRefusal(context, [started.sentence], plan)
+        ? printPlanRefusalReasons(context, [started.sentence], plan)
         : failCommand(context, started.sentence);
     const run = await follower.waitForEnd(started.value);
     context.data({ outcome: run.state, plan: toPlanJson(context, plan), run: toRunJson(context, run), blockers: [] });

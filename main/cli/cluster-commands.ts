@@ -8,12 +8,12 @@ import type { SettingValue } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import type { MemberSetting, SettingsChange } from "../../contract/model/settings";
 import { sendCoreRequest, parseChoice, rejectInvalidValue, resolveClusterId, failCommand, UsageError } from "./context";
-import type { CoreCommand } from "./definition";
-import { toJsonMessage } from "./output";
+import type { CliCommandRequiringCore } from "./definition";
+import { addTranslatedText } from "./output";
 
 /** The `list` command, which prints the saved clusters. Like the other commands in this file, it changes no server. */
 
-export const listCommand: CoreCommand = {
+export const listClustersCommand: CliCommandRequiringCore = {
   name: "list",
   arguments: "",
   options: ["damage-seen"],
@@ -47,7 +47,7 @@ function parseSetting(field: MemberSetting | undefined, text: string): SettingVa
   return field?.kind === "flag" && /^(true|false)$/.test(text) ? text === "true" : text;
 }
 
-export const settingsCommand: CoreCommand = {
+export const settingsCommand: CliCommandRequiringCore = {
   name: "settings",
   arguments: "<cluster> [member] [name=value...]",
   options: ["as-found"],
@@ -97,7 +97,7 @@ function parseNoticeSeconds(value: string): number {
   );
 }
 
-export const autoRecoveryCommand: CoreCommand = {
+export const autoRecoveryCommand: CliCommandRequiringCore = {
   name: "automatic",
   arguments: "<cluster> [kind=mode...]",
   options: [],
@@ -130,7 +130,7 @@ export const autoRecoveryCommand: CoreCommand = {
  * without a GUI, this is how an operator leaves read-only mode, which Evenkeel enters if the preferences file is
  * corrupt.
  */
-export const preferencesCommand: CoreCommand = {
+export const preferencesCommand: CliCommandRequiringCore = {
   name: "preferences",
   arguments: "[name=value...]",
   options: [],
@@ -152,7 +152,7 @@ export const preferencesCommand: CoreCommand = {
   },
 };
 
-export const certificatesCommand: CoreCommand = {
+export const certificatesCommand: CliCommandRequiringCore = {
   name: "certificates",
   arguments: "<cluster>",
   options: ["accept-certificate", "reason"],
@@ -177,7 +177,7 @@ export const certificatesCommand: CoreCommand = {
         ? seen
         : await sendCoreRequest(context, "certificates:accept", { clusterId, typed: name, reason, accepted });
     context.data({
-      certificates: now.map((one) => ({ ...one, problem: one.problem && toJsonMessage(context, one.problem) })),
+      certificates: now.map((one) => ({ ...one, problem: one.problem && addTranslatedText(context, one.problem) })),
     });
     for (const { member, service, target, known, presented, problem } of now) {
       const shown = presented ?? known;
@@ -198,7 +198,7 @@ export const certificatesCommand: CoreCommand = {
   },
 };
 
-export const renameCommand: CoreCommand = {
+export const renameCommand: CliCommandRequiringCore = {
   name: "rename",
   arguments: "<cluster> <name>",
   options: [],
@@ -211,7 +211,7 @@ export const renameCommand: CoreCommand = {
   },
 };
 
-export const removeCommand: CoreCommand = {
+export const removeCommand: CliCommandRequiringCore = {
   name: "remove",
   arguments: "<cluster>",
   options: [],

@@ -15,7 +15,7 @@ import {
   type CommandDeps,
   type CommandOutput,
 } from "./context";
-import type { FileDialogPaths, CoreCommand, Options } from "./definition";
+import type { FileDialogPaths, CliCommandRequiringCore, Options } from "./definition";
 import { createOutput } from "./output";
 import { findCommand, parseCommandLine, splitArguments, type SplitArguments } from "./parse";
 import { createPromptHandler } from "./prompts";
@@ -65,7 +65,7 @@ function reportFailure(output: CommandOutput, { positionals }: SplitArguments, e
 
 async function runWithCore(
   output: CommandOutput,
-  command: CoreCommand,
+  command: CliCommandRequiringCore,
   args: readonly string[],
   options: Options,
 ): Promise<number> {
@@ -90,7 +90,7 @@ async function runWithCore(
 
 async function openCore(
   output: CommandOutput,
-  command: CoreCommand,
+  command: CliCommandRequiringCore,
   options: Options,
   directory: string,
   files: FileDialogPaths,

@@ -116,7 +116,7 @@ type CommandHandler<C> = (context: C, args: readonly string[], options: Options)
  */
 export type CommandAccessMode = "read" | "watch" | "recover" | "plan";
 
-export interface CoreCommand extends CommandHelp {
+export interface CliCommandRequiringCore extends CommandHelp {
   readonly access: CommandAccessMode;
   /**
    * Set if the command may create a new data directory. Other commands fail if the `--data` directory does not exist.
@@ -141,4 +141,4 @@ export interface StandaloneCommand extends CommandHelp {
   readonly run: CommandHandler<CommandOutput>;
 }
 
-export type CommandDefinition = CoreCommand | StandaloneCommand;
+export type CommandDefinition = CliCommandRequiringCore | StandaloneCommand;

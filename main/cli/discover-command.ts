@@ -3,15 +3,15 @@ import type {
   AddressToHostMap,
   Discovery,
   DiscoveryProgress,
-  MemberChange,
-  ServiceAccess,
+  RediscoveredMemberDiff,
+  ServiceLoginCredentials,
 } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import { sendCoreRequest, resolveClusterId, failCommand, type CommandContext } from "./context";
-import type { CoreCommand, Options } from "./definition";
-import { toJsonMessage } from "./output";
+import type { CliCommandRequiringCore, Options } from "./definition";
+import { addTranslatedText } from "./output";
 
-export const discoverCommand: CoreCommand = {
+export const discoverCommand: CliCommandRequiringCore = {
   name: "discover",
   arguments: "<cluster>",
   options: ["add", "remove", "user", "host-for", "service-user", "client-cert", "client-key", "dry-run"],
@@ -20,7 +20,7 @@ export const discoverCommand: CoreCommand = {
   run: (context, [name = ""], options) => rediscoverCluster(context, name, options),
 };
 
-export function toServiceAccess(options: Options): ServiceAccess {
+export function readServiceCredentialsFromOptions(options: Options): ServiceLoginCredentials {
   const { "service-user": user = "", "client-cert": certFile = "", "client-key": keyFile = "" } = options;
   return { user, certFile, keyFile };
 }
@@ -31,7 +31,7 @@ export function toServiceAccess(options: Options): ServiceAccess {
 async function rediscoverCluster(context: CommandContext, name: string, options: Options): Promise<number> {
   const { deps, translate } = context;
   const { add = [], remove = [], user, "dry-run": isDryRun = false } = options;
-  const service = toServiceAccess(options);
+  const service = readServiceCredentialsFromOptions(options);
   const discoveryId = randomUUID();
   const addressHosts = parseAddressHostPairs(context, options["host-for"] ?? []);
   printAttemptedHosts(context, discoveryId);
@@ -45,7 +45,7 @@ async function rediscoverCluster(context: CommandContext, name: string, options:
   printDiscoveryProblems(context, found);
   const hasChanges = remove.length > 0 || found.changes.some(({ kind }) => kind === "added" || kind === "updated");
   if (!isDryRun) await sendCoreRequest(context, "discovery:apply", { discoveryId, remove: [...remove] });
-  const problems = found.problems.map((one) => toJsonMessage(context, one));
+  const problems = found.problems.map((one) => addTranslatedText(context, one));
   context.data({ changes: found.changes, removed: remove, problems, isApplied: !isDryRun });
   for (const change of found.changes) printChange(context, change, remove.includes(change.member));
   const outcome = isDryRun ? "discover/dry-run" : hasChanges ? "discover/saved" : "discover/up-to-date";
@@ -57,7 +57,7 @@ async function rediscoverCluster(context: CommandContext, name: string, options:
 
 function printChange(
   { deps, translate }: CommandContext,
-  { member, kind, settings }: MemberChange,
+  { member, kind, settings }: RediscoveredMemberDiff,
   isRemoved: boolean,
 ): void {
   deps.out(translate(createMessage(`discover/change.${isRemoved ? "removed" : kind}`, { member })));

@@ -2,15 +2,15 @@ import {
   countPreflightResults,
   groupPreflightBlockers,
   listTargetsPassingPreflight,
-  type PreflightRecovery,
+  type RecoveryActionPreflightResult,
 } from "../../contract/model/preflight";
 import { createMessage } from "../../contract/i18n/message";
 import { readPasswordFile } from "../core/credentials/password-file";
 import { sendCoreRequest, resolveClusterId, type CommandContext } from "./context";
-import type { CoreCommand } from "./definition";
-import { toJsonMessage } from "./output";
+import type { CliCommandRequiringCore } from "./definition";
+import { addTranslatedText } from "./output";
 
-export const doctorCommand: CoreCommand = {
+export const doctorCommand: CliCommandRequiringCore = {
   name: "doctor",
   arguments: "<cluster>",
   options: [],
@@ -39,16 +39,16 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
   context.data({
     status,
     cluster: preflight.name,
-    problems: problems.map((one) => toJsonMessage(context, one)),
+    problems: problems.map((one) => addTranslatedText(context, one)),
     recoveries: preflight.recoveries.map((recovery) => ({
       action: recovery.action,
       status: recovery.status,
       targets: listTargetsPassingPreflight(recovery),
       blockers: groupPreflightBlockers(recovery).map(({ blocker, targets }) => ({
-        ...toJsonMessage(context, blocker),
+        ...addTranslatedText(context, blocker),
         targets,
       })),
-      reasons: recovery.reasons.map((one) => toJsonMessage(context, one)),
+      reasons: recovery.reasons.map((one) => addTranslatedText(context, one)),
     })),
   });
   deps.out(
@@ -74,7 +74,7 @@ export async function printPreflightSummary(context: CommandContext, clusterId: 
     deps.err(line);
 }
 
-function formatRecovery({ translate }: CommandContext, recovery: PreflightRecovery): readonly string[] {
+function formatRecovery({ translate }: CommandContext, recovery: RecoveryActionPreflightResult): readonly string[] {
   const { action, status, checks, reasons } = recovery;
   const working = listTargetsPassingPreflight(recovery);
   const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [translate(scenario)])));

@@ -6,7 +6,7 @@ import {
   type ImportColumnMapping,
   type ImportProblem,
 } from "../../contract/model/hosts";
-import { loginSchema, type Login, type LoginChange, type Transport } from "../../contract/model/inventory";
+import { loginSchema, type Login, type SshLoginUpdate, type SshClientType } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
 import {
@@ -18,21 +18,25 @@ import {
   CommandAborted,
   type CommandContext,
 } from "./context";
-import type { CoreCommand } from "./definition";
+import type { CliCommandRequiringCore } from "./definition";
 import { describeImportFormat, formatImportDiff } from "./import-diff";
 import {
   parseAddressHostPairs,
   printAttemptedHosts,
   printDiscoveryProblems,
-  toServiceAccess,
+  readServiceCredentialsFromOptions,
 } from "./discover-command";
 import { printPreflightSummary } from "./doctor-command";
-import { toJsonMessage } from "./output";
+import { addTranslatedText } from "./output";
 
 /** Maps the values of `--transport` to the stored transport names. */
-const transportsByOption: Readonly<Record<string, Transport>> = { auto: "auto", builtin: "built-in", system: "system" };
+const transportsByOption: Readonly<Record<string, SshClientType>> = {
+  auto: "auto",
+  builtin: "built-in",
+  system: "system",
+};
 
-export const addCommand: CoreCommand = {
+export const addHostCliCommand: CliCommandRequiringCore = {
   name: "add",
   arguments: "<host>",
   options: ["name", "user", "port", "transport", "host-for", "service-user", "client-cert", "client-key"],
@@ -52,7 +56,7 @@ export const addCommand: CoreCommand = {
     const addressHosts = parseAddressHostPairs(context, options["host-for"] ?? []);
     const discoveryId = randomUUID();
     printAttemptedHosts(context, discoveryId);
-    const service = toServiceAccess(options);
+    const service = readServiceCredentialsFromOptions(options);
     const found = await sendCoreRequest(context, "discovery:start", { discoveryId, login, service, addressHosts });
     printDiscoveryProblems(context, found);
     // Fail if discovery found no cluster. Report the first discovery error, such as a service that could not be
@@ -67,7 +71,7 @@ export const addCommand: CoreCommand = {
       added.push({ clusterId, name: kept, engine: cluster.engine, members });
       deps.out(translate(createMessage("cli/added", { name: kept, members: members.join(", ") })));
     }
-    context.data({ clusters: added, problems: found.problems.map((one) => toJsonMessage(context, one)) });
+    context.data({ clusters: added, problems: found.problems.map((one) => addTranslatedText(context, one)) });
     const count = found.problems.length;
     if (count > 0) deps.out(translate(createMessage("cli/added-in-part", { count })));
     for (const { clusterId } of added) await printPreflightSummary(context, clusterId);
@@ -75,7 +79,7 @@ export const addCommand: CoreCommand = {
   },
 };
 
-function parseTransport({ deps, translate }: CommandContext, name: string): Transport {
+function parseTransport({ deps, translate }: CommandContext, name: string): SshClientType {
   const transport = Object.hasOwn(transportsByOption, name) ? transportsByOption[name] : undefined;
   if (transport !== undefined) return transport;
   deps.err(translate(createMessage("cli/transport-unknown", { transport: name })));
@@ -92,7 +96,7 @@ function parsePort({ deps, translate }: CommandContext, port: string): number {
  * Lists SSH logins and optionally changes them for one host or all hosts. An empty value restores the ssh_config
  * default.
  */
-export const loginCommand: CoreCommand = {
+export const loginCommand: CliCommandRequiringCore = {
   name: "login",
   arguments: "<cluster> [host]",
   options: ["user", "port", "transport"],
@@ -100,7 +104,7 @@ export const loginCommand: CoreCommand = {
   access: "read",
   run: async (context, [name = "", host], { user, port, transport }) => {
     const clusterId = await resolveClusterId(context, name);
-    const change: LoginChange = {
+    const change: SshLoginUpdate = {
       ...(user !== undefined && { user: user === "" ? null : user }),
       ...(port !== undefined && { port: port === "" ? null : parsePort(context, port) }),
       ...(transport !== undefined && { transport: parseTransport(context, transport) }),
@@ -134,7 +138,7 @@ function parseColumnChoice(text: string): ImportColumnMapping {
   return { column, meaning: parseChoice("--column", meaning, hostImportColumnTypes) };
 }
 
-export const importCommand: CoreCommand = {
+export const importCommand: CliCommandRequiringCore = {
   name: "import",
   arguments: "<file>",
   options: ["as", "column", "accept"],
@@ -168,7 +172,11 @@ export const importCommand: CoreCommand = {
     // Print the detected file format last and to standard error, because scripts parse the import diff on standard
     // output.
     for (const line of describeImportFormat(preview, translate)) deps.err(line);
-    const describe = ({ file, line, what }: ImportProblem): object => ({ file, line, ...toJsonMessage(context, what) });
+    const describe = ({ file, line, what }: ImportProblem): object => ({
+      file,
+      line,
+      ...addTranslatedText(context, what),
+    });
     context.data({
       ...{ format: preview.format, isApplied, removed, unchangedCount },
       encoding: preview.encoding,

@@ -2,7 +2,7 @@
 import { createElectronClient } from "../core/ipc/electron-client";
 import type { MessageToCore } from "../core/ipc/process-protocol";
 import { findDataDirectory } from "../store/data-directory";
-import { openRelayedStreams, watchStreamErrors } from "./output-relay";
+import { openStreamsToParentProcess, watchStreamErrors } from "./output-relay";
 import { allowsColour, openErrorOutput, openPromptInput, trapSignals } from "./terminal";
 import { version } from "../../package.json";
 
@@ -10,7 +10,9 @@ import { version } from "../../package.json";
 const port = process.parentPort as typeof process.parentPort | undefined;
 const relay = process.env.EVENKEEL_RELAY ?? "";
 const { stdout, stderr, flush } =
-  port !== undefined && relay !== "" ? openRelayedStreams(port) : watchStreamErrors(process.stdout, openErrorOutput());
+  port !== undefined && relay !== ""
+    ? openStreamsToParentProcess(port)
+    : watchStreamErrors(process.stdout, openErrorOutput());
 
 /**
  * Reports an uncaught error and exits with code 3 (UNKNOWN). Node's default code, 1, would mean WARNING to a monitoring

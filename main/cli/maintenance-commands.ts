@@ -1,9 +1,13 @@
-import { assessHostStop, getHostStopVerdict, type HostStopVerdict } from "../../contract/logic/host-stop";
+import {
+  assessHostShutdownImpact,
+  getHostShutdownSafety,
+  type HostShutdownSafety,
+} from "../../contract/logic/host-stop";
 import { createMessage } from "../../contract/i18n/message";
 import { sendCoreRequest, fetchFreshAssessment, failCommand, UsageError } from "./context";
-import type { CoreCommand } from "./definition";
+import type { CliCommandRequiringCore } from "./definition";
 import { parseDurationMs } from "./duration";
-import { toJsonMessage } from "./output";
+import { addTranslatedText } from "./output";
 import { nagiosStatusNames } from "./status-commands";
 import { suggestCorrections } from "./suggest";
 
@@ -11,7 +15,7 @@ import { suggestCorrections } from "./suggest";
  * Maps each result of `may-stop` to a Nagios-style exit code. Code 1 means that action is needed before or right after
  * stopping the host.
  */
-const verdictExitCodes: Readonly<Record<HostStopVerdict, number>> = {
+const verdictExitCodes: Readonly<Record<HostShutdownSafety, number>> = {
   ok: 0,
   after: 1,
   watch: 1,
@@ -21,7 +25,7 @@ const verdictExitCodes: Readonly<Record<HostStopVerdict, number>> = {
 const maxMaintenanceDays = 30;
 
 /** Reports whether a host can be stopped safely. Intended for scripts that reboot hosts one at a time. */
-export const mayStopCommand: CoreCommand = {
+export const hostSafeToStopCommand: CliCommandRequiringCore = {
   name: "may-stop",
   arguments: "<host>",
   options: [],
@@ -44,8 +48,8 @@ export const mayStopCommand: CoreCommand = {
         ...suggestCorrections(node, hosts),
       );
     }
-    const stops = assessHostStop(assessments, node, Math.max(...assessments.map(({ takenAt }) => takenAt)));
-    const verdict = getHostStopVerdict(stops);
+    const stops = assessHostShutdownImpact(assessments, node, Math.max(...assessments.map(({ takenAt }) => takenAt)));
+    const verdict = getHostShutdownSafety(stops);
     const status = nagiosStatusNames[verdictExitCodes[verdict]] ?? "";
     context.data({
       status,
@@ -56,7 +60,7 @@ export const mayStopCommand: CoreCommand = {
         members: members.map(({ member, level, outcome }) => ({
           member,
           level,
-          outcome: toJsonMessage(context, outcome),
+          outcome: addTranslatedText(context, outcome),
         })),
       })),
     });
@@ -72,7 +76,7 @@ export const mayStopCommand: CoreCommand = {
   },
 };
 
-export const maintenanceCommand: CoreCommand = {
+export const maintenanceCommand: CliCommandRequiringCore = {
   name: "maintenance",
   arguments: "[host]",
   options: ["for", "reason", "end"],

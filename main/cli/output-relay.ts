@@ -37,7 +37,7 @@ export function watchStreamErrors(stdout: Writable, stderr: Writable): OutputStr
  * on Windows, a utility process has no output handles, and with `stdio: "pipe"` Electron discards unread output when
  * the process exits.
  */
-export function openRelayedStreams(port: typeof process.parentPort): OutputStreams {
+export function openStreamsToParentProcess(port: typeof process.parentPort): OutputStreams {
   const send = (request: OutputRelayRequest): void => port.postMessage(request);
   const open = (stream: "stdout" | "stderr"): Writable =>
     new Writable({

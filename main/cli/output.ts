@@ -63,16 +63,16 @@ function encodeJson(value: unknown): string {
   });
 }
 
-export interface JsonMessage extends Message {
+export interface MessageWithTranslatedText extends Message {
   readonly text: string;
 }
 
 /** Converts a message for `--json` output: `code` and `facts` are for scripts, and `text` is for display. */
-export function toJsonMessage({ translate }: CommandOutput, one: Message): JsonMessage {
+export function addTranslatedText({ translate }: CommandOutput, one: Message): MessageWithTranslatedText {
   return { code: one.code, facts: one.facts, text: translate(one) };
 }
 
-export function hasMessage(code: string): boolean {
+export function isKnownMessageCode(code: string): boolean {
   return Object.hasOwn(catalogues.en, code);
 }
 

@@ -9,7 +9,7 @@ import {
   type OptionName,
   type Options,
 } from "./definition";
-import { hasMessage, measureTerminalWidth } from "./output";
+import { isKnownMessageCode, measureTerminalWidth } from "./output";
 import { suggestCorrections } from "./suggest";
 
 export type ParsedCommandLine =
@@ -156,7 +156,7 @@ function buildProgram(
     const [head = "", tail] = name.split(" ");
     const parent = (tail === undefined ? undefined : commands.get(head)) ?? program;
     const key = name.replace(" ", ".");
-    const details = hasMessage(`cli/details.${key}`) ? `\n${text(`cli/details.${key}`)}\n` : "";
+    const details = isKnownMessageCode(`cli/details.${key}`) ? `\n${text(`cli/details.${key}`)}\n` : "";
     const operands = definition.arguments.toUpperCase().replaceAll(/[<>]/g, "");
     const switches = operands === "" && options.length === 1 ? `[--${options.join()}]` : "[OPTIONS]";
     const command = parent

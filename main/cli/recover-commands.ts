@@ -1,16 +1,16 @@
 import type { Assessment } from "../../contract/model/assessment";
-import type { RecoveryOffer } from "../../contract/model/recovery";
+import type { RecoveryActionAvailability } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import {
   approvalOptions,
   approveAndRunPlan,
   checkApprovalOptions,
-  reportRefusal,
+  printPlanRefusalReasons,
   requireWritableJournal,
 } from "./approve-plan";
 import { fetchFreshAssessment, failCommand, rejectInvalidValue, UsageError, type CommandContext } from "./context";
-import type { CoreCommand, Options } from "./definition";
-import { printTable, toJsonMessage } from "./output";
+import type { CliCommandRequiringCore, Options } from "./definition";
+import { printTable, addTranslatedText } from "./output";
 import { findClusterRecoveryBlockers } from "./read-runs";
 import { stripEnginePrefix } from "./run-text";
 import { suggestCorrections } from "./suggest";
@@ -26,9 +26,9 @@ const shortcutActions = {
 type Shortcut = keyof typeof shortcutActions;
 
 export function findFailoverOrSwitchover(
-  offers: readonly RecoveryOffer[],
+  offers: readonly RecoveryActionAvailability[],
   shortcut: Shortcut,
-): RecoveryOffer | undefined {
+): RecoveryActionAvailability | undefined {
   return shortcutActions[shortcut]
     .flatMap((name) => offers.filter(({ action }) => stripEnginePrefix(action) === name))
     .find(({ risk }) => shortcut === "failover" || risk !== "R3");
@@ -39,7 +39,10 @@ export function findFailoverOrSwitchover(
  * several targets are available, it throws UsageError, unless `canChooseBest` is set and they would all replace the
  * same leader. In that case it picks the best target.
  */
-export function chooseRecoveryTarget(offer: RecoveryOffer, canChooseBest: boolean): string | readonly Message[] {
+export function chooseRecoveryTarget(
+  offer: RecoveryActionAvailability,
+  canChooseBest: boolean,
+): string | readonly Message[] {
   if (offer.objections.length > 0) return offer.objections;
   const possible = offer.targets.filter(({ objections }) => objections.length === 0);
   const [best] = possible;
@@ -58,7 +61,7 @@ async function recover(
   context: CommandContext,
   [cluster = "", target]: readonly (string | undefined)[],
   options: Options,
-  findOffer: (assessment: Assessment) => RecoveryOffer,
+  findOffer: (assessment: Assessment) => RecoveryActionAvailability,
   isShortcut: boolean,
 ): Promise<number> {
   checkApprovalOptions(options);
@@ -68,21 +71,21 @@ async function recover(
   const skipsPrompt = options.yes === true || options.confirm !== undefined;
   const chosen =
     target ?? chooseRecoveryTarget(offer, isShortcut && (!skipsPrompt || options.fingerprint !== undefined));
-  if (typeof chosen !== "string") return reportRefusal(context, chosen);
+  if (typeof chosen !== "string") return printPlanRefusalReasons(context, chosen);
   const { clusterId, name } = assessment;
   const { command } = options;
   const planRequest = { clusterId, action: offer.action, target: chosen, ...(command !== undefined && { command }) };
   const reply = await context.core.handle("recovery:plan", planRequest);
   const targets = offer.targets.map((one) => one.target);
   if (reply.ok && reply.value.state === "refused" && targets.length > 0 && !targets.includes(chosen))
-    return reportRefusal(context, [
+    return printPlanRefusalReasons(context, [
       ...reply.value.objections,
       createMessage("cli/targets", { targets: targets.join(", ") }),
     ]);
   return approveAndRunPlan(context, name, reply, options);
 }
 
-function defineShortcutCommand(name: Shortcut, examples: readonly string[]): CoreCommand {
+function defineShortcutCommand(name: Shortcut, examples: readonly string[]): CliCommandRequiringCore {
   return {
     name,
     arguments: "<cluster> [target]",
@@ -91,7 +94,7 @@ function defineShortcutCommand(name: Shortcut, examples: readonly string[]): Cor
     access: "recover",
     promptsForSecrets: true,
     run: (context, args, options) => {
-      const findOffer = ({ recoveries, name: cluster }: Assessment): RecoveryOffer =>
+      const findOffer = ({ recoveries, name: cluster }: Assessment): RecoveryActionAvailability =>
         findFailoverOrSwitchover(recoveries, name) ??
         failCommand(context, createMessage("cli/no-shortcut", { shortcut: name, cluster }));
       return recover(context, args, options, findOffer, true);
@@ -105,7 +108,7 @@ export const failoverCommand = defineShortcutCommand("failover", [
 ]);
 export const switchoverCommand = defineShortcutCommand("switchover", ["switchover orders db-2"]);
 
-export const recoverCommand: CoreCommand = {
+export const recoverCommand: CliCommandRequiringCore = {
   name: "recover",
   arguments: "<cluster> <action> [target]",
   options: [...approvalOptions, "command"],
@@ -117,7 +120,7 @@ export const recoverCommand: CoreCommand = {
   access: "recover",
   promptsForSecrets: true,
   run: (context, [cluster, action = "", target], options) => {
-    const findOffer = ({ recoveries, name }: Assessment): RecoveryOffer => {
+    const findOffer = ({ recoveries, name }: Assessment): RecoveryActionAvailability => {
       const offer = recoveries.find((one) => one.action === action || stripEnginePrefix(one.action) === action);
       if (offer !== undefined) return offer;
       const names = recoveries.map((one) => stripEnginePrefix(one.action));
@@ -129,7 +132,7 @@ export const recoverCommand: CoreCommand = {
   },
 };
 
-export const actionsCommand: CoreCommand = {
+export const actionsCommand: CliCommandRequiringCore = {
   name: "actions",
   arguments: "<cluster>",
   options: [],
@@ -145,9 +148,9 @@ export const actionsCommand: CoreCommand = {
       name: stripEnginePrefix(row.action),
       title: translate({ code: row.action, facts: {} }),
       isAvailable: row.blockers.length === 0 && blockers.length === 0,
-      blockers: row.blockers.map((one) => toJsonMessage(context, one)),
+      blockers: row.blockers.map((one) => addTranslatedText(context, one)),
     }));
-    context.data({ cluster: name, blockers: blockers.map((one) => toJsonMessage(context, one)), actions: rows });
+    context.data({ cluster: name, blockers: blockers.map((one) => addTranslatedText(context, one)), actions: rows });
     const heading = (last: "what" | "why-not"): readonly string[] =>
       (["action", "target", "risk", last] as const).map((column) => translate(createMessage(`cli/column.${column}`)));
     const describeRisk = ({ risk }: ActionRow): string => translate(createMessage(`cli/risk.${risk}`));
@@ -180,13 +183,13 @@ export const actionsCommand: CoreCommand = {
   },
 };
 
-interface ActionRow extends Pick<RecoveryOffer, "action" | "risk"> {
+interface ActionRow extends Pick<RecoveryActionAvailability, "action" | "risk"> {
   /** The target of the recovery action; null if the action is blocked for all targets. */
   readonly target: string | null;
   readonly blockers: readonly Message[];
 }
 
-function listTargets({ action, risk, targets, objections }: RecoveryOffer): readonly ActionRow[] {
+function listTargets({ action, risk, targets, objections }: RecoveryActionAvailability): readonly ActionRow[] {
   if (objections.length === 0 && targets.length > 0)
     return targets.map((one) => ({ action, risk, target: one.target, blockers: one.objections }));
   const blockers = objections.length > 0 ? objections : [createMessage("recovery/nobody-to-act-on")];

@@ -1,7 +1,7 @@
 import {
   autoRecoveryCommand,
   certificatesCommand,
-  listCommand,
+  listClustersCommand,
   preferencesCommand,
   removeCommand,
   renameCommand,
@@ -12,8 +12,8 @@ import { defineCompletionCommand } from "./completion";
 import type { CommandDefinition } from "./definition";
 import { discoverCommand } from "./discover-command";
 import { doctorCommand } from "./doctor-command";
-import { addCommand, importCommand, loginCommand } from "./host-commands";
-import { maintenanceCommand, mayStopCommand } from "./maintenance-commands";
+import { addHostCliCommand, importCommand, loginCommand } from "./host-commands";
+import { maintenanceCommand, hostSafeToStopCommand } from "./maintenance-commands";
 import { actionsCommand, failoverCommand, recoverCommand, switchoverCommand } from "./recover-commands";
 import { reportCommand } from "./report-command";
 import { runsCommands } from "./runs-commands";
@@ -36,13 +36,13 @@ export const commandRegistry: readonly CommandDefinition[] = [
   failoverCommand,
   switchoverCommand,
   ...runsCommands,
-  mayStopCommand,
+  hostSafeToStopCommand,
   maintenanceCommand,
   autoRecoveryCommand,
   ...alertCommands,
-  addCommand,
+  addHostCliCommand,
   discoverCommand,
-  listCommand,
+  listClustersCommand,
   importCommand,
   loginCommand,
   settingsCommand,

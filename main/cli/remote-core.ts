@@ -7,7 +7,7 @@ import type { EventName, RequestFailure, RequestReply, RequestName, RequestInput
 import { createMessage } from "../../contract/i18n/message";
 import {
   controlSocketInfoFile,
-  controlFileSchema,
+  controlSocketInfoSchema,
   controlMessageSchema,
   parseJson,
   receiveJsonLines,
@@ -36,7 +36,7 @@ export function isJournalInUse(directory: string): boolean {
 export async function connectToRunningCore(directory: string): Promise<Core | null> {
   for (let attempt = 0; attempt < connectAttempts && isJournalInUse(directory); attempt += 1) {
     try {
-      const control = parseJson(readFileSync(join(directory, controlSocketInfoFile), "utf8"), controlFileSchema);
+      const control = parseJson(readFileSync(join(directory, controlSocketInfoFile), "utf8"), controlSocketInfoSchema);
       if (control === null) return null;
       const socket = connect(control.address);
       await once(socket, "connect");

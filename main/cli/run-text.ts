@@ -4,7 +4,7 @@ import { createMessage, type MessageCode, type Message } from "../../contract/i1
 import { getRollingProgress } from "../../contract/logic/rolling-progress";
 import { isRunUnresolved } from "../recovery/journal/run-state";
 import { joinSentences, type CommandOutput } from "./context";
-import { hasMessage, toJsonMessage } from "./output";
+import { isKnownMessageCode, addTranslatedText } from "./output";
 
 /** A function that turns a message into text in the CLI's output language. */
 
@@ -38,7 +38,7 @@ export function describeAction(
   { action, target }: Pick<Plan, "action" | "target">,
 ): string {
   const code = `${action}.on`;
-  return hasMessage(code)
+  return isKnownMessageCode(code)
     ? translate({ code, facts: { target } })
     : `${translate({ code: action, facts: {} })}: ${target}`;
 }
@@ -166,20 +166,20 @@ export function doesRunNeedAttention(run: RunRecord): boolean {
 function toStepJson(output: CommandOutput, step: PlanStep): object {
   const { node, reachedAs, runsAs, shown, changes, undo } = step;
   return {
-    title: toJsonMessage(output, step.title),
+    title: addTranslatedText(output, step.title),
     ...{ node, reachedAs, runsAs, command: shown, changes },
-    preconditions: [...step.preconditions, ...step.awaited].map((one) => toJsonMessage(output, one)),
-    postconditions: step.postconditions.map((one) => toJsonMessage(output, one)),
+    preconditions: [...step.preconditions, ...step.awaited].map((one) => addTranslatedText(output, one)),
+    postconditions: step.postconditions.map((one) => addTranslatedText(output, one)),
     undo:
       undo.kind === "by"
         ? { kind: undo.kind, node: undo.node, runsAs: undo.runsAs, command: undo.shown }
-        : { kind: undo.kind, reason: toJsonMessage(output, undo.reason) },
+        : { kind: undo.kind, reason: addTranslatedText(output, undo.reason) },
   };
 }
 
 export function toPlanJson(output: CommandOutput, plan: Plan): object {
   const { action, target, risk, undoes, fingerprint, confirmation } = plan;
-  const list = (items: readonly Message[]): readonly object[] => items.map((one) => toJsonMessage(output, one));
+  const list = (items: readonly Message[]): readonly object[] => items.map((one) => addTranslatedText(output, one));
   return {
     ...{ action, target, risk, undoes, fingerprint },
     title: describeAction(output.translate, plan),
@@ -198,7 +198,7 @@ export function toRunSummaryJson(output: CommandOutput, run: RunRecord): object 
     title: describeAction(output.translate, run),
     isAutomatic: run.isAutomatic === true,
     needsAcknowledgement: run.needsAcknowledgement,
-    verdict: verdict && toJsonMessage(output, verdict),
+    verdict: verdict && addTranslatedText(output, verdict),
   };
 }
 
@@ -206,12 +206,12 @@ export function toRunJson(output: CommandOutput, run: RunRecord): object {
   return {
     ...toRunSummaryJson(output, run),
     fingerprint: run.fingerprint,
-    undoBlocker: run.undoObstacle && toJsonMessage(output, run.undoObstacle),
+    undoBlocker: run.undoObstacle && addTranslatedText(output, run.undoObstacle),
     events: run.acts.map(({ kind, operator, at, note }) => ({ kind, operator, at, note })),
     steps: run.steps.map(({ step, reason, state, undoes, startedAt, endedAt, output: printed }) => ({
       ...toStepJson(output, step),
       ...{ state, undoes, startedAt, endedAt, output: printed },
-      reason: reason && toJsonMessage(output, reason),
+      reason: reason && addTranslatedText(output, reason),
     })),
   };
 }

@@ -12,8 +12,8 @@ import {
   getVerdictHeadline,
 } from "../../contract/logic/verdicts";
 import { sendCoreRequest, resolveClusterId, failCommand, joinSentences, type CommandContext } from "./context";
-import type { CoreCommand } from "./definition";
-import { hasMessage, printTable, toJsonMessage, type TableCell } from "./output";
+import type { CliCommandRequiringCore } from "./definition";
+import { isKnownMessageCode, printTable, addTranslatedText, type TableCell } from "./output";
 import { readRuns } from "./read-runs";
 import { formatRunHeadline, doesRunNeedAttention, shortenRunId, toRunSummaryJson } from "./run-text";
 
@@ -61,8 +61,8 @@ async function pollClusters(context: CommandContext, name: string | undefined): 
  */
 function describeFinding({ translate }: CommandContext, finding: Finding): string {
   return joinSentences(
-    translate(getFindingMessage(finding, hasMessage)),
-    translate(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")),
+    translate(getFindingMessage(finding, isKnownMessageCode)),
+    translate(finding.reason ?? getFindingMessage(finding, isKnownMessageCode, "remedy")),
   );
 }
 
@@ -105,9 +105,9 @@ function toClusterData(context: CommandContext, { row, assessment, openRuns }: P
       role: role.state === "known" ? String(role.value).replace(/^.*\/role\./, "") : null,
     })),
     findings: listRootCauseFindings(assessment.findings).map((finding) => ({
-      ...toJsonMessage(context, getFindingMessage(finding, hasMessage)),
+      ...addTranslatedText(context, getFindingMessage(finding, isKnownMessageCode)),
       ...{ code: finding.code, level: finding.level, subject: finding.subject },
-      remedy: context.translate(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")),
+      remedy: context.translate(finding.reason ?? getFindingMessage(finding, isKnownMessageCode, "remedy")),
     })),
     openRuns: openRuns.map((run) => toRunSummaryJson(context, run)),
   };
@@ -135,7 +135,7 @@ function formatPerformanceData({ row, assessment: { members, findings } }: Polle
   ];
 }
 
-export const checkCommand: CoreCommand = {
+export const checkCommand: CliCommandRequiringCore = {
   name: "check",
   arguments: "[cluster]",
   options: [],
@@ -188,7 +188,7 @@ function printMembers(context: CommandContext, { assessment }: PolledCluster): v
   const columns = ["member", "host", "role", "health"] as const;
   const rows = assessment.members.map(({ member, node, role, level }): readonly TableCell[] => {
     const code = role.state === "known" ? String(role.value) : "?";
-    return [member, node, hasMessage(code) ? translate({ code, facts: {} }) : code, { text: level, level }];
+    return [member, node, isKnownMessageCode(code) ? translate({ code, facts: {} }) : code, { text: level, level }];
   });
   deps.out("");
   printTable(context, [columns.map((one) => translate(createMessage(`cli/column.${one}`))), ...rows]);
@@ -199,13 +199,15 @@ function printMembers(context: CommandContext, { assessment }: PolledCluster): v
   ];
   for (const [aspect, verdict] of verdicts) {
     deps.out(
-      translate(createMessage(`cli/status.${aspect}`, { text: translate(getVerdictHeadline(verdict, hasMessage)) })),
+      translate(
+        createMessage(`cli/status.${aspect}`, { text: translate(getVerdictHeadline(verdict, isKnownMessageCode)) }),
+      ),
     );
     for (const detail of verdict.details) deps.out(`  ${translate(detail)}`);
   }
 }
 
-export const statusCommand: CoreCommand = {
+export const statusCommand: CliCommandRequiringCore = {
   name: "status",
   arguments: "[cluster]",
   options: [],
@@ -230,7 +232,7 @@ export const statusCommand: CoreCommand = {
         ...clusterStatusCategories.map((aspect) => ({ text: status[aspect], level: status[aspect] })),
         String(row.memberCount),
         String(row.tolerates ?? "?"),
-        row.worstFinding === null ? "-" : translate(getFindingMessage(row.worstFinding, hasMessage)),
+        row.worstFinding === null ? "-" : translate(getFindingMessage(row.worstFinding, isKnownMessageCode)),
       ];
     });
     printTable(context, [columns.map((one) => translate(createMessage(`cli/column.${one}`))), ...rows]);

@@ -11,8 +11,8 @@ import { describeChannelFailure } from "./alert-commands";
 import { publishMetrics } from "./publish-metrics";
 import { requireWritableJournal } from "./approve-plan";
 import { sendCoreRequest, failCommand, type CommandContext } from "./context";
-import type { CoreCommand } from "./definition";
-import { hasMessage } from "./output";
+import type { CliCommandRequiringCore } from "./definition";
+import { isKnownMessageCode } from "./output";
 import { readAllRuns } from "./read-runs";
 import {
   describeAction,
@@ -33,7 +33,7 @@ const inventoryIntervalMs = 2_000;
  * Polls all clusters until a signal arrives, prints a line for each change, and starts the enabled automatic
  * recoveries.
  */
-export const watchCommand: CoreCommand = {
+export const watchCommand: CliCommandRequiringCore = {
   name: "watch",
   arguments: "",
   options: ["metrics-listen", "metrics-file"],
@@ -101,7 +101,7 @@ function printChanges(context: CommandContext, names: Map<string, string>): void
   const printLevel = ({ clusterId, name, level, worstFinding }: ClusterSummary): void => {
     if (levels.get(clusterId) === level) return;
     levels.set(clusterId, level);
-    const why = worstFinding === null ? "" : translate(getFindingMessage(worstFinding, hasMessage));
+    const why = worstFinding === null ? "" : translate(getFindingMessage(worstFinding, isKnownMessageCode));
     printEvent(context, "level", `[${level}] ${name}: ${why}`, {
       cluster: name,
       level,

@@ -24,7 +24,7 @@ export function createConnectionListener({
   return (node, { state }) => {
     if (state === "broken" && !lost.has(node)) {
       lost.add(node);
-      pollHostClustersSoon(fleet(), monitor, node);
+      scheduleEarlyPollForHost(fleet(), monitor, node);
     }
     if (state === "ready" && lost.delete(node))
       // Try to determine the outcome of the recovery runs that the disconnect interrupted. Errors are only logged,
@@ -37,7 +37,11 @@ export function createConnectionListener({
  * Schedules an early poll of the clusters on a host. This bypasses the polling interval, which can be long if there are
  * many clusters.
  */
-export function pollHostClustersSoon(fleet: FleetRows, monitor: ConnectionListenerDeps["monitor"], node: string): void {
+export function scheduleEarlyPollForHost(
+  fleet: FleetRows,
+  monitor: ConnectionListenerDeps["monitor"],
+  node: string,
+): void {
   for (const clusterId of listClusterIdsOnHost(fleet, node)) monitor.hasten(clusterId, node);
 }
 

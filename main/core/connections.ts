@@ -3,11 +3,11 @@ import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { z } from "zod";
 import {
-  certificateRecordSchema,
-  knownCertificateSchema,
-  type KnownCertificate,
+  certificateAuditEntrySchema,
+  pinnedTlsCertificateSchema,
+  type PinnedTlsCertificate,
 } from "../../contract/model/certificates";
-import { hostKeyRecordSchema } from "../../contract/model/host-keys";
+import { hostKeyAuditEntrySchema } from "../../contract/model/host-keys";
 import type { Login } from "../../contract/model/inventory";
 import { formatMessage } from "../../contract/i18n/format-message";
 import { catalogues } from "./catalogue";
@@ -22,12 +22,12 @@ import { createPromptQueue } from "./credentials/prompts";
 import { createServiceClient } from "../probe/wire/wire";
 import { hostKeyCheck } from "../ssh/host-keys/host-keys";
 import { hasKerberosTicket } from "../ssh/keys/kerberos-ticket";
-import { createSshAccess } from "../ssh/pool";
+import { createSshConnectionPool } from "../ssh/pool";
 import { createSessionSecrets } from "../ssh/session-secrets";
 import type { ResolvedLogin } from "../ssh/config/resolved-login";
 import { resolveLogin } from "../ssh/config/resolve-login";
 import { listSshConfigFiles, readSshConfig } from "../ssh/config/ssh-config";
-import { detectSecurityKeyNeed } from "../ssh/keys/security-keys";
+import { requireSystemSshForFido } from "../ssh/keys/security-keys";
 import { createSystemSsh } from "../ssh/system/system-ssh";
 import { openAuditLog } from "../store/audit-log";
 import { openJsonDocument } from "../store/durable-file";
@@ -36,7 +36,7 @@ import type { CoreContext } from "./context";
 import type { HandlerDeps } from "./handlers/handler-deps";
 
 /** The SSH and service connections, with the credentials that they need. */
-export interface ConnectionServices extends Pick<
+export interface ConnectionsAndCredentials extends Pick<
   HandlerDeps,
   | "questions"
   | "vault"
@@ -62,10 +62,10 @@ const promptTimeoutMs = 60_000;
  * Creates the SSH and database connection pools and their credential stores. `onServiceDisconnect` is called with the
  * host name when a database closes a persistent connection.
  */
-export function createConnectionServices(
+export function createConnectionsAndCredentials(
   context: CoreContext,
   onServiceDisconnect: (node: string) => void,
-): ConnectionServices {
+): ConnectionsAndCredentials {
   const { core, clock, care, operator, announce, getDataPath, inventory, hosts } = context;
   const questions = createPromptQueue({
     newId: randomUUID,
@@ -99,7 +99,7 @@ export function createConnectionServices(
   const resolve = async (login: Login): Promise<ResolvedLogin> =>
     resolveLogin(await config(), applyImportedLogin(hosts.read(), login));
   const secrets = createSessionSecrets();
-  const access = createSshAccess({
+  const access = createSshConnectionPool({
     clock,
     secrets,
     random: Math.random,
@@ -107,7 +107,7 @@ export function createConnectionServices(
     prompter: savedSecretPrompter,
     hostKeys: hostKeyCheck,
     // Resolve the login against ssh_config only. Settings from imported hosts have already been applied by the caller.
-    resolve: async (login) => detectSecurityKeyNeed(resolveLogin(await config(), login)),
+    resolve: async (login) => requireSystemSshForFido(resolveLogin(await config(), login)),
     hasTicket: () => hasKerberosTicket(process.env),
     systemSsh: createSystemSsh({
       configFiles: listSshConfigFiles(core.sshConfigPath, desktop),
@@ -126,13 +126,13 @@ export function createConnectionServices(
   const certificates = createCertificateStore({
     clock,
     operator,
-    document: openJsonDocument<KnownCertificate[]>(
+    document: openJsonDocument<PinnedTlsCertificate[]>(
       getDataPath("certificates.json"),
-      z.array(knownCertificateSchema),
+      z.array(pinnedTlsCertificateSchema),
       [],
       care,
     ),
-    log: openAuditLog(getDataPath("certificates.log"), certificateRecordSchema),
+    log: openAuditLog(getDataPath("certificates.log"), certificateAuditEntrySchema),
     clusterAt: (place) => findClusterByAddress(inventory.read(), place),
   });
   const wire = createServiceClient(passwords, certificates, onServiceDisconnect);
@@ -141,7 +141,7 @@ export function createConnectionServices(
     prompter: savedSecretPrompter,
     secrets,
     resolve,
-    log: openAuditLog(getDataPath("host-keys.log"), hostKeyRecordSchema),
+    log: openAuditLog(getDataPath("host-keys.log"), hostKeyAuditEntrySchema),
     operator,
   });
   return {

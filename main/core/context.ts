@@ -7,7 +7,7 @@ import type { CoreDeps } from "./ipc/port";
 import type { AnyEngine } from "../engine/api/engine";
 import { engines } from "../engine/registry";
 import { createUnknownEngine } from "../engine/unknown-engine";
-import { openLastLeaderStore, wrapEngineWithLastLeader, type LastLeaderStore } from "./automatic/leader-memory";
+import { openLastLeaderStore, addLastLeaderToSnapshots, type LastLeaderStore } from "./automatic/leader-memory";
 import { findDataDirectoryBlocker, openDataDirectory, openStores } from "./stores";
 import type { Clock } from "../clock";
 
@@ -55,7 +55,7 @@ export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreC
     getDataPath,
     leaders,
     getEngineForCluster: (cluster) =>
-      wrapEngineWithLastLeader(findEngine(cluster), () => leaders.findLeader(cluster.clusterId)),
+      addLastLeaderToSnapshots(findEngine(cluster), () => leaders.findLeader(cluster.clusterId)),
     operator: userInfo().username,
     findDataBlocker: () => findDataDirectoryBlocker(core.userDataDirectory, stores, damage),
     findCluster: (clusterId) => stores.inventory.read().find((cluster) => cluster.clusterId === clusterId) ?? null,

@@ -1,17 +1,17 @@
-import { clusterChangeSchema } from "../../contract/model/settings";
+import { clusterChangeAuditEntrySchema } from "../../contract/model/settings";
 import { openJournalWithLock } from "../recovery/journal/open-journal";
 import type { Core, CoreListener, CoreDeps } from "./ipc/port";
 import { dispatchRequest } from "./ipc/dispatch";
 import { startAlerting } from "./alerts/alerting";
 import { startControlServer } from "./ipc/control-server";
-import { createConnectionListener, pollHostClustersSoon } from "./connection-listener";
+import { createConnectionListener, scheduleEarlyPollForHost } from "./connection-listener";
 import { createHandlers } from "./handlers/handlers";
 import { createStartupDelay } from "./startup-delay";
 import { heartbeatIntervalMs, createFreshnessTracker } from "../recovery/execute/freshness";
 import { openAuditLog } from "../store/audit-log";
 import { createNotifier } from "./alerts/notifier";
 import { startAutomaticRecovery } from "./automatic/start-automatic";
-import { createConnectionServices } from "./connections";
+import { createConnectionsAndCredentials } from "./connections";
 import { openCoreContext } from "./context";
 import { createFleetManager } from "./fleet";
 import { startMonitor } from "./start-monitor";
@@ -22,8 +22,8 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
   const listeners = new Set<CoreListener>();
   const context = openCoreContext(deps, (name, payload) => listeners.forEach((listener) => listener(name, payload)));
   const { clock, inventory, debugLog } = context;
-  const connections = createConnectionServices(context, (node) =>
-    pollHostClustersSoon(fleet.listHosts(), monitor, node),
+  const connections = createConnectionsAndCredentials(context, (node) =>
+    scheduleEarlyPollForHost(fleet.listHosts(), monitor, node),
   );
   const { access, vault } = connections;
   const alerting = startAlerting({ ...context, vault });
@@ -65,7 +65,7 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
   const fleet = createFleetManager({ ...context, access, monitor, runner, onPublished: notifier.noteFleet });
   if (deps.watch) access.onChange(createConnectionListener({ fleet: fleet.listHosts, monitor, runner }));
   const { byItself, fences } = startAutomaticRecovery(context, { access, runner, fleet, monitor, notifier });
-  const log = openAuditLog(context.getDataPath("changes.log"), clusterChangeSchema);
+  const log = openAuditLog(context.getDataPath("changes.log"), clusterChangeAuditEntrySchema);
   const handlers = createHandlers({ ...context, ...connections, alerting, byItself, fleet, log, monitor, runner });
   for (const cluster of inventory.read()) fleet.startPolling(cluster);
   const watchFences = (clusterId: string): void => {

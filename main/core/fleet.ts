@@ -10,7 +10,7 @@ import type { Mute } from "../../contract/model/mutes";
 import type { Clock } from "../clock";
 import type { Monitor } from "../monitor/monitor";
 import type { RecoveryRunner } from "../recovery/runner";
-import type { SshAccess } from "../ssh/access";
+import type { SshConnectionPool } from "../ssh/access";
 import type { JsonDocument } from "../store/durable-file";
 
 /**
@@ -48,7 +48,7 @@ interface FleetDeps {
   readonly hosts: JsonDocument<ImportedHost[]>;
   readonly mutes: JsonDocument<Mute[]>;
   readonly clock: Clock;
-  readonly access: Pick<SshAccess, "know">;
+  readonly access: Pick<SshConnectionPool, "know">;
   readonly monitor: Pick<Monitor, "add" | "remove" | "latest">;
   readonly runner: Pick<RecoveryRunner, "isUnderWay" | "openRun">;
   readonly announce: <N extends EventName>(name: N, payload: EventPayload<N>) => void;

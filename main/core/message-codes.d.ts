@@ -69,8 +69,8 @@ type OfEngines = typeof cassandra &
   Under<"patroni" | "postgresql", typeof postgresqlServer> &
   Under<"redis-cluster" | "redis-replication" | "redis-sentinel", typeof redisServer>;
 
-// Adds the codes of all message catalogues to the `Messages` type, so that using a misspelled code or a code with no
+// Adds the codes of all message catalogues to the `MessageCodeRegistry` type, so that using a misspelled code or a code with no
 // text is a compile error.
 declare module "../../contract/i18n/message" {
-  interface Messages extends OfParts, OfEngines {}
+  interface MessageCodeRegistry extends OfParts, OfEngines {}
 }

@@ -4,7 +4,7 @@ import { createMetricHistoryCache } from "../monitor/metric-history-cache";
 import { createMonitor } from "../monitor/monitor";
 import { createProbeRunner } from "../probe/run-probes";
 import type { CoreContext } from "./context";
-import type { ConnectionServices } from "./connections";
+import type { ConnectionsAndCredentials } from "./connections";
 import type { Monitor, MonitorDeps } from "../monitor/monitor";
 
 /**
@@ -13,7 +13,7 @@ import type { Monitor, MonitorDeps } from "../monitor/monitor";
  */
 export function startMonitor(
   context: CoreContext,
-  { access, wire }: ConnectionServices,
+  { access, wire }: ConnectionsAndCredentials,
   { beginsAfter, announce, isRecovering }: Required<Pick<MonitorDeps, "beginsAfter" | "announce" | "isRecovering">>,
 ): Monitor {
   const { core, clock, getEngineForCluster, maintenance, preferences, history, past, knownThen, debugLog } = context;

@@ -5,12 +5,12 @@ import { createMessage } from "../../contract/i18n/message";
 import type { openJournalWithLock } from "../recovery/journal/open-journal";
 import { RequestError } from "./ipc/dispatch";
 import { createLeaseManager } from "../recovery/lease/lease";
-import { createStepPerformer } from "../recovery/execute/perform";
-import { createLeaseTransport } from "../recovery/execute/perform-lease";
+import { createRecoveryStepExecutor } from "../recovery/execute/perform";
+import { createSshLeaseClient } from "../recovery/execute/perform-lease";
 import { createRecoveryRunner } from "../recovery/runner";
 import { getNodeRoute } from "../ssh/config/route";
 import type { CoreContext } from "./context";
-import type { ConnectionServices } from "./connections";
+import type { ConnectionsAndCredentials } from "./connections";
 import type { RecoveryRunner } from "../recovery/runner";
 import type { RunRecord } from "../../contract/model/recovery";
 
@@ -24,14 +24,14 @@ const pollEveryMs = 500;
 /** Connects the recovery runner to the journal, the hosts and the inventory. */
 export function startRecoveryRunner(
   context: CoreContext,
-  { access, wire, resolve }: ConnectionServices,
+  { access, wire, resolve }: ConnectionsAndCredentials,
   { recovery, observer, trust, onRunChanged }: RunnerStartOptions,
 ): RecoveryRunner {
   const { core, clock, operator, announce, getEngineForCluster, inventory, preferences, debugLog } = context;
   return createRecoveryRunner({
     journal: recovery.journal,
     observer,
-    performer: createStepPerformer({ access, wire, clock }),
+    performer: createRecoveryStepExecutor({ access, wire, clock }),
     newId: randomUUID,
     clock,
     trust,
@@ -51,7 +51,7 @@ export function startRecoveryRunner(
     operator,
     desktop: hostname(),
     leases: createLeaseManager({
-      ...createLeaseTransport(access),
+      ...createSshLeaseClient(access),
       clock,
       newId: randomUUID,
       pause,

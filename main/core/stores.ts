@@ -4,13 +4,13 @@ import { clusterSchema, type Cluster } from "../../contract/model/inventory";
 import { muteSchema, type Mute } from "../../contract/model/mutes";
 import { maintenanceSchema, type Maintenance } from "../../contract/model/maintenance";
 import { preferencesSchema, defaultPreferences } from "../../contract/model/preferences";
-import { reportBaselineSchema, type ReportBaseline } from "../../contract/model/report";
+import { previousReportDataSchema, type PreviousReportData } from "../../contract/model/report";
 import { createCorruptFileTracker, type CorruptFileTracker } from "../store/corruption-log";
 import { writeDataDirectoryVersion } from "../store/directory-format";
-import { findNewerFormatError, formatMarkerFileName, findNewerFormatFile } from "../store/newer-data";
+import { checkFileFormatIsSupported, dataFormatVersionFileName, findNewerFormatFile } from "../store/newer-data";
 import { createDebugLog } from "../store/debug-log";
 import { createMetricHistoryStore } from "../store/metrics";
-import { createAssessmentHistoryStore } from "../store/assessments";
+import { createClusterStatusHistoryStore } from "../store/assessments";
 import { createEventHistoryStore } from "../store/events";
 import { openJsonDocument } from "../store/durable-file";
 import type { Clock } from "../clock";
@@ -84,7 +84,7 @@ export function findDataDirectoryBlocker(
 ): "newer" | "fallback" | null {
   // Read each settings file, because corruption or a newer format is detected only when a file is read.
   for (const document of [stores.inventory, stores.preferences, stores.hosts, stores.maintenance]) document.read();
-  const newer = findNewerFormatError(directory, formatMarkerFileName);
+  const newer = checkFileFormatIsSupported(directory, dataFormatVersionFileName);
   if (newer !== null) damage.noteNewer(newer);
   const notices = damage.unseen();
   if (notices.some(({ isNewer }) => isNewer)) return "newer";
@@ -121,13 +121,18 @@ export function openStores(at: (file: string) => string, clock: Clock, care: Cor
     nowMs: () => clock.nowMs(),
     maxBytes: eventHistoryMaxBytes,
   });
-  const knownThen = createAssessmentHistoryStore({
+  const knownThen = createClusterStatusHistoryStore({
     path: at("known.sqlite"),
     nowMs: () => clock.nowMs(),
     maxBytes: assessmentHistoryMaxBytes,
   });
   const hosts = openJsonDocument<ImportedHost[]>(at("hosts.json"), z.array(importedHostSchema), [], care);
-  const reported = openJsonDocument<ReportBaseline[]>(at("reported.json"), z.array(reportBaselineSchema), [], care);
+  const reported = openJsonDocument<PreviousReportData[]>(
+    at("reported.json"),
+    z.array(previousReportDataSchema),
+    [],
+    care,
+  );
   const mutes = openJsonDocument<Mute[]>(at("mutes.json"), z.array(muteSchema), [], care);
   const maintenance = openJsonDocument<Maintenance[]>(at("maintenance.json"), z.array(maintenanceSchema), [], care);
   return { inventory, preferences, debugLog, history, past, knownThen, hosts, reported, mutes, maintenance };

@@ -1,11 +1,11 @@
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import { getNumericMetricValue } from "../../contract/logic/balance-limits";
-import { listCausedFindingsInOrder, listRootCauseFindings } from "../../contract/logic/findings";
+import { listConsequentFindingsChronologically, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Cluster } from "../../contract/model/inventory";
 import { getMostSevereLevel } from "../../contract/logic/level";
 import type { Mute } from "../../contract/model/mutes";
-import { listIrreplaceableMembers } from "../../contract/model/tolerance";
+import { listSinglePointsOfFailure } from "../../contract/model/tolerance";
 import { getStatusAtLastPoll } from "../../contract/logic/verdicts";
 import { listClusterDependencies, listHostAliases } from "./dependencies";
 
@@ -55,14 +55,15 @@ export function buildClusterSummary(
     ...(assessment !== null && { status: getStatusAtLastPoll(assessment), hosts: summarizeHosts(assessment) }),
     unknowns: assessment?.unknowns ?? 0,
     worstFinding: worst,
-    consequences: worst === null ? [] : listCausedFindingsInOrder(worst, findings).slice(0, maxConsequences),
+    consequences:
+      worst === null ? [] : listConsequentFindingsChronologically(worst, findings).slice(0, maxConsequences),
     otherFindings: others.slice(0, maxOtherFindings),
     act:
       act === undefined || act.target === null || act.objections.length > 0
         ? null
         : { action: act.action, target: act.target },
     tolerates: known.length === 0 || known.includes(null) ? null : Math.min(...known.map((one) => one ?? 0)),
-    withoutSuccessor: listIrreplaceableMembers(assessment?.ifGone ?? []).slice(0, maxOtherFindings),
+    withoutSuccessor: listSinglePointsOfFailure(assessment?.ifGone ?? []).slice(0, maxOtherFindings),
     takenAt: assessment?.takenAt ?? null,
     staleAfterMs: assessment?.staleAfterMs ?? 0,
     ...(cluster.automatic !== undefined && { automatic: cluster.automatic }),

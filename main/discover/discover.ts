@@ -1,13 +1,13 @@
 import type { Discovery, Login, Node } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { groupMembersIntoClusters } from "./group";
-import { resolveNames } from "./host";
+import { resolveHostNamesRemotely } from "./host";
 import { hasAddress, findHostsByAddress } from "./match-address";
 import {
   chooseDiscoveryTarget,
   connectToHost,
   createDiscoveryState,
-  findSearchedHost,
+  findAlreadyScannedHost,
   discoverMembersOnHost,
   type ConnectedHost,
   type DiscoveryDeps,
@@ -55,7 +55,7 @@ export async function discoverClusters(
   const listUnresolved = (): readonly UnreachableAddress[] =>
     failures.filter(
       ({ names }) =>
-        findSearchedHost(walk, names) === undefined &&
+        findAlreadyScannedHost(walk, names) === undefined &&
         ![...walk.connections.values()].some((one) => hasAddress(one, names)),
     );
   const isSeedAmongOthers = others.some(({ login }) => login.host === seed.host);
@@ -73,7 +73,7 @@ export async function discoverClusters(
     }
     const targets = (await Promise.all(searches))
       .flat()
-      .filter(({ names }) => names.length > 0 && findSearchedHost(walk, names) === undefined)
+      .filter(({ names }) => names.length > 0 && findAlreadyScannedHost(walk, names) === undefined)
       .map((peer) => ({ ...chooseDiscoveryTarget(deps, seed, peer.names), peer }))
       .filter(({ node }) => !walk.nodes.has(node.node) && walk.tried.get(node.node) !== false);
     // Remove duplicates, because several engines and members may report the same host.
@@ -129,7 +129,7 @@ async function visitHost(
     return [];
   }
   const reporter = walk.connections.get(peer.by)?.access;
-  const resolved = await (reporter && resolveNames(reporter, peer.names))?.catch((error: unknown) => {
+  const resolved = await (reporter && resolveHostNamesRemotely(reporter, peer.names))?.catch((error: unknown) => {
     deps.progress(deps.describeReason(error, peer.by));
     return [];
   });
@@ -146,7 +146,7 @@ function listMissingServers(deps: DiscoveryDeps, seed: Login, walk: DiscoverySta
       seen.peers.map(({ names }) => ({
         engine,
         by: node,
-        host: findSearchedHost(walk, names) ?? chooseDiscoveryTarget(deps, seed, names).node.node,
+        host: findAlreadyScannedHost(walk, names) ?? chooseDiscoveryTarget(deps, seed, names).node.node,
       })),
     );
   return walk.sighted

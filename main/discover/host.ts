@@ -1,5 +1,5 @@
 import { listHostAddressesScript, parseAddresses } from "../engine/shared/host-addresses";
-import type { NodeAccess } from "../ssh/access";
+import type { HostSshClient } from "../ssh/access";
 
 /** Identifies a host independently of the address at which it was reached. */
 export interface HostIdentity {
@@ -21,7 +21,7 @@ ${listHostAddressesScript}
 exit 0`;
 
 /** Reads a host's identity, name and addresses. Throws SshError. */
-export async function readHostIdentity(access: NodeAccess): Promise<HostIdentity> {
+export async function readHostIdentity(access: HostSshClient): Promise<HostIdentity> {
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", hostScript] },
     { deadlineMs: 15_000, maxBytes: 1 << 20 },
@@ -39,7 +39,10 @@ const resolveScript = `for name; do getent ahosts "$name" | while read -r addres
  * Resolves host names on the remote host, because names on a replication network often resolve only there. Throws
  * SshError.
  */
-export async function resolveNames(access: NodeAccess, names: readonly string[]): Promise<readonly string[]> {
+export async function resolveHostNamesRemotely(
+  access: HostSshClient,
+  names: readonly string[],
+): Promise<readonly string[]> {
   const hostNames = names.filter((name) => /^[a-z][\w.-]*$/i.test(name));
   if (hostNames.length === 0) return [];
   const { stdout } = await access.run(

@@ -7,10 +7,10 @@ import {
   type ContainerInspection,
 } from "../engine/shared/control/inspect-container";
 import { listAncestors } from "../engine/shared/control/process-table";
-import { findCgroupUnit, isGeneralPurposeUnit } from "../engine/shared/control/systemd";
+import { findCgroupUnit, isSharedSystemUnit } from "../engine/shared/control/systemd";
 import type { Container, ExternalOrchestrator, SystemdUnit } from "../engine/shared/service-control";
-import type { CommandLimits, NodeAccess } from "../ssh/access";
-import type { HostServiceInfo } from "./processes-control";
+import type { CommandLimits, HostSshClient } from "../ssh/access";
+import type { SystemdAndContainerDetails } from "./processes-control";
 import type { ListedProcess, ProcessListing } from "./processes-listing";
 
 const limits: CommandLimits = { deadlineMs: 30_000, maxBytes: 1 << 20 };
@@ -26,9 +26,9 @@ interface InspectedContainer {
 
 /** Inspects the Docker or Podman container of each listed process that runs in one. Throws SshError. */
 export async function inspectContainers(
-  access: NodeAccess,
+  access: HostSshClient,
   listing: ProcessListing,
-): Promise<{ readonly containers: HostServiceInfo["containers"]; readonly problems: readonly Message[] }> {
+): Promise<{ readonly containers: SystemdAndContainerDetails["containers"]; readonly problems: readonly Message[] }> {
   const contained = listing.processes.filter(({ isInContainer }) => isInContainer);
   const byId = new Map(contained.map((process) => [process.containerId, process]));
   const results = new Map(
@@ -59,7 +59,7 @@ function findManager({ cgroups, all }: ListedProcess, inspection?: ContainerInsp
  * if Docker or Podman does not know the container.
  */
 async function inspectProcessContainer(
-  access: NodeAccess,
+  access: HostSshClient,
   process: ListedProcess,
   listing: ProcessListing,
 ): Promise<InspectedContainer | Message | null> {
@@ -95,7 +95,7 @@ async function inspectProcessContainer(
   return null;
 }
 
-function isRootLogin(access: NodeAccess): boolean {
+function isRootLogin(access: HostSshClient): boolean {
   const state = access.state();
   return state.state === "ready" && state.isRoot;
 }
@@ -105,7 +105,7 @@ function isRootLogin(access: NodeAccess): boolean {
  * container (such as Podman's conmon).
  */
 async function findOwner(
-  access: NodeAccess,
+  access: HostSshClient,
   monitorPid?: number,
 ): Promise<{ readonly account: string; readonly uid: number } | null> {
   if (monitorPid === undefined) return null;
@@ -126,7 +126,7 @@ done 2>/dev/null; exit 0`;
 
 /** Finds the systemd unit that runs only this container. A unit that runs a whole Compose project does not count. */
 async function findUnit(
-  access: NodeAccess,
+  access: HostSshClient,
   { name, systemdUnit, composeProject }: ContainerInspection,
   { table }: ProcessListing,
   conmonCgroup: string,
@@ -142,7 +142,7 @@ async function findUnit(
     ["docker", "conmon"].every(
       (program) => table.filter((row) => row.name === program && `${row.cgroup}/`.includes(`/${unit}/`)).length <= 1,
     );
-  const own = units.find((unit) => !isGeneralPurposeUnit(unit.unit) && isOnlyContainer(unit));
+  const own = units.find((unit) => !isSharedSystemUnit(unit.unit) && isOnlyContainer(unit));
   return own ?? (systemdUnit !== "" && account === "" && units.length === 0 ? { unit: systemdUnit } : null);
 }
 

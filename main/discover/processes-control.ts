@@ -1,22 +1,22 @@
 import type { HostProcess } from "../engine/api/discovery";
 import { redactArguments, redactedMarker } from "../engine/shared/control/launch";
-import { findUnrelatedProcesses, listAncestors, listUnitProcesses } from "../engine/shared/control/process-table";
+import { findOtherProcessesInUnit, listAncestors, listUnitProcesses } from "../engine/shared/control/process-table";
 import {
   findCgroupUnit,
   findOrchestratorForUnit,
   hasPacemakerDropIn,
-  isGeneralPurposeUnit,
+  isSharedSystemUnit,
 } from "../engine/shared/control/systemd";
 import type {
   Container,
-  DirectProcessControl,
+  UnorchestratedStartStopMethod,
   ExternalOrchestrator,
   SystemdUnit,
 } from "../engine/shared/service-control";
 import type { ListedProcess, ProcessListing } from "./processes-listing";
 
 /** What systemd and the container runtimes report about the listed processes. */
-export interface HostServiceInfo {
+export interface SystemdAndContainerDetails {
   /** The properties of each unit, keyed by `getSystemdUnitKey`. */
   readonly units: ReadonlyMap<string, ReadonlyMap<string, string>>;
   /** The container of each process, keyed by PID. */
@@ -37,14 +37,14 @@ function listUnits({ cgroups, account }: ListedProcess): readonly SystemdUnit[] 
 
 /** Returns the systemd unit in the process's cgroup. The unit may also run other programs; `isOwnUnit` checks that. */
 export function findProcessSystemdUnit(process: ListedProcess): SystemdUnit | null {
-  return process.isInContainer ? null : (listUnits(process).find(({ unit }) => !isGeneralPurposeUnit(unit)) ?? null);
+  return process.isInContainer ? null : (listUnits(process).find(({ unit }) => !isSharedSystemUnit(unit)) ?? null);
 }
 
 /** Describes a process, including how it is stopped and started. */
 export function describeProcess(
   process: ListedProcess,
   listing: ProcessListing,
-  serviceInfo: HostServiceInfo,
+  serviceInfo: SystemdAndContainerDetails,
 ): HostProcess {
   const { pid, parentPid, name, argv, account, workingDirectory, namespacePid, environment } = process;
   const contained = serviceInfo.containers.get(pid);
@@ -81,14 +81,17 @@ function findOutputFile(process: ListedProcess): string {
   return output.startsWith("/") && !output.startsWith("/dev/") && !output.endsWith(" (deleted)") ? output : "";
 }
 
-function completeUnit(unit: SystemdUnit, { units }: HostServiceInfo): SystemdUnit {
+function completeUnit(unit: SystemdUnit, { units }: SystemdAndContainerDetails): SystemdUnit {
   return {
     ...unit,
     ...(units.get(getSystemdUnitKey(unit))?.get("RemainAfterExit") === "yes" && { remainsActive: true }),
   };
 }
 
-function describeContainer(container: Container, serviceInfo: HostServiceInfo): DirectProcessControl {
+function describeContainer(
+  container: Container,
+  serviceInfo: SystemdAndContainerDetails,
+): UnorchestratedStartStopMethod {
   const { unit } = container;
   return {
     kind: "container",
@@ -99,8 +102,8 @@ function describeContainer(container: Container, serviceInfo: HostServiceInfo): 
 function findHostControl(
   process: ListedProcess,
   listing: ProcessListing,
-  serviceInfo: HostServiceInfo,
-): DirectProcessControl {
+  serviceInfo: SystemdAndContainerDetails,
+): UnorchestratedStartStopMethod {
   if (isUnderCloudera(process)) return describeLaunch(process, listing);
   const supervised = (name: string): string | null =>
     process.lines.find((line) => line.startsWith(`SUPERVISOR_${name}_NAME=`))?.split("=")[1] ?? null;
@@ -124,15 +127,15 @@ function isOwnUnit(
   unit: SystemdUnit,
   { pid }: ListedProcess,
   { table }: ProcessListing,
-  { units }: HostServiceInfo,
+  { units }: SystemdAndContainerDetails,
 ): boolean {
   const group = listUnitProcesses(table, unit.unit, unit.user?.uid);
   return (
-    findUnrelatedProcesses(group, Number(units.get(getSystemdUnitKey(unit))?.get("MainPID") ?? 0), pid).length === 0
+    findOtherProcessesInUnit(group, Number(units.get(getSystemdUnitKey(unit))?.get("MainPID") ?? 0), pid).length === 0
   );
 }
 
-function describeLaunch(process: ListedProcess, listing: ProcessListing): DirectProcessControl {
+function describeLaunch(process: ListedProcess, listing: ProcessListing): UnorchestratedStartStopMethod {
   const { workingDirectory, environment, withheld, required, name } = process;
   const { argv, isRedacted } = redactArguments(process.argv);
   const outputFile = findOutputFile(process);
@@ -173,7 +176,7 @@ function isUnderCloudera({ argv, workingDirectory, environment }: ListedProcess)
 function findManager(
   process: ListedProcess,
   { table }: ProcessListing,
-  { units }: HostServiceInfo,
+  { units }: SystemdAndContainerDetails,
 ): ExternalOrchestrator | null {
   const own = listUnits(process);
   const byUnit = own.map(({ unit }) => findOrchestratorForUnit(unit)).find((manager) => manager !== null);

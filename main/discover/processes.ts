@@ -4,21 +4,26 @@ import { hasZeroExitCode, runElevated, runIfSudoAllows } from "../engine/shared/
 import { buildShowUnitCommand } from "../engine/shared/control/systemd";
 import type { Container, SystemdUnit } from "../engine/shared/service-control";
 import { parseKeyValueLines } from "../probe/parse/key-values";
-import type { CommandLimits, NodeAccess } from "../ssh/access";
+import type { CommandLimits, HostSshClient } from "../ssh/access";
 import { inspectContainers } from "./processes-containers";
-import { describeProcess, findProcessSystemdUnit, getSystemdUnitKey, type HostServiceInfo } from "./processes-control";
+import {
+  describeProcess,
+  findProcessSystemdUnit,
+  getSystemdUnitKey,
+  type SystemdAndContainerDetails,
+} from "./processes-control";
 import { listProcessesScript, parseProcessListing, type ProcessListing } from "./processes-listing";
 
 const limits: CommandLimits = { deadlineMs: 20_000, maxBytes: 8 << 20 };
 
 /** Lists the processes of a host whose name matches one of the shell patterns. Throws SshError. */
-export async function listProcesses(access: NodeAccess, names: readonly string[]): Promise<readonly HostProcess[]> {
+export async function listProcesses(access: HostSshClient, names: readonly string[]): Promise<readonly HostProcess[]> {
   return (await inspectProcesses(access, names)).processes;
 }
 
 /** Like `listProcesses`, but also reports what could not be read because of missing privileges. */
 export async function inspectProcesses(
-  access: NodeAccess,
+  access: HostSshClient,
   names: readonly string[],
 ): Promise<{ readonly processes: readonly HostProcess[]; readonly problems: readonly Message[] }> {
   const { listing, problems } = await readListing(access, names);
@@ -29,7 +34,7 @@ export async function inspectProcesses(
 
 /** Lists the processes as the login user, and again through sudo if that user cannot see enough. */
 async function readListing(
-  access: NodeAccess,
+  access: HostSshClient,
   names: readonly string[],
 ): Promise<{ readonly listing: ProcessListing; readonly problems: readonly Message[] }> {
   const argv = ["/bin/sh", "-c", listProcessesScript, "sh", ...names] as const;
@@ -60,10 +65,10 @@ async function readListing(
 }
 
 async function showUnits(
-  access: NodeAccess,
+  access: HostSshClient,
   { processes }: ProcessListing,
   containers: readonly { readonly container: Container }[],
-): Promise<HostServiceInfo["units"]> {
+): Promise<SystemdAndContainerDetails["units"]> {
   const found = [
     ...processes.map(findProcessSystemdUnit),
     ...containers.map(({ container }) => container.unit ?? null),
@@ -78,7 +83,7 @@ async function showUnits(
   return new Map(await Promise.all(shown));
 }
 
-function describeAll(listing: ProcessListing, facts: HostServiceInfo): readonly HostProcess[] {
+function describeAll(listing: ProcessListing, facts: SystemdAndContainerDetails): readonly HostProcess[] {
   return listing.processes.map((process) => describeProcess(process, listing, facts));
 }
 

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../contract/i18n/message";
-import type { NodeAccess } from "../ssh/access";
+import type { HostSshClient } from "../ssh/access";
 
 /**
  * A shell script that lists a host's running programs and listening TCP ports (state 0A). It omits kernel threads, and
@@ -17,7 +17,7 @@ const commonPrograms = /^(?:\(?systemd.*|\(sd-pam\)|sshd.*|(?:ba|da|z)?sh|sort|s
 const maxListed = 40;
 
 /** Describes the programs and listening ports of a host on which no cluster was found. Throws SshError. */
-export async function describeHostProgramsAndPorts(access: NodeAccess): Promise<Message> {
+export async function describeHostProgramsAndPorts(access: HostSshClient): Promise<Message> {
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", surveyScript] },
     { deadlineMs: 15_000, maxBytes: 1 << 20 },

@@ -2,13 +2,13 @@ import type { AddressToHostMap, KnownHost, Login, Node } from "../../contract/mo
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { AnyEngine } from "../engine/api/engine";
 import type { DiscoveryContext, HostDiscoveryResult } from "../engine/api/discovery";
-import type { NodeAccess } from "../ssh/access";
+import type { HostSshClient } from "../ssh/access";
 import { readHostIdentity, type HostIdentity } from "./host";
 
 export interface DiscoveryDeps {
   readonly engines: readonly AnyEngine[];
   /** Opens SSH access to a host. The same host name always returns the same access object. */
-  readonly reach: (node: Node) => Promise<{ readonly access: NodeAccess; readonly address: string }>;
+  readonly reach: (node: Node) => Promise<{ readonly access: HostSshClient; readonly address: string }>;
   /** Returns the ssh_config alias for an alias or HostName; null if ssh_config does not list the host. */
   readonly findSshAlias: (name: string) => string | null;
   /**
@@ -17,7 +17,7 @@ export interface DiscoveryDeps {
    */
   readonly knownHosts?: readonly Pick<KnownHost, "alias" | "hostName">[];
   readonly addressHosts?: AddressToHostMap;
-  readonly asks: (access: NodeAccess, address: string, host: HostIdentity) => DiscoveryContext;
+  readonly asks: (access: HostSshClient, address: string, host: HostIdentity) => DiscoveryContext;
   readonly describeReason: (error: unknown, node: string) => Message;
   readonly progress: (line: Message) => void;
 }
@@ -38,7 +38,7 @@ export interface ReportedPeer {
 
 export interface ConnectedHost {
   readonly node: Node;
-  readonly access: NodeAccess;
+  readonly access: HostSshClient;
   readonly address: string;
   readonly host: HostIdentity;
 }
@@ -142,7 +142,7 @@ export function chooseDiscoveryTarget(deps: DiscoveryDeps, seed: Login, names: r
 }
 
 /** Finds the already searched host that has one of these addresses. */
-export function findSearchedHost(
+export function findAlreadyScannedHost(
   { hosts, connections }: DiscoveryState,
   addresses: readonly string[],
 ): string | undefined {

@@ -1,5 +1,5 @@
 import { utilityProcess, ipcMain, type BrowserWindow, type IpcMainInvokeEvent, type UtilityProcess } from "electron";
-import { requestChannel } from "../../contract/ipc/channel-names";
+import { ipcRequestChannelName } from "../../contract/ipc/channel-names";
 import type { RequestFailure, RequestReply, RequestName } from "../../contract/ipc/channels";
 import type { ElectronResponse, MessageToCore, MessageToElectron } from "../core/ipc/process-protocol";
 import type { CoreDeps } from "../core/ipc/port";
@@ -130,7 +130,7 @@ export function startCoreProcess(deps: CoreSupervisorDeps): {
     isWindow: senderFrame !== null && !window.isDestroyed() && senderFrame === window.webContents.mainFrame,
     url: senderFrame?.url ?? "",
   });
-  ipcMain.handle(requestChannel, (event, name: unknown, argument: unknown) => {
+  ipcMain.handle(ipcRequestChannelName, (event, name: unknown, argument: unknown) => {
     const rejection = validateIpcRequest(deps.origin, getSender(event), name, argument);
     if (rejection !== null) return rejection;
     return sendCoreRequest(name as RequestName, argument);

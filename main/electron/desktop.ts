@@ -1,8 +1,8 @@
 // The app's integration with the operating system: menus, tray icon, notifications and native dialogs.
 import { app, dialog, Menu, type BrowserWindow } from "electron";
-import { eventChannel } from "../../contract/ipc/channel-names";
+import { ipcEventChannelName } from "../../contract/ipc/channel-names";
 import type { EventName, EventPayload } from "../../contract/ipc/channels";
-import type { DesktopState, NotificationResult } from "../../contract/model/desktop";
+import type { TrayAndAutostartStatus, NotificationResult } from "../../contract/model/desktop";
 import { defaultPreferences } from "../../contract/model/preferences";
 import type { RunState } from "../../contract/model/recovery";
 import { version } from "../../package.json";
@@ -16,7 +16,7 @@ import { showNotification } from "./notify";
 import { printPdf } from "./print";
 import { readStartAtLogin, setStartAtLogin, wasStartedAtLogin } from "./start-at-login";
 import { createTray } from "./tray";
-import type { WindowStore } from "./window-store";
+import type { WindowBoundsStore } from "./window-store";
 
 export interface NativeUiController {
   readonly handlers: ElectronHandlers;
@@ -33,7 +33,7 @@ export interface NativeUiController {
 /** The states of a recovery run that is still executing. Quitting in these states requires confirmation. */
 const executingStates: readonly RunState[] = ["approved", "running", "verifying", "undoing"];
 
-export function createNativeUiController(window: BrowserWindow, store: WindowStore): NativeUiController {
+export function createNativeUiController(window: BrowserWindow, store: WindowBoundsStore): NativeUiController {
   let preferences = defaultPreferences;
   let hasClusters = false;
   let hasTrayStatus = false;
@@ -41,7 +41,7 @@ export function createNativeUiController(window: BrowserWindow, store: WindowSto
   const t = createLabelTranslator(() => preferences.language);
 
   function send(name: EventName, payload: unknown): void {
-    if (!window.isDestroyed()) window.webContents.send(eventChannel, name, payload);
+    if (!window.isDestroyed()) window.webContents.send(ipcEventChannelName, name, payload);
   }
   function open(): void {
     if (window.isDestroyed()) return;
@@ -126,7 +126,7 @@ export function createNativeUiController(window: BrowserWindow, store: WindowSto
       showUnknownStatus();
     },
   };
-  const readState = async (): Promise<DesktopState> => ({
+  const readState = async (): Promise<TrayAndAutostartStatus> => ({
     hasTray: await tray.isVisible(),
     startAtLogin: readStartAtLogin(),
   });

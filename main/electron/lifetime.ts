@@ -1,11 +1,11 @@
 // Handles closing the window and quitting the app.
 import { app, dialog, type BrowserWindow, type MessageBoxOptions } from "electron";
 import type { Translate } from "./labels";
-import type { WindowStore } from "./window-store";
+import type { WindowBoundsStore } from "./window-store";
 
 export interface QuitHandlerDeps {
   readonly window: BrowserWindow;
-  readonly store: WindowStore;
+  readonly store: WindowBoundsStore;
   readonly t: Translate;
   readonly open: () => void;
   readonly hasTray: () => Promise<boolean>;

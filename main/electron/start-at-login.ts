@@ -1,13 +1,13 @@
 // Reads and changes whether the operating system starts Evenkeel at login. When started that way, the app keeps its
 // window hidden.
 import { app } from "electron";
-import type { DesktopState } from "../../contract/model/desktop";
+import type { TrayAndAutostartStatus } from "../../contract/model/desktop";
 import { getAutostartPath, isAutostartEnabled, writeAutostartEntry } from "./autostart-entry";
 
 const hiddenSwitch = "hidden";
 const args = [`--${hiddenSwitch}`];
 
-export function readStartAtLogin(): DesktopState["startAtLogin"] {
+export function readStartAtLogin(): TrayAndAutostartStatus["startAtLogin"] {
   if (!app.isPackaged) return "unavailable";
   if (process.platform === "linux") return isAutostartEnabled(getAutostartPath(app.getPath("appData"))) ? "on" : "off";
   const { openAtLogin, executableWillLaunchAtLogin, status } = app.getLoginItemSettings({ args });

@@ -5,7 +5,7 @@ import { currentFormatVersion, isRecord, readFormatVersion } from "../files/form
 import type { WindowBounds } from "./window-bounds";
 
 /** Persists the window's size and position across restarts. */
-export interface WindowStore {
+export interface WindowBoundsStore {
   read(): unknown;
   write(place: WindowBounds): void;
   /** Returns true if the user was told that closing the window leaves the app running. */
@@ -19,7 +19,7 @@ type StoredWindow = Partial<Record<"format" | "place" | "hasSeenTrayNotice", unk
  * Opens window.json, which stores the window's size and position. It uses electron-store, which (as of 11.0.2) throws
  * on an unreadable file and ignores a full disk. Important data belongs in Evenkeel's own `Document` store instead.
  */
-export function openWindowStore(directory: string): WindowStore {
+export function openWindowStore(directory: string): WindowBoundsStore {
   const open = (): Store<StoredWindow> => new Store({ cwd: directory, name: "window", clearInvalidConfig: true });
   function read(): StoredWindow {
     try {

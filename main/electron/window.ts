@@ -3,7 +3,7 @@ import { extname, join, normalize, sep } from "node:path";
 import { BrowserWindow, protocol, screen, session, type Input } from "electron";
 import { parseOrigin } from "./validate-request";
 import { restoreWindowBounds, minWindowSize } from "./window-bounds";
-import type { WindowStore } from "./window-store";
+import type { WindowBoundsStore } from "./window-store";
 
 export const appScheme = "app";
 export const appOrigin = "app://evenkeel";
@@ -109,7 +109,7 @@ function getNextZoomLevel(level: number, { type, control, meta, alt, key }: Inpu
 }
 
 /** Creates the app's only window, without showing it. */
-export function createWindow(preloadPath: string, store: WindowStore, origin: string): BrowserWindow {
+export function createWindow(preloadPath: string, store: WindowBoundsStore, origin: string): BrowserWindow {
   const areas = screen.getAllDisplays().map(({ workArea }) => workArea);
   const { isMaximized, ...bounds } = restoreWindowBounds(store.read(), areas);
   const window = new BrowserWindow({

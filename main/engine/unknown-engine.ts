@@ -1,7 +1,7 @@
 import { createMessage } from "../../contract/i18n/message";
 import { defineEngine, type AnyEngine } from "./api/engine";
 import { createConditionEvaluator } from "./api/recovery";
-import type { MemberReadings, SettingFields } from "./api/member";
+import type { MemberProbeResults, SettingFields } from "./api/member";
 import { createMissingMetric } from "./shared/metric-values";
 
 /**
@@ -16,7 +16,7 @@ export function createUnknownEngine(id: string): AnyEngine {
     messages: { en: {}, "zh-CN": {} },
     discovery: null,
     probes: () => ({}),
-    snapshot: (members: readonly MemberReadings<SettingFields, Record<string, never>>[]) => members,
+    snapshot: (members: readonly MemberProbeResults<SettingFields, Record<string, never>>[]) => members,
     members: (members) =>
       members.map(({ memberConfig: { member, node } }) => ({
         member,

@@ -3,13 +3,13 @@ import type { MessageParam, MessageCode } from "../../contract/i18n/message";
 import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
 import { createImportProblem, type FilePosition } from "./parse-result";
 import {
-  createImportBudget,
-  budgetCostPerGroupLink,
-  budgetCostPerGroup,
-  budgetCostPerHost,
-  budgetCostPerProblem,
-  budgetCostPerVariable,
-  type ImportBudget,
+  createImportWorkLimit,
+  workUnitsPerGroupTraversal,
+  workUnitsPerGroup,
+  workUnitsPerHost,
+  workUnitsPerImportProblem,
+  workUnitsPerVariable,
+  type ImportWorkLimit,
 } from "./budget";
 
 export interface AnsibleGroup {
@@ -26,7 +26,7 @@ export interface AnsibleInventory {
   /** Maps each host name to the variables that are set directly on that host. */
   readonly hosts: Map<string, Map<string, AnsibleValue>>;
   readonly problems: ImportProblem[];
-  readonly budget: ImportBudget;
+  readonly budget: ImportWorkLimit;
 }
 
 export function createAnsibleInventory(): AnsibleInventory {
@@ -34,7 +34,7 @@ export function createAnsibleInventory(): AnsibleInventory {
     groups: new Map(),
     hosts: new Map(),
     problems: [],
-    budget: createImportBudget(),
+    budget: createImportWorkLimit(),
   };
   getOrCreateGroup(inventory, "all");
   getOrCreateGroup(inventory, "ungrouped");
@@ -51,14 +51,14 @@ export function addInventoryProblem(
   code: MessageCode,
   facts: Readonly<Record<string, MessageParam>> = {},
 ): void {
-  inventory.budget.spend(budgetCostPerProblem, at);
+  inventory.budget.spend(workUnitsPerImportProblem, at);
   inventory.problems.push(createImportProblem(at, code, facts));
 }
 
 export function getOrCreateGroup(inventory: AnsibleInventory, name: string): AnsibleGroup {
   const known = inventory.groups.get(name);
   if (known !== undefined) return known;
-  inventory.budget.spend(budgetCostPerGroup);
+  inventory.budget.spend(workUnitsPerGroup);
   const group: AnsibleGroup = { name, hosts: new Set(), children: new Set(), variables: new Map(), priority: 1 };
   inventory.groups.set(name, group);
   return group;
@@ -76,7 +76,7 @@ export function setGroupVariable(
   at: FilePosition,
 ): void {
   const { variables } = getOrCreateGroup(inventory, group);
-  inventory.budget.spend(budgetCostPerVariable, at);
+  inventory.budget.spend(workUnitsPerVariable, at);
   if (name !== "ansible_group_priority") {
     variables.set(name, value);
     return;
@@ -107,7 +107,7 @@ export function addHostsToGroup(
   group: string,
   { names, port, variables, at }: InventoryHostEntry,
 ): void {
-  inventory.budget.spend(names.length * (budgetCostPerHost + variables.size * budgetCostPerVariable), at);
+  inventory.budget.spend(names.length * (workUnitsPerHost + variables.size * workUnitsPerVariable), at);
   for (const name of names) {
     const known = inventory.hosts.get(name);
     const own = known ?? new Map<string, AnsibleValue>();
@@ -133,13 +133,13 @@ export function addChildGroup(inventory: AnsibleInventory, parent: string, child
 function findReachable(
   names: Iterable<string>,
   next: (name: string) => Iterable<string>,
-  budget: ImportBudget,
+  budget: ImportWorkLimit,
 ): ReadonlySet<string> {
   const reached = new Set(names);
   // Iterating over a Set also visits the items added during the iteration.
   for (const name of reached)
     for (const one of next(name)) {
-      budget.spend(budgetCostPerGroupLink);
+      budget.spend(workUnitsPerGroupTraversal);
       reached.add(one);
     }
   return reached;

@@ -16,7 +16,7 @@ export class ImportLimitError extends Error {
  * Limits the time and memory that importing one file may use. Each host, group, variable and lookup costs a number of
  * abstract steps.
  */
-export interface ImportBudget {
+export interface ImportWorkLimit {
   /**
    * Deducts steps from the import budget. Throws `ImportLimitError` with the given position if the budget is exhausted.
    */
@@ -28,25 +28,25 @@ const maxSteps = 50_000_000;
  * The cost of one host, deducted from the budget that limits the size of an import. The budget covers at most 100,000
  * hosts, or 50,000 groups at twice this cost.
  */
-export const budgetCostPerHost = 500;
-export const budgetCostPerGroup = 1_000;
+export const workUnitsPerHost = 500;
+export const workUnitsPerGroup = 1_000;
 /**
  * The cost of one variable, deducted from the budget that limits the size of an import (at most 2,500,000 variables).
  * Variables are limited because each use of a YAML alias copies all variables of a mapping.
  */
-export const budgetCostPerVariable = 20;
+export const workUnitsPerVariable = 20;
 /**
  * The cost of recording one parse problem, deducted from the budget that limits the size of an import (at most 500,000
  * problems).
  */
-export const budgetCostPerProblem = 100;
+export const workUnitsPerImportProblem = 100;
 /**
  * The cost of following one link from a group to its parent or child, deducted from the budget that limits the work of
  * an import.
  */
-export const budgetCostPerGroupLink = 10;
+export const workUnitsPerGroupTraversal = 10;
 
-export function createImportBudget(): ImportBudget {
+export function createImportWorkLimit(): ImportWorkLimit {
   let left = maxSteps;
   return {
     spend: (steps, at) => {

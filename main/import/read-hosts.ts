@@ -11,7 +11,7 @@ import { importSshConfigHosts, type SshConfigHosts } from "./ssh-config-hosts";
 import { ImportLimitError } from "./budget";
 import { readWorkbookHosts } from "./workbook-hosts";
 
-export interface HostFileResult {
+export interface HostFileImportResult {
   readonly format: ImportFormat;
   /** The detected character encoding. Set only for text files. */
   readonly encoding?: string;
@@ -32,7 +32,7 @@ export async function readHostsFromFile(
   requestedFormat: ImportFormat | null,
   own: ActiveSshConfig,
   columns: readonly ImportColumnMapping[] = [],
-): Promise<HostFileResult> {
+): Promise<HostFileImportResult> {
   if (basename(path) === "ansible.cfg" && requestedFormat === null) return readConfiguredInventories(path, own);
   const content = await readImportFile(path);
   switch (content.kind) {
@@ -90,7 +90,7 @@ async function readText(
 }
 
 /** Reads the inventories listed in an ansible.cfg. */
-async function readConfiguredInventories(path: string, own: ActiveSshConfig): Promise<HostFileResult> {
+async function readConfiguredInventories(path: string, own: ActiveSshConfig): Promise<HostFileImportResult> {
   const format = "ansible-ini";
   try {
     const config = await readAnsibleConfig(path);

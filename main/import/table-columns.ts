@@ -107,7 +107,7 @@ function findChoice(
   return choices.findLast(isMeant)?.meaning;
 }
 
-export function findUnmatchedColumnChoice(
+export function findMappingForMissingColumn(
   choices: readonly ImportColumnMapping[],
   names: readonly string[],
 ): ImportColumnMapping | undefined {
@@ -161,7 +161,7 @@ export interface ColumnAssignment {
  * Assigns a meaning (name, address, user and so on) to each table column. The user's choices have the highest priority,
  * then recognized headings, then columns that contain IP addresses.
  */
-export function assignColumnMeanings(
+export function mapColumnsToHostFields(
   names: readonly string[],
   choices: readonly ImportColumnMapping[],
   ipColumns: readonly number[],

@@ -11,10 +11,10 @@ import { isHeadingLine, normalizeCell, parseSshAddress } from "./address";
 import { isHostName, buildValidatedSshLogin } from "./ansible-hosts";
 import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
 import {
-  assignColumnMeanings,
+  mapColumnsToHostFields,
   findHeadingRow,
   findIpColumns,
-  findUnmatchedColumnChoice,
+  findMappingForMissingColumn,
   guessHeaderlessColumns,
 } from "./table-columns";
 
@@ -48,10 +48,10 @@ export function readHostTable(
     headings,
     body.slice(0, 100).map(({ cells }) => cells),
   );
-  const { meanings, rivals } = assignColumnMeanings(headings, given.length > 0 ? given : guessed, ipColumns);
+  const { meanings, rivals } = mapColumnsToHostFields(headings, given.length > 0 ? given : guessed, ipColumns);
   const columns = meanings.map((meaning, index) => describeColumn(headings[index] ?? "", meaning, body, index));
   const refuse = (why: ImportProblem): ParsedHosts => ({ ...createFailedImport(why), columns });
-  const unused = findUnmatchedColumnChoice(given, headings);
+  const unused = findMappingForMissingColumn(given, headings);
   if (unused !== undefined) return refuse(createImportProblem(at, "import/column-unknown", { column: unused.column }));
   const nameColumn = (index: number): string => headings[index] || String(index + 1);
   if (rivals.length > 0)

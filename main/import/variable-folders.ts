@@ -7,7 +7,7 @@ import { readRegularFile } from "../files/regular-file";
 import type { GroupAndHostVars } from "./ansible-inventory";
 import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
 import { createImportProblem } from "./parse-result";
-import { budgetCostPerVariable, ImportLimitError, type ImportBudget } from "./budget";
+import { workUnitsPerVariable, ImportLimitError, type ImportWorkLimit } from "./budget";
 import { maxYamlBytes, readYaml, type YamlFile } from "./yaml-reader";
 
 /** The extensions tried for a variables file, starting with none. The first file that exists is used. */
@@ -33,7 +33,7 @@ export async function readGroupAndHostVars(
   directory: string,
   groups: readonly string[],
   hosts: readonly string[],
-  budget: ImportBudget,
+  budget: ImportWorkLimit,
 ): Promise<GroupAndHostVarsResult> {
   const reader = createReader(budget);
   const ofGroups = await reader.folder(join(directory, "group_vars"), groups);
@@ -67,7 +67,7 @@ interface Reader {
   readonly sealed: ImportProblem[];
 }
 
-function createReader(budget: ImportBudget): Reader {
+function createReader(budget: ImportWorkLimit): Reader {
   const unreadable: ImportProblem[] = [];
   const sealed: ImportProblem[] = [];
   /**
@@ -141,7 +141,7 @@ function createReader(budget: ImportBudget): Reader {
     }
     const entries = isEmptyDocument(yaml) ? [] : yaml.entries(yaml.root);
     if (entries === null) unreadable.push(createImportProblem({ file, line: null }, "import/variables-no-mapping"));
-    budget.spend((entries ?? []).length * budgetCostPerVariable, filePosition);
+    budget.spend((entries ?? []).length * workUnitsPerVariable, filePosition);
     return new Map((entries ?? []).map(({ key, value }): [string, AnsibleValue] => [key ?? "", yaml.value(value)]));
   }
 

@@ -12,7 +12,7 @@ import {
 import type { ImportProblem } from "../../contract/model/hosts";
 import type { AnsibleValue } from "./ansible-value";
 import { createImportProblem, type FilePosition } from "./parse-result";
-import type { ImportBudget } from "./budget";
+import type { ImportWorkLimit } from "./budget";
 
 /** A parsed Ansible YAML file, with the position and value of each node. Vault-encrypted values are not decrypted. */
 export interface YamlFile {
@@ -67,7 +67,7 @@ const yamlErrorMessageCodes: Readonly<Record<ErrorCode, string>> = {
  * Parses text as YAML 1.1, as Ansible does: `yes` is true and `022` is octal. Alias expansion counts toward the import
  * size limit.
  */
-export function readYaml(text: string, file: string, budget: ImportBudget): YamlFile | ImportProblem {
+export function readYaml(text: string, file: string, budget: ImportWorkLimit): YamlFile | ImportProblem {
   const lines = new LineCounter();
   const vaultTags = ["!vault", "!vault-encrypted"].map((tag) => ({ tag, resolve: () => vaultMarker }));
   const unsafeTag = { tag: "!unsafe", resolve: (written: string) => written };
@@ -104,7 +104,7 @@ interface YamlContext {
   /** Caches the entries of each mapping, because aliases may refer to the same mapping thousands of times. */
   readonly known: Map<unknown, readonly YamlEntry[] | null>;
   readonly getNodePosition: (node: unknown) => FilePosition;
-  readonly budget: ImportBudget;
+  readonly budget: ImportWorkLimit;
 }
 
 /**

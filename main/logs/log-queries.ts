@@ -72,7 +72,7 @@ export function buildLogQueries(source: LogSource, lineCount: number, position: 
   if (source.kind === "container") return [buildContainerQuery(source, lineCount, position)];
   if (source.kind === "journal") {
     const query = buildJournalQuery(source, lineCount, position === null ? [] : [`--after-cursor=${position}`]);
-    return [query, toRootLogQuery(query)];
+    return [query, elevateLogQueryToRoot(query)];
   }
   const [, inode = "", offset = "0"] = /^(\d+):(\d+)$/.exec(position ?? "") ?? [];
   const [path, word] = getPathAndKeyword(source);
@@ -89,13 +89,13 @@ export function buildLogQueries(source: LogSource, lineCount: number, position: 
     word,
   ];
   const query = { command: { argv }, isRoot: false, read: createTailParser(Number(offset), lineCount) };
-  if (source.kind === "listed") return [query, toRootLogQuery(query)];
+  if (source.kind === "listed") return [query, elevateLogQueryToRoot(query)];
   const plain: Command = { argv: ["tail", "-n", count, "--", source.path], runAs: "root" };
   const end: LogQuery = { command: plain, isRoot: true, read: (text) => ({ text, position: null, isFull: true }) };
-  return position === null ? [query, toRootLogQuery(query), end] : [query, toRootLogQuery(query)];
+  return position === null ? [query, elevateLogQueryToRoot(query), end] : [query, elevateLogQueryToRoot(query)];
 }
 
-export function toRootLogQuery<T>({ command, read }: LogQuery<T>): LogQuery<T> {
+export function elevateLogQueryToRoot<T>({ command, read }: LogQuery<T>): LogQuery<T> {
   return { command: { ...command, runAs: "root" }, isRoot: true, read };
 }
 

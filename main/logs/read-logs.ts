@@ -11,15 +11,15 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import type { AnyEngine } from "../engine/api/engine";
 import type { EngineLogs, LogSource } from "../engine/api/logs";
 import type { SettingFields, MemberConfig } from "../engine/api/member";
-import type { SshAccess, NodeAccess } from "../ssh/access";
+import type { SshConnectionPool, HostSshClient } from "../ssh/access";
 import { getErrorText, SshError } from "../ssh/ssh-error";
 import { parseLogLines, mergeLogLines } from "./explain-lines";
 import { parseHostTimeZone, buildTimeZoneCommand } from "./host-zone";
-import { buildLogQueries, toRootLogQuery, type LogQuery } from "./log-queries";
+import { buildLogQueries, elevateLogQueryToRoot, type LogQuery } from "./log-queries";
 import { readLogAroundTime } from "./read-earlier";
 
 export interface ReadLogsDeps {
-  readonly access: SshAccess;
+  readonly access: SshConnectionPool;
   readonly resolveMemberConfig: (
     engine: { readonly settings: SettingFields },
     member: Member,
@@ -172,7 +172,7 @@ async function addEarlierLines(
       answerOf: async (ask) => {
         const answer = await runLogQuery(
           context.access.node(node),
-          cursor.isRoot ? toRootLogQuery(ask) : ask,
+          cursor.isRoot ? elevateLogQueryToRoot(ask) : ask,
           deadlineMs,
           true,
         );
@@ -296,7 +296,7 @@ interface Failure {
 
 /** Runs a log query. If `isFollowed` is true, only new lines are being requested, so empty output counts as success. */
 async function runLogQuery<T>(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: LogQuery<T>,
   deadlineMs: number,
   isFollowed: boolean,

@@ -2,17 +2,17 @@ import type { EvidenceId } from "../../contract/model/metric";
 import type { Reachability } from "../../contract/model/health";
 import type { Member } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
-import { applyOperatorCommands, type Engine } from "../engine/api/engine";
-import type { MemberReadings, SettingFields, MemberConfig } from "../engine/api/member";
+import { applyCustomStopStartCommands, type Engine } from "../engine/api/engine";
+import type { MemberProbeResults, SettingFields, MemberConfig } from "../engine/api/member";
 import { buildCertificateProbes } from "../probe/certificates";
 import type { Probes, Reading, Readings, ServiceCertificate, ProbeReadingWithRawText } from "../probe/probe";
 import type { ProbePurpose, ProbeRunner } from "../probe/run-probes";
-import type { SshAccess, SshConnectionState } from "../ssh/access";
+import type { SshConnectionPool, SshConnectionState } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
 
 /** The result of one poll: the parsed readings and every raw response. */
-export interface GatheredReadings<F extends SettingFields, P extends Probes> {
-  readonly members: readonly MemberReadings<F, P>[];
+export interface ClusterPollResults<F extends SettingFields, P extends Probes> {
+  readonly members: readonly MemberProbeResults<F, P>[];
   readonly taken: ReadonlyMap<EvidenceId, ProbeReadingWithRawText>;
 }
 
@@ -20,23 +20,23 @@ export interface GatheredReadings<F extends SettingFields, P extends Probes> {
  * Probes all members of a cluster concurrently. Each member has its own deadline, so a slow one does not make the
  * others time out.
  */
-export async function gatherReadings<F extends SettingFields, P extends Probes>(
-  deps: { readonly access: SshAccess; readonly take: ProbeRunner },
+export async function pollClusterMembers<F extends SettingFields, P extends Probes>(
+  deps: { readonly access: SshConnectionPool; readonly take: ProbeRunner },
   engine: Pick<Engine<F, P, unknown>, "settings" | "probes">,
   members: readonly Member[],
   /**
    * The previous poll's results. They are used to compute changes, and are reused for probes that need not run in every
    * poll. A poll made for a recovery always runs its probes again.
    */
-  previous: GatheredReadings<F, P> | null,
+  previous: ClusterPollResults<F, P> | null,
   purpose: ProbePurpose = "cycle",
-): Promise<GatheredReadings<F, P>> {
+): Promise<ClusterPollResults<F, P>> {
   const taken = new Map<EvidenceId, ProbeReadingWithRawText>();
   const cached =
     purpose === "recovery"
       ? new Map<EvidenceId, ProbeReadingWithRawText>()
       : (previous?.taken ?? new Map<EvidenceId, ProbeReadingWithRawText>());
-  const pending = members.map(async (member): Promise<MemberReadings<F, P>> => {
+  const pending = members.map(async (member): Promise<MemberProbeResults<F, P>> => {
     const memberConfig = buildMemberConfig(engine, member);
     const access = deps.access.node(member.node);
     const probes = engine.probes(memberConfig);
@@ -94,7 +94,7 @@ export function buildMemberConfig<F extends SettingFields>(
     Object.entries(engine.settings).map(([name, field]) => [name, member.settings[name] ?? field.default]),
   );
   const { control } = settings;
-  if (typeof control === "string") settings["control"] = applyOperatorCommands(control, member.settings);
+  if (typeof control === "string") settings["control"] = applyCustomStopStartCommands(control, member.settings);
   return { member: member.member, node: member.node, settings: settings as MemberConfig<F>["settings"] };
 }
 

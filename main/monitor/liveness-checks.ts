@@ -2,9 +2,9 @@ import type { EvidenceId } from "../../contract/model/metric";
 import type { Member } from "../../contract/model/inventory";
 import type { AnyEngine } from "../engine/api/engine";
 import { buildLivenessProbes } from "../probe/liveness-probes";
-import { buildEvidenceId, type Reading, type ProbeReadingWithRawText } from "../probe/probe";
+import { buildProbeResultId, type Reading, type ProbeReadingWithRawText } from "../probe/probe";
 import type { ProbeRunner } from "../probe/run-probes";
-import type { SshAccess } from "../ssh/access";
+import type { SshConnectionPool } from "../ssh/access";
 import { buildMemberConfig } from "./gather";
 import type { LivenessCheck } from "./liveness";
 
@@ -26,7 +26,7 @@ function isAnswered(reading: Reading<unknown>): boolean {
  * because Evenkeel already polls an unhealthy cluster frequently.
  */
 export function prepareLivenessChecks(
-  deps: { readonly access: SshAccess; readonly take: ProbeRunner },
+  deps: { readonly access: SshConnectionPool; readonly take: ProbeRunner },
   anyEngine: AnyEngine,
   members: readonly Member[],
 ): (taken: TakenReadings) => readonly LivenessCheck[] {
@@ -34,7 +34,7 @@ export function prepareLivenessChecks(
     const { node, member } = one;
     const probes = anyEngine.open((engine) => buildLivenessProbes(engine.probes(buildMemberConfig(engine, one))));
     return Object.entries(probes).map(([name, probe]) => ({
-      evidenceId: buildEvidenceId(node, member, name),
+      evidenceId: buildProbeResultId(node, member, name),
       node,
       send: async (): Promise<boolean> => {
         const results = await deps.take(deps.access.node(node), member, { [name]: probe }, noReadings);

@@ -1,6 +1,6 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { EvidenceDetail, EvidenceId } from "../../contract/model/metric";
-import { shouldPollAgain } from "../../contract/logic/findings";
+import { shouldRepollToConfirmFindings } from "../../contract/logic/findings";
 import type { HealthLevel } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import { buildAssessment } from "../assess/assess";
@@ -8,12 +8,12 @@ import type { MaintenanceByHost } from "../assess/maintenance";
 import { appendMetricSamples, type RecentMetricSamples, type ClusterMetrics } from "../assess/watched-metrics";
 import type { Clock } from "../clock";
 import type { AnyEngine } from "../engine/api/engine";
-import { createLimiter } from "../limiter";
+import { createConcurrencyLimiter } from "../limiter";
 import type { ProbeReadingWithRawText } from "../probe/probe";
 import type { ProbeRunner } from "../probe/run-probes";
 import type { ClusterObserver } from "../recovery/ports";
-import type { SshAccess } from "../ssh/access";
-import { gatherReadings, type GatheredReadings } from "./gather";
+import type { SshConnectionPool } from "../ssh/access";
+import { pollClusterMembers, type ClusterPollResults } from "./gather";
 import { startLivenessMonitor } from "./liveness";
 import { prepareLivenessChecks } from "./liveness-checks";
 import { createPeerReachabilityCheck, type PeerReachabilityCheck } from "./peer-check";
@@ -22,7 +22,7 @@ import {
   withLastKnownFallback,
   createPollCpuTimeMeter,
   computePollIntervalsMs,
-  type ValuesByPollPriority,
+  type UrgentAndNormalPollValues,
   type PollScheduler,
 } from "./poll-scheduler";
 import type { MetricBaselines } from "./metric-history-cache";
@@ -67,7 +67,7 @@ export interface Monitor extends ClusterObserver {
 
 export interface MonitorDeps {
   readonly clock: Clock;
-  readonly access: SshAccess;
+  readonly access: SshConnectionPool;
   readonly take: ProbeRunner;
   readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
   /** The engine that monitors the machines themselves, as opposed to the services on them. All clusters share it. */
@@ -122,7 +122,7 @@ const maxConcurrentPolls = 16;
 const maxPollSlotHoldMs = 5_000;
 
 export function createMonitor(options: MonitorDeps): Monitor {
-  const limiter = createLimiter(maxConcurrentPolls);
+  const limiter = createConcurrencyLimiter(maxConcurrentPolls);
   const runInSlot = (turn: () => Promise<void>): Promise<void> => limiter.run(turn, maxPollSlotHoldMs);
   const runLimited: typeof runInSlot = (turn) => options.beginsAfter?.then(() => runInSlot(turn)) ?? runInSlot(turn);
   const watched = new Map<string, MonitoredCluster>();
@@ -131,7 +131,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
     pauseMs: withLastKnownFallback(options.pauseMs, initialPauseMs, (error) => logMonitorError("the pause", error)),
   };
   const cost = createPollCpuTimeMeter(deps.usedMs);
-  const pauses = (): ValuesByPollPriority =>
+  const pauses = (): UrgentAndNormalPollValues =>
     computePollIntervalsMs(deps.pauseMs(), countMembersByUrgency(watched.values()), cost.costMs());
   const pauseAfter = (level: HealthLevel): number => pauses()[isHealthyLevel(level) ? "calm" : "close"];
   /**
@@ -156,7 +156,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
    * The latest probe results of each cluster, from regular polling or from a recovery. A recovery compares its new
    * results with these, because a server is confirmed hung only after two observations.
    */
-  const lastObservations = new Map<string, GatheredReadings<never, never>>();
+  const lastObservations = new Map<string, ClusterPollResults<never, never>>();
 
   const liveness = startLivenessMonitor({
     // During a recovery, only bring the next poll forward. A recovery stops servers on purpose, and an immediate poll
@@ -229,7 +229,8 @@ export function createMonitor(options: MonitorDeps): Monitor {
             const before = entry.assessment?.findings ?? [];
             await poll();
             const isUnconfirmed =
-              peers.verdict() === "suspected" || shouldPollAgain(entry.assessment?.findings ?? [], before);
+              peers.verdict() === "suspected" ||
+              shouldRepollToConfirmFindings(entry.assessment?.findings ?? [], before);
             if (pollCount === maxConsecutivePolls || !isWatched() || !isUnconfirmed) return;
             await new Promise((resolve) => setTimeout(resolve, confirmPollDelayMs));
           }
@@ -269,7 +270,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
     observe: async (engine, cluster) => {
       const startedAt = deps.clock.nowMs();
       const last = lastObservations.get(cluster.clusterId) ?? null;
-      const seen = await gatherReadings(deps, engine, cluster.members, last as never, "recovery");
+      const seen = await pollClusterMembers(deps, engine, cluster.members, last as never, "recovery");
       lastObservations.set(cluster.clusterId, seen as never);
       return { snapshot: engine.snapshot(seen.members), takenAt: startedAt };
     },
@@ -304,11 +305,11 @@ function isHealthyLevel(level: HealthLevel): boolean {
   return level === "ok" || level === "watch";
 }
 
-function getUrgency({ assessment, isHastened }: MonitoredCluster): keyof ValuesByPollPriority {
+function getUrgency({ assessment, isHastened }: MonitoredCluster): keyof UrgentAndNormalPollValues {
   return isHastened || (assessment !== null && !isHealthyLevel(assessment.level)) ? "close" : "calm";
 }
 
-function countMembersByUrgency(all: Iterable<MonitoredCluster>): ValuesByPollPriority {
+function countMembersByUrgency(all: Iterable<MonitoredCluster>): UrgentAndNormalPollValues {
   const members = { close: 0, calm: 0 };
   for (const one of all) members[getUrgency(one)] += one.cluster.members.length;
   return members;
@@ -332,14 +333,14 @@ interface PollResult {
 function createPollCycle(
   deps: MonitorDeps & { readonly staleAfter: (level: HealthLevel) => number; readonly peers: PeerReachabilityCheck },
   cluster: Cluster,
-  onObserved: (seen: GatheredReadings<never, never>) => void,
+  onObserved: (seen: ClusterPollResults<never, never>) => void,
 ): () => Promise<PollResult> {
   const hosts = cluster.nodes.map((node) => ({ member: "host", node: node.node, settings: {} }));
   return deps.getEngineForCluster(cluster).open((engine) =>
     deps.host.open((host) => {
       let previous: {
-        engine: GatheredReadings<never, never>;
-        host: GatheredReadings<never, never>;
+        engine: ClusterPollResults<never, never>;
+        host: ClusterPollResults<never, never>;
         assessment: Assessment;
         last: RecentMetricSamples;
       } | null = null;
@@ -347,8 +348,8 @@ function createPollCycle(
       return async (): Promise<PollResult> => {
         const startedAt = deps.clock.monotonicMs();
         const gathering = Promise.all([
-          gatherReadings(deps, engine, cluster.members, previous?.engine ?? null),
-          gatherReadings(deps, host, hosts, previous?.host ?? null),
+          pollClusterMembers(deps, engine, cluster.members, previous?.engine ?? null),
+          pollClusterMembers(deps, host, hosts, previous?.host ?? null),
         ]);
         const [[seen, hostsSeen]] = await Promise.all([gathering, deps.peers.run(gathering)]);
         onObserved(seen as never);

@@ -1,5 +1,5 @@
 import type { ReplicationConnection } from "../engine/api/member";
-import type { NodeAccess, SshAccess } from "../ssh/access";
+import type { HostSshClient, SshConnectionPool } from "../ssh/access";
 import { SshError, type SshErrorKind } from "../ssh/ssh-error";
 
 /**
@@ -23,7 +23,7 @@ export interface PeerReachabilityCheck {
 }
 
 export interface PeerReachabilityCheckDeps {
-  readonly access: Pick<SshAccess, "node" | "abandon" | "retryNow">;
+  readonly access: Pick<SshConnectionPool, "node" | "abandon" | "retryNow">;
   /**
    * Returns true while a recovery is running. The peer check must not drop SSH connections during a recovery, because
    * the outcome of a running command would become unknown.
@@ -145,7 +145,7 @@ function isNetworkError(error: Error): boolean {
  * failure only if the peer answers Evenkeel both before and after the attempt. That rules out a slow link between this
  * computer and the peer.
  */
-async function dialFromPeer(peer: NodeAccess, target: ReplicationConnection["target"]): Promise<PeerDialResult> {
+async function dialFromPeer(peer: HostSshClient, target: ReplicationConnection["target"]): Promise<PeerDialResult> {
   const dial: { result: PeerDialResult | null } = { result: null };
   const dialled = peer
     .dial(target, limits)
@@ -169,7 +169,7 @@ function classifyDialError(error: unknown): PeerDialResult {
   return /no route to host|(?:host|network) is (?:unreachable|down)/i.test(problem) ? "not-reached" : "unknown";
 }
 
-function isAnswering(node: NodeAccess): Promise<boolean> {
+function isAnswering(node: HostSshClient): Promise<boolean> {
   return node.read(":", limits).then(
     () => true,
     () => false,

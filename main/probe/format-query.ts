@@ -1,10 +1,10 @@
-import type { NodeAccess } from "../ssh/access";
+import type { HostSshClient } from "../ssh/access";
 import { quoteShellArgs } from "../ssh/quote";
 import type { ProbeQuery, SshForwardedCall } from "./probe";
 import { getServiceAddress, formatDialTarget } from "./wire/service-login";
 
 /** Formats a probe query as text, showing exactly what is sent and where. */
-export function formatProbeQuery(access: NodeAccess, query: ProbeQuery): string {
+export function formatProbeQuery(access: HostSshClient, query: ProbeQuery): string {
   switch (query.kind) {
     case "read":
       return query.script;

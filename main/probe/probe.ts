@@ -139,10 +139,10 @@ export interface KafkaCall {
    * If set, the request asks about every topic, group, partition or transaction that this selector matches. Evenkeel
    * first lists the matching items and then builds the request from that list, so `body` is ignored.
    */
-  readonly ofEvery?: KafkaItemSelector;
+  readonly ofEvery?: KafkaResourceSelector;
 }
 
-export type KafkaItemSelector =
+export type KafkaResourceSelector =
   /** For `DescribeConfigs`: the named settings of every topic. */
   | { readonly topic: readonly string[] }
   /**
@@ -317,7 +317,7 @@ export interface ProbeReadingWithRawText {
   readonly raw: string;
 }
 
-export function buildEvidenceId(node: string, member: string, probe: string): EvidenceId {
+export function buildProbeResultId(node: string, member: string, probe: string): EvidenceId {
   return `${node}/${member}/${probe}`;
 }
 

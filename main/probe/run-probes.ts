@@ -1,10 +1,10 @@
 import type { Evidence, EvidenceId } from "../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
-import type { CommandEnding, CommandLimits, NodeAccess } from "../ssh/access";
+import type { CommandExitStatus, CommandLimits, HostSshClient } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
 import {
-  buildEvidenceId,
+  buildProbeResultId,
   isTimeoutMessage,
   ValueUnavailableError,
   ParseError,
@@ -17,7 +17,7 @@ import {
   type ProbeReadingWithRawText,
 } from "./probe";
 import { formatProbeQuery } from "./format-query";
-import { WireError } from "./wire-error";
+import { ServiceProtocolError } from "./wire-error";
 import { OutcomeUnknownError } from "./wire/service-login";
 import { type ServiceClient } from "./wire/wire";
 
@@ -25,7 +25,7 @@ export type ProbePurpose = "cycle" | "recovery";
 
 /** Runs an engine's probes against one member and returns a reading for each. Never rejects. */
 export type ProbeRunner = (
-  access: NodeAccess,
+  access: HostSshClient,
   member: string,
   probes: Probes,
   previous: ReadonlyMap<EvidenceId, ProbeReadingWithRawText>,
@@ -54,7 +54,7 @@ export function createProbeRunner(deps: ProbeRunnerDeps): ProbeRunner {
     const ask = async ([name, probe]: readonly [string, Probe<unknown>]): Promise<
       readonly [string, ProbeReadingWithRawText]
     > => {
-      const id = buildEvidenceId(access.node, member, name);
+      const id = buildProbeResultId(access.node, member, name);
       const earlier = previous.get(id);
       // Compute the age of the cached result. A negative age means that this computer's clock was set back, so the
       // probe runs again.
@@ -72,7 +72,7 @@ export function createProbeRunner(deps: ProbeRunnerDeps): ProbeRunner {
       .map(async ([name, probe]): Promise<readonly [string, ProbeReadingWithRawText]> => {
         const why = findSkipReason(probe, others);
         if (why === null) return ask([name, probe]);
-        return [name, createSkippedReading(deps, access, buildEvidenceId(access.node, member, name), probe, why)];
+        return [name, createSkippedReading(deps, access, buildProbeResultId(access.node, member, name), probe, why)];
       });
     return Object.fromEntries([...first, ...(await Promise.all(rest))]);
   };
@@ -102,7 +102,7 @@ function getCacheTtlMs(reading: Reading<unknown>, everyMs: number): number {
 
 function createSkippedReading(
   deps: ProbeRunnerDeps,
-  access: NodeAccess,
+  access: HostSshClient,
   id: EvidenceId,
   probe: Probe<unknown>,
   why: MessageCode,
@@ -131,7 +131,7 @@ const hidepidProbe: Probe<boolean> = {
  */
 async function runWithHidepidFallback(
   deps: ProbeRunnerDeps,
-  access: NodeAccess,
+  access: HostSshClient,
   id: EvidenceId,
   probe: Probe<unknown>,
 ): Promise<ProbeReadingWithRawText> {
@@ -147,7 +147,7 @@ async function runWithHidepidFallback(
 
 async function runProbe(
   deps: ProbeRunnerDeps,
-  access: NodeAccess,
+  access: HostSshClient,
   id: EvidenceId,
   probe: Probe<unknown>,
 ): Promise<ProbeReadingWithRawText> {
@@ -192,7 +192,7 @@ export function parseProbeResponse<T>(
 
 /** Converts a probe error into a message for the user. */
 export function describeProbeError(error: unknown, node: string): Message {
-  if (error instanceof SshError || error instanceof WireError || error instanceof ValueUnavailableError)
+  if (error instanceof SshError || error instanceof ServiceProtocolError || error instanceof ValueUnavailableError)
     return error.sentence;
   if (error instanceof OutcomeUnknownError) return error.problem.sentence;
   if (error instanceof ParseError)
@@ -200,7 +200,7 @@ export function describeProbeError(error: unknown, node: string): Message {
   return createMessage("probe/fault", { node, problem: error instanceof Error ? error.message : String(error) });
 }
 
-async function sendProbeQuery(deps: ProbeRunnerDeps, access: NodeAccess, probe: Probe<unknown>): Promise<string> {
+async function sendProbeQuery(deps: ProbeRunnerDeps, access: HostSshClient, probe: Probe<unknown>): Promise<string> {
   const limits = { deadlineMs: probe.deadlineMs ?? defaultDeadlineMs, maxBytes: probe.maxBytes ?? defaultMaxBytes };
   const ask: ProbeQuery = probe.ask;
   switch (ask.kind) {
@@ -234,7 +234,7 @@ async function sendProbeQuery(deps: ProbeRunnerDeps, access: NodeAccess, probe: 
  */
 async function callWithRetry(
   wire: ServiceClient,
-  access: NodeAccess,
+  access: HostSshClient,
   call: SshForwardedCall,
   limits: CommandLimits,
 ): Promise<string> {
@@ -254,7 +254,7 @@ function requireCompleteOutput(text: string, droppedBytes: number, node: string)
 
 /** Creates the error for a command whose output is incomplete or was cut off. */
 function createIncompleteOutputError(
-  ending: Exclude<CommandEnding, { kind: "exited" | "start-failed" }>,
+  ending: Exclude<CommandExitStatus, { kind: "exited" | "start-failed" }>,
   deadlineMs: number,
   node: string,
 ): SshError {

@@ -32,7 +32,7 @@ export type WireProtocolErrorKind = (typeof wireProtocolErrorKinds)[number];
 /**
  * Thrown when a call to a service fails at the level of the service's protocol. The SSH connection itself is healthy.
  */
-export class WireError extends Error {
+export class ServiceProtocolError extends Error {
   readonly kind: WireProtocolErrorKind;
   readonly facts: Readonly<Record<string, MessageParam>>;
 

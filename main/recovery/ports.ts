@@ -7,7 +7,7 @@ import type { SettingFields } from "../engine/api/member";
 import type { Probes } from "../probe/probe";
 
 /** The result of one poll of a whole cluster, with no data reused from earlier polls. */
-export interface Observation<S> {
+export interface FreshClusterSnapshot<S> {
   readonly snapshot: S;
   /** The local wall-clock time at which the oldest data in this snapshot was collected. */
   readonly takenAt: number;
@@ -17,7 +17,7 @@ export interface ClusterObserver {
   observe<F extends SettingFields, P extends Probes, S>(
     engine: Engine<F, P, S>,
     cluster: Cluster,
-  ): Promise<Observation<S>>;
+  ): Promise<FreshClusterSnapshot<S>>;
 }
 
 /** The outcome of sending a change to a node. */
@@ -37,7 +37,7 @@ export type StepOutcome =
   /** The operation may or may not have run. */
   | { readonly kind: "unknown"; readonly reason: Message };
 
-export interface StepPerformer {
+export interface RecoveryStepExecutor {
   /** Returns the exact text of a step's command or API call, as shown in the plan and included in its fingerprint. */
   show(node: string, effect: RecoveryStepCommand): string;
   /** Returns the account that a step's command or API call runs as. */
@@ -52,7 +52,7 @@ export interface StepPerformer {
    * output; otherwise returns null.
    */
   readStartFailure(
-    step: Pick<StepSendParams, "node" | "reachedAs">,
+    step: Pick<StepExecutionParams, "node" | "reachedAs">,
     effect: RecoveryStepCommand,
     elapsedMs: number,
   ): Promise<string | null>;
@@ -60,7 +60,7 @@ export interface StepPerformer {
    * Checks that a host can write the records that track recovery commands. Returns the reason if it cannot, or null if
    * it can.
    */
-  whyNoRecord(step: Pick<StepSendParams, "node" | "reachedAs">): Promise<Message | null>;
+  whyNoRecord(step: Pick<StepExecutionParams, "node" | "reachedAs">): Promise<Message | null>;
   /**
    * Sends a recovery step to its host at most once, under the unique `id`, and only over the SSH route that was
    * approved. Returns `not-sent` if the command differs from the one shown in the plan, if the host no longer holds the
@@ -68,7 +68,7 @@ export interface StepPerformer {
    */
   perform(
     id: string,
-    step: StepSendParams,
+    step: StepExecutionParams,
     effect: RecoveryStepCommand,
     leaseId: string,
     latestAt: number,
@@ -79,13 +79,13 @@ export interface StepPerformer {
    */
   recall(
     id: string,
-    step: Pick<StepSendParams, "node" | "reachedAs" | "reboots">,
+    step: Pick<StepExecutionParams, "node" | "reachedAs" | "reboots">,
     withinMs: number,
   ): Promise<StepOutcome>;
 }
 
 /** The fields of an approved step that are needed to send it. */
-export type StepSendParams = Pick<PlanStep, "node" | "reachedAs" | "shown" | "deadlineMs" | "reboots">;
+export type StepExecutionParams = Pick<PlanStep, "node" | "reachedAs" | "shown" | "deadlineMs" | "reboots">;
 
 /** Identifies the run that is changing a cluster. Shown to other operators whose runs are refused. */
 export interface LeaseHolder {

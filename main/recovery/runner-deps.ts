@@ -1,10 +1,11 @@
-import type { InDoubtResolverDeps } from "./execute/in-doubt";
+import type { UnknownRunOutcomeResolverDeps } from "./execute/in-doubt";
 import type { PlanningDeps } from "./plan/planning";
 import type { LeaseManager } from "./ports";
 import type { RunStoreDeps } from "./journal/run-store";
-import type { OperatorContext } from "./journal/run-record";
+import type { OperatorNameAndClock } from "./journal/run-record";
 
-export interface RecoveryRunnerDeps extends PlanningDeps, RunStoreDeps, InDoubtResolverDeps, OperatorContext {
+export interface RecoveryRunnerDeps
+  extends PlanningDeps, RunStoreDeps, UnknownRunOutcomeResolverDeps, OperatorNameAndClock {
   /** The host name of this computer, shown to operators on other computers. */
   readonly desktop: string;
   readonly leases: LeaseManager;

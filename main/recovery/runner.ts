@@ -4,24 +4,24 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import {
   revalidatePlan,
   assertPlanConfirmed,
-  assertCommandsRecordable,
+  assertHostsCanRecordCommands,
   type PlanConfirmation,
   type PendingPlan,
 } from "./plan/approval";
-import { findDeferredFenceBlocker, listRecentRuns, findNewRunBlocker } from "./plan/guards";
-import { getRunCluster, createInDoubtResolver } from "./execute/in-doubt";
+import { checkNoRunBlocksFencing, listRecentRuns, findNewRunBlocker } from "./plan/guards";
+import { getRunCluster, createUnknownRunOutcomeResolver } from "./execute/in-doubt";
 import {
   draftRecoveryPlan,
   draftUndoPlan,
   buildResumeRequest,
-  dailyRepeatRunThreshold,
+  dailyRunCountWarningThreshold,
   type PlanningDeps,
   type RecoveryPlanRequest,
 } from "./plan/planning";
 import type { Lease } from "./ports";
 import { RecoveryError } from "./recovery-error";
 import { openRunStore } from "./journal/run-store";
-import { createOperatorEvent, createRunRecord, appendUndoSteps, type RunApproval } from "./journal/run-record";
+import { createOperatorAuditEntry, createRunRecord, appendUndoSteps, type RunApproval } from "./journal/run-record";
 import type { RecoveryRunnerDeps } from "./runner-deps";
 import { createRunExecutor } from "./execute/run-executor";
 
@@ -113,7 +113,7 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
   const plans = new Map<string, PendingPlan>();
   const runStore = openRunStore(deps);
   const { left, barred, listRawRuns, listClusterRuns, write, getRunById, openRun } = runStore;
-  const { resolve, told, hostIsBack } = createInDoubtResolver(deps, runStore);
+  const { resolve, told, hostIsBack } = createUnknownRunOutcomeResolver(deps, runStore);
   const executor = createRunExecutor(deps, runStore, told);
 
   function assertCanRecover(clusterId: string): void {
@@ -162,7 +162,7 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     const runBlocker =
       plan.fencesFor === undefined
         ? findNewRunBlocker(others, deps.clock.nowMs())
-        : findDeferredFenceBlocker(others, plan.fencesFor);
+        : checkNoRunBlocksFencing(others, plan.fencesFor);
     if (runBlocker !== null) throw new RecoveryError("refused", runBlocker);
     plans.delete(planId);
     const runId = plan.undoes ?? deps.newId();
@@ -174,7 +174,7 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
       lease = await executor.acquireLease(pending.draft, runId, by);
       const [fresh] = await Promise.all([
         revalidatePlan(pending),
-        assertCommandsRecordable(deps.performer, pending.draft),
+        assertHostsCanRecordCommands(deps.performer, pending.draft),
       ]);
       assertCanRecover(clusterId);
       // Check at the last moment that the recovery has not been cancelled, because the checks above take several
@@ -201,7 +201,7 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     if (fencesFor !== undefined) return null;
     const recentRunCount = listRecentRuns(listRawRuns(clusterId), action, target, deps.clock.nowMs()).length;
     const isRiskAccepted = risk !== "R3" || (mayPowerOff !== undefined && powersOff === mayPowerOff);
-    return !isRiskAccepted || recentRunCount >= dailyRepeatRunThreshold
+    return !isRiskAccepted || recentRunCount >= dailyRunCountWarningThreshold
       ? createMessage("recovery/for-a-person", { action, target })
       : null;
   }
@@ -251,13 +251,13 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     ended: executor.ended,
     waitForLeaseRelease: executor.waitForLeaseRelease,
     stop: executor.stop,
-    resolve: (runId) => resolve(runId, [createOperatorEvent(deps, "settle-asked", "")]),
+    resolve: (runId) => resolve(runId, [createOperatorAuditEntry(deps, "settle-asked", "")]),
     hostIsBack,
     acknowledge: (runId, note) => {
       const run = getRunById(runId);
       if (barred !== null) throw new RecoveryError("refused", barred);
       if (run.endedAt === null) throw new RecoveryError("refused", createMessage("recovery/not-ended"));
-      const acts = [...run.acts, createOperatorEvent(deps, "acknowledged", note)];
+      const acts = [...run.acts, createOperatorAuditEntry(deps, "acknowledged", note)];
       return write({ ...run, needsAcknowledgement: false, acknowledgement: note, acts });
     },
     runs: listClusterRuns,

@@ -1,7 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { EvidenceDetail } from "../../contract/model/metric";
 import type { Cluster } from "../../contract/model/inventory";
-import { isStale, getLevelWithStaleness } from "../../contract/logic/level";
+import { isStale, downgradeStaleHealthLevel } from "../../contract/logic/level";
 import type { Mute } from "../../contract/model/mutes";
 import type { EventHistory } from "../../contract/model/event-history";
 import { summarizePeriod } from "../../contract/model/period";
@@ -43,7 +43,7 @@ export function buildReport(input: ReportInput): Report {
     language: input.language,
     cluster: input.cluster,
     assessment: redactAll(input.assessment),
-    levelNow: getLevelWithStaleness(input.assessment, input.generatedAt),
+    levelNow: downgradeStaleHealthLevel(input.assessment, input.generatedAt),
     status: getCurrentClusterStatus(input.assessment, input.generatedAt),
     isStale: isStale(input.assessment, input.generatedAt),
     period: redactAll(summarizePeriod(removePastEvidence(input.past), input.runs)),

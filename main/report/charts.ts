@@ -1,6 +1,6 @@
-import type { Balance } from "../../contract/model/balance";
+import type { ClusterLoadDistribution } from "../../contract/model/balance";
 import {
-  computeBalanceLimits,
+  computeImbalanceThresholds,
   findImbalancedMembers,
   getNumericMetricValue,
 } from "../../contract/logic/balance-limits";
@@ -9,7 +9,7 @@ import type { HealthLevel } from "../../contract/model/health";
 import type { TimeInterval } from "../../contract/model/event-history";
 import { createMessage } from "../../contract/i18n/message";
 import { buildTopology } from "../../contract/logic/build-topology";
-import { escapeHtml, levelSymbols, type ReportHtmlContext } from "./html-page";
+import { escapeHtml, healthLevelSymbols, type ReportHtmlContext } from "./html-page";
 
 const chartWidth = 680;
 const levelColours: Readonly<Record<HealthLevel, string>> = {
@@ -70,7 +70,7 @@ export function drawTopology(page: ReportHtmlContext): string {
         link === undefined
           ? ""
           : `<br>${page.said(createMessage(`report/link.${link.state}`, { from: link.from }))}${lag}`;
-      return `<div class="box" style="border-color:${levelColours[member.level]}"><b>${levelSymbols[member.level]} ${escapeHtml(name)}</b> ${role}${source}</div>`;
+      return `<div class="box" style="border-color:${levelColours[member.level]}"><b>${healthLevelSymbols[member.level]} ${escapeHtml(name)}</b> ${role}${source}</div>`;
     };
     const isReplica = (name: string): number => Number(links.some(({ to }) => to === name));
     const isHealthy = (name: string): number => Number(members.get(name)?.level === "ok");
@@ -93,9 +93,9 @@ export function drawTopology(page: ReportHtmlContext): string {
  * Draws a bar chart of how one metric is spread across the servers, with the mean and the allowed range. If there are
  * too many servers, only those farthest from the mean are shown.
  */
-export function drawBalanceChart(page: ReportHtmlContext, balance: Balance): string {
+export function drawBalanceChart(page: ReportHtmlContext, balance: ClusterLoadDistribution): string {
   const { language } = page.report;
-  const limits = computeBalanceLimits(balance);
+  const limits = computeImbalanceThresholds(balance);
   const { above, below } = findImbalancedMembers(balance);
   const all = balance.shares
     .filter(({ amount }) => amount.state !== "none")
@@ -139,7 +139,7 @@ export function drawBalanceChart(page: ReportHtmlContext, balance: Balance): str
 }
 
 /** Draws the number of partitions or blocks in each state. */
-export function drawDataStateCounts(page: ReportHtmlContext): string {
+export function drawPartitionOrBlockCounts(page: ReportHtmlContext): string {
   return (page.report.assessment.consistency.states ?? [])
     .map(({ of, counts }) => {
       const boxes = counts.map(({ state, level, count }) => {

@@ -7,7 +7,7 @@ import { createMessage, type Catalogue, type MessageCode, type MessageParam } fr
 import { renderSummaryPage } from "./summary-html";
 import { buildReportSummary, sumOutageDurationMs, type ReportSummary } from "./summary";
 import { formatEventDuration } from "./formatter";
-import { renderHtmlDocument, escapeHtml, levelSymbols, createReportHtmlContext } from "./html-page";
+import { renderHtmlDocument, escapeHtml, healthLevelSymbols, createReportHtmlContext } from "./html-page";
 import { formatJsonReport } from "./json";
 import { formatMarkdownReport, escapeMarkdown } from "./markdown";
 
@@ -73,14 +73,14 @@ export function renderFleetHtml(
   const { title, level, answer, rows } = buildFleetSummary(reports, catalogue, unreadClusters);
   const lines = rows.map(
     ({ report, front }) =>
-      `<tr><th>${levelSymbols[front.level]} ${escapeHtml(report.assessment.name)}</th><td>${escapeHtml(front.answer)}</td><td>${levelSymbols[report.levelNow]} ${escapeHtml(front.now)}</td></tr>`,
+      `<tr><th>${healthLevelSymbols[front.level]} ${escapeHtml(report.assessment.name)}</th><td>${escapeHtml(front.answer)}</td><td>${healthLevelSymbols[report.levelNow]} ${escapeHtml(front.now)}</td></tr>`,
   );
   const pages = rows.map(({ report, front }) => renderSummaryPage(createReportHtmlContext(report, catalogue), front));
   return renderHtmlDocument(
     reports[0]?.language ?? "en",
     title,
     `<header><h1>${escapeHtml(title)}</h1><p>${escapeHtml(rows[0]?.front.period ?? "")}</p>
-<p class="answer ${level}"><span>${levelSymbols[level]}</span> ${escapeHtml(answer)}</p><table><tbody>${lines.join("")}</tbody></table></header>
+<p class="answer ${level}"><span>${healthLevelSymbols[level]}</span> ${escapeHtml(answer)}</p><table><tbody>${lines.join("")}</tbody></table></header>
 ${pages.join("\n")}`,
   );
 }

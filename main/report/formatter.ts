@@ -51,6 +51,6 @@ export function formatEventDuration(lengthMs: number, language: Language): strin
 }
 
 /** Formats the reason that an operator entered for a recovery or a mute. Returns a dash if it is empty. */
-export function formatOperatorReason(reason: string): string {
+export function formatReasonOrDash(reason: string): string {
   return reason === "" ? "—" : reason;
 }

@@ -8,7 +8,7 @@ import type { Catalogue, Language, Message } from "../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
 import { reportStyle } from "./style";
 
-export const levelSymbols: Readonly<Record<HealthLevel, string>> = {
+export const healthLevelSymbols: Readonly<Record<HealthLevel, string>> = {
   ok: "✔",
   watch: "◔",
   degraded: "▲",

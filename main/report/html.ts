@@ -1,25 +1,25 @@
 import { createHash } from "node:crypto";
-import type { Balance } from "../../contract/model/balance";
-import type { DetailTableData, MemberValueComparison } from "../../contract/model/consistency";
+import type { ClusterLoadDistribution } from "../../contract/model/balance";
+import type { ConsistencyDetailsTable, CrossServerAgreementCheck } from "../../contract/model/consistency";
 import type { ObservedMetric } from "../../contract/model/metric";
 import { groupIntoMetricTables } from "../../contract/logic/metric-table";
 import { formatValueWithUnit } from "../../contract/i18n/format";
-import { listCausedFindingsInOrder, listRootCauseFindings } from "../../contract/logic/findings";
+import { listConsequentFindingsChronologically, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Finding, HealthLevel, NamedMetric } from "../../contract/model/health";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Report } from "../../contract/model/report";
 import { createMessage, type Catalogue } from "../../contract/i18n/message";
-import { isReplicaStateTable } from "../../contract/logic/verdicts";
+import { describesDataReplicaHealth } from "../../contract/logic/verdicts";
 import { buildReportSummary } from "./summary";
 import { renderSummaryPage, renderSummaryAppendix } from "./summary-html";
 import {
   renderHtmlDocument,
   escapeHtml,
-  levelSymbols,
+  healthLevelSymbols,
   createReportHtmlContext,
   type ReportHtmlContext,
 } from "./html-page";
-import { drawBalanceChart, drawDataStateCounts, drawTopology } from "./charts";
+import { drawBalanceChart, drawPartitionOrBlockCounts, drawTopology } from "./charts";
 
 /**
  * Renders the full report as one printable HTML file without scripts or external resources. If `isForPrint` is set, the
@@ -58,7 +58,7 @@ export function renderHtmlReport(report: Report, catalogue: Catalogue, isForPrin
     renderSection(
       page,
       "report/consistency",
-      `<p>${escapeHtml(front.consistency.text)}</p>${drawDataStateCounts(page)}` +
+      `<p>${escapeHtml(front.consistency.text)}</p>${drawPartitionOrBlockCounts(page)}` +
         assessment.consistency.tables.map((one) => renderDetailTable(page, one)).join("") +
         assessment.consistency.witnesses.map((one) => renderAgreementTable(page, one)).join(""),
     ),
@@ -82,7 +82,7 @@ export function renderHtmlSummary(report: Report, catalogue: Catalogue): string 
     renderSection(
       page,
       "report/consistency",
-      `<p>${escapeHtml(front.consistency.text)}</p>${drawDataStateCounts(page)}${summarizeConsistency(page)}`,
+      `<p>${escapeHtml(front.consistency.text)}</p>${drawPartitionOrBlockCounts(page)}${summarizeConsistency(page)}`,
     ),
     renderSummaryAppendix(page, front),
     renderSection(
@@ -135,14 +135,14 @@ function renderRuns(page: ReportHtmlContext): string {
 function renderFinding(page: ReportHtmlContext, one: Finding): string {
   const since = formatValueWithUnit(one.firstSeenAt, "instant", page.report.language);
   const reason = one.reason === undefined ? "" : `<p class="missing">${page.said(one.reason)}</p>`;
-  const explained = listCausedFindingsInOrder(one, page.report.assessment.findings).map(
+  const explained = listConsequentFindingsChronologically(one, page.report.assessment.findings).map(
     (other) => `<li>${page.finding(other)}</li>`,
   );
   const folded =
     explained.length === 0
       ? ""
       : `<p class="small">${page.buildMessage("report/explained")}</p><ul>${explained.join("")}</ul>`;
-  return `<article class="${one.level}"><h3>${levelSymbols[one.level]} ${page.finding(one)}</h3>${reason}
+  return `<article class="${one.level}"><h3>${healthLevelSymbols[one.level]} ${page.finding(one)}</h3>${reason}
 <p>${page.finding(one, "meaning")} ${page.finding(one, "remedy")}</p>
 ${folded}<p class="small">${escapeHtml(one.code)} · ${page.said(createMessage("report/since", { since }))}</p></article>`;
 }
@@ -208,7 +208,7 @@ function renderMetricTable(
       const headers = table.names.slice(from, until).map((name) => `<th>${page.buildMessage(name)}</th>`);
       const body = table.rows.map((row) => {
         const cells = row.figures.slice(from, until).map(({ figure }) => cell(figure));
-        return `<tr><th>${levelSymbols[row.level]} ${escapeHtml(row.name)}</th>${cells.join("")}</tr>`;
+        return `<tr><th>${healthLevelSymbols[row.level]} ${escapeHtml(row.name)}</th>${cells.join("")}</tr>`;
       });
       return `<table><thead><tr><th></th>${headers.join("")}</tr></thead><tbody>${body.join("")}</tbody></table>`;
     });
@@ -217,7 +217,7 @@ function renderMetricTable(
   return tables.join("");
 }
 
-function renderAgreementTable(page: ReportHtmlContext, table: MemberValueComparison): string {
+function renderAgreementTable(page: ReportHtmlContext, table: CrossServerAgreementCheck): string {
   const mark = (agrees: boolean | null): string => (agrees === null ? "?" : agrees ? "✔" : "✖");
   const rows = table.witnesses.map(
     (one) => `<tr><th>${escapeHtml(one.member)}</th><td>${page.figure(one.says)}</td><td>${mark(one.agrees)}</td></tr>`,
@@ -225,7 +225,7 @@ function renderAgreementTable(page: ReportHtmlContext, table: MemberValueCompari
   return `<h3>${page.buildMessage(table.claim)} — ${page.buildMessage(`report/verdict.${table.verdict}`)}</h3><table><tbody>${rows.join("")}</tbody></table>`;
 }
 
-function renderDetailTable(page: ReportHtmlContext, table: DetailTableData): string {
+function renderDetailTable(page: ReportHtmlContext, table: ConsistencyDetailsTable): string {
   const incomplete = table.complete ? "" : `<p class="missing">${page.buildMessage("report/incomplete")}</p>`;
   if (table.rows.length === 0)
     return `<h3>${page.buildMessage(table.name)}</h3>${incomplete}${table.complete ? renderNote(page, `${table.name}.empty`) : ""}`;
@@ -247,7 +247,7 @@ function renderBalances(page: ReportHtmlContext, isSummary: boolean): string {
     .join("");
 }
 
-function renderShares(page: ReportHtmlContext, one: Balance): string {
+function renderShares(page: ReportHtmlContext, one: ClusterLoadDistribution): string {
   const rows = one.shares.map(
     ({ member, amount }) => `<tr><th>${escapeHtml(member)}</th><td>${page.figure(amount)}</td></tr>`,
   );
@@ -264,7 +264,7 @@ function summarizeConsistency(page: ReportHtmlContext): string {
       `<tr><td>${page.buildMessage(claim)}</td><td>${page.buildMessage(`report/verdict.${verdict}`)}</td></tr>`,
   );
   const replicas = tables
-    .filter((table) => isReplicaStateTable(table) && table.rows.length > 0)
+    .filter((table) => describesDataReplicaHealth(table) && table.rows.length > 0)
     .map(
       (table) =>
         renderDetailTable(page, { ...table, rows: table.rows.slice(0, maxSummaryRows) }) +

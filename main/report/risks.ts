@@ -4,7 +4,7 @@ import type { Report } from "../../contract/model/report";
 import { evaluateBalance } from "../../contract/logic/verdicts";
 import type { ReportFormatter } from "./formatter";
 
-export interface PendingDecision {
+export interface OperatorActionItem {
   readonly what: string;
   readonly toDo: string;
 }
@@ -43,19 +43,19 @@ export function listServerLossRisks(
  * Lists the items in the report's "Decisions needed" section. These are recoveries that are still running or have an
  * unknown outcome, and current problems with their suggested actions.
  */
-export function listPendingDecisions(
+export function listOperatorActionItems(
   formatter: ReportFormatter,
   { assessment, runs, isStale }: Report,
-): readonly PendingDecision[] {
+): readonly OperatorActionItem[] {
   const { translate, finding, act, remedy } = formatter;
   const { findings, recoveries } = assessment;
   const open = runs
     .filter(({ state, endedAt }) => state === "in-doubt" || endedAt === null)
-    .map((run): PendingDecision => ({
+    .map((run): OperatorActionItem => ({
       what: act(run),
       toDo: translate(run.state === "in-doubt" ? "report/decide-doubt" : "report/decide-running"),
     }));
-  const found = listRootCauseFindings(findings).map((one): PendingDecision => {
+  const found = listRootCauseFindings(findings).map((one): OperatorActionItem => {
     // Suggest no action while a recovery is unfinished or the data is stale. For example, starting the old primary
     // during a failover would be harmful.
     if (isStale || open.length > 0) return { what: finding(one), toDo: "" };

@@ -1,5 +1,5 @@
 import type { Assessment } from "../../contract/model/assessment";
-import type { Report, ReportBaseline } from "../../contract/model/report";
+import type { Report, PreviousReportData } from "../../contract/model/report";
 import { createMessage, type Message } from "../../contract/i18n/message";
 
 /** Exports within this interval count as one report, for example the same report saved in several formats. */
@@ -10,10 +10,10 @@ const sameReportWindowMs = 15 * 60_000;
  * change are ignored.
  */
 export function findPreviousReport(
-  saved: readonly ReportBaseline[],
+  saved: readonly PreviousReportData[],
   clusterId: string,
   nowMs: number,
-): ReportBaseline | null {
+): PreviousReportData | null {
   return (
     saved
       .filter((one) => one.clusterId === clusterId && nowMs - one.untilMs >= sameReportWindowMs)
@@ -26,7 +26,7 @@ export function findPreviousReport(
  * Adds a report's baseline (the values that the next report is compared with) to the saved list. Only the latest two
  * are retained per cluster.
  */
-export function addReportBaseline(saved: readonly ReportBaseline[], now: ReportBaseline): ReportBaseline[] {
+export function addReportBaseline(saved: readonly PreviousReportData[], now: PreviousReportData): PreviousReportData[] {
   const last = findPreviousReport(saved, now.clusterId, now.untilMs);
   return [...saved.filter(({ clusterId }) => clusterId !== now.clusterId), ...(last === null ? [] : [last]), now];
 }
@@ -35,7 +35,7 @@ export function addReportBaseline(saved: readonly ReportBaseline[], now: ReportB
  * Extracts the values that the next report compares to list what changed: the servers, their roles, their text-valued
  * metrics, and how many failures the cluster can tolerate.
  */
-export function toReportBaseline({ clusterId, members, tolerances }: Assessment, untilMs: number): ReportBaseline {
+export function toReportBaseline({ clusterId, members, tolerances }: Assessment, untilMs: number): PreviousReportData {
   return {
     clusterId,
     untilMs,
@@ -50,8 +50,8 @@ export function toReportBaseline({ clusterId, members, tolerances }: Assessment,
 }
 
 /** Lists the changes between two reports. A value that is unknown in either report does not count as a change. */
-export function compareReports(last: ReportBaseline, now: ReportBaseline): NonNullable<Report["changes"]> {
-  const listMemberNames = ({ members }: ReportBaseline): readonly string[] => members.map(({ member }) => member);
+export function compareReports(last: PreviousReportData, now: PreviousReportData): NonNullable<Report["changes"]> {
+  const listMemberNames = ({ members }: PreviousReportData): readonly string[] => members.map(({ member }) => member);
   const [before, after] = [new Set(listMemberNames(last)), new Set(listMemberNames(now))];
   return {
     sinceMs: last.untilMs,
@@ -62,7 +62,7 @@ export function compareReports(last: ReportBaseline, now: ReportBaseline): NonNu
 }
 
 /** Describes changed values, grouping identical changes so that an upgrade of ten servers is one line. */
-function describeMetricChanges(last: ReportBaseline, now: ReportBaseline): readonly Message[] {
+function describeMetricChanges(last: PreviousReportData, now: PreviousReportData): readonly Message[] {
   const changed = new Map<string, { readonly facts: Record<string, string>; readonly members: string[] }>();
   for (const { member, figures } of now.members) {
     const previousMetrics = last.members.find((one) => one.member === member)?.figures ?? [];
@@ -79,7 +79,7 @@ function describeMetricChanges(last: ReportBaseline, now: ReportBaseline): reado
   );
 }
 
-function describeToleranceChanges(last: ReportBaseline, now: ReportBaseline): readonly Message[] {
+function describeToleranceChanges(last: PreviousReportData, now: PreviousReportData): readonly Message[] {
   return now.tolerances.flatMap(({ object, tolerates }) => {
     const before = last.tolerances.find((one) => JSON.stringify(one.object) === JSON.stringify(object))?.tolerates;
     return before === undefined || before === tolerates

@@ -1,8 +1,8 @@
 import type { HealthLevel } from "../../contract/model/health";
 import { createMessage } from "../../contract/i18n/message";
 import type { ReportSummary, ReportEventRow } from "./summary";
-import { escapeHtml, levelSymbols, type ReportHtmlContext } from "./html-page";
-import type { PendingDecision } from "./risks";
+import { escapeHtml, healthLevelSymbols, type ReportHtmlContext } from "./html-page";
+import type { OperatorActionItem } from "./risks";
 import { drawHealthTimeline } from "./charts";
 
 /** The maximum number of rows per list on the summary page. The CSV export contains all of them. */
@@ -15,16 +15,16 @@ const maxRows = 8;
 export function renderSummaryPage(page: ReportHtmlContext, front: ReportSummary): string {
   const { assessment, levelNow } = page.report;
   const renderVerdict = (of: HealthLevel, said: string): string =>
-    `<p class="verdict ${of}"><span>${levelSymbols[of]}</span> ${said}</p>`;
+    `<p class="verdict ${of}"><span>${healthLevelSymbols[of]}</span> ${said}</p>`;
   // Show how many checks could not be evaluated next to the health level, because the level does not take those checks
   // into account.
   const unknownsMessage = createMessage("assess/unknowns", { count: assessment.unknowns });
   const unknowns = assessment.unknowns === 0 ? "" : ` ${renderVerdict("unknown", page.said(unknownsMessage))}`;
   return `<header><p class="kind">${page.buildMessage("report/title")}</p><h1>${escapeHtml(assessment.name)}</h1>
-<p>${escapeHtml(front.period)}</p><p class="answer ${front.level}"><span>${levelSymbols[front.level]}</span> ${escapeHtml(front.answer)}</p>
+<p>${escapeHtml(front.period)}</p><p class="answer ${front.level}"><span>${healthLevelSymbols[front.level]}</span> ${escapeHtml(front.answer)}</p>
 ${drawHealthTimeline(page)}${renderParagraphs(front.notes)}${renderEventTable(page, "report/happened", front.incidents)}${renderOtherOperations(page, front)}
 <h2>${page.buildMessage("report/now")}</h2>${renderVerdict(levelNow, page.buildMessage(`report/level.${levelNow}`))}${unknowns}
-${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${front[aspect].level}">${levelSymbols[front[aspect].level]} <b>${page.buildMessage(`report/${aspect}`)}</b> · ${escapeHtml(front[aspect].text)}</p>`).join("")}
+${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${front[aspect].level}">${healthLevelSymbols[front[aspect].level]} <b>${page.buildMessage(`report/${aspect}`)}</b> · ${escapeHtml(front[aspect].text)}</p>`).join("")}
 <h2>${page.buildMessage("report/risks")}</h2><ul>${front.risks.map((one) => `<li>${escapeHtml(one)}</li>`).join("")}</ul>
 <h2>${page.buildMessage("report/decide")}</h2>${renderDecisions(page, front.decisions)}
 <p class="small">${escapeHtml(front.made)}</p>${front.caveats.map((one) => `<p class="missing">${escapeHtml(one)}</p>`).join("")}</header>`;
@@ -42,7 +42,7 @@ function renderParagraphs(lines: readonly string[]): string {
   return lines.map((one) => `<p>${escapeHtml(one)}</p>`).join("");
 }
 
-function renderDecisions(page: ReportHtmlContext, decisions: readonly PendingDecision[]): string {
+function renderDecisions(page: ReportHtmlContext, decisions: readonly OperatorActionItem[]): string {
   if (decisions.length === 0) return `<p>${page.buildMessage("report/decide-nothing")}</p>`;
   return `<ul>${decisions.map(({ what, toDo }) => `<li><b>${escapeHtml(what)}</b> ${escapeHtml(toDo)}</li>`).join("")}</ul>`;
 }
@@ -68,7 +68,7 @@ function renderEventTable(page: ReportHtmlContext, code: string, rows: readonly 
     .slice(-maxRows)
     .map(
       ({ level, since, length, what, more }) =>
-        `<tr><th>${levelSymbols[level]} ${escapeHtml(since)}</th><td class="length">${escapeHtml(length)}</td><td><b>${escapeHtml(what)}</b>${more.map((one) => `<br>${escapeHtml(one)}`).join("")}</td></tr>`,
+        `<tr><th>${healthLevelSymbols[level]} ${escapeHtml(since)}</th><td class="length">${escapeHtml(length)}</td><td><b>${escapeHtml(what)}</b>${more.map((one) => `<br>${escapeHtml(one)}`).join("")}</td></tr>`,
     );
   return `<h2>${page.buildMessage(code)}</h2>${renderOmittedCount(page, rows.length - cells.length)}<table><tbody>${cells.join("")}</tbody></table>`;
 }

@@ -8,9 +8,9 @@ import {
 } from "../../contract/model/period";
 import type { Report } from "../../contract/model/report";
 import type { Catalogue, MessageCode } from "../../contract/i18n/message";
-import { evaluateBalance, evaluateConsistency, type BalanceOrConsistencyVerdict } from "../../contract/logic/verdicts";
-import { formatOperatorReason, createReportFormatter, type ReportFormatter } from "./formatter";
-import { listPendingDecisions, listServerLossRisks, type PendingDecision } from "./risks";
+import { evaluateBalance, evaluateConsistency, type BalanceOrConsistencySummary } from "../../contract/logic/verdicts";
+import { formatReasonOrDash, createReportFormatter, type ReportFormatter } from "./formatter";
+import { listOperatorActionItems, listServerLossRisks, type OperatorActionItem } from "./risks";
 
 /** The plain-text content of a report's summary page. All human-readable formats are rendered from it. */
 export interface ReportSummary {
@@ -30,7 +30,7 @@ export interface ReportSummary {
   readonly consistency: ReportConclusion;
   /** One line per risk, describing what would happen if another server failed. */
   readonly risks: readonly string[];
-  readonly decisions: readonly PendingDecision[];
+  readonly decisions: readonly OperatorActionItem[];
   /**
    * The line at the bottom of the summary page, such as "Generated 10:05 by alice. The cluster was polled 10:04; 3 of 3
    * hosts responded."
@@ -84,7 +84,7 @@ export function buildReportSummary(report: Report, catalogue: Catalogue): Report
     balance: buildConclusion(formatter, report, evaluateBalance(report.assessment)),
     consistency: buildConclusion(formatter, report, evaluateConsistency(report.assessment)),
     risks: listServerLossRisks(formatter, report),
-    decisions: listPendingDecisions(formatter, report),
+    decisions: listOperatorActionItems(formatter, report),
     ...describeReportOrigin(formatter, report),
   };
 }
@@ -92,7 +92,7 @@ export function buildReportSummary(report: Report, catalogue: Catalogue): Report
 function buildConclusion(
   { translate, said, finding }: ReportFormatter,
   { isStale, language }: Report,
-  verdict: BalanceOrConsistencyVerdict,
+  verdict: BalanceOrConsistencySummary,
 ): ReportConclusion {
   if (isStale && verdict.level === "ok") return { level: "unknown", text: translate("report/verdict.stale") };
   const { headline, details } = verdict;
@@ -155,7 +155,7 @@ function describeCoverageGaps(
     .toSorted((one, other) => other.untilMs - other.fromMs - (one.untilMs - one.fromMs))
     .map((one) => translate("report/unwatched", { from: one.fromMs, until: one.untilMs }));
   const muted = mutes.map(({ fromMs, untilMs, operator, reason }) =>
-    translate("report/muted", { from: fromMs, until: untilMs, operator, reason: formatOperatorReason(reason) }),
+    translate("report/muted", { from: fromMs, until: untilMs, operator, reason: formatReasonOrDash(reason) }),
   );
   return [
     ...(levelMs.unknown > 0 ? [translate("report/untold", { length: length(levelMs.unknown) })] : []),
@@ -247,7 +247,7 @@ function listOperations(
         operator: run.operator,
         act: act(run),
         state: `report/run.${run.state}`,
-        reason: formatOperatorReason(run.reason),
+        reason: formatReasonOrDash(run.reason),
       }),
     })),
   ]

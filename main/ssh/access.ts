@@ -31,7 +31,7 @@ export interface CommandLimits {
  * How a remote command ended. `exited`, `killed` and `start-failed` come from the host's shell. The other kinds mean
  * that no exit status was received, so the outcome is unknown.
  */
-export type CommandEnding =
+export type CommandExitStatus =
   | { readonly kind: "exited"; readonly code: number }
   /**
    * The command was killed by a signal, named without the SIG prefix. An exit code of 128 plus a signal number is
@@ -54,7 +54,7 @@ export type CommandEnding =
 export interface CommandOutput {
   readonly stdout: string;
   readonly stderr: string;
-  readonly ending: CommandEnding;
+  readonly ending: CommandExitStatus;
   /** The number of output bytes discarded beyond the limit. */
   readonly droppedBytes: number;
   /** The local wall-clock time at which the response was complete, in milliseconds since the Unix epoch. */
@@ -66,7 +66,7 @@ export interface CommandOutput {
  * The state of a durable command: one that runs at most once and survives a lost connection. Every state except
  * `unseen` is reported by the host.
  */
-export type DurableCommandState =
+export type DetachedCommandState =
   /** The node has no record of the command. */
   | { readonly kind: "none" }
   /** The host has registered the command's ID, but the command has not started yet. */
@@ -82,7 +82,7 @@ export type DurableCommandState =
   | { readonly kind: "dead"; readonly isRebooted: boolean; readonly output: string }
   | {
       readonly kind: "done";
-      readonly ending: CommandEnding & { kind: "exited" | "killed" | "start-failed" };
+      readonly ending: CommandExitStatus & { kind: "exited" | "killed" | "start-failed" };
       /**
        * What ended the command: its own exit, its timeout, or a cancellation. `deadline` and `cancel` are reported only
        * after all the command's processes have exited.
@@ -207,7 +207,7 @@ export interface SshClientInfo {
  * The single interface for all queries and commands sent to a node. Every promise settles within its timeout plus five
  * seconds, even on an unresponsive connection. Failures reject with SshError.
  */
-export interface NodeAccess {
+export interface HostSshClient {
   readonly node: string;
   state(): SshConnectionState;
   /**
@@ -221,7 +221,7 @@ export interface NodeAccess {
    * Returns a handle to the same host that is pinned to the given SSH route (chain of logins). If a config change makes
    * a reconnect use another route, calls reject with `way-changed`, so that they cannot reach a different host.
    */
-  by(way: string): NodeAccess;
+  by(way: string): HostSshClient;
   /** Connects if necessary. Rejects with SshError on failure. */
   ready(): Promise<void>;
   /**
@@ -243,19 +243,19 @@ export interface NodeAccess {
     command: Command,
     limits: CommandLimits,
     lease?: Pick<LeaseRequest, "id" | "livesMs">,
-  ): Promise<DurableCommandState>;
+  ): Promise<DetachedCommandState>;
   /** Returns the state of a command that was sent with `runDurably`, without changing anything. */
-  reattach(id: string): Promise<DurableCommandState>;
+  reattach(id: string): Promise<DetachedCommandState>;
   /**
    * Prevents a command sent with `runDurably` from ever starting, unless it has already started. Returns the command's
    * state.
    */
-  withdraw(id: string): Promise<DurableCommandState>;
+  withdraw(id: string): Promise<DetachedCommandState>;
   /**
    * Stops a command sent with `runDurably`, using SIGTERM and then SIGKILL after five seconds. Returns the command's
    * state; only the state `done` proves that the command has stopped.
    */
-  cancel(id: string): Promise<DurableCommandState>;
+  cancel(id: string): Promise<DetachedCommandState>;
   /**
    * Ensures that the host has a writable directory for the files that track `runDurably` commands. Rejects with
    * SshError if there is none or the host is unreachable.
@@ -273,8 +273,8 @@ export interface NodeAccess {
 }
 
 /** Provides access to every node that has a registered login. Each node has one connection, shared by all callers. */
-export interface SshAccess {
-  node(name: string): NodeAccess;
+export interface SshConnectionPool {
+  node(name: string): HostSshClient;
   /** Registers a node's login. Changing the login closes the existing connection. */
   know(name: string, login: Login): void;
   forget(name: string): Promise<void>;

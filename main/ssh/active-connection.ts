@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
-import type { NodeAccess } from "./access";
-import type { RunAsShellManager } from "./shell/account-shells";
+import type { HostSshClient } from "./access";
+import type { PerAccountShellPool } from "./shell/account-shells";
 import type { SshSessionManager } from "./shell/sessions";
 import type { SshConnection } from "./transport";
 import { runWithDeadline } from "./deadline";
@@ -9,7 +9,7 @@ import { runWithDeadline } from "./deadline";
 export interface ActiveConnection {
   readonly connection: SshConnection;
   readonly sessions: SshSessionManager;
-  readonly accounts: RunAsShellManager;
+  readonly accounts: PerAccountShellPool;
   /**
    * The open port-forwarding streams. They are tracked so that the connection is not replaced in the middle of a
    * database call.
@@ -36,10 +36,10 @@ export interface SessionInfo {
  * Opens a forwarded stream and adds it to the connection's open streams, so that the SSH connection is not replaced
  * while the stream is in use.
  */
-export function openTrackedStream(
+export function openForwardedStreamHoldingConnection(
   node: string,
   getConnection: ConnectionOpener,
-  ...[target, limits]: Parameters<NodeAccess["dial"]>
+  ...[target, limits]: Parameters<HostSshClient["dial"]>
 ): Promise<Duplex> {
   return runWithDeadline(
     node,

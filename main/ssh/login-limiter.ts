@@ -1,4 +1,4 @@
-import { createLimiter, type Limiter } from "../limiter";
+import { createConcurrencyLimiter, type ConcurrencyLimiter } from "../limiter";
 
 /**
  * The maximum number of simultaneous logins to one sshd. By default, sshd starts dropping connections at ten
@@ -7,6 +7,6 @@ import { createLimiter, type Limiter } from "../limiter";
 const maxConcurrentLogins = 5;
 
 /** Limits the concurrent logins to one sshd. */
-export function createLoginLimiter(): Limiter {
-  return createLimiter(maxConcurrentLogins);
+export function createLoginLimiter(): ConcurrencyLimiter {
+  return createConcurrencyLimiter(maxConcurrentLogins);
 }

@@ -1,20 +1,20 @@
 import type { Clock } from "../clock";
-import type { Command, DurableCommandState, LeaseRequest, LeaseState, CommandLimits, CommandOutput } from "./access";
+import type { Command, DetachedCommandState, LeaseRequest, LeaseState, CommandLimits, CommandOutput } from "./access";
 import {
-  buildDurableQueryScript,
+  buildDetachedCommandControlScript,
   getCommandRecordDirectory,
-  buildDurableStartScript,
+  buildDetachedCommandStartScript,
   assertSpaceAvailable,
-  parseDurableState,
+  parseDetachedCommandState,
   buildSpaceCheckScript,
 } from "./shell/durable-run";
-import { buildCommandLine, buildFramedCommand, needsSudo } from "./shell/launch";
+import { buildCommandLine, wrapCommandWithOutputMarkers, needsSudo } from "./shell/launch";
 import { buildLeaseScript, parseLeaseState } from "./shell/lease";
-import { runFramedScript } from "./shell/one-command";
+import { runScriptWithOutputMarkers } from "./shell/one-command";
 import {
   isSudoPasswordRequired,
   buildSudoListArgs,
-  wasDurableSudoAccepted,
+  didDetachedCommandPassSudo,
   wasSudoPasswordAccepted,
   type SudoPasswordCache,
 } from "./shell/sudo";
@@ -57,7 +57,7 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
       return { channel: await made.sessions.open(signal), made };
     });
     const nonce = deps.newNonce();
-    return runFramedScript(channel, script(nonce), limits, {
+    return runScriptWithOutputMarkers(channel, script(nonce), limits, {
       clock: deps.clock,
       nonce,
       startedAtMs,
@@ -90,14 +90,16 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
     await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
     const line = command.checksPermissionOnly ? ":" : buildCommandLine(command, requireSessionInfo());
     if (!needsSudo(command, requireSessionInfo()))
-      return send(getConnection, limits, (nonce) => buildFramedCommand(line, command.stdin, nonce));
+      return send(getConnection, limits, (nonce) => wrapCommandWithOutputMarkers(line, command.stdin, nonce));
     if (!sudoNeedsPassword && !command.checksPermissionOnly) {
-      const output = await send(getConnection, limits, (nonce) => buildFramedCommand(line, command.stdin, nonce));
+      const output = await send(getConnection, limits, (nonce) =>
+        wrapCommandWithOutputMarkers(line, command.stdin, nonce),
+      );
       if (!isSudoPasswordRequired(output.stderr)) return output;
       sudoNeedsPassword = true;
     }
     const sudo = { listing: buildSudoListArgs(command) };
-    const buildFramedScript = (nonce: string): string => buildFramedCommand(line, command.stdin, nonce, sudo);
+    const buildFramedScript = (nonce: string): string => wrapCommandWithOutputMarkers(line, command.stdin, nonce, sudo);
     return runWithSudoPassword(
       (password) => send(getConnection, limits, buildFramedScript, password),
       wasSudoPasswordAccepted,
@@ -110,7 +112,7 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
     command: Command,
     limits: CommandLimits,
     lease?: Pick<LeaseRequest, "id" | "livesMs">,
-  ): Promise<DurableCommandState> {
+  ): Promise<DetachedCommandState> {
     await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
     const login = requireSessionInfo();
     const isViaSudo = needsSudo(command, login);
@@ -121,25 +123,39 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
     };
     const base = getCommandRecordDirectory(login.isRoot);
     const claim = (nonce: string): string =>
-      buildDurableStartScript({ id, command, line, limits, nonce, viaSudo: isViaSudo, base, ...(lease && { lease }) });
+      buildDetachedCommandStartScript({
+        id,
+        command,
+        line,
+        limits,
+        nonce,
+        viaSudo: isViaSudo,
+        base,
+        ...(lease && { lease }),
+      });
     const sendAndReadState = async (
       password?: (attempt: number) => Promise<string | null>,
-    ): Promise<DurableCommandState> =>
-      parseDurableState(deps.node, await send(getConnection, extendedLimits, claim, password), login.account, command);
-    return isViaSudo ? runWithSudoPassword(sendAndReadState, wasDurableSudoAccepted) : sendAndReadState();
+    ): Promise<DetachedCommandState> =>
+      parseDetachedCommandState(
+        deps.node,
+        await send(getConnection, extendedLimits, claim, password),
+        login.account,
+        command,
+      );
+    return isViaSudo ? runWithSudoPassword(sendAndReadState, didDetachedCommandPassSudo) : sendAndReadState();
   }
 
   async function queryDurableCommand(
     getConnection: ConnectionOpener,
     act: "report" | "withdraw" | "cancel",
     id: string,
-  ): Promise<DurableCommandState> {
+  ): Promise<DetachedCommandState> {
     await runWithDeadline(deps.node, statusQueryLimits.deadlineMs, getConnection);
     const { account, isRoot } = requireSessionInfo();
     const output = await send(getConnection, statusQueryLimits, (nonce) =>
-      buildDurableQueryScript(act, id, getCommandRecordDirectory(isRoot), nonce),
+      buildDetachedCommandControlScript(act, id, getCommandRecordDirectory(isRoot), nonce),
     );
-    return parseDurableState(deps.node, output, account, null);
+    return parseDetachedCommandState(deps.node, output, account, null);
   }
 
   async function ensureRecordDirectory(getConnection: ConnectionOpener): Promise<void> {

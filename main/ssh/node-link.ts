@@ -1,8 +1,8 @@
 import type { Message } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
-import type { CommandLimits, SshConnectionState, NodeAccess } from "./access";
+import type { CommandLimits, SshConnectionState, HostSshClient } from "./access";
 import { createBackoff } from "./backoff";
-import { createRunAsShellManager, type RunAsShellManager } from "./shell/account-shells";
+import { createPerAccountShellPool, type PerAccountShellPool } from "./shell/account-shells";
 import { buildCommandLine } from "./shell/launch";
 import { createSshSessionManager } from "./shell/sessions";
 import type { ShellProcess } from "./shell/shell-process";
@@ -11,7 +11,12 @@ import type { SudoPasswordCache } from "./shell/sudo";
 import type { SshConnection } from "./transport";
 import { formatSshRoute } from "./config/route";
 import { runWithDeadline } from "./deadline";
-import { type ActiveConnection, type ConnectionOpener, type SessionInfo, openTrackedStream } from "./active-connection";
+import {
+  type ActiveConnection,
+  type ConnectionOpener,
+  type SessionInfo,
+  openForwardedStreamHoldingConnection,
+} from "./active-connection";
 import { createRemoteCommandRunner } from "./node-commands";
 
 export interface ManagedSshConnectionDeps {
@@ -31,7 +36,7 @@ export interface ManagedSshConnectionDeps {
   readonly changed: (state: SshConnectionState) => void;
 }
 
-export interface ManagedSshConnection extends NodeAccess {
+export interface ManagedSshConnection extends HostSshClient {
   /** Checks that the connection still responds, and closes it if not. Never rejects. */
   revalidate(): Promise<void>;
   /** Skips the remaining backoff before the next connection attempt. */
@@ -132,7 +137,7 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
         else renew();
       };
       const sessions = createSshSessionManager(connection, { ...deps, abandoned, endings, onExhausted }, places);
-      const accounts = createRunAsShellManager({ ...deps, connection, sessions, login: requireSessionInfo });
+      const accounts = createPerAccountShellPool({ ...deps, connection, sessions, login: requireSessionInfo });
       const opened: ActiveConnection = (made = { connection, sessions, accounts, streams: new Set(), whenQuiet: null });
       if (closed) throw new SshError("closed", deps.node);
       current = made;
@@ -194,7 +199,7 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
    * Connects if necessary and returns the manager of the remote shells that run as other accounts through sudo. The
    * timeout covers only connecting, so it cannot expire later while the user types a sudo password.
    */
-  async function openAccounts(getConnection: ConnectionOpener, deadlineMs: number): Promise<RunAsShellManager> {
+  async function openAccounts(getConnection: ConnectionOpener, deadlineMs: number): Promise<PerAccountShellPool> {
     const { accounts } = await runWithDeadline(deps.node, deadlineMs, async () => {
       if (lostError === null) await opening;
       return getConnection();
@@ -202,7 +207,7 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
     return accounts;
   }
 
-  function createNodeAccess(getConnection: ConnectionOpener): NodeAccess {
+  function createNodeAccess(getConnection: ConnectionOpener): HostSshClient {
     return {
       node: deps.node,
       state: () => state,
@@ -232,7 +237,7 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
       dial: async (target, limits) =>
         target.kind === "socket" && target.relay !== undefined
           ? (await openAccounts(getConnection, limits.deadlineMs)).dial(target.path, target.relay, limits.deadlineMs)
-          : openTrackedStream(deps.node, getConnection, target, limits),
+          : openForwardedStreamHoldingConnection(deps.node, getConnection, target, limits),
     };
   }
 

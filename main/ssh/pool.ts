@@ -1,21 +1,21 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Login } from "../../contract/model/inventory";
 import type { Clock } from "../clock";
-import { createLimiter, type Limiter } from "../limiter";
-import type { SshAccess, SshConnectionState, NodeAccess } from "./access";
+import { createConcurrencyLimiter, type ConcurrencyLimiter } from "../limiter";
+import type { SshConnectionPool, SshConnectionState, HostSshClient } from "./access";
 import type { Prompter } from "./prompter";
 import { connectWithSsh2 } from "./built-in/connection";
 import { createLoginLimiter } from "./login-limiter";
 import type { HostKeyCheck } from "./host-keys/host-key-check";
 import { createManagedSshConnection, type ManagedSshConnection } from "./node-link";
-import type { ResolvedLogin, SystemSshRequirement } from "./config/resolved-login";
+import type { ResolvedLogin, ReasonToUseSystemSsh } from "./config/resolved-login";
 import { createSessionSecrets, type SessionSecrets } from "./session-secrets";
 import { SshError } from "./ssh-error";
 import { createSudoPasswordCache } from "./shell/sudo";
 import type { SystemSsh } from "./system/system-ssh";
 import {
-  isSystemSshOptional,
-  inferSystemSshRequirement,
+  canTryBuiltInSsh,
+  inferSystemSshReason,
   describeSshClientChoice,
   selectSshClient,
   getSystemSshReasonParams,
@@ -23,7 +23,7 @@ import {
 } from "./transport";
 import type { SshConnection, SshMessageParams, SshClientChoice } from "./transport";
 
-export interface SshAccessDeps {
+export interface SshConnectionPoolDeps {
   readonly clock: Clock;
   /** Returns a random number from 0 to 1, used for reconnect jitter. */
   readonly random: () => number;
@@ -59,28 +59,31 @@ const maxConcurrentLogins = 32;
  */
 const maxLoginSlotMs = 400;
 
-type ConnectAttempt = (getLoginLimiter: (hop: ResolvedLogin) => Limiter) => Promise<SshConnection>;
+type ConnectAttempt = (getLoginLimiter: (hop: ResolvedLogin) => ConcurrencyLimiter) => Promise<SshConnection>;
 
 /**
  * Creates the SSH connection pool. Each node has one connection, opened on first use. Logins are throttled so that
  * servers do not drop them.
  */
-export function createSshAccess(deps: SshAccessDeps): SshAccess {
+export function createSshConnectionPool(deps: SshConnectionPoolDeps): SshConnectionPool {
   const links = new Map<string, ManagedSshConnection>();
   const logins = new Map<string, string>();
   const listeners = new Set<(node: string, state: SshConnectionState) => void>();
   const secrets = deps.secrets ?? createSessionSecrets();
-  const gates = new Map<string, Limiter>();
-  const allLogins = createLimiter(maxConcurrentLogins);
+  const gates = new Map<string, ConcurrencyLimiter>();
+  const allLogins = createConcurrencyLimiter(maxConcurrentLogins);
   const limitLogins = <T>(login: () => Promise<T>): Promise<T> => allLogins.run(login, maxLoginSlotMs);
-  const shellGates = new Map<string, Limiter>();
+  const shellGates = new Map<string, ConcurrencyLimiter>();
   const sudo = createSudoPasswordCache(deps.prompter);
 
   /**
    * Returns the login limiter for a route. The key includes every hop, because the same private address behind two
    * bastions is two different servers.
    */
-  function getRouteLimiter(limiters: Map<string, Limiter>, hops: readonly ResolvedLogin[]): Limiter {
+  function getRouteLimiter(
+    limiters: Map<string, ConcurrencyLimiter>,
+    hops: readonly ResolvedLogin[],
+  ): ConcurrencyLimiter {
     const routeKey = hops.map(({ hostName, port }) => `${hostName}:${port}`).join(" ");
     const gate = limiters.get(routeKey) ?? createLoginLimiter();
     limiters.set(routeKey, gate);
@@ -91,7 +94,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
     const hops = [...resolved.jumps, resolved];
     let firstDropAtMs: number | null = null;
     for (let drops = 0; ; drops += 1) {
-      let last: Limiter | null = null;
+      let last: ConcurrencyLimiter | null = null;
       try {
         return await attempt((hop) => {
           const at = hops.findIndex((one) => one.hostName === hop.hostName && one.port === hop.port);
@@ -103,7 +106,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
         const nowMs = deps.clock.monotonicMs();
         firstDropAtMs ??= nowMs;
         if (nowMs - firstDropAtMs > dropRetryLimitMs) throw error;
-        (last as Limiter | null)?.halve();
+        (last as ConcurrencyLimiter | null)?.halve();
         await pause(Math.min(maxDropPauseMs, firstDropPauseMs * 2 ** drops) * (0.5 + deps.random()));
       }
     }
@@ -115,7 +118,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
    */
   async function chooseTransport(login: Login, resolved: ResolvedLogin): Promise<SshClientChoice> {
     const choice = selectSshClient(login, resolved);
-    if (choice.kind === "built-in" || choice.isByHand || choice.need === null || !isSystemSshOptional(choice.need))
+    if (choice.kind === "built-in" || choice.isByHand || choice.need === null || !canTryBuiltInSsh(choice.need))
       return choice;
     const problem = await findSystemSshProblem();
     return problem === null ? choice : { kind: "built-in", isByHand: false, insteadOf: { need: choice.need, problem } };
@@ -158,11 +161,11 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
      * The reason that this host requires the system ssh client, if an earlier login discovered one. Later logins then
      * skip the built-in client.
      */
-    let learned: SystemSshRequirement | null = null;
+    let learned: ReasonToUseSystemSsh | null = null;
 
     async function attempt(
       resolved: ResolvedLogin,
-      need: SystemSshRequirement | null,
+      need: ReasonToUseSystemSsh | null,
       unwanted: AbortSignal,
     ): Promise<SshConnection> {
       const needing = { ...resolved, needsSystemSsh: need };
@@ -172,7 +175,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
       } catch (error) {
         if (!(error instanceof SshError)) throw error;
         if (error.kind === "login-refused") learned = null;
-        const shown = deps.systemSsh === undefined ? null : inferSystemSshRequirement(error);
+        const shown = deps.systemSsh === undefined ? null : inferSystemSshReason(error);
         // If the login failed because it needs a feature of the system ssh client, retry with that client; otherwise
         // throw. Retrying is safe, because no password has been requested and no host key accepted yet.
         if (shown === null || !canFallBackToSystemSsh(chosen))
@@ -202,7 +205,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
   }
 
   return {
-    node: (name): NodeAccess => {
+    node: (name): HostSshClient => {
       const link = links.get(name);
       if (link === undefined) throw new SshError("closed", name);
       return link;

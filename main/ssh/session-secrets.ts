@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import type { SecretResultCallback } from "./prompter";
+import type { PasswordVerdictCallback } from "./prompter";
 import type { PrivateKey } from "./keys/private-key";
 
 /** An account for which Evenkeel has stopped trying passwords, to avoid a lockout. Shown to the user. */
-export interface SuspendedPasswordLogin {
+export interface AccountWithPasswordAttemptsPaused {
   readonly user: string;
   /**
    * The number of wrong passwords entered before password logins were suspended. It is below the limit of two if the
@@ -13,9 +13,9 @@ export interface SuspendedPasswordLogin {
 }
 
 /** A password that the user entered. `judged` is called once it is known whether the password was correct. */
-export interface KnownPassword {
+export interface UserEnteredPassword {
   readonly bytes: Buffer;
-  readonly judged: SecretResultCallback | undefined;
+  readonly judged: PasswordVerdictCallback | undefined;
 }
 
 /** The cached SSH password for an account on one host, and the number of login attempts that remain. */
@@ -24,7 +24,7 @@ export interface PasswordAttemptState {
    * The password to try without prompting: the one entered for this host, or the one entered for all hosts of this
    * account.
    */
-  readonly known: KnownPassword | null;
+  readonly known: UserEnteredPassword | null;
   /** The remaining attempts for this account across all hosts. At zero, no password is tried or prompted for. */
   readonly left: number;
 }
@@ -50,14 +50,14 @@ export interface SessionSecrets {
    * hosts at once. Call `done` afterwards, so that the next login can proceed.
    */
   turn(user: string, host: string): Promise<{ read(): PasswordAttemptState; done(): void }>;
-  given(user: string, host: string, password: KnownPassword, forAllHosts: boolean): void;
-  accepted(user: string, tried: KnownPassword): void;
+  given(user: string, host: string, password: UserEnteredPassword, forAllHosts: boolean): void;
+  accepted(user: string, tried: UserEnteredPassword): void;
   /** Returns the number of consecutive wrong passwords for this account. */
   refusals(user: string): number;
-  refused(user: string, host: string, tried: KnownPassword): void;
+  refused(user: string, host: string, tried: UserEnteredPassword): void;
   /** Records that the user dismissed a prompt, which stops further prompts for this account. */
   declined(user: string): void;
-  stopped(): readonly SuspendedPasswordLogin[];
+  stopped(): readonly AccountWithPasswordAttemptsPaused[];
   /** Re-enables all prompts. Called only at the user's request. */
   askAgain(): void;
   /** Zeroes and discards all stored secrets. */
@@ -75,8 +75,8 @@ interface Account {
   refusals: number;
   declined: boolean;
   provenAtMs: number;
-  shared: KnownPassword | null;
-  readonly ofHost: Map<string, KnownPassword>;
+  shared: UserEnteredPassword | null;
+  readonly ofHost: Map<string, UserEnteredPassword>;
   last: Promise<void>;
 }
 
@@ -105,7 +105,7 @@ export function createSessionSecrets(nowMs: () => number = () => performance.now
    * Removes a rejected password from the cache, whether it was saved for this host or for all hosts. A newer password
    * that has already replaced it is kept.
    */
-  function discardPassword(account: Account, host: string, tried: KnownPassword): void {
+  function discardPassword(account: Account, host: string, tried: UserEnteredPassword): void {
     const own = account.ofHost.get(host);
     if (tried !== own && tried !== account.shared) return;
     own?.bytes.fill(0);

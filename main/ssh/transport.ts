@@ -2,7 +2,7 @@ import type { Duplex, Readable } from "node:stream";
 import type { Login } from "../../contract/model/inventory";
 import { createMessage, type MessageParam, type Message } from "../../contract/i18n/message";
 import type { DialTarget } from "./access";
-import type { ResolvedLogin, SystemSshRequirement } from "./config/resolved-login";
+import type { ResolvedLogin, ReasonToUseSystemSsh } from "./config/resolved-login";
 import { SshError } from "./ssh-error";
 
 /**
@@ -49,14 +49,14 @@ export type SshClientChoice =
    * The user selected the built-in client. `need` names a configured SSH feature that is ignored, because only the
    * system client supports it.
    */
-  | { readonly kind: "built-in"; readonly isByHand: true; readonly need: SystemSshRequirement | null }
+  | { readonly kind: "built-in"; readonly isByHand: true; readonly need: ReasonToUseSystemSsh | null }
   | {
       readonly kind: "built-in";
       readonly isByHand: false;
       /** Set if the system ssh client was needed but is unavailable on this computer. */
-      readonly insteadOf: { readonly need: SystemSshRequirement; readonly problem: SshMessageParams } | null;
+      readonly insteadOf: { readonly need: ReasonToUseSystemSsh; readonly problem: SshMessageParams } | null;
     }
-  | { readonly kind: "system"; readonly isByHand: boolean; readonly need: SystemSshRequirement | null };
+  | { readonly kind: "system"; readonly isByHand: boolean; readonly need: ReasonToUseSystemSsh | null };
 
 /**
  * The parameters of an SSH error or status message. The `problem` and `why` parameters hold translation keys of nested
@@ -64,7 +64,7 @@ export type SshClientChoice =
  */
 export type SshMessageParams = Readonly<Record<string, MessageParam>>;
 
-export function getSystemSshReasonParams(need: SystemSshRequirement | null): SshMessageParams {
+export function getSystemSshReasonParams(need: ReasonToUseSystemSsh | null): SshMessageParams {
   switch (need?.kind) {
     case undefined:
       return { why: "ssh/transport.by-hand" };
@@ -109,7 +109,7 @@ export function selectSshClient(login: Login, { host, needsSystemSsh: need }: Re
     case "system":
       return { kind: "system", isByHand: true, need };
     case "built-in":
-      if (need === null || isSystemSshOptional(need)) return { kind: "built-in", isByHand: true, need };
+      if (need === null || canTryBuiltInSsh(need)) return { kind: "built-in", isByHand: true, need };
       throw new SshError("system-ssh-unavailable", host, {
         ...getSystemSshReasonParams(need),
         problem: "ssh/transport.problem-by-hand",
@@ -125,7 +125,7 @@ export function selectSshClient(login: Login, { host, needsSystemSsh: need }: Re
  * result is true if the feature is only one of several ways to authenticate. It is false if the feature affects the
  * route, the host key check or the key exchange.
  */
-export function isSystemSshOptional(need: SystemSshRequirement): boolean {
+export function canTryBuiltInSsh(need: ReasonToUseSystemSsh): boolean {
   return need.kind === "setting" ? need.hasOtherAuthMethods : need.kind !== "certificates";
 }
 
@@ -133,9 +133,11 @@ export function isSystemSshOptional(need: SystemSshRequirement): boolean {
  * Picks which reason to report when a login needs the system ssh client for several reasons. Prefers the first reason
  * that makes the built-in client unusable, and otherwise returns the first reason.
  */
-export function pickSystemSshRequirement(needs: readonly (SystemSshRequirement | null)[]): SystemSshRequirement | null {
+export function pickStrongestSystemSshReason(
+  needs: readonly (ReasonToUseSystemSsh | null)[],
+): ReasonToUseSystemSsh | null {
   const given = needs.filter((need) => need !== null);
-  return given.find((need) => !isSystemSshOptional(need)) ?? given[0] ?? null;
+  return given.find((need) => !canTryBuiltInSsh(need)) ?? given[0] ?? null;
 }
 
 /**
@@ -155,7 +157,7 @@ export function explainUnsupportedAuthMethod(error: SshError, choice: SshClientC
  * If an error from the built-in client shows that the login requires the system ssh client, returns that requirement.
  * Otherwise returns null.
  */
-export function inferSystemSshRequirement(error: SshError): SystemSshRequirement | null {
+export function inferSystemSshReason(error: SshError): ReasonToUseSystemSsh | null {
   if (error.kind === "host-certificate-needed") return { kind: "certificates" };
   if (error.kind === "ticket-needs-system-ssh") return { kind: "ticket" };
   return error.kind === "key-needs-system-ssh" ? { kind: "security-key", key: String(error.facts["file"]) } : null;

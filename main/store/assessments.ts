@@ -9,7 +9,7 @@ import { openSqlite, throwIfNewerFormat, getDatabaseUsedBytes } from "./sqlite-f
  * Stores past assessments (the evaluated result of each poll) of every cluster, so that the UI can show a cluster as it
  * was at an earlier time.
  */
-export interface AssessmentHistoryStore {
+export interface ClusterStatusHistoryStore {
   /**
    * Saves an assessment in the background. If the cluster's state changed, pass the time of the change as
    * `changedAtMs`. Unchanged assessments are saved at most once every ten minutes.
@@ -27,7 +27,7 @@ export interface AssessmentHistoryStore {
   close(): Promise<void>;
 }
 
-export interface AssessmentHistoryDeps {
+export interface ClusterStatusHistoryDeps {
   readonly path: string;
   readonly nowMs: () => number;
   readonly maxBytes: number;
@@ -54,7 +54,7 @@ const unpack = promisify<Uint8Array, Buffer>(inflateRaw);
  * Creates the store of historical assessments. The database is opened on first use. Errors are reported only when
  * history is read, and affect nothing else.
  */
-export function createAssessmentHistoryStore(deps: AssessmentHistoryDeps): AssessmentHistoryStore {
+export function createClusterStatusHistoryStore(deps: ClusterStatusHistoryDeps): ClusterStatusHistoryStore {
   const lastSavedAt = new Map<string, number>();
   let opening: Promise<DatabaseSyncInstance> | null = null;
   /**

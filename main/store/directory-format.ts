@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { currentFormatVersion, isRecord, readFormatVersion, addFormatVersion } from "../files/format-version";
 import { writeFileAtomically } from "./durable-file";
-import { formatMarkerFileName } from "./newer-data";
+import { dataFormatVersionFileName } from "./newer-data";
 import { NewerFormatError } from "./store-error";
 
 /**
@@ -10,7 +10,7 @@ import { NewerFormatError } from "./store-error";
  * if the write fails or the directory has a newer format.
  */
 export function writeDataDirectoryVersion(directory: string): void {
-  const path = join(directory, formatMarkerFileName);
+  const path = join(directory, dataFormatVersionFileName);
   const marker = existsSync(path) ? parseMarker(readFileSync(path, "utf8")) : {};
   const format = readFormatVersion(marker);
   if (format > currentFormatVersion) throw new NewerFormatError(path, format, currentFormatVersion);

@@ -2,7 +2,7 @@ import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import { evidenceDetailSchema, type EvidenceDetail, type EvidenceId } from "../../contract/model/metric";
 import { compareSeverity } from "../../contract/logic/level";
 import { redactAll } from "../../contract/logic/redact";
-import type { EventIntervalRow } from "./monitoring-period";
+import type { TimedEventDatabaseRow } from "./monitoring-period";
 
 /** A raw probe response, saved from the poll that first detected a problem (finding). */
 export interface EvidenceRow {
@@ -13,7 +13,7 @@ export interface EvidenceRow {
 }
 
 /** Looks up a raw probe response from the latest poll. */
-export type EvidenceLookup = (evidenceId: EvidenceId) => EvidenceDetail | null;
+export type RawProbeResponseLookup = (evidenceId: EvidenceId) => EvidenceDetail | null;
 
 export const evidenceTableSql = `
   CREATE TABLE IF NOT EXISTS evidence (
@@ -36,8 +36,8 @@ const maxDatabaseFraction = 1 / 3;
  * and long text is truncated.
  */
 export function selectEvidenceToSave(
-  changed: readonly EventIntervalRow[],
-  lookupEvidence: EvidenceLookup,
+  changed: readonly TimedEventDatabaseRow[],
+  lookupEvidence: RawProbeResponseLookup,
 ): readonly EvidenceRow[] {
   return changed
     .flatMap(({ clusterId, fromMs, overMs, told }) =>

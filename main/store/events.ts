@@ -4,7 +4,7 @@ import type { EvidenceDetail, EvidenceId } from "../../contract/model/metric";
 import type { LogLine } from "../../contract/model/logs";
 import {
   historyEventSchema,
-  type EventInterval,
+  type EventActivePeriod,
   type EventHistory,
   type TimeInterval,
 } from "../../contract/model/event-history";
@@ -14,13 +14,13 @@ import {
   evidenceTableSql,
   selectEvidenceToSave,
   saveEvidence,
-  type EvidenceLookup,
+  type RawProbeResponseLookup,
   type EvidenceRow,
 } from "./event-evidence";
 import {
   convertLogLinesToEventRows,
   updateMonitoringPeriod,
-  type EventIntervalRow,
+  type TimedEventDatabaseRow,
   type MonitoringPeriod,
 } from "./monitoring-period";
 import { runInTransaction, openSqlite, getDatabaseUsedBytes } from "./sqlite-file";
@@ -34,7 +34,7 @@ export interface EventHistoryStore {
    * Records changes in a cluster's health level, findings and member roles. Returns the time of the earliest change, or
    * null if nothing changed. The changes are written to disk about a second later.
    */
-  note(assessment: Assessment, lookupEvidence?: EvidenceLookup): number | null;
+  note(assessment: Assessment, lookupEvidence?: RawProbeResponseLookup): number | null;
   /** Records the log lines that match a known pattern. The caller must already have redacted passwords. */
   noteLines(clusterId: string, lines: readonly LogLine[]): void;
   /**
@@ -97,7 +97,7 @@ interface OpenDatabase {
 export function createEventHistoryStore(deps: EventHistoryDeps): EventHistoryStore {
   const watches = new Map<string, MonitoringPeriod>();
   /** The latest versions of the rows that have not been written yet. */
-  const waiting = { watches: new Map<string, MonitoringPeriod>(), episodes: new Map<string, EventIntervalRow>() };
+  const waiting = { watches: new Map<string, MonitoringPeriod>(), episodes: new Map<string, TimedEventDatabaseRow>() };
   let pendingEvidence: readonly EvidenceRow[] = [];
   let opening: Promise<OpenDatabase> | null = null;
   let unwritten: Message | null = null;
@@ -170,7 +170,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
     flush,
     read: async (clusterId, fromMs, untilMs) => {
       await flush();
-      const rows = new Map<string, EventIntervalRow>();
+      const rows = new Map<string, TimedEventDatabaseRow>();
       const known = new Map<number, Omit<MonitoringPeriod, "open">>();
       let missingBeforeMs: number | null = null;
       const unread = await withDatabase(({ database }) => {
@@ -191,7 +191,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
       const lasting = findOngoingPeriodStart([...known.values()], current ?? null, nowMs);
       const overlaps = (one: TimeInterval): boolean => one.untilMs >= fromMs && one.fromMs <= untilMs;
       /** Extends an ongoing event to the current time. Its recorded end is only the time of the latest poll. */
-      const extendToNow = (one: EventInterval): TimeInterval =>
+      const extendToNow = (one: EventActivePeriod): TimeInterval =>
         one.end === "lasts" ? { ...one, untilMs: nowMs } : one;
       return {
         fromMs,
@@ -248,7 +248,11 @@ function prepare(database: DatabaseSyncInstance): OpenDatabase {
   };
 }
 
-function writeAll(store: OpenDatabase, watches: readonly MonitoringPeriod[], rows: readonly EventIntervalRow[]): void {
+function writeAll(
+  store: OpenDatabase,
+  watches: readonly MonitoringPeriod[],
+  rows: readonly TimedEventDatabaseRow[],
+): void {
   let isNewDay = false;
   for (const { clusterId, fromMs, seenMs, gapMs } of watches) {
     store.keepWatch.run(clusterId, fromMs, seenMs, gapMs);
@@ -316,7 +320,7 @@ function readEpisodes(
   clusterId: string,
   { fromMs, untilMs }: TimeInterval,
   of: "states" | "lines",
-): EventIntervalRow[] {
+): TimedEventDatabaseRow[] {
   const rows = database
     .prepare(
       `SELECT episode.began, key, watch, ended, told FROM episode
@@ -353,7 +357,7 @@ function findOngoingPeriodStart(
   return last !== undefined && nowMs - last.seenMs <= last.gapMs ? last.fromMs : null;
 }
 
-function toEpisode({ fromMs, overMs, told }: EventIntervalRow, seenMs: number, lasts: boolean): EventInterval {
+function toEpisode({ fromMs, overMs, told }: TimedEventDatabaseRow, seenMs: number, lasts: boolean): EventActivePeriod {
   if (overMs !== null) return { fromMs, untilMs: overMs, end: "over", told };
   return { fromMs, untilMs: Math.max(fromMs, seenMs), end: lasts ? "lasts" : "unwatched", told };
 }

@@ -4,7 +4,7 @@ import type { Assessment } from "../../contract/model/assessment";
 import type {
   DailyMetricMean,
   MetricHistory,
-  HistoryPoint,
+  MetricMinMeanMaxPoint,
   HourlyMetricRange,
 } from "../../contract/model/metric-history";
 import { createMessage, type Message } from "../../contract/i18n/message";
@@ -386,10 +386,12 @@ function readPoints(
   series: string,
   ring: number,
   fromMs: number,
-): HistoryPoint[] {
+): MetricMinMeanMaxPoint[] {
   const found = store.findSeries.get(clusterId, series) as { id: number } | undefined;
   if (found === undefined) return [];
-  const rows = store.readSteps.all(found.id, ring, fromMs) as readonly (Omit<HistoryPoint, "atMs"> & { at: number })[];
+  const rows = store.readSteps.all(found.id, ring, fromMs) as readonly (Omit<MetricMinMeanMaxPoint, "atMs"> & {
+    at: number;
+  })[];
   return rows.map(({ at, low, mean, high }) => ({ atMs: at, low, mean, high }));
 }
 

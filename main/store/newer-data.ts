@@ -7,7 +7,7 @@ import { NewerFormatError } from "./store-error";
  * The name of the file that records the format version of the whole data directory. It is needed because some files,
  * such as an empty list, cannot record their own version.
  */
-export const formatMarkerFileName = "format.json";
+export const dataFormatVersionFileName = "format.json";
 /**
  * The format version of secrets.json. It is numbered separately, because this file had a version number before the
  * other data files did.
@@ -26,13 +26,13 @@ const databaseNamePattern = /^(?:history|past|known)\.sqlite$/;
  */
 export function findNewerFormatFile(directory: string, { skipDatabases = false } = {}): NewerFormatError | null {
   for (const name of (tryRead(() => readdirSync(directory)) ?? []).sort()) {
-    const newer = skipDatabases && databaseNamePattern.test(name) ? null : findNewerFormatError(directory, name);
+    const newer = skipDatabases && databaseNamePattern.test(name) ? null : checkFileFormatIsSupported(directory, name);
     if (newer !== null) return newer;
   }
   return null;
 }
 
-export function findNewerFormatError(directory: string, name: string): NewerFormatError | null {
+export function checkFileFormatIsSupported(directory: string, name: string): NewerFormatError | null {
   const path = join(directory, name);
   const supported = name.startsWith("secrets.") ? secretsFormatVersion : currentFormatVersion;
   const format = tryRead(() => {

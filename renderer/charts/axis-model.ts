@@ -41,6 +41,6 @@ export function formatCompactValue(value: number, unit: MetricUnit, language: La
  */
 const maxLimitFactor = 20;
 
-export function extendAxisToLimit(max: number, limit: number | null): number {
+export function extendAxisToIncludeThreshold(max: number, limit: number | null): number {
   return limit !== null && (max === 0 || limit <= max * maxLimitFactor) ? Math.max(max, limit) : max;
 }

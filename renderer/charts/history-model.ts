@@ -1,5 +1,9 @@
 import type { HealthLevel } from "../../contract/model/health";
-import { healthLevelsBestFirst, type MetricHistory, type HistoryPoint } from "../../contract/model/metric-history";
+import {
+  healthLevelsBestFirst,
+  type MetricHistory,
+  type MetricMinMeanMaxPoint,
+} from "../../contract/model/metric-history";
 
 export interface TimeSpan {
   readonly fromMs: number;
@@ -55,7 +59,7 @@ export interface HealthLevelSpan extends TimeSpan {
 
 /** Merges consecutive points with the same health level into spans. Unmonitored time is not covered by any span. */
 export function buildHealthLevelSpans(
-  points: readonly HistoryPoint[],
+  points: readonly MetricMinMeanMaxPoint[],
   stepMs: number,
   gapMs: number,
 ): readonly HealthLevelSpan[] {

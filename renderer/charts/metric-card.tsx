@@ -2,7 +2,7 @@ import { lazy, memo, Suspense, useMemo, useState, type ReactElement } from "reac
 import type { Assessment } from "../../contract/model/assessment";
 import type { ChartMetric } from "../../contract/logic/chart-metrics";
 import { useTranslator } from "../i18n/translator";
-import { useViewedTime } from "../state/clock";
+import { useHistoricalViewTime } from "../state/clock";
 import { getChartTimeSpan } from "./history-model";
 import { useMetricHistory } from "../state/use-metric-history";
 import { navigate } from "../state/store";
@@ -26,7 +26,7 @@ interface MetricCardProps {
  */
 export function MetricCard({ assessment, metric, span }: MetricCardProps): ReactElement | null {
   const [spec] = useChartSpecs(assessment, [metric]);
-  const isNow = useViewedTime().atMs === undefined;
+  const isNow = useHistoricalViewTime().atMs === undefined;
   return spec !== undefined && isNow ? <Card clusterId={assessment.clusterId} spec={spec} span={span} /> : null;
 }
 

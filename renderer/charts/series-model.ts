@@ -1,6 +1,6 @@
 import { getNumericMetricValue } from "../../contract/logic/balance-limits";
 import type { MetricUnit } from "../../contract/model/metric";
-import { buildSeriesId, type MetricHistory, type HistoryPoint } from "../../contract/model/metric-history";
+import { buildSeriesId, type MetricHistory, type MetricMinMeanMaxPoint } from "../../contract/model/metric-history";
 import type { ChartMetric } from "../../contract/logic/chart-metrics";
 import { findTimeGaps, type TimeSpan } from "./history-model";
 
@@ -53,7 +53,7 @@ export function buildChartSpec(
   return { id, labels, unit, limit, lines, omitted: subjects.length - shown.size };
 }
 
-export function findSeriesPoints(history: MetricHistory | null, series: string): readonly HistoryPoint[] {
+export function findSeriesPoints(history: MetricHistory | null, series: string): readonly MetricMinMeanMaxPoint[] {
   return history?.series.find((one) => one.series === series)?.points ?? [];
 }
 
@@ -113,8 +113,8 @@ const minBaselineDays = 3;
  * the previous seven days. With five or more days of data, the highest and lowest day are ignored as outliers. With
  * fewer than three days, the function returns null.
  */
-export function createBaselineLookup(
-  week: readonly HistoryPoint[],
+export function createUsualRangeLookup(
+  week: readonly MetricMinMeanMaxPoint[],
 ): (atMs: number) => readonly [number, number] | null {
   const hours = new Map<number, { low: number; high: number }>();
   for (const { atMs, mean } of week) {

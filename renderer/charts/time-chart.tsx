@@ -17,12 +17,12 @@ import { useTranslator } from "../i18n/translator";
 import type { TimeSpan } from "./history-model";
 import { formatLocalTime } from "./time-model";
 import { formatTimeTick, computeTimeTicks } from "../views/cluster/timeline-model";
-import { chooseAxisTicks, formatCompactValue, extendAxisToLimit } from "./axis-model";
+import { chooseAxisTicks, formatCompactValue, extendAxisToIncludeThreshold } from "./axis-model";
 import {
   buildChartRows,
   findMonitoringGaps,
   findSeriesPoints,
-  createBaselineLookup,
+  createUsualRangeLookup,
   type ChartRow,
   type ChartSpec,
 } from "./series-model";
@@ -64,7 +64,7 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
         ({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs,
       );
       if (points.length === 0) return [];
-      const usual = createBaselineLookup(findSeriesPoints(week, line.series));
+      const usual = createUsualRangeLookup(findSeriesPoints(week, line.series));
       const low = Math.min(...points.map((point) => point.low));
       return [{ ...line, usual, low, high: Math.max(...points.map((point) => point.high)) }];
     });
@@ -74,7 +74,11 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
   const gaps = findMonitoringGaps(history, window);
   const max = Math.max(0, ...rows.map(({ values }) => Math.max(0, ...values.map((value) => value ?? 0))));
   const min = Math.min(0, ...lines.map(({ low }) => low));
-  const positive = chooseAxisTicks(extendAxisToLimit(Math.max(max, -min), limit), unit, height < 130 ? 2 : 4);
+  const positive = chooseAxisTicks(
+    extendAxisToIncludeThreshold(Math.max(max, -min), limit),
+    unit,
+    height < 130 ? 2 : 4,
+  );
   const ticks = min < 0 ? [-(positive.at(-1) ?? 1), 0, positive.at(-1) ?? 1] : positive;
   const top = ticks.at(-1) ?? 1;
   const format = (value: number): string => formatCompactValue(value, unit, language);

@@ -9,14 +9,14 @@ const units = [
 ] as const;
 
 /** Formats a duration using only its largest unit, such as `4 min`. */
-export function formatBriefAge(ageMs: number, language: Language): string {
+export function formatDurationInLargestUnit(ageMs: number, language: Language): string {
   const size = Math.max(0, ageMs);
   const { unit, ms } = units.find((one) => size >= one.ms) ?? { unit: "second" as const, ms: 1_000 };
   return getNumberFormat(language, { style: "unit", unit, unitDisplay: "short" }).format(Math.floor(size / ms));
 }
 
 /** Formats a timestamp in local time for a `datetime-local` input. */
-export function formatInputTime(atMs: number): string {
+export function formatDatetimeLocalValue(atMs: number): string {
   return toLocalIsoString(atMs).slice(0, 16);
 }
 

@@ -2,7 +2,7 @@ import { memo, type ReactElement } from "react";
 import type { HealthLevel } from "../../contract/model/health";
 import { useTranslator } from "../i18n/translator";
 import { useDailyHealth, type DailyHealth } from "../state/daily-health";
-import { formatBriefAge } from "../charts/time-model";
+import { formatDurationInLargestUnit } from "../charts/time-model";
 import type { HealthLevelSpan } from "../charts/history-model";
 
 const width = 96;
@@ -30,7 +30,7 @@ export function HealthLevelStrip({ whole, spans, width, height }: LevelStripProp
   const bad = spans.filter(({ level }) => level !== "ok");
   const descriptions = bad
     .slice(-6)
-    .map((one) => `${t(`ui/level.${one.level}`)} ${formatBriefAge(one.untilMs - one.fromMs, language)}`);
+    .map((one) => `${t(`ui/level.${one.level}`)} ${formatDurationInLargestUnit(one.untilMs - one.fromMs, language)}`);
   const label =
     spans.length === 0 ? t("ui/never") : descriptions.length === 0 ? t("ui/level.ok") : descriptions.join("; ");
   return (

@@ -11,7 +11,7 @@ const EvidenceContext = createContext<(evidenceId: string) => void>(() => undefi
 /**
  * Returns a function that opens a drawer with the raw server response (evidence) behind a metric or detected problem.
  */
-export function useOpenEvidence(): (evidenceId: string) => void {
+export function useOpenEvidenceDrawer(): (evidenceId: string) => void {
   return useContext(EvidenceContext);
 }
 

@@ -1,9 +1,9 @@
 import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconEye, IconHelpCircle } from "@tabler/icons-react";
 import { memo, type ReactElement } from "react";
 import type { HealthLevel } from "../../contract/model/health";
-import { isStale, getLevelWithStaleness, type PollFreshness } from "../../contract/logic/level";
+import { isStale, downgradeStaleHealthLevel, type PollFreshness } from "../../contract/logic/level";
 import { useTranslator } from "../i18n/translator";
-import { useClock } from "../state/clock";
+import { useTimeDerivedValue } from "../state/clock";
 
 const icons = {
   ok: IconCircleCheck,
@@ -35,9 +35,9 @@ export const LevelIcon = memo(function LevelIcon({
 
 /** Returns a cluster's current health level, updated automatically when the data becomes stale. */
 export function useCurrentHealthLevel(seen: PollFreshness & { readonly level: HealthLevel }): HealthLevel {
-  return useClock((now) => getLevelWithStaleness(seen, now));
+  return useTimeDerivedValue((now) => downgradeStaleHealthLevel(seen, now));
 }
 
-export function useIsStale(seen: PollFreshness): boolean {
-  return useClock((now) => isStale(seen, now));
+export function useIsPollDataStale(seen: PollFreshness): boolean {
+  return useTimeDerivedValue((now) => isStale(seen, now));
 }

@@ -2,7 +2,7 @@ import { Tooltip } from "@mantine/core";
 import { memo, type ReactElement } from "react";
 import type { ObservedMetric } from "../../contract/model/metric";
 import { useTranslator } from "../i18n/translator";
-import { useOpenEvidence } from "./evidence-drawer";
+import { useOpenEvidenceDrawer } from "./evidence-drawer";
 
 /**
  * Shows a metric value as a button that opens the raw server response behind it. A missing or inapplicable value is
@@ -14,7 +14,7 @@ export const MetricValueText = memo(function MetricValueText({
   readonly figure: ObservedMetric;
 }): ReactElement {
   const { known, said, t } = useTranslator();
-  const show = useOpenEvidence();
+  const show = useOpenEvidenceDrawer();
   const { evidence } = figure;
   const open = evidence === null ? undefined : () => show(evidence);
   if (figure.state === "known") {

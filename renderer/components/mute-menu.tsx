@@ -5,7 +5,7 @@ import type { Mute } from "../../contract/model/mutes";
 import { request } from "../api";
 import { useTranslator } from "../i18n/translator";
 import { unwrapOrShowError, useStore } from "../state/store";
-import { useClock } from "../state/clock";
+import { useTimeDerivedValue } from "../state/clock";
 import { Timestamp } from "./time";
 import { formatLocalTime, getNextMorning } from "../charts/time-model";
 
@@ -21,7 +21,7 @@ export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactEl
   const mute = useActiveMute(useStore(({ fleet }) => fleet?.get(clusterId)?.mute ?? null));
   const [isOpen, setOpen] = useState(false);
   const [reason, setReason] = useState("");
-  const morning = useClock((now) => formatLocalTime(getNextMorning(now), now, language, false));
+  const morning = useTimeDerivedValue((now) => formatLocalTime(getNextMorning(now), now, language, false));
   const setMute = (untilMs: number | null, why: string): void => {
     setOpen(false);
     setReason("");
@@ -68,7 +68,7 @@ export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactEl
 
 /** Returns a cluster's notification mute while it is active, or null once it has expired. */
 function useActiveMute(mute: Mute | null): Mute | null {
-  const isActive = useClock((now) => mute !== null && mute.untilMs > now);
+  const isActive = useTimeDerivedValue((now) => mute !== null && mute.untilMs > now);
   return isActive ? mute : null;
 }
 
@@ -95,7 +95,9 @@ export function MuteNotice({ mute: savedMute }: { readonly mute: Mute | null }):
 export function MuteIcon({ mute: savedMute }: { readonly mute: Mute | null }): ReactElement | null {
   const { t, language } = useTranslator();
   const mute = useActiveMute(savedMute);
-  const until = useClock((now) => (mute === null ? "" : formatLocalTime(mute.untilMs, now, language, false)));
+  const until = useTimeDerivedValue((now) =>
+    mute === null ? "" : formatLocalTime(mute.untilMs, now, language, false),
+  );
   if (mute === null) return null;
   const text = `${t("ui/muted")} ${until}`;
   return (

@@ -1,6 +1,6 @@
 import { NumberInput } from "@mantine/core";
 import type { ReactElement } from "react";
-import { getOptionValue, listOptionProblems } from "../../contract/logic/recovery-options";
+import { getOptionValue, listRecoveryOptionErrors } from "../../contract/logic/recovery-options";
 import type { RecoveryOptionValues, RecoveryOption } from "../../contract/model/recovery";
 import { useTranslator } from "../i18n/translator";
 
@@ -19,7 +19,7 @@ export function RecoveryOptionFields({ options, values, change }: OptionFieldsPr
     <div className="option-fields">
       {options.map((option) => {
         const value = getOptionValue(option, values);
-        const [problem] = listOptionProblems([option], { [option.name]: value });
+        const [problem] = listRecoveryOptionErrors([option], { [option.name]: value });
         return (
           <NumberInput
             key={option.name}

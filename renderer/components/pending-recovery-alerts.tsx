@@ -6,7 +6,7 @@ import { request } from "../api";
 import { useActionLabels } from "../i18n/action-labels";
 import { useTranslator } from "../i18n/translator";
 import { unwrapOrShowError, navigate, useStore } from "../state/store";
-import { useClock } from "../state/clock";
+import { useTimeDerivedValue } from "../state/clock";
 
 /** Shows pending automatic recoveries on every page, so that the user can cancel them. */
 export function PendingRecoveryAlerts(): ReactElement {
@@ -57,7 +57,7 @@ function PendingRecoveryAlert({
 /** Counts down to an automatic recovery, which starts at the first poll after the countdown ends. */
 function Countdown({ startsAt }: { readonly startsAt: number }): ReactElement {
   const { t, language } = useTranslator();
-  const text = useClock((now) => {
+  const text = useTimeDerivedValue((now) => {
     const leftMs = Math.ceil((startsAt - now) / 1_000) * 1_000;
     return leftMs > 0
       ? t("ui/by-itself.in", { left: formatValueWithUnit(leftMs, "duration", language) })

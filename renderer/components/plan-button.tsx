@@ -1,19 +1,19 @@
 import { useState, type ReactElement, type ReactNode } from "react";
 import type { Assessment } from "../../contract/model/assessment";
-import type { RecoveryOptionValues, RecoveryOffer } from "../../contract/model/recovery";
+import type { RecoveryOptionValues, RecoveryActionAvailability } from "../../contract/model/recovery";
 import { useTranslator } from "../i18n/translator";
-import type { RecoveryChoice } from "../state/route";
+import type { RecoveryActionAndTarget } from "../state/route";
 import { navigate } from "../state/store";
-import { useViewedTime } from "../state/clock";
-import { useIsStale } from "./level-icon";
+import { useHistoricalViewTime } from "../state/clock";
+import { useIsPollDataStale } from "./level-icon";
 import { RecoveryOptionFields } from "./option-fields";
 import { RecoveryTargetPicker } from "./target-picker";
 
 interface PlanButtonProps {
-  readonly wanted: RecoveryChoice;
+  readonly wanted: RecoveryActionAndTarget;
   readonly assessment: Assessment;
   /** Renders extra text for the selected recovery target and options, such as the estimated duration. */
-  readonly describe?: (offer: RecoveryOffer, target: string, values: RecoveryOptionValues) => ReactNode;
+  readonly describe?: (offer: RecoveryActionAvailability, target: string, values: RecoveryOptionValues) => ReactNode;
 }
 
 /**
@@ -27,13 +27,14 @@ export function PlanRecoveryButton({
 }: PlanButtonProps): ReactElement | null {
   const [values, setValues] = useState<RecoveryOptionValues>({});
   const { t, said } = useTranslator();
-  const isStale = useIsStale(assessment);
-  if (useViewedTime().atMs !== undefined || isStale) return null;
+  const isStale = useIsPollDataStale(assessment);
+  if (useHistoricalViewTime().atMs !== undefined || isStale) return null;
   const { clusterId, recoveries } = assessment;
   const offer = recoveries.find((one) => one.action === action);
   const blocker = offer?.objections[0] ?? offer?.targets.find((one) => one.target === target)?.objections[0];
   if (blocker !== undefined) return <p className="dim small">{t("ui/not-now-because", { reason: said(blocker) })}</p>;
-  const plan = (wanted: RecoveryChoice): void => navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
+  const plan = (wanted: RecoveryActionAndTarget): void =>
+    navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
   return offer === undefined ? null : (
     <div className="row wraps" style={{ maxWidth: "100%" }}>
       <span className="strong small" style={{ width: "100%" }}>

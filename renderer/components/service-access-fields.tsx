@@ -1,18 +1,18 @@
 import { Group, TextInput } from "@mantine/core";
 import type { ReactElement } from "react";
-import type { ServiceAccess } from "../../contract/model/inventory";
+import type { ServiceLoginCredentials } from "../../contract/model/inventory";
 import { useTranslator } from "../i18n/translator";
 
 interface Props {
-  readonly value: ServiceAccess;
-  readonly change: (value: ServiceAccess) => void;
+  readonly value: ServiceLoginCredentials;
+  readonly change: (value: ServiceLoginCredentials) => void;
 }
 
 /**
  * Fields for a cluster's service credentials, collapsed because most clusters need none. Passwords are prompted for
  * when needed.
  */
-export function ServiceAccessFields({ value, change }: Props): ReactElement {
+export function ServiceCredentialFields({ value, change }: Props): ReactElement {
   const { t } = useTranslator();
   return (
     <details>

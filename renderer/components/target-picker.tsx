@@ -1,20 +1,20 @@
 import { Button, Select } from "@mantine/core";
 import { useState, type ReactElement, type ReactNode } from "react";
-import { listBlockersForOptions, listOptionProblems } from "../../contract/logic/recovery-options";
-import type { RecoveryOptionValues, RecoveryOffer } from "../../contract/model/recovery";
+import { listBlockersGivenChosenOptions, listRecoveryOptionErrors } from "../../contract/logic/recovery-options";
+import type { RecoveryOptionValues, RecoveryActionAvailability } from "../../contract/model/recovery";
 import { useActionLabels } from "../i18n/action-labels";
 import { useTranslator } from "../i18n/translator";
-import type { RecoveryChoice } from "../state/route";
+import type { RecoveryActionAndTarget } from "../state/route";
 
 interface TargetPickerProps {
-  readonly offer: RecoveryOffer;
+  readonly offer: RecoveryActionAvailability;
   /** The target that is selected until the user picks another. */
   readonly suggested: string;
   readonly isBlocked?: boolean;
   readonly values?: RecoveryOptionValues;
   /** Renders extra text about the selected recovery target, shown before the target drop-down. */
   readonly describe?: (target: string) => ReactNode;
-  readonly plan: (wanted: RecoveryChoice) => void;
+  readonly plan: (wanted: RecoveryActionAndTarget) => void;
 }
 
 /** The maximum number of recovery targets listed in the drop-down. The user finds the others by typing. */
@@ -32,8 +32,9 @@ export function RecoveryTargetPicker(props: TargetPickerProps): ReactElement {
   const target = picked ?? suggested;
   const blockers = new Map(targets.map((one) => [one.target, one.objections]));
   const isAvailable =
-    listBlockersForOptions(offer, values).length + listOptionProblems(offer.options ?? [], values).length === 0 &&
-    blockers.get(target)?.length === 0;
+    listBlockersGivenChosenOptions(offer, values).length +
+      listRecoveryOptionErrors(offer.options ?? [], values).length ===
+      0 && blockers.get(target)?.length === 0;
   const options = [...blockers]
     .map(([value, objections]) => ({ value, label: targetName(value), disabled: objections.length > 0 }))
     .sort((one, other) => Number(one.disabled) - Number(other.disabled));

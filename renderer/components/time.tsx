@@ -1,14 +1,14 @@
 import type { ReactElement } from "react";
 import { formatValueWithUnit } from "../../contract/i18n/format";
-import { isInFuture, isStale, type PollFreshness } from "../../contract/logic/level";
+import { isPollTimeInFuture, isStale, type PollFreshness } from "../../contract/logic/level";
 import { useTranslator } from "../i18n/translator";
-import { formatBriefAge, formatLocalTime } from "../charts/time-model";
-import { useClock } from "../state/clock";
+import { formatDurationInLargestUnit, formatLocalTime } from "../charts/time-model";
+import { useTimeDerivedValue } from "../state/clock";
 
 /** Returns the time elapsed since `sinceMs`, formatted in its largest unit. */
 export function useElapsedTimeText(sinceMs: number): string {
   const { language } = useTranslator();
-  return useClock((now) => formatBriefAge(now - sinceMs, language));
+  return useTimeDerivedValue((now) => formatDurationInLargestUnit(now - sinceMs, language));
 }
 
 /** Shows a timestamp in local time, with the full timestamp in a tooltip. */
@@ -20,7 +20,7 @@ export function Timestamp({
   readonly withSeconds?: boolean;
 }): ReactElement {
   const { language } = useTranslator();
-  const text = useClock((now) => formatLocalTime(atMs, now, language, withSeconds));
+  const text = useTimeDerivedValue((now) => formatLocalTime(atMs, now, language, withSeconds));
   return (
     <time
       className="nowrap"
@@ -35,14 +35,14 @@ export function Timestamp({
 /** Shows when a cluster was last polled, highlighted as a warning once the data is stale. */
 export function DataAge({ takenAt, staleAfterMs }: PollFreshness): ReactElement {
   const { t, language } = useTranslator();
-  const text = useClock((now) => {
+  const text = useTimeDerivedValue((now) => {
     if (takenAt === null) return t("ui/never");
-    if (isInFuture(takenAt, now)) return t("ui/stale-clock");
+    if (isPollTimeInFuture(takenAt, now)) return t("ui/stale-clock");
     const ageMs = Math.floor(Math.max(0, now - takenAt) / 1_000) * 1_000;
     if (isStale({ takenAt, staleAfterMs }, now))
       return t("ui/stale", { age: formatValueWithUnit(ageMs, "duration", language) });
     return ageMs < 1_000 ? t("ui/just-now") : t("ui/ago", { age: formatValueWithUnit(ageMs, "duration", language) });
   });
-  const old = useClock((now) => takenAt !== null && isStale({ takenAt, staleAfterMs }, now));
+  const old = useTimeDerivedValue((now) => takenAt !== null && isStale({ takenAt, staleAfterMs }, now));
   return <span className={old ? "tag stale" : "dim small nowrap"}>{text}</span>;
 }

@@ -1,6 +1,6 @@
 import { NativeSelect } from "@mantine/core";
 import type { ReactElement } from "react";
-import { sshClientTypes, sshClientTypeSchema, type Transport } from "../../contract/model/inventory";
+import { sshClientTypes, sshClientTypeSchema, type SshClientType } from "../../contract/model/inventory";
 import { useTranslator } from "../i18n/translator";
 
 /** A drop-down for choosing the SSH client. */
@@ -9,10 +9,10 @@ export function SshClientSelect({
   change,
   isFirst,
 }: {
-  readonly value: Transport;
+  readonly value: SshClientType;
   /** Whether this is the dialog's first field and gets the initial focus. */
   readonly isFirst: boolean;
-  readonly change: (value: Transport) => void;
+  readonly change: (value: SshClientType) => void;
 }): ReactElement {
   const { t } = useTranslator();
   return (

@@ -3,17 +3,17 @@ import { IconCircleCheck } from "@tabler/icons-react";
 import type { ReactElement } from "react";
 import type { Assessment } from "../../contract/model/assessment";
 import { getFindingMessage } from "../../contract/logic/findings";
-import { getVerdictHeadline, type BalanceOrConsistencyVerdict } from "../../contract/logic/verdicts";
+import { getVerdictHeadline, type BalanceOrConsistencySummary } from "../../contract/logic/verdicts";
 import { useActionLabels } from "../i18n/action-labels";
 import { useTranslator } from "../i18n/translator";
 import { navigate } from "../state/store";
-import { useViewedTime } from "../state/clock";
-import { LevelIcon, useIsStale } from "./level-icon";
+import { useHistoricalViewTime } from "../state/clock";
+import { LevelIcon, useIsPollDataStale } from "./level-icon";
 
 const maxOtherFindings = 3;
 
 interface VerdictBannerProps {
-  readonly verdict: BalanceOrConsistencyVerdict;
+  readonly verdict: BalanceOrConsistencySummary;
   readonly assessment: Assessment;
 }
 
@@ -21,11 +21,11 @@ interface VerdictBannerProps {
  * The status banner at the top of a tab, with the recommended recovery. Stale data is never shown as healthy and offers
  * no recovery.
  */
-export function VerdictBanner({ verdict, assessment }: VerdictBannerProps): ReactElement {
+export function ClusterStatusBanner({ verdict, assessment }: VerdictBannerProps): ReactElement {
   const { t, said, has } = useTranslator();
   const { title } = useActionLabels();
-  const isStale = useIsStale(assessment);
-  const isNow = useViewedTime().atMs === undefined;
+  const isStale = useIsPollDataStale(assessment);
+  const isNow = useHistoricalViewTime().atMs === undefined;
   const { clusterId } = assessment;
   const isOutdated = isStale && verdict.level === "ok";
   const level = isOutdated ? "unknown" : verdict.level;

@@ -1,11 +1,11 @@
-import type { RecoveryChoice } from "../state/route";
+import type { RecoveryActionAndTarget } from "../state/route";
 import { useTranslator } from "./translator";
 
 export interface ActionLabels {
   /** Returns the action's title including its target, such as "Fail over to db-02". */
-  readonly title: (act: RecoveryChoice) => string;
+  readonly title: (act: RecoveryActionAndTarget) => string;
   /** Describes the action's effect and cost. Returns an empty string if the engine has no description. */
-  readonly effect: (act: RecoveryChoice) => string;
+  readonly effect: (act: RecoveryActionAndTarget) => string;
   /**
    * Returns the display name of a recovery target. A target that stands for the whole cluster, such as "all masters",
    * is displayed as "All" in the user's language.

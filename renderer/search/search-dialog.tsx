@@ -11,13 +11,13 @@ import {
 import { useEffect, useState, type ReactElement } from "react";
 import { getFindingMessage } from "../../contract/logic/findings";
 import type { ClusterSummary } from "../../contract/model/assessment";
-import { isStale, getLevelWithStaleness } from "../../contract/logic/level";
+import { isStale, downgradeStaleHealthLevel } from "../../contract/logic/level";
 import { markStaleStatusUnknown, clusterStatusCategories, unknownStatus } from "../../contract/model/status";
 import { useActionLabels } from "../i18n/action-labels";
 import { useTranslator } from "../i18n/translator";
 import { useNow } from "../state/clock";
 import { LevelIcon } from "../components/level-icon";
-import { tabByAspect, clusterTabs } from "../state/route";
+import { tabByStatusCategory, clusterTabs } from "../state/route";
 import { navigate, saveReport, useStore } from "../state/store";
 import { matchesSearch, sortClustersBySeverity } from "../views/fleet/fleet-model";
 
@@ -100,7 +100,9 @@ function useCurrentFleet(): readonly ClusterSummary[] {
   const nowMs = useNow();
   const fleet = [...(useStore((state) => state.fleet)?.values() ?? [])];
   return sortClustersBySeverity(
-    fleet.map((one) => (isStale(one, nowMs) ? { ...one, level: getLevelWithStaleness(one, nowMs), act: null } : one)),
+    fleet.map((one) =>
+      isStale(one, nowMs) ? { ...one, level: downgradeStaleHealthLevel(one, nowMs), act: null } : one,
+    ),
   );
 }
 
@@ -153,7 +155,7 @@ function useNavigationResults(): readonly SearchResult[] {
   }));
   const tabs = fleet.flatMap((cluster) =>
     clusterTabs.map((page): SearchResult => {
-      const aspect = clusterStatusCategories.find((one) => tabByAspect[one] === page);
+      const aspect = clusterStatusCategories.find((one) => tabByStatusCategory[one] === page);
       const status = markStaleStatusUnknown(cluster.status ?? unknownStatus, cluster, nowMs);
       return {
         id: `${page} ${cluster.clusterId}`,

@@ -35,7 +35,7 @@ export const ViewedTimeContext = createContext<number | null>(null);
  * Returns `{ atMs }` inside a historical view, or `{}` in the live view. Spread the result into a route so that a link
  * opens at the same past time.
  */
-export function useViewedTime(): { readonly atMs?: number } {
+export function useHistoricalViewTime(): { readonly atMs?: number } {
   const atMs = useContext(ViewedTimeContext);
   return atMs === null ? {} : { atMs };
 }
@@ -46,12 +46,12 @@ const subscribeToNothing = (): (() => void) => () => undefined;
  * Returns `compute(now)` and re-evaluates it every second, for text such as "5 min ago". `compute` must return a
  * primitive, so that the component re-renders only when the result changes. All components share one timer.
  */
-export function useClock<T extends string | number | boolean | null>(compute: (nowMs: number) => T): T {
+export function useTimeDerivedValue<T extends string | number | boolean | null>(compute: (nowMs: number) => T): T {
   const viewedMs = useContext(ViewedTimeContext);
   return useSyncExternalStore(viewedMs === null ? subscribe : subscribeToNothing, () => compute(viewedMs ?? nowMs));
 }
 
 /** Returns the current time, updated every second. */
 export function useNow(): number {
-  return useClock((now) => now);
+  return useTimeDerivedValue((now) => now);
 }

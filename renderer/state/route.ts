@@ -4,10 +4,10 @@ export const clusterTabs = ["overview", "balance", "consistency", "metrics", "se
 export type ClusterTab = (typeof clusterTabs)[number];
 
 /** Maps each of a cluster's three status categories (health, balance and consistency) to the tab that shows it. */
-export const tabByAspect = { health: "overview", balance: "balance", consistency: "consistency" } as const;
+export const tabByStatusCategory = { health: "overview", balance: "balance", consistency: "consistency" } as const;
 
 /** A recovery action and target to plan as soon as the Recoveries tab opens. */
-export interface RecoveryChoice {
+export interface RecoveryActionAndTarget {
   readonly action: string;
   readonly target: string;
   readonly options?: RecoveryOptionValues | undefined;
@@ -27,7 +27,7 @@ export type Route =
       readonly kind: "cluster";
       readonly clusterId: string;
       readonly page: ClusterTab;
-      readonly wanted?: RecoveryChoice;
+      readonly wanted?: RecoveryActionAndTarget;
       /** The metric that the Metrics tab shows first. */
       readonly metric?: string;
       /** If set, each tab shows the state at this time, and the logs open at this time. */

@@ -10,10 +10,10 @@ import type { ReportFormat } from "../../contract/model/report";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Catalogue, Message } from "../../contract/i18n/message";
 import { subscribeToEvent, request } from "../api";
-import { useNotificationResult } from "./notification-result";
+import { useLastDesktopNotificationResult } from "./notification-result";
 import { serializeClusterStates, applySavedClusterStates } from "./last-known";
-import { pushRoute, subscribeToNavigation, replaceRoute, type RecoveryChoice, type Route } from "./route";
-import { reuseUnchangedParts, reuseUnchangedRows, type Fleet } from "./structural-sharing";
+import { pushRoute, subscribeToNavigation, replaceRoute, type RecoveryActionAndTarget, type Route } from "./route";
+import { applyStructuralSharing, reuseUnchangedRows, type Fleet } from "./structural-sharing";
 
 interface AppState {
   readonly place: Route;
@@ -144,7 +144,7 @@ export async function initializeStore(): Promise<void> {
     if (useStore.getState().preferences.sounds !== true) return;
     void import("./alarm-sound").then(({ playAlertSound: sound }) => sound(kind));
   });
-  subscribeToEvent("notification:settled", (result) => useNotificationResult.setState({ result }));
+  subscribeToEvent("notification:settled", (result) => useLastDesktopNotificationResult.setState({ result }));
   subscribeToEvent("core:state", ({ state }) => {
     useStore.setState({ isCoreRunning: state === "running" });
     if (state === "running") void loadState();
@@ -229,7 +229,11 @@ export function startSavingClusterStates(): void {
  * recovery can start until the previous run is acknowledged. A run that failed or has an unknown outcome is not
  * acknowledged here, because the operator must do that explicitly.
  */
-export async function acknowledgeRunAndOpenPlan(run: RunRecord, wanted: RecoveryChoice, note: string): Promise<void> {
+export async function acknowledgeRunAndOpenPlan(
+  run: RunRecord,
+  wanted: RecoveryActionAndTarget,
+  note: string,
+): Promise<void> {
   if (run.needsAcknowledgement && ["done", "undone", "stopped"].includes(run.state)) {
     const acknowledged = await unwrapOrShowError(request("recovery:acknowledge", { runId: run.runId, note }));
     if (acknowledged === null) return;
@@ -260,7 +264,7 @@ export async function loadCluster(clusterId: string, row?: ClusterSummary): Prom
   useStore.setState(({ assessments, fleet }) => ({
     ...(row !== undefined && { fleet: updateFleetRow(fleet, row) }),
     ...(assessment !== null && {
-      assessments: { ...assessments, [clusterId]: reuseUnchangedParts(assessments[clusterId], assessment) },
+      assessments: { ...assessments, [clusterId]: applyStructuralSharing(assessments[clusterId], assessment) },
     }),
   }));
   // If the cluster's data is missing or stale, as after startup or system sleep, poll it now instead of waiting for its

@@ -41,7 +41,7 @@ function isSame(one: ClusterSummary, other: ClusterSummary): boolean {
  * Applies structural sharing: returns `now` with each unchanged part replaced by the same object from `before`, so that
  * memoised components do not re-render. Supports plain data only.
  */
-export function reuseUnchangedParts<T>(before: unknown, now: T): T {
+export function applyStructuralSharing<T>(before: unknown, now: T): T {
   // Compare with Object.is instead of ===, because a metric value may be NaN, and NaN must count as equal to itself.
   if (
     Object.is(before, now) ||
@@ -57,7 +57,7 @@ export function reuseUnchangedParts<T>(before: unknown, now: T): T {
   const names = Object.keys(shared);
   let isSame = names.length === Object.keys(earlier).length;
   for (const name of names) {
-    shared[name] = reuseUnchangedParts(earlier[name], shared[name]);
+    shared[name] = applyStructuralSharing(earlier[name], shared[name]);
     isSame &&= Object.is(shared[name], earlier[name]) && name in earlier;
   }
   return (isSame ? before : shared) as T;

@@ -1,18 +1,18 @@
 import {
   groupRelatedClusters,
   findRootCauses,
-  type ClusterHosts,
+  type ClusterHostsAndDependencies,
   type RelatedClusterGroup,
   type RootCause,
 } from "../../contract/logic/platform";
-import { useClock } from "./clock";
+import { useTimeDerivedValue } from "./clock";
 import { useStore } from "./store";
-import { reuseUnchangedParts, type Fleet } from "./structural-sharing";
+import { applyStructuralSharing, type Fleet } from "./structural-sharing";
 
 let cache: {
   fleet: Fleet | null;
-  layout: readonly ClusterHosts[];
-  platforms: readonly RelatedClusterGroup<ClusterHosts>[];
+  layout: readonly ClusterHostsAndDependencies[];
+  platforms: readonly RelatedClusterGroup<ClusterHostsAndDependencies>[];
 } = {
   fleet: null,
   layout: [],
@@ -23,9 +23,9 @@ let cache: {
  * Groups the clusters into platforms (sets of clusters related by shared hosts or dependencies). The result is cached
  * until a cluster's hosts or dependencies change.
  */
-function selectPlatforms(fleet: Fleet | null): readonly RelatedClusterGroup<ClusterHosts>[] {
+function selectPlatforms(fleet: Fleet | null): readonly RelatedClusterGroup<ClusterHostsAndDependencies>[] {
   if (fleet === cache.fleet) return cache.platforms;
-  const layout = reuseUnchangedParts(
+  const layout = applyStructuralSharing(
     cache.layout,
     [...(fleet?.values() ?? [])].map(({ clusterId, engine, nodes, aliases, dependencies }) => ({
       clusterId,
@@ -39,17 +39,19 @@ function selectPlatforms(fleet: Fleet | null): readonly RelatedClusterGroup<Clus
   return cache.platforms;
 }
 
-export function usePlatforms(): readonly RelatedClusterGroup<ClusterHosts>[] {
+export function useRelatedClusterGroups(): readonly RelatedClusterGroup<ClusterHostsAndDependencies>[] {
   return useStore(({ fleet }) => selectPlatforms(fleet));
 }
 
-export function useClusterPlatform(clusterId: string): RelatedClusterGroup<ClusterHosts> | undefined {
-  return usePlatforms().find(({ clusters }) => clusters.some((one) => one.clusterId === clusterId));
+export function useClusterPlatform(clusterId: string): RelatedClusterGroup<ClusterHostsAndDependencies> | undefined {
+  return useRelatedClusterGroups().find(({ clusters }) => clusters.some((one) => one.clusterId === clusterId));
 }
 
-export function useRootCauses(platforms: readonly RelatedClusterGroup<ClusterHosts>[]): readonly RootCause[] {
+export function useRootCauses(
+  platforms: readonly RelatedClusterGroup<ClusterHostsAndDependencies>[],
+): readonly RootCause[] {
   const fleet = useStore((state) => (platforms.length === 0 ? null : state.fleet));
-  const causes = useClock((now) =>
+  const causes = useTimeDerivedValue((now) =>
     JSON.stringify(
       platforms.flatMap(({ clusters, dependencies }) =>
         findRootCauses(

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { expect, test } from "@playwright/test";
 import type { Assessment } from "../../contract/model/assessment";
-import { eventChannel, requestNames, type EventName } from "../../contract/ipc/channel-names";
+import { ipcEventChannelName, requestNames, type EventName } from "../../contract/ipc/channel-names";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 import { findAccessibilityProblems } from "./accessibility";
 import { launchApp, saveScreenshot, type LaunchedApp } from "./launch";
@@ -217,7 +217,7 @@ test("a rendering error affects only its own page, and the page recovers", async
     app.evaluate(
       ({ BrowserWindow }, [channel, event, told]) =>
         BrowserWindow.getAllWindows()[0]?.webContents.send(channel as string, event, told),
-      [eventChannel, name, payload] as const,
+      [ipcEventChannelName, name, payload] as const,
     );
   const read = (): Promise<Assessment | null> =>
     page.evaluate(async () => {

@@ -9,7 +9,7 @@ import {
 } from "../../main/engine/api/recovery";
 import type { SettingFields } from "../../main/engine/api/member";
 import type { Probes } from "../../main/probe/probe";
-import type { ClusterObserver, StepOutcome, StepPerformer } from "../../main/recovery/ports";
+import type { ClusterObserver, StepOutcome, RecoveryStepExecutor } from "../../main/recovery/ports";
 import type { FakeClock } from "./fake-clock";
 import { emptyEngineDefaults } from "./empty-engine";
 
@@ -196,7 +196,7 @@ export interface FakeService {
   /** Called before each poll. May change the cluster or throw. */
   onLook: (look: number) => void;
   readonly observer: ClusterObserver;
-  readonly performer: StepPerformer;
+  readonly performer: RecoveryStepExecutor;
 }
 
 export function createFakeService(clock: FakeClock, switches: FakeClusterState): FakeService {

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { z } from "zod";
 import {
-  certificateRecordSchema,
-  knownCertificateSchema,
-  type KnownCertificate,
+  certificateAuditEntrySchema,
+  pinnedTlsCertificateSchema,
+  type PinnedTlsCertificate,
 } from "../../contract/model/certificates";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
@@ -39,13 +39,13 @@ export function openWire(
   const desk = createCertificateStore({
     clock: systemClock,
     operator: "me",
-    document: openJsonDocument<KnownCertificate[]>(
+    document: openJsonDocument<PinnedTlsCertificate[]>(
       join(directory, "certificates.json"),
-      z.array(knownCertificateSchema),
+      z.array(pinnedTlsCertificateSchema),
       [],
       { nowMs: Date.now, noted: () => undefined },
     ),
-    log: openAuditLog(join(directory, "certificates.log"), certificateRecordSchema),
+    log: openAuditLog(join(directory, "certificates.log"), certificateAuditEntrySchema),
     clusterAt: () => cluster,
   });
   const passwords = createPasswordCache(prompter, () => cluster.clusterId);

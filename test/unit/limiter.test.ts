@@ -1,9 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { createLimiter } from "../../main/limiter";
+import { createConcurrencyLimiter } from "../../main/limiter";
 
 it("admits waiters in order up to its limit, and drops cancelled waiters", async () => {
-  const limiter = createLimiter(2);
+  const limiter = createConcurrencyLimiter(2);
   const never = new AbortController().signal;
   const [one, two] = [await limiter.acquire(never), await limiter.acquire(never)];
   const gone = new AbortController();
@@ -27,7 +27,7 @@ it("admits waiters in order up to its limit, and drops cancelled waiters", async
 });
 
 it("enforces its limit, also after the limit is lowered", async () => {
-  const limiter = createLimiter(4);
+  const limiter = createConcurrencyLimiter(4);
   let inside = 0;
   let most = 0;
   const work = async (): Promise<void> => {
@@ -46,7 +46,7 @@ it("enforces its limit, also after the limit is lowered", async () => {
 });
 
 it("frees the slot of a task that is still waiting after its hold time", async () => {
-  const limiter = createLimiter(1);
+  const limiter = createConcurrencyLimiter(1);
   void limiter.run(() => new Promise(() => undefined), 5);
   expect(await limiter.run(() => Promise.resolve("ran"))).toBe("ran");
 });

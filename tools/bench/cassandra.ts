@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Engine } from "../../main/engine/api/engine";
-import type { MemberReadings } from "../../main/engine/api/member";
+import type { MemberProbeResults } from "../../main/engine/api/member";
 import { cassandra } from "../../main/engine/cassandra";
 import type { CassandraProbes } from "../../main/engine/cassandra/probes";
 import { decommissionNode } from "../../main/engine/cassandra/recovery/decommission";
@@ -13,7 +13,7 @@ import { measure, computeMedian } from "./measure";
 const nodeCount = 200;
 const tokensPerNode = 16;
 
-type Members = readonly MemberReadings<typeof cassandraSettings, CassandraProbes>[];
+type Members = readonly MemberProbeResults<typeof cassandraSettings, CassandraProbes>[];
 type CassandraEngine = Engine<typeof cassandraSettings, CassandraProbes, CassandraSnapshot>;
 
 /**

@@ -1,5 +1,5 @@
 import type { Engine } from "../../main/engine/api/engine";
-import type { MemberReadings } from "../../main/engine/api/member";
+import type { MemberProbeResults } from "../../main/engine/api/member";
 import { hdfs } from "../../main/engine/hdfs";
 import type { HdfsProbes } from "../../main/engine/hdfs/probes";
 import type { hdfsSettings, HdfsMemberConfig } from "../../main/engine/hdfs/settings";
@@ -11,7 +11,7 @@ const dataNodeCount = 2_000;
 const blockCount = 100_000_000;
 
 type HdfsEngine = Engine<typeof hdfsSettings, HdfsProbes, HdfsSnapshot>;
-type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
+type Members = readonly MemberProbeResults<typeof hdfsSettings, HdfsProbes>[];
 
 /**
  * Measures, for a large HDFS cluster, the cost of parsing the active NameNode's report on all DataNodes and of

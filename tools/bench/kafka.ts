@@ -2,7 +2,7 @@ import type { Assessment } from "../../contract/model/assessment";
 import { createMessage } from "../../contract/i18n/message";
 import { buildAssessment } from "../../main/assess/assess";
 import type { Engine } from "../../main/engine/api/engine";
-import type { MemberReadings } from "../../main/engine/api/member";
+import type { MemberProbeResults } from "../../main/engine/api/member";
 import type { RecoveryAction } from "../../main/engine/api/recovery";
 import { kafka } from "../../main/engine/kafka";
 import { metadataResponseFields } from "../../main/engine/kafka/parsers";
@@ -26,7 +26,7 @@ const groupCount = 400;
 const replicationFactor = 3;
 const partitionBytes = 2 ** 30;
 
-type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
+type Members = readonly MemberProbeResults<typeof kafkaSettings, KafkaProbes>[];
 
 type Kafka = Engine<typeof kafkaSettings, KafkaProbes, KafkaSnapshot>;
 

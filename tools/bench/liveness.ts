@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterSummary } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
-import { createLimiter } from "../../main/limiter";
+import { createConcurrencyLimiter } from "../../main/limiter";
 import { openLabConsole, type LabConsole } from "../lab/console";
 import { getRedisServerPath, startRedis } from "../lab/redis-process";
 import {
@@ -42,7 +42,7 @@ export async function benchLiveness(serverCount: number, isPacked: boolean): Pro
     ).map((cluster) => (isPacked ? packOntoOneHost(cluster) : cluster));
     const evenkeel = openLabConsole(writeFleetSshConfig(directory, sshd, clusters.length + 1), undefined, true);
     stops.push(() => evenkeel.close());
-    const limiter = createLimiter(concurrentClusters);
+    const limiter = createConcurrencyLimiter(concurrentClusters);
     await Promise.all(clusters.map((cluster) => limiter.run(() => addCluster(evenkeel, cluster))));
     const spare = packOntoOneHost(buildBenchCluster(directory, clusters.length));
     const members = spare.members

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { writeHeapSnapshot } from "node:v8";
 import { systemClock } from "../../main/clock";
-import type { SshAccess } from "../../main/ssh/access";
+import type { SshConnectionPool } from "../../main/ssh/access";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
-import { createSshAccess } from "../../main/ssh/pool";
+import { createSshConnectionPool } from "../../main/ssh/pool";
 import { resolveLogin } from "../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../main/ssh/config/ssh-config";
 import { createSystemSsh } from "../../main/ssh/system/system-ssh";
@@ -23,7 +23,7 @@ const transports = ["built-in", "system"] as const;
 type Transport = (typeof transports)[number];
 
 /**
- * Connects to a real sshd, runs a command and disconnects, `cycles` times with one `SshAccess` instance. Measures
+ * Connects to a real sshd, runs a command and disconnects, `cycles` times with one `SshConnectionPool` instance. Measures
  * connection time and leaks. With EVENKEEL_HEAP_SNAPSHOTS=DIRECTORY, writes a heap snapshot there after the warm-up and
  * at the end.
  */
@@ -58,9 +58,9 @@ export async function benchSoak(cycles: number): Promise<void> {
   }
 }
 
-function openAccess(configPath: string, directory: string): SshAccess {
+function openAccess(configPath: string, directory: string): SshConnectionPool {
   const localHost = { homeDirectory: directory, user: userInfo().username, environment: {} };
-  return createSshAccess({
+  return createSshConnectionPool({
     clock: systemClock,
     random: Math.random,
     newNonce: randomUUID,
@@ -78,7 +78,7 @@ function openAccess(configPath: string, directory: string): SshAccess {
 
 const connectionCount = 40;
 
-async function benchConnect(access: SshAccess, transport: Transport): Promise<Measurement> {
+async function benchConnect(access: SshConnectionPool, transport: Transport): Promise<Measurement> {
   let last = 0;
   const connect = async (): Promise<void> => {
     last += 1;
@@ -104,7 +104,7 @@ interface ResourceUsage {
   readonly resources: number;
 }
 
-async function runSoakTest(access: SshAccess, cycles: number): Promise<void> {
+async function runSoakTest(access: SshConnectionPool, cycles: number): Promise<void> {
   const cycle = async (at: number): Promise<void> => {
     const name = `soak-${at}`;
     access.know(name, { host: name });

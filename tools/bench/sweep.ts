@@ -8,9 +8,9 @@ import { linuxProbes } from "../../main/engine/linux/probes";
 import { createProbeRunner } from "../../main/probe/run-probes";
 import { createServiceClient } from "../../main/probe/wire/wire";
 import { trustAllCertificates, createFakePasswords } from "../../test/support/wire-helpers";
-import type { SshAccess } from "../../main/ssh/access";
+import type { SshConnectionPool } from "../../main/ssh/access";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
-import { createSshAccess } from "../../main/ssh/pool";
+import { createSshConnectionPool } from "../../main/ssh/pool";
 import { resolveLogin } from "../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../main/ssh/config/ssh-config";
 import { findFreePort } from "../lab/free-port";
@@ -80,9 +80,9 @@ export async function benchSweep(hosts: number, sweeps: number): Promise<void> {
   }
 }
 
-function openAccess(configPath: string): SshAccess {
+function openAccess(configPath: string): SshConnectionPool {
   const localHost = { homeDirectory: homedir(), user: userInfo().username, environment: {} };
-  return createSshAccess({
+  return createSshConnectionPool({
     clock: systemClock,
     random: Math.random,
     newNonce: randomUUID,
@@ -93,7 +93,7 @@ function openAccess(configPath: string): SshAccess {
 }
 
 async function measureAndReport(
-  access: SshAccess,
+  access: SshConnectionPool,
   names: readonly string[],
   sweeps: number,
   rssBefore: number,

@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Page } from "@playwright/test";
 import type { HealthLevel } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
-import { getLevelWithStaleness } from "../../contract/logic/level";
+import { downgradeStaleHealthLevel } from "../../contract/logic/level";
 import { launchApp, type LaunchedApp } from "../../test/app/launch";
 import { getRedisServerPath } from "../lab/redis-process";
 import { ensureDisplay } from "../setup/display";
@@ -161,7 +161,7 @@ async function monitorFleet(
 async function describeFleet(page: Page): Promise<string> {
   const fleet = await requestFromCore(page, "fleet:read", undefined);
   const levels = levelNames.map(
-    (level) => `${fleet.filter((one) => getLevelWithStaleness(one, Date.now()) === level).length} ${level}`,
+    (level) => `${fleet.filter((one) => downgradeStaleHealthLevel(one, Date.now()) === level).length} ${level}`,
   );
   const agesMs = fleet.flatMap(({ takenAt }) => (takenAt === null ? [] : [Date.now() - takenAt]));
   const answering = fleet.reduce((sum, one) => sum + (one.reachableNodeCount ?? 0), 0);

@@ -1,5 +1,5 @@
 import type { Engine } from "../../main/engine/api/engine";
-import type { MemberReadings } from "../../main/engine/api/member";
+import type { MemberProbeResults } from "../../main/engine/api/member";
 import { yarn } from "../../main/engine/yarn";
 import type { YarnProbes } from "../../main/engine/yarn/probes";
 import type { yarnSettings } from "../../main/engine/yarn/settings";
@@ -11,7 +11,7 @@ import { measure, computeMedian } from "./measure";
 const nodeManagerCount = 2_000;
 
 type YarnEngine = Engine<typeof yarnSettings, YarnProbes, YarnSnapshot>;
-type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
+type Members = readonly MemberProbeResults<typeof yarnSettings, YarnProbes>[];
 
 /** Measures the cost of assessing a large YARN cluster with every NodeManager monitored. */
 export async function benchYarn(times: number): Promise<void> {

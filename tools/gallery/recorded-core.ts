@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { listRootCauseFindings } from "../../contract/logic/findings";
-import { healthLevelsBestFirst, type HistoryPoint } from "../../contract/model/metric-history";
+import { healthLevelsBestFirst, type MetricMinMeanMaxPoint } from "../../contract/model/metric-history";
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
-import type { EventInterval } from "../../contract/model/event-history";
+import type { EventActivePeriod } from "../../contract/model/event-history";
 import type { Mute } from "../../contract/model/mutes";
 import { defaultPreferences } from "../../contract/model/preferences";
 import type { RecoveryOptionValues, Plan, RunRecord, RunStep } from "../../contract/model/recovery";
@@ -15,9 +15,9 @@ import { buildClusterSummary } from "../../main/core/summary";
 import { engines } from "../../main/engine/registry";
 import { listMemberSettings } from "../../main/core/handlers/member-settings";
 import { parseLogLines, mergeLogLines } from "../../main/logs/explain-lines";
-import { createStepPerformer } from "../../main/recovery/execute/perform";
+import { createRecoveryStepExecutor } from "../../main/recovery/execute/perform";
 import { draftRecoveryPlan, type PlanningDeps } from "../../main/recovery/plan/planning";
-import type { SshAccess } from "../../main/ssh/access";
+import type { SshConnectionPool } from "../../main/ssh/access";
 import { buildCommandLine } from "../../main/ssh/shell/launch";
 import { extractMetricSamples } from "../../main/store/metric-samples";
 import { replayCase } from "../record/case";
@@ -203,11 +203,11 @@ async function buildRecordedPlan(
       shown: (command: Parameters<typeof buildCommandLine>[0]) => buildCommandLine(command, login),
       state: () => ({ state: "ready", ...login }),
     }),
-  } as unknown as SshAccess;
+  } as unknown as SshConnectionPool;
   const clock = { ...systemClock, nowMs: getGalleryTimeMs };
   const planningDeps: PlanningDeps = {
     performer: {
-      ...createStepPerformer({
+      ...createRecoveryStepExecutor({
         access,
         wire: { call: () => Promise.reject(new Error("a gallery sends nothing")) } as never,
         clock,
@@ -358,7 +358,7 @@ function buildFakeMetricHistory(
     series: series.map((one) => {
       const last = figures.get(one) ?? null;
       const phase = seed + 23 * (one.codePointAt(one.length - 1) ?? 0);
-      const points = times.flatMap((atMs, at): readonly HistoryPoint[] => {
+      const points = times.flatMap((atMs, at): readonly MetricMinMeanMaxPoint[] => {
         if (one === "level") {
           const place = healthLevelsBestFirst.indexOf(atMs >= firstFindingAt ? assessment.level : "ok");
           return [{ atMs, low: place, mean: place, high: place }];
@@ -406,11 +406,11 @@ function buildFakeEventHistory(clusterId: string, fromMs: number, untilMs: numbe
     problem: null,
     episodes: [
       { fromMs, untilMs: firstFindingAt, end: "over", told: { kind: "level", level: "ok" } },
-      ...members.flatMap(({ member, role }): readonly EventInterval[] =>
+      ...members.flatMap(({ member, role }): readonly EventActivePeriod[] =>
         role.state === "known" ? [{ fromMs, ...lasts, told: { kind: "role", member, role: String(role.value) } }] : [],
       ),
       { fromMs: firstFindingAt, ...lasts, told: { kind: "level", level } },
-      ...findings.map((finding): EventInterval => ({
+      ...findings.map((finding): EventActivePeriod => ({
         fromMs: finding.firstSeenAt,
         ...lasts,
         told: { kind: "finding", finding },

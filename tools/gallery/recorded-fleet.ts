@@ -1,5 +1,5 @@
 import type { Assessment } from "../../contract/model/assessment";
-import type { NodeView, Reachability } from "../../contract/model/health";
+import type { HostHealthAndMetrics, Reachability } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import type { AnyEngine } from "../../main/engine/api/engine";
 import { engines, hostEngine } from "../../main/engine/registry";
@@ -95,7 +95,7 @@ export function buildCaseAssessment(clusterId: string, nowMs: number): Assessmen
     takenAt: nowMs - 1_500,
     tookMs: 180,
     staleAfterMs: 3_600_000,
-    nodes: cluster.nodes.map(({ node }): NodeView => {
+    nodes: cluster.nodes.map(({ node }): HostHealthAndMetrics => {
       const reachability: Reachability = recorded.find(({ member }) => member.node === node)?.reachability ?? {
         state: "connecting",
       };

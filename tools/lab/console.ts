@@ -1,4 +1,4 @@
-import { isAwaitingConfirmation } from "../../contract/logic/findings";
+import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -199,7 +199,7 @@ export function openLabConsole(sshConfigPath: string, databasePassword?: string,
       for (let looks = 0, end = Date.now() + withinMs; ; await pause(Math.min(200 + 25 * looks++, 700))) {
         const assessment = await read();
         // A new critical finding is unconfirmed until a second poll, and scenarios need the confirmed result.
-        if (!assessment.findings.some(isAwaitingConfirmation) && (await wanted(assessment))) return assessment;
+        if (!assessment.findings.some(isFindingSeenOnlyOnce) && (await wanted(assessment))) return assessment;
         if (Date.now() > end) throw new Error(`not so within ${withinMs} ms; last:\n${told(assessment)}`);
       }
     },

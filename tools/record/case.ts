@@ -7,9 +7,9 @@ import { memberSchema } from "../../contract/model/inventory";
 import { createMessage, messageSchema } from "../../contract/i18n/message";
 import { listHostAddressesScript } from "../../main/engine/shared/host-addresses";
 import type { Engine } from "../../main/engine/api/engine";
-import type { MemberReadings, SettingFields } from "../../main/engine/api/member";
+import type { MemberProbeResults, SettingFields } from "../../main/engine/api/member";
 import type { Evidence } from "../../contract/model/metric";
-import { buildEvidenceId, type Probes, type Reading, type Readings } from "../../main/probe/probe";
+import { buildProbeResultId, type Probes, type Reading, type Readings } from "../../main/probe/probe";
 import { parseProbeResponse } from "../../main/probe/run-probes";
 import { buildMemberConfig } from "../../main/monitor/gather";
 import { caseExtension, casesRoot, readSections, writeSections, type Sections } from "./case-file";
@@ -122,7 +122,7 @@ export function replayCase<F extends SettingFields, P extends Probes>(
   name: string,
   /** Applies only to the current poll, not to the previous one. */
   alter: ResponseModifier = asRecorded,
-): readonly MemberReadings<F, P>[] {
+): readonly MemberProbeResults<F, P>[] {
   const hasPrevious = readSections(engine.id, name).has(`${previousPrefix}case`);
   const before = hasPrevious ? replayUnchanged(engine, name, previousPrefix) : [];
   const current = alter === asRecorded ? replayUnchanged(engine, name, "") : replayPoll(engine, name, "", alter);
@@ -142,13 +142,13 @@ function replayUnchanged<F extends SettingFields, P extends Probes>(
   engine: Engine<F, P, unknown>,
   name: string,
   prefix: string,
-): readonly MemberReadings<F, P>[] {
+): readonly MemberProbeResults<F, P>[] {
   const sections = readSections(engine.id, name);
   const byEngine = replayed.get(sections) ?? new Map<object, Map<string, unknown>>();
   const polls = byEngine.get(engine) ?? new Map<string, unknown>();
   replayed.set(sections, byEngine.set(engine, polls));
   if (!polls.has(prefix)) polls.set(prefix, replayPoll(engine, name, prefix, asRecorded));
-  return polls.get(prefix) as readonly MemberReadings<F, P>[];
+  return polls.get(prefix) as readonly MemberProbeResults<F, P>[];
 }
 
 function replayPoll<F extends SettingFields, P extends Probes>(
@@ -156,7 +156,7 @@ function replayPoll<F extends SettingFields, P extends Probes>(
   caseName: string,
   prefix: string,
   alter: ResponseModifier,
-): readonly MemberReadings<F, P>[] {
+): readonly MemberProbeResults<F, P>[] {
   const recorded = readCase(engine.id, caseName, prefix);
   return recorded.members.map(({ member, reachability, probes }) => {
     const memberConfig = buildMemberConfig(engine, member);
@@ -169,7 +169,7 @@ function replayPoll<F extends SettingFields, P extends Probes>(
             ? alter(readResponse(engine.id, caseName, member.member, name, prefix), name, member.member)
             : "";
         const evidence = (outcome: Evidence["outcome"]): Evidence => ({
-          id: buildEvidenceId(member.node, member.member, name),
+          id: buildProbeResultId(member.node, member.member, name),
           node: member.node,
           ask: name,
           outcome,
@@ -194,7 +194,7 @@ function replayPoll<F extends SettingFields, P extends Probes>(
  * no value.
  */
 function createUnrecordedReading(node: string, member: string, probe: string): Reading<unknown> {
-  const id = buildEvidenceId(node, member, probe);
+  const id = buildProbeResultId(node, member, probe);
   return {
     kind: "failed",
     reason: createMessage("probe/not-told"),

@@ -1,5 +1,5 @@
 import type { Engine } from "../../main/engine/api/engine";
-import type { MemberReadings, SettingFields } from "../../main/engine/api/member";
+import type { MemberProbeResults, SettingFields } from "../../main/engine/api/member";
 import type { Message } from "../../contract/i18n/message";
 import type { Assessment } from "../../contract/model/assessment";
 import { buildAssessment } from "../../main/assess/assess";
@@ -46,7 +46,7 @@ export function assessCase<F extends SettingFields, P extends Probes, S>(
 export function assessMembers<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   name: string,
-  members: readonly MemberReadings<F, P>[],
+  members: readonly MemberProbeResults<F, P>[],
   inMaintenance?: MaintenanceByHost,
 ): Assessment {
   return hostEngine.open((host) =>

@@ -5,13 +5,13 @@ import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
 import type { AnyEngine } from "../../main/engine/api/engine";
 import type { Reading } from "../../main/probe/probe";
-import { gatherReadings } from "../../main/monitor/gather";
+import { pollClusterMembers } from "../../main/monitor/gather";
 import { createProbeRunner, type ProbePurpose, type ProbeRunner } from "../../main/probe/run-probes";
 import { createServiceClient } from "../../main/probe/wire/wire";
 import { trustAllCertificates, createFakePasswords } from "../../test/support/wire-helpers";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
-import type { SshAccess } from "../../main/ssh/access";
-import { createSshAccess } from "../../main/ssh/pool";
+import type { SshConnectionPool } from "../../main/ssh/access";
+import { createSshConnectionPool } from "../../main/ssh/pool";
 import { resolveLogin } from "../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../main/ssh/config/ssh-config";
 import { listCaseNames, writeCase, type RecordedCase, type RecordedPoll } from "./case";
@@ -65,7 +65,7 @@ export function openRecorder(sshConfigPath: string, databasePassword: string | n
 }
 
 interface ProbeClient {
-  readonly access: SshAccess;
+  readonly access: SshConnectionPool;
   readonly take: ProbeRunner;
   close(): Promise<void>;
 }
@@ -73,7 +73,7 @@ interface ProbeClient {
 function openProbeClient(sshConfigPath: string, databasePassword: string | null): ProbeClient {
   const clock = systemClock;
   const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
-  const access = createSshAccess({
+  const access = createSshConnectionPool({
     clock,
     random: Math.random,
     newNonce: randomUUID,
@@ -103,7 +103,7 @@ async function look(
 ): Promise<RecordedPoll> {
   for (const { node, login } of nodes) access.know(node, login);
   return engine.open(async (opened) => {
-    const { members: seen, taken } = await gatherReadings({ access, take }, opened, members, null, purpose);
+    const { members: seen, taken } = await pollClusterMembers({ access, take }, opened, members, null, purpose);
     const raws = new Map<string, string>();
     const recorded: RecordedCase = {
       engine: engine.id,

@@ -1,8 +1,8 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
 import {
-  findPossibleOutage,
-  isAwaitingConfirmation,
+  findSuspectedOutageFinding,
+  isFindingSeenOnlyOnce,
   getFindingMessage,
   listRootCauseFindings,
 } from "../../../contract/logic/findings";
@@ -56,14 +56,14 @@ interface AlarmState {
  * is raised when the cluster is critical or may be critical. During quiet hours or a mute, the alarm is held back and
  * raised later if the problem is still present.
  */
-export function createAlarms(
+export function createClusterAlarmEvaluator(
   isQuiet: () => boolean,
   isMuted: (clusterId: string) => boolean,
 ): (assessment: Assessment) => Alarm | null {
   const alarmStates = new Map<string, AlarmState | null>();
   return (assessment) => {
     const { clusterId, staleAfterMs, findings } = assessment;
-    if (staleAfterMs <= 0 || findings.some(isAwaitingConfirmation)) return null;
+    if (staleAfterMs <= 0 || findings.some(isFindingSeenOnlyOnce)) return null;
     // Discard a muted cluster's alarm state, so that a continuing problem raises a new alarm when the mute expires.
     if (isMuted(clusterId)) {
       alarmStates.delete(clusterId);
@@ -83,7 +83,7 @@ function computeNextAlarmState(
 ): { readonly next: AlarmState | null; readonly kind: Alarm["kind"] | null; readonly newCodes?: readonly string[] } {
   const { level, findings, nodes, takenAt } = assessment;
   const reached = nodes.filter(({ reachability }) => reachability.state === "reachable").length;
-  const possibleOutage = findPossibleOutage(findings);
+  const possibleOutage = findSuspectedOutageFinding(findings);
   const codes = findings.filter((one) => one.level === "critical" || one === possibleOutage).map(({ code }) => code);
   const seen = { codes, reached, goneAt: null, improvedPollCount: 0 };
   const trouble = getAlarmSeverity(assessment);
@@ -112,7 +112,7 @@ function computeNextAlarmState(
 
 function getAlarmSeverity({ level, findings, takenAt }: Assessment): AlarmSeverity | null {
   if (level === "critical") return "critical";
-  const possibleOutage = findPossibleOutage(findings);
+  const possibleOutage = findSuspectedOutageFinding(findings);
   if (possibleOutage === undefined) return null;
   return possibleOutage.isCorroborated || takenAt - possibleOutage.firstSeenAt >= unconfirmedAlarmDelayMs
     ? "feared"
@@ -123,7 +123,7 @@ function getAlarmSeverity({ level, findings, takenAt }: Assessment): AlarmSeveri
  * Returns true if notifications are off or quiet hours apply. `minuteOfDay` is in local time, and quiet hours may span
  * midnight.
  */
-export function isQuietNow({ notifies, quietHours }: Preferences, minuteOfDay: number): boolean {
+export function areNotificationsSilenced({ notifies, quietHours }: Preferences, minuteOfDay: number): boolean {
   if (notifies === false) return true;
   if (quietHours === undefined) return false;
   const { fromMinute, untilMinute } = quietHours;

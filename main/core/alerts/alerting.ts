@@ -21,7 +21,7 @@ import { alertStateSchema, emptyAlertState } from "../../alerts/state";
 import type { AlertTranslator } from "../../alerts/text";
 import { openJsonDocument, type JsonDocumentOptions } from "../../store/durable-file";
 import { tryAcquireLock, type LockResult } from "../../store/lock";
-import { isQuietNow } from "./alarms";
+import { areNotificationsSilenced } from "./alarms";
 import { RequestError } from "../ipc/dispatch";
 import { catalogues } from "../catalogue";
 import type { HandlerDeps } from "../handlers/handler-deps";
@@ -34,7 +34,7 @@ type AlertingDeps = Pick<
   readonly care: Omit<JsonDocumentOptions<never>, "standIn">;
 };
 
-export interface Alerting {
+export interface AlertingSubsystem {
   readonly requests: HandlerDeps["alerting"]["requests"];
   notePoll(assessment: Assessment): void;
   noteRecovery(cluster: Cluster, messages: readonly Message[], hasFailed: boolean): void;
@@ -43,7 +43,7 @@ export interface Alerting {
 
 const tickMs = 1_000;
 
-export function startAlerting(deps: AlertingDeps): Alerting {
+export function startAlerting(deps: AlertingDeps): AlertingSubsystem {
   const { core, clock, inventory, preferences, vault, care } = deps;
   const locate = (file: string): string => join(core.userDataDirectory, file);
   const channels = openJsonDocument<AlertChannel[]>(
@@ -150,7 +150,10 @@ export function startAlerting(deps: AlertingDeps): Alerting {
       const now = new Date(clock.nowMs());
       // Determine whether quiet hours apply. The user's `notifies` preference is overridden here, because turning off
       // desktop notifications must not silence the alert channels.
-      const isQuiet = isQuietNow({ ...preferences.read(), notifies: true }, now.getHours() * 60 + now.getMinutes());
+      const isQuiet = areNotificationsSilenced(
+        { ...preferences.read(), notifies: true },
+        now.getHours() * 60 + now.getMinutes(),
+      );
       const isMuted = findActiveMute(deps.mutes.read(), cluster.clusterId, now.getTime()) !== null;
       dispatcher.notePoll({ cluster, assessment, isQuiet, isMuted });
     },

@@ -1,6 +1,6 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
-import { getLevelWithStaleness, getMostSevereLevel } from "../../../contract/logic/level";
+import { downgradeStaleHealthLevel, getMostSevereLevel } from "../../../contract/logic/level";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import {
   createMessage,
@@ -22,7 +22,7 @@ export function buildTrayStatusSummary(
 ): EventPayload<"attention:changed"> {
   const translate = (code: MessageCode, facts?: Readonly<Record<string, MessageParam>>): string =>
     formatMessage(catalogue, language, createMessage(code, facts));
-  const levels = fleet.map((one) => getLevelWithStaleness(one, nowMs));
+  const levels = fleet.map((one) => downgradeStaleHealthLevel(one, nowMs));
   const down = levels.filter((level) => level === "critical").length;
   const look = levels.filter((level) => level !== "critical" && level !== "ok").length;
   const title = down + look > 0 ? "request/attention" : "request/attention-none";

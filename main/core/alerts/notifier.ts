@@ -2,13 +2,13 @@ import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { Cluster } from "../../../contract/model/inventory";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { buildTrayStatusSummary } from "./attention";
-import { buildAlarmNotification, createAlarms, isQuietNow } from "./alarms";
+import { buildAlarmNotification, createClusterAlarmEvaluator, areNotificationsSilenced } from "./alarms";
 import { catalogues } from "../catalogue";
 import { findActiveMute } from "../handlers/mutes";
 import type { CoreContext } from "../context";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Message } from "../../../contract/i18n/message";
-import type { Alerting } from "./alerting";
+import type { AlertingSubsystem } from "./alerting";
 
 /**
  * Notifies the user of cluster problems and automatic recoveries through desktop notifications, the tray icon and the
@@ -24,13 +24,16 @@ export interface Notifier {
   readonly noteRecovery: (cluster: Cluster, messages: readonly Message[], isUrgent: boolean) => void;
 }
 
-export function createNotifier({ clock, preferences, mutes, announce }: CoreContext, alerting: Alerting): Notifier {
+export function createNotifier(
+  { clock, preferences, mutes, announce }: CoreContext,
+  alerting: AlertingSubsystem,
+): Notifier {
   const isMuted = (clusterId: string): boolean => findActiveMute(mutes.read(), clusterId, clock.nowMs()) !== null;
   const isQuiet = (): boolean => {
     const now = new Date(clock.nowMs());
-    return isQuietNow(preferences.read(), now.getHours() * 60 + now.getMinutes());
+    return areNotificationsSilenced(preferences.read(), now.getHours() * 60 + now.getMinutes());
   };
-  const checkAlarm = createAlarms(isQuiet, isMuted);
+  const checkAlarm = createClusterAlarmEvaluator(isQuiet, isMuted);
   let lastAttentionJson = "";
   return {
     notePoll: (assessment) => {

@@ -10,7 +10,7 @@ import {
 } from "../../recovery/automatic/policy";
 import type { FailoverReadiness } from "../../recovery/automatic/failover-readiness";
 import type { AutoRecoveryDeps } from "./deps";
-import type { RecoveryTracker, TrackedRecovery } from "./tracker";
+import type { RecoveryTracker, AutoRecoveryAttemptState } from "./tracker";
 import { planAndStartRecovery } from "./plan-and-start";
 
 /**
@@ -76,7 +76,7 @@ function updateTracked(
   cluster: Cluster,
   assessment: Assessment,
   planRequest: AutoRecoveryRequest | null,
-  tracked: TrackedRecovery,
+  tracked: AutoRecoveryAttemptState,
 ): void {
   if (planRequest !== null && isSameRecovery(tracked.planRequest, planRequest)) {
     tracked.isMissed = false;

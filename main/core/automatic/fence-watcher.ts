@@ -1,12 +1,16 @@
 import type { AutoRecoveryRecord } from "../../../contract/model/automatic";
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { listFenceAttempts, listPendingFences, type PendingFence } from "../../recovery/automatic/deferred-fences";
+import {
+  listFenceAttempts,
+  listPendingFences,
+  type FenceAwaitingHostReturn,
+} from "../../recovery/automatic/deferred-fences";
 import type { RecoveryRunner } from "../../recovery/runner";
 import type { AutoRecoveryDeps } from "./deps";
 import type { HostConnectResult } from "./knock";
 
-export interface FenceWatcherDeps extends Pick<
+export interface PendingFencingWatcherDeps extends Pick<
   AutoRecoveryDeps,
   "clock" | "log" | "clusterOf" | "isOff" | "spoken" | "call"
 > {
@@ -20,7 +24,7 @@ export interface FenceWatcherDeps extends Pick<
  * Waits for hosts that were unreachable during a failover. As soon as such a host responds, its database server is
  * fenced so that it cannot accept writes as a second primary.
  */
-export interface FenceWatcher {
+export interface PendingFencingWatcher {
   /**
    * Waits for the cluster's servers that a failover could not reach, and fences them (keeps them from accepting writes)
    * when they return. Resolves when no such server is left, and never rejects.
@@ -45,10 +49,10 @@ const maxAttempts = 5;
 
 const fenceResolvedCode = "request/fence-settled";
 
-export function createFenceWatcher(deps: FenceWatcherDeps): FenceWatcher {
+export function createPendingFencingWatcher(deps: PendingFencingWatcherDeps): PendingFencingWatcher {
   const watched = new Set<string>();
   let isClosed = false;
-  const watchOnce = async (fence: PendingFence): Promise<void> => {
+  const watchOnce = async (fence: FenceAwaitingHostReturn): Promise<void> => {
     const key = `${fence.failover.runId} ${fence.member}`;
     if (watched.has(key)) return;
     watched.add(key);
@@ -60,7 +64,11 @@ export function createFenceWatcher(deps: FenceWatcherDeps): FenceWatcher {
   };
 }
 
-async function waitAndFence(deps: FenceWatcherDeps, fence: PendingFence, isClosed: () => boolean): Promise<void> {
+async function waitAndFence(
+  deps: PendingFencingWatcherDeps,
+  fence: FenceAwaitingHostReturn,
+  isClosed: () => boolean,
+): Promise<void> {
   const { clusterId } = fence.failover;
   let answeredAtMs: number | null = null;
   let refusedLogins = 0;
@@ -106,9 +114,9 @@ async function waitAndFence(deps: FenceWatcherDeps, fence: PendingFence, isClose
  * "settled" if no fencing is needed, or a message that explains what blocks the fencing.
  */
 async function tryFence(
-  deps: FenceWatcherDeps,
+  deps: PendingFencingWatcherDeps,
   cluster: Cluster,
-  fence: PendingFence,
+  fence: FenceAwaitingHostReturn,
   isClosed: () => boolean,
 ): Promise<"settled" | "ran" | Message> {
   const { runner } = deps;
@@ -142,7 +150,11 @@ async function tryFence(
   }
 }
 
-function isStillPending({ runner }: FenceWatcherDeps, cluster: Cluster, { member, failover }: PendingFence): boolean {
+function isStillPending(
+  { runner }: PendingFencingWatcherDeps,
+  cluster: Cluster,
+  { member, failover }: FenceAwaitingHostReturn,
+): boolean {
   return (
     cluster.members.some((one) => one.member === member) &&
     listPendingFences(runner.runs(cluster.clusterId)).some(
@@ -156,7 +168,7 @@ function isStillPending({ runner }: FenceWatcherDeps, cluster: Cluster, { member
  * already fenced or running as a replica. This keeps an old failover from fencing a server that later becomes the
  * primary again.
  */
-function wasFenceResolved(deps: FenceWatcherDeps, { member, failover }: PendingFence): boolean {
+function wasFenceResolved(deps: PendingFencingWatcherDeps, { member, failover }: FenceAwaitingHostReturn): boolean {
   try {
     return deps.log
       .records()
@@ -172,14 +184,14 @@ function wasFenceResolved(deps: FenceWatcherDeps, { member, failover }: PendingF
   }
 }
 
-function describeResolvedFence({ member, failover }: PendingFence): Message {
+function describeResolvedFence({ member, failover }: FenceAwaitingHostReturn): Message {
   return createMessage(fenceResolvedCode, { member, runId: failover.runId });
 }
 
 function logDecision(
-  { log, clock }: FenceWatcherDeps,
+  { log, clock }: PendingFencingWatcherDeps,
   { clusterId, name }: Cluster,
-  { action, member }: PendingFence,
+  { action, member }: FenceAwaitingHostReturn,
   what: AutoRecoveryRecord["what"],
   reason: Message,
 ): void {

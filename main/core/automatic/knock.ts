@@ -1,5 +1,5 @@
 import type { Message } from "../../../contract/i18n/message";
-import type { SshAccess } from "../../ssh/access";
+import type { SshConnectionPool } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 
 /**
@@ -22,7 +22,7 @@ const networkErrors: readonly SshError["kind"][] = [
 ];
 
 /** Tries to connect to a host over SSH immediately, ignoring the reconnect backoff. */
-export async function tryConnectToHost(access: SshAccess, node: string): Promise<HostConnectResult> {
+export async function tryConnectToHost(access: SshConnectionPool, node: string): Promise<HostConnectResult> {
   const host = access.node(node);
   if (host.state().state === "broken") access.retryNow([node]);
   try {

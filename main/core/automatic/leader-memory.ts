@@ -87,7 +87,7 @@ function describeEntry({ leader, readiness }: Entry): string {
  * Wraps a database engine adapter so that its cluster snapshots identify the last known leader. The wrapper adds
  * `ledTimeline` to that server's poll results: the PostgreSQL timeline that the server was on as leader.
  */
-export function wrapEngineWithLastLeader(engine: AnyEngine, findLeader: () => LastLeader | null): AnyEngine {
+export function addLastLeaderToSnapshots(engine: AnyEngine, findLeader: () => LastLeader | null): AnyEngine {
   return {
     ...engine,
     open: (use) =>

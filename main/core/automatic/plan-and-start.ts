@@ -1,7 +1,7 @@
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { AutoRecoveryDeps } from "./deps";
-import type { RecoveryTracker, TrackedRecovery } from "./tracker";
+import type { RecoveryTracker, AutoRecoveryAttemptState } from "./tracker";
 
 /**
  * The delay before retrying a refused recovery, because the cause may be transient. The delay doubles with each further
@@ -18,7 +18,7 @@ export async function planAndStartRecovery(
   deps: AutoRecoveryDeps,
   tracker: RecoveryTracker,
   cluster: Cluster,
-  tracked: TrackedRecovery,
+  tracked: AutoRecoveryAttemptState,
   stopped: readonly string[],
 ): Promise<void> {
   const { clock, runner } = deps;

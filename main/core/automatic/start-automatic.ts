@@ -7,7 +7,7 @@ import { buildExitReasonCommand, parseExitReason } from "../../engine/shared/exi
 import { getUserFacingMessage } from "../ipc/dispatch";
 import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "./scheduler";
 import type { AutoRecoveryDeps } from "./deps";
-import { createFenceWatcher, type FenceWatcher } from "./fence-watcher";
+import { createPendingFencingWatcher, type PendingFencingWatcher } from "./fence-watcher";
 import { tryConnectToHost } from "./knock";
 import { catalogues } from "../catalogue";
 import { describeProbeError } from "../../probe/run-probes";
@@ -29,7 +29,7 @@ const exitStatusQueryLimits = {
 export function startAutomaticRecovery(
   context: CoreContext,
   { access, runner, fleet, monitor, notifier }: AutoRecoveryServices,
-): { readonly byItself: AutoRecoveryScheduler; readonly fences: FenceWatcher } {
+): { readonly byItself: AutoRecoveryScheduler; readonly fences: PendingFencingWatcher } {
   const { clock, operator, announce, getDataPath, preferences, maintenance } = context;
   const deps: AutoRecoveryDeps = {
     clock,
@@ -68,7 +68,7 @@ export function startAutomaticRecovery(
     },
     call: notifier.noteRecovery,
   };
-  const fences = createFenceWatcher({
+  const fences = createPendingFencingWatcher({
     ...deps,
     runner,
     knock: (node) => tryConnectToHost(access, node),

@@ -9,7 +9,7 @@ import type { AutoRecoveryRequest } from "../../recovery/automatic/policy";
 import type { AutoRecoveryDeps } from "./deps";
 
 /** The state of one automatic recovery, tracked from the poll that detects the problem until the problem clears. */
-export interface TrackedRecovery {
+export interface AutoRecoveryAttemptState {
   readonly planRequest: AutoRecoveryRequest;
   startsAt: number;
   heldBy: Message | null;
@@ -36,7 +36,7 @@ export interface TrackedRecovery {
 
 /** Holds each cluster's pending automatic recovery, and logs and announces every change of its state. */
 export interface RecoveryTracker {
-  readonly trackedByCluster: Map<string, TrackedRecovery>;
+  readonly trackedByCluster: Map<string, AutoRecoveryAttemptState>;
   /** The automatic recoveries that are still running, keyed by run ID. */
   readonly activeRuns: Map<string, AutoRecoveryRequest>;
   /**
@@ -55,10 +55,10 @@ export interface RecoveryTracker {
   reportLogFailure(cluster: Cluster, error: unknown): void;
   getUpcoming(clusterId: string): ScheduledRecovery | null;
   emitUpcoming(clusterId: string): void;
-  startTracking(cluster: Cluster, planRequest: AutoRecoveryRequest): TrackedRecovery;
-  stopTracking(cluster: Cluster, tracked: TrackedRecovery): void;
-  startCountdown(cluster: Cluster, tracked: TrackedRecovery): void;
-  postpone(cluster: Cluster, tracked: TrackedRecovery, at: "look" | "plan", reason: Message): void;
+  startTracking(cluster: Cluster, planRequest: AutoRecoveryRequest): AutoRecoveryAttemptState;
+  stopTracking(cluster: Cluster, tracked: AutoRecoveryAttemptState): void;
+  startCountdown(cluster: Cluster, tracked: AutoRecoveryAttemptState): void;
+  postpone(cluster: Cluster, tracked: AutoRecoveryAttemptState, at: "look" | "plan", reason: Message): void;
   markSkipped(clusterId: string, planRequest: AutoRecoveryRequest): void;
 }
 
@@ -72,7 +72,7 @@ const suppressAfterCancelMs = 24 * 3_600_000;
 
 export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
   const { clock } = deps;
-  const trackedByCluster = new Map<string, TrackedRecovery>();
+  const trackedByCluster = new Map<string, AutoRecoveryAttemptState>();
   const skippedByCluster = new Map<string, readonly AutoRecoveryRequest[]>();
   /** The message code of the last audit log write failure, so that the user is notified of it only once. */
   let lastLogErrorCode: string | null = null;
@@ -96,7 +96,7 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
   };
   const emitUpcoming = (clusterId: string): void => deps.upcoming(clusterId, getUpcoming(clusterId));
 
-  function stopTracking(cluster: Cluster, tracked: TrackedRecovery): void {
+  function stopTracking(cluster: Cluster, tracked: AutoRecoveryAttemptState): void {
     trackedByCluster.delete(cluster.clusterId);
     skippedByCluster.delete(cluster.clusterId);
     emitUpcoming(cluster.clusterId);
@@ -112,10 +112,10 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
     return last?.what === "stopped" && clock.nowMs() - last.at < suppressAfterCancelMs;
   }
 
-  function startTracking(cluster: Cluster, planRequest: AutoRecoveryRequest): TrackedRecovery {
+  function startTracking(cluster: Cluster, planRequest: AutoRecoveryRequest): AutoRecoveryAttemptState {
     const isRefused = wasCancelled(cluster, planRequest);
     if (!isRefused) logDecision(cluster, planRequest, "announced", null);
-    const tracked: TrackedRecovery = {
+    const tracked: AutoRecoveryAttemptState = {
       ...{ planRequest, startsAt: 0, heldBy: null, refusals: 0, isBusy: false, runId: null, isMissed: false },
       noticeAfter: "look",
       end: isRefused ? "refused" : null,
@@ -124,7 +124,7 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
     return tracked;
   }
 
-  function startCountdown(cluster: Cluster, tracked: TrackedRecovery): void {
+  function startCountdown(cluster: Cluster, tracked: AutoRecoveryAttemptState): void {
     const { powersOff } = tracked.planRequest;
     const noticeMs = (cluster.noticeSeconds ?? defaultAutoRecoveryDelaySeconds) * 1000;
     const afterMs = tracked.planRequest.kind === "fence" ? Math.min(fenceCountdownMs, noticeMs) : noticeMs;
@@ -143,8 +143,8 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
 
   function postpone(
     cluster: Cluster,
-    tracked: TrackedRecovery,
-    at: NonNullable<TrackedRecovery["noticeAfter"]>,
+    tracked: AutoRecoveryAttemptState,
+    at: NonNullable<AutoRecoveryAttemptState["noticeAfter"]>,
     reason: Message,
   ): void {
     // Do not postpone a recovery that has already ended, for example because the user cancelled it.

@@ -1,8 +1,8 @@
 import type {
   Certificate,
-  CertificateRecord,
-  KnownCertificate,
-  ServiceCertificate,
+  CertificateAuditEntry,
+  PinnedTlsCertificate,
+  PinnedAndPresentedCertificates,
   ServiceEndpoint,
 } from "../../../contract/model/certificates";
 import type { Cluster } from "../../../contract/model/inventory";
@@ -15,8 +15,8 @@ import { RequestError } from "../ipc/dispatch";
 
 export interface CertificateStoreDeps {
   readonly clock: Clock;
-  readonly document: JsonDocument<KnownCertificate[]>;
-  readonly log: AuditLog<CertificateRecord>;
+  readonly document: JsonDocument<PinnedTlsCertificate[]>;
+  readonly log: AuditLog<CertificateAuditEntry>;
   readonly operator: string;
   /**
    * Returns the saved cluster that a service belongs to, or null. Certificate pinning is enforced only for services of
@@ -26,7 +26,7 @@ export interface CertificateStoreDeps {
 }
 
 /** A service that is queried over TLS, with a function that fetches its current certificate. */
-export interface TlsService extends ServiceEndpoint {
+export interface TlsEndpointWithCertificateFetcher extends ServiceEndpoint {
   readonly member: string;
   readonly present: () => Promise<Certificate>;
 }
@@ -47,16 +47,20 @@ export interface ReplaceCertificatesRequest {
  */
 export interface CertificateStore extends PinnedCertificateStore {
   /** Returns the certificates that were first seen at or after `atMs`. */
-  since(atMs: number): readonly KnownCertificate[];
+  since(atMs: number): readonly PinnedTlsCertificate[];
   read(
-    services: readonly TlsService[],
+    services: readonly TlsEndpointWithCertificateFetcher[],
     describeReason: (error: unknown, node: string) => Message,
-  ): Promise<ServiceCertificate[]>;
+  ): Promise<PinnedAndPresentedCertificates[]>;
   /**
    * Replaces pinned certificates. Throws RequestError, and changes nothing, if any certificate differs from the one
    * shown to the user.
    */
-  accept(cluster: Cluster, services: readonly TlsService[], acceptance: ReplaceCertificatesRequest): Promise<void>;
+  accept(
+    cluster: Cluster,
+    services: readonly TlsEndpointWithCertificateFetcher[],
+    acceptance: ReplaceCertificatesRequest,
+  ): Promise<void>;
 }
 
 export function createCertificateStore(deps: CertificateStoreDeps): CertificateStore {
@@ -65,9 +69,9 @@ export function createCertificateStore(deps: CertificateStoreDeps): CertificateS
    * Pinned certificates that are not on disk. If saving fails, they stay here until the app exits, so that a full disk
    * does not stop monitoring.
    */
-  const unsaved = new Map<string, KnownCertificate>();
+  const unsaved = new Map<string, PinnedTlsCertificate>();
   const getServiceKey = ({ node, service, target }: ServiceEndpoint): string => JSON.stringify([node, service, target]);
-  const findPinned = (place: ServiceEndpoint): KnownCertificate | undefined =>
+  const findPinned = (place: ServiceEndpoint): PinnedTlsCertificate | undefined =>
     unsaved.get(getServiceKey(place)) ?? document.read().find((one) => getServiceKey(one) === getServiceKey(place));
 
   async function pinCertificate(

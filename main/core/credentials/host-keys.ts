@@ -1,4 +1,4 @@
-import type { HostKeyRecord, HostKeys } from "../../../contract/model/host-keys";
+import type { HostKeyAuditEntry, HostKeys } from "../../../contract/model/host-keys";
 import type { Login } from "../../../contract/model/inventory";
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
@@ -17,7 +17,7 @@ export interface HostKeyServiceDeps {
   readonly prompter: Prompter;
   readonly secrets: SessionSecrets;
   readonly resolve: (login: Login) => Promise<ResolvedLogin>;
-  readonly log: AuditLog<HostKeyRecord>;
+  readonly log: AuditLog<HostKeyAuditEntry>;
   readonly operator: string;
 }
 
@@ -64,7 +64,7 @@ export function createHostKeyService(deps: HostKeyServiceDeps): HostKeyService {
       const { file, key } = await validateReplacement(deps, resolved, replacement);
       const { oldFingerprint, newFingerprint, reason } = replacement;
       const name = getHostKeyName(resolved);
-      const record = (state: HostKeyRecord["state"]): void =>
+      const record = (state: HostKeyAuditEntry["state"]): void =>
         deps.log.append({
           ...{ state, at: deps.clock.nowMs(), operator: deps.operator, name, file },
           ...{ oldFingerprint, newFingerprint, reason },

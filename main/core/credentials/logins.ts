@@ -1,6 +1,6 @@
-import type { Cluster, Login, LoginChange } from "../../../contract/model/inventory";
+import type { Cluster, Login, SshLoginUpdate } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
-import type { ClusterChange } from "../../../contract/model/settings";
+import type { ClusterChangeAuditEntry } from "../../../contract/model/settings";
 import type { JsonDocument } from "../../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
 
@@ -30,10 +30,10 @@ export function rejectConflictingLogin(saved: Login | undefined, typed: Login): 
  * Changes the SSH login of the given hosts in every cluster that uses them, and returns those clusters. Throws
  * RequestError if a host is not in `cluster` or if any recovery is in progress.
  */
-export async function changeLogins(
+export async function updateSshLoginSettings(
   inventory: JsonDocument<Cluster[]>,
   cluster: Cluster,
-  { nodes, change }: { readonly nodes: readonly string[]; readonly change: LoginChange },
+  { nodes, change }: { readonly nodes: readonly string[]; readonly change: SshLoginUpdate },
   refuseWhileRecovering: () => void,
 ): Promise<readonly Cluster[]> {
   const unknown = nodes.find((name) => !cluster.nodes.some(({ node }) => node === name));
@@ -56,7 +56,7 @@ export async function changeLogins(
 }
 
 /** Lists the fields that a login change modifies, in the format of the audit log. */
-export function listLoginChanges(login: Login, change: LoginChange): ClusterChange["changes"] {
+export function diffSshLoginSettings(login: Login, change: SshLoginUpdate): ClusterChangeAuditEntry["changes"] {
   const next = applyLoginChange(login, change);
   return (["user", "port", "transport"] as const)
     .filter((name) => login[name] !== next[name])
@@ -70,7 +70,7 @@ function toNullableString(value: string | number | undefined): string | null {
 /**
  * Applies a change to a login. A null field reverts to the ssh_config value or default; an omitted field is unchanged.
  */
-function applyLoginChange(login: Login, { user, port, transport }: LoginChange): Login {
+function applyLoginChange(login: Login, { user, port, transport }: SshLoginUpdate): Login {
   const next = { ...login };
   if (user === null) delete next.user;
   else if (user !== undefined) next.user = user;

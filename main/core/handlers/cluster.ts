@@ -1,27 +1,27 @@
 import type { ServiceEndpoint } from "../../../contract/model/certificates";
 import type { Cluster, Member } from "../../../contract/model/inventory";
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
-import type { ClusterChange } from "../../../contract/model/settings";
+import type { ClusterChangeAuditEntry } from "../../../contract/model/settings";
 import type { AnyEngine } from "../../engine/api/engine";
 import { buildMemberConfig } from "../../monitor/gather";
 import { buildTlsCertificateRequests, parseCertificate } from "../../probe/certificates";
 import { describeProbeError } from "../../probe/run-probes";
 import { getServiceAddress, formatDialTarget } from "../../probe/wire/service-login";
 import type { ServiceClient } from "../../probe/wire/wire";
-import type { SshAccess } from "../../ssh/access";
+import type { SshConnectionPool } from "../../ssh/access";
 import type { JsonDocument } from "../../store/durable-file";
 import { RequestError, type Handlers } from "../ipc/dispatch";
 import type { AutoRecoveryScheduler } from "../automatic/scheduler";
-import type { CertificateStore, TlsService } from "../credentials/certificates";
+import type { CertificateStore, TlsEndpointWithCertificateFetcher } from "../credentials/certificates";
 import { listMemberSettings, applySettingsChange } from "./member-settings";
 
 export interface ClusterHandlerDeps {
   readonly inventory: JsonDocument<Cluster[]>;
   /** Writes a change to the audit log before it is applied. Throws if the write fails. */
-  readonly note: (cluster: string, subject: string, changes: ClusterChange["changes"]) => void;
+  readonly note: (cluster: string, subject: string, changes: ClusterChangeAuditEntry["changes"]) => void;
   readonly certificates: CertificateStore;
   readonly byItself: AutoRecoveryScheduler;
-  readonly access: SshAccess;
+  readonly access: SshConnectionPool;
   readonly wire: ServiceClient;
   readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
   /** Looks up a saved cluster by ID. Throws RequestError if there is none. */
@@ -51,15 +51,17 @@ const certificateTimeoutMs = 10_000;
  * certificates.
  */
 export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, ClusterRequestName> {
-  const listTlsServices = (cluster: Cluster): readonly TlsService[] =>
+  const listTlsServices = (cluster: Cluster): readonly TlsEndpointWithCertificateFetcher[] =>
     deps.getEngineForCluster(cluster).open((engine) =>
       cluster.members.flatMap((member) =>
-        buildTlsCertificateRequests(engine.probes(buildMemberConfig(engine, member))).map((call): TlsService => {
-          const { service, target } = getServiceAddress(call.of);
-          const present = async (): ReturnType<TlsService["present"]> =>
-            parseCertificate(await deps.wire.call(deps.access.node(member.node), call, certificateTimeoutMs));
-          return { member: member.member, node: member.node, service, target: formatDialTarget(target), present };
-        }),
+        buildTlsCertificateRequests(engine.probes(buildMemberConfig(engine, member))).map(
+          (call): TlsEndpointWithCertificateFetcher => {
+            const { service, target } = getServiceAddress(call.of);
+            const present = async (): ReturnType<TlsEndpointWithCertificateFetcher["present"]> =>
+              parseCertificate(await deps.wire.call(deps.access.node(member.node), call, certificateTimeoutMs));
+            return { member: member.member, node: member.node, service, target: formatDialTarget(target), present };
+          },
+        ),
       ),
     );
 

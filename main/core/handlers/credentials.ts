@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { RequestError, type Handlers } from "../ipc/dispatch";
-import { changeLogins, listLoginChanges } from "../credentials/logins";
+import { updateSshLoginSettings, diffSshLoginSettings } from "../credentials/logins";
 import type { HandlerDeps } from "./handler-deps";
 import type { RequestHelpers } from "./request-helpers";
 
@@ -27,10 +27,10 @@ export function createCredentialHandlers(
     "logins:read": ({ clusterId }) => Promise.resolve(clusterOf(clusterId).nodes),
     "logins:change": async ({ clusterId, ...loginRequest }) => {
       const cluster = clusterOf(clusterId);
-      const changed = await changeLogins(deps.inventory, cluster, loginRequest, () => {
+      const changed = await updateSshLoginSettings(deps.inventory, cluster, loginRequest, () => {
         refuseWhileRecovering("request/login-recovering");
         for (const { node, login } of cluster.nodes.filter((one) => loginRequest.nodes.includes(one.node)))
-          note(cluster.name, node, listLoginChanges(login, loginRequest.change));
+          note(cluster.name, node, diffSshLoginSettings(login, loginRequest.change));
       });
       deps.fleet.syncLogins();
       // Start a poll with the new logins, but do not wait for it. Its result reaches the UI later as an event.

@@ -1,11 +1,11 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { RequestError, type Handlers } from "../ipc/dispatch";
-import type { DesktopIntegration } from "../ipc/port";
+import type { TrayAndAutostartControl } from "../ipc/port";
 
 export function createDesktopHandlers(
-  desktop: DesktopIntegration | undefined,
+  desktop: TrayAndAutostartControl | undefined,
 ): Pick<Handlers, Extract<keyof Handlers, `desktop:${string}`>> {
-  async function callDesktopIntegration<T>(ask: (available: DesktopIntegration) => Promise<T>): Promise<T> {
+  async function callDesktopIntegration<T>(ask: (available: TrayAndAutostartControl) => Promise<T>): Promise<T> {
     if (desktop === undefined) throw new RequestError("unavailable", createMessage("request/no-desktop"));
     try {
       return await ask(desktop);

@@ -1,4 +1,4 @@
-import type { KnownCertificate } from "../../../contract/model/certificates";
+import type { PinnedTlsCertificate } from "../../../contract/model/certificates";
 import type { RequestOutput, RequestInput } from "../../../contract/ipc/channels";
 import type {
   AddressToHostMap,
@@ -6,7 +6,7 @@ import type {
   KnownHost,
   Login,
   Node,
-  ServiceAccess,
+  ServiceLoginCredentials,
 } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { discoverClusters } from "../../discover/discover";
@@ -15,7 +15,7 @@ import { describeHostProgramsAndPorts } from "../../discover/survey";
 import type { AnyEngine } from "../../engine/api/engine";
 import { engines } from "../../engine/registry";
 import { describeProbeError } from "../../probe/run-probes";
-import { resolveKnownHost, listSshConfigHosts, resolveLogin } from "../../ssh/config/resolve-login";
+import { resolveSshConfigAlias, listSshConfigHosts, resolveLogin } from "../../ssh/config/resolve-login";
 import type { SshConfig } from "../../ssh/config/ssh-config";
 import { applyImportedLogin } from "./imports";
 import { getSavedLogins, rejectConflictingLogin } from "../credentials/logins";
@@ -30,7 +30,7 @@ const processNames = [...new Set(engines.flatMap((engine) => engine.discovery?.p
  * does when a login is resolved.
  */
 export function listKnownHosts(deps: HandlerDeps, config: SshConfig): readonly KnownHost[] {
-  const imported = deps.hosts.read().map(({ name, login }) => resolveKnownHost(config, name, login));
+  const imported = deps.hosts.read().map(({ name, login }) => resolveSshConfigAlias(config, name, login));
   const names = new Set(imported.map(({ alias }) => alias));
   return [...imported, ...listSshConfigHosts(config).filter(({ alias }) => !names.has(alias))];
 }
@@ -45,7 +45,7 @@ interface DiscoveryRequest {
   readonly login: Login;
   readonly saved: readonly Node[];
   readonly added: readonly Login[];
-  readonly service: ServiceAccess;
+  readonly service: ServiceLoginCredentials;
   readonly addressHosts: AddressToHostMap;
 }
 
@@ -83,7 +83,7 @@ export async function runDiscovery(
   // Read the inventory again for each host, so that a login changed during discovery is not reverted.
   const findSavedLogin = (node: string): Login | undefined => getSavedLogins(deps.inventory.read()).get(node);
   const resolve = (node: string, login: Login): KnownHost =>
-    resolveKnownHost(config, node, applyImportedLogin(deps.hosts.read(), login));
+    resolveSshConfigAlias(config, node, applyImportedLogin(deps.hosts.read(), login));
   // Put the cluster's saved hosts first in the list of known hosts. A saved host then keeps its name instead of being
   // rediscovered under another alias.
   const hosts = [
@@ -157,7 +157,7 @@ export async function runDiscovery(
   return { ...found, problems, notes, survey: [], added: added.map(({ node }) => node) };
 }
 
-function describeNewCertificate({ node, service, certificate }: KnownCertificate): Message {
+function describeNewCertificate({ node, service, certificate }: PinnedTlsCertificate): Message {
   const { fingerprint, subject, validUntil } = certificate;
   return createMessage("discover/certificate", { node, service, fingerprint, subject, until: validUntil });
 }

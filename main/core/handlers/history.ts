@@ -1,10 +1,10 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { RequestOutput } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
-import { getHistoricalState } from "../../../contract/logic/historical-state";
+import { getClusterStateAtTime } from "../../../contract/logic/historical-state";
 import type { Mute } from "../../../contract/model/mutes";
 import type { JsonDocument } from "../../store/durable-file";
-import type { AssessmentHistoryStore } from "../../store/assessments";
+import type { ClusterStatusHistoryStore } from "../../store/assessments";
 import type { EventHistoryStore } from "../../store/events";
 import { findActiveMute } from "./mutes";
 import { buildClusterSummary } from "../summary";
@@ -13,7 +13,7 @@ interface HistoricalStateDeps {
   readonly inventory: Pick<JsonDocument<Cluster[]>, "read">;
   readonly mutes: Pick<JsonDocument<Mute[]>, "read">;
   readonly past: Pick<EventHistoryStore, "read">;
-  readonly knownThen: Pick<AssessmentHistoryStore, "read">;
+  readonly knownThen: Pick<ClusterStatusHistoryStore, "read">;
 }
 
 /**
@@ -32,7 +32,7 @@ export async function readHistoricalAssessment(
   atMs: number,
 ): Promise<RequestOutput<"cluster:then">> {
   const was = await past.read(clusterId, atMs, atMs);
-  if (getHistoricalState(was, atMs).level === null) return { assessment: null, problem: was.problem };
+  if (getClusterStateAtTime(was, atMs).level === null) return { assessment: null, problem: was.problem };
   const { assessment, problem } = await knownThen.read(clusterId, atMs);
   if (assessment === null) return { assessment, problem: problem ?? was.problem };
   const { takenAt, staleAfterMs } = assessment;

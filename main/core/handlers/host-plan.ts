@@ -1,5 +1,5 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import { assessHostStop, getHostStopVerdict } from "../../../contract/logic/host-stop";
+import { assessHostShutdownImpact, getHostShutdownSafety } from "../../../contract/logic/host-stop";
 import type { Cluster } from "../../../contract/model/inventory";
 import {
   listMemberRoleChanges,
@@ -13,7 +13,7 @@ import type { Clock } from "../../clock";
 import { findNewRunBlocker } from "../../recovery/plan/guards";
 import type { RecoveryRunner } from "../../recovery/runner";
 
-export interface HostPlanDeps {
+export interface HostMaintenancePlannerDeps {
   readonly clock: Clock;
   readonly runner: RecoveryRunner;
   readonly pause: (ms: number) => Promise<void>;
@@ -44,7 +44,7 @@ export function listDrainActions(
   node: string,
   nowMs: number,
 ): readonly HostAction[] {
-  return assessHostStop(assessments, node, nowMs)
+  return assessHostShutdownImpact(assessments, node, nowMs)
     .flatMap(({ clusterId, first }) => first.map((act) => ({ clusterId, ...act })))
     .toSorted((one, other) => one.risk.localeCompare(other.risk));
 }
@@ -58,7 +58,7 @@ export function listDrainBlockers(
   node: string,
   nowMs: number,
 ): HostMaintenancePlan["objections"] {
-  return assessHostStop(assessments, node, nowMs)
+  return assessHostShutdownImpact(assessments, node, nowMs)
     .filter(({ level, first }) => level !== "ok" && first.length === 0)
     .map(({ name }) => ({ name, reason: createMessage("recovery/host-needed", { node }) }));
 }
@@ -67,7 +67,7 @@ export function listDrainBlockers(
  * Lists the actions that restore a host after maintenance. Stopped servers are started before any role is moved back,
  * because a role may depend on them.
  */
-export function listRestoreActions(
+export function listPostMaintenanceActions(
   assessments: readonly Assessment[],
   maintenance: Maintenance,
 ): readonly HostAction[] {
@@ -87,8 +87,8 @@ export function listRestoreActions(
  * action that needs a stronger confirmation than typing the cluster name blocks the combined plan and must be approved
  * separately.
  */
-export async function planHostActions(
-  { runner, clock, newId }: HostPlanDeps,
+export async function planHostMaintenanceActions(
+  { runner, clock, newId }: HostMaintenancePlannerDeps,
   clusters: readonly Cluster[],
   acts: readonly HostAction[],
 ): Promise<HostMaintenancePlan> {
@@ -115,8 +115,8 @@ export async function planHostActions(
  * Runs the approved recoveries that drain or restore a host, one at a time. Returns null if all succeed, or the reason
  * for stopping early. Throws RecoveryError if a recovery is refused.
  */
-export async function runHostPlan(
-  deps: HostPlanDeps,
+export async function runHostMaintenancePlan(
+  deps: HostMaintenancePlannerDeps,
   { parts: plans }: HostMaintenancePlan,
   reason: string,
 ): Promise<Message | null> {
@@ -132,7 +132,7 @@ export async function runHostPlan(
   return null;
 }
 
-async function runToEnd({ runner }: HostPlanDeps, plan: Plan, reason: string): Promise<RunRecord> {
+async function runToEnd({ runner }: HostMaintenancePlannerDeps, plan: Plan, reason: string): Promise<RunRecord> {
   const typed = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
   const { runId } = await runner.approve(plan.planId, plan.fingerprint, typed, reason);
   return runner.ended(runId);
@@ -143,12 +143,14 @@ async function runToEnd({ runner }: HostPlanDeps, plan: Plan, reason: string): P
  * depends on the host after the last poll.
  */
 export async function waitForHostDrained(
-  deps: HostPlanDeps,
+  deps: HostMaintenancePlannerDeps,
   clusters: readonly Cluster[],
   node: string,
 ): Promise<Message | null> {
   for (let polls = 0; polls < maxStabilizePolls; polls += 1) {
-    if (getHostStopVerdict(assessHostStop(await deps.readNow(clusters), node, deps.clock.nowMs())) === "ok")
+    if (
+      getHostShutdownSafety(assessHostShutdownImpact(await deps.readNow(clusters), node, deps.clock.nowMs())) === "ok"
+    )
       return null;
     await deps.pause(pollIntervalMs);
   }

@@ -10,7 +10,7 @@ import type { Cluster, Login } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
 import { applyHostImportDiff, diffImportedHosts, type HostImportDiff } from "../../import/compare-hosts";
 import type { ParsedHosts } from "../../import/parse-result";
-import type { HostFileResult } from "../../import/read-hosts";
+import type { HostFileImportResult } from "../../import/read-hosts";
 import type { JsonDocument } from "../../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
 
@@ -35,7 +35,7 @@ export interface HostImportDeps {
     path: string,
     format: ImportFormat | null,
     columns: readonly ImportColumnMapping[],
-  ) => Promise<HostFileResult>;
+  ) => Promise<HostFileImportResult>;
   readonly newId: () => string;
   /** Throws RequestError if any cluster has a recovery that is running or unresolved. */
   readonly refuseWhileRecovering: () => void;

@@ -3,26 +3,26 @@ import type { EventPayload } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { HostMaintenancePlan, Maintenance } from "../../../contract/model/maintenance";
 import { createMessage } from "../../../contract/i18n/message";
-import type { ClusterChange } from "../../../contract/model/settings";
+import type { ClusterChangeAuditEntry } from "../../../contract/model/settings";
 import type { JsonDocument } from "../../store/durable-file";
 import { RequestError, type Handlers } from "../ipc/dispatch";
 import {
   listDrainActions,
-  listRestoreActions,
+  listPostMaintenanceActions,
   listDrainBlockers,
-  planHostActions,
-  runHostPlan,
+  planHostMaintenanceActions,
+  runHostMaintenancePlan,
   waitForHostDrained,
-  type HostPlanDeps,
+  type HostMaintenancePlannerDeps,
 } from "./host-plan";
 
-export interface MaintenanceDeps extends HostPlanDeps {
+export interface MaintenanceDeps extends HostMaintenancePlannerDeps {
   readonly operator: string;
   readonly document: JsonDocument<Maintenance[]>;
   readonly clusters: () => readonly Cluster[];
   readonly latest: (clusterId: string) => Assessment | null;
   /** Writes a change to the audit log before it is applied. Throws if the write fails. */
-  readonly note: (cluster: string, subject: string, changes: ClusterChange["changes"]) => void;
+  readonly note: (cluster: string, subject: string, changes: ClusterChangeAuditEntry["changes"]) => void;
   /** Triggers a new assessment of the given clusters. */
   readonly changed: (clusters: readonly Cluster[]) => void;
   readonly announce: (all: EventPayload<"maintenance:changed">) => void;
@@ -88,8 +88,8 @@ export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<Handlers,
       const acts =
         way === "away"
           ? listDrainActions(seen, node, clock.nowMs())
-          : known.flatMap((one) => listRestoreActions(seen, one));
-      const plan = await planHostActions(deps, listAffectedClusters(node), acts);
+          : known.flatMap((one) => listPostMaintenanceActions(seen, one));
+      const plan = await planHostMaintenanceActions(deps, listAffectedClusters(node), acts);
       if (way === "away") plan.objections.push(...listDrainBlockers(seen, node, clock.nowMs()));
       planned.set(node, { plan, isAway: way === "away" });
       return plan;
@@ -102,10 +102,10 @@ export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<Handlers,
       const refusal = typed === node ? cached.plan.objections[0]?.reason : createMessage("recovery/not-confirmed");
       if (refusal !== undefined) throw new RequestError("refused", refusal);
       planned.delete(node);
-      if (!cached.isAway) return runHostPlan(deps, cached.plan, reason);
+      if (!cached.isAway) return runHostMaintenancePlan(deps, cached.plan, reason);
       rolesBeforeDrain.set(node, getOriginalRoles(node));
       const problem =
-        (await runHostPlan(deps, cached.plan, reason)) ??
+        (await runHostMaintenancePlan(deps, cached.plan, reason)) ??
         (await waitForHostDrained(deps, listAffectedClusters(node), node));
       if (problem === null) await begin(maintenanceRequest);
       return problem;

@@ -1,7 +1,7 @@
 import type { Cluster, Member, SettingValue } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
 import { createMessage } from "../../../contract/i18n/message";
-import type { ClusterChange, MemberSettings, SettingsChange } from "../../../contract/model/settings";
+import type { ClusterChangeAuditEntry, MemberSettings, SettingsChange } from "../../../contract/model/settings";
 import type { SettingField, SettingFields } from "../../engine/api/member";
 import { RequestError } from "../ipc/dispatch";
 
@@ -28,7 +28,7 @@ export function applySettingsChange(
   cluster: Cluster,
   names: readonly string[],
   change: SettingsChange,
-): { readonly cluster: Cluster; readonly changes: readonly Pick<ClusterChange, "subject" | "changes">[] } {
+): { readonly cluster: Cluster; readonly changes: readonly Pick<ClusterChangeAuditEntry, "subject" | "changes">[] } {
   const unknown = names.find((name) => !cluster.members.some(({ member }) => member === name));
   if (unknown !== undefined)
     throw new RequestError(

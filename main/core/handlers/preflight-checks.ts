@@ -1,21 +1,21 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Engine } from "../../engine/api/engine";
-import type { MemberReadings, SettingFields } from "../../engine/api/member";
+import type { MemberProbeResults, SettingFields } from "../../engine/api/member";
 import type { RecoveryAction } from "../../engine/api/recovery";
 import type { SimulatedOutage, OutageSimulator } from "../../engine/shared/preflight";
 import { listVersionBlockers } from "../../engine/shared/versions";
 import type { Probes, Reading, Readings } from "../../probe/probe";
 
 /** One test case of the preflight check: a recovery target and the real or simulated cluster state to plan against. */
-export interface PreflightTestCase<S> {
+export interface RecoveryDryRunScenario<S> {
   readonly target: string;
   readonly scenario: Message | null;
   readonly snapshot: S;
 }
 
-export interface RecoveryTestCases<S> {
+export interface DryRunScenariosForAction<S> {
   readonly action: string;
-  readonly trials: readonly PreflightTestCase<S>[];
+  readonly trials: readonly RecoveryDryRunScenario<S>[];
   /** Reasons why this recovery cannot be planned at all, such as having no eligible target server. */
   readonly blockers: readonly Message[];
   readonly notes: readonly Message[];
@@ -31,10 +31,10 @@ const maxTrials = 40;
  * Chooses the preflight test cases for each of an engine's recovery actions. A test case is a target with a real or
  * simulated cluster state.
  */
-export function choosePreflightTestCases<F extends SettingFields, P extends Probes, S>(
+export function chooseRecoveryDryRunScenarios<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
-  members: readonly MemberReadings<F, P>[],
-): readonly RecoveryTestCases<S>[] {
+  members: readonly MemberProbeResults<F, P>[],
+): readonly DryRunScenariosForAction<S>[] {
   const simulator = createSimulator(engine, members);
   const { now } = simulator;
   const declared = engine.preflight?.outages?.(simulator) ?? [];
@@ -45,7 +45,7 @@ export function choosePreflightTestCases<F extends SettingFields, P extends Prob
   // planning, because an unknown version blocks a recovery only for some target servers.
   const { versions } = engine;
   const versionBlockers = versions?.reported(now).length ? listVersionBlockers(versions, now) : [];
-  return engine.recoveries.map((recovery): RecoveryTestCases<S> => {
+  return engine.recoveries.map((recovery): DryRunScenariosForAction<S> => {
     const { action } = recovery;
     const isRoutine = engine.preflight?.routine.includes(action) === true;
     const relevant = outages.flatMap((outage) =>
@@ -113,9 +113,12 @@ function listStartOutages<S>(
 
 function createSimulator<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
-  members: readonly MemberReadings<F, P>[],
+  members: readonly MemberProbeResults<F, P>[],
 ): OutageSimulator<S> {
-  const simulate = (names: readonly string[], change: (member: MemberReadings<F, P>) => MemberReadings<F, P>): S =>
+  const simulate = (
+    names: readonly string[],
+    change: (member: MemberProbeResults<F, P>) => MemberProbeResults<F, P>,
+  ): S =>
     engine.snapshot(members.map((member) => (names.includes(member.memberConfig.member) ? change(member) : member)));
   return {
     now: engine.snapshot(members),
@@ -146,9 +149,9 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
 }
 
 function mapReadings<F extends SettingFields, P extends Probes>(
-  member: MemberReadings<F, P>,
+  member: MemberProbeResults<F, P>,
   change: (name: string, reading: Reading<unknown>) => Reading<unknown>,
-): MemberReadings<F, P> {
+): MemberProbeResults<F, P> {
   const entries = Object.entries<Reading<unknown>>(member.readings);
   // The cast is safe because the keys are unchanged. TypeScript loses the key types in `Object.entries`.
   const readings = Object.fromEntries(entries.map(([name, reading]) => [name, change(name, reading)])) as Readings<P>;

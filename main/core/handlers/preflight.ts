@@ -3,18 +3,18 @@ import {
   preflightStatusSchema,
   type Preflight,
   type PreflightCheck,
-  type PreflightRecovery,
+  type RecoveryActionPreflightResult,
   type PreflightStatus,
 } from "../../../contract/model/preflight";
 import { redactAll } from "../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { createLimiter } from "../../limiter";
-import { gatherReadings } from "../../monitor/gather";
+import { createConcurrencyLimiter } from "../../limiter";
+import { pollClusterMembers } from "../../monitor/gather";
 import { createProbeRunner, describeProbeError } from "../../probe/run-probes";
 import { getCommandRecordDirectory } from "../../ssh/shell/durable-run";
 import { RequestError } from "../ipc/dispatch";
 import type { HandlerDeps } from "./handler-deps";
-import { choosePreflightTestCases, type PreflightTestCase } from "./preflight-checks";
+import { chooseRecoveryDryRunScenarios, type RecoveryDryRunScenario } from "./preflight-checks";
 
 const maxConcurrentPlans = 4;
 const maxPlanSlotMs = 10_000;
@@ -48,10 +48,10 @@ function planRecoveries(
   cluster: Cluster,
   loginProblems: ReadonlyMap<string, Message | null>,
 ): Promise<Pick<Preflight, "problems" | "recoveries">> {
-  const limiter = createLimiter(maxConcurrentPlans);
+  const limiter = createConcurrencyLimiter(maxConcurrentPlans);
   const plan = async (
     action: string,
-    { target, scenario, snapshot }: PreflightTestCase<unknown>,
+    { target, scenario, snapshot }: RecoveryDryRunScenario<unknown>,
   ): Promise<PreflightCheck> => {
     const answer = await limiter.run(() => deps.runner.rehearse(cluster, action, target, snapshot), maxPlanSlotMs);
     if (answer.state === "refused") return { target, scenario, blockers: answer.objections, warnings: [] };
@@ -62,11 +62,11 @@ function planRecoveries(
   return deps.getEngineForCluster(cluster).open(async (engine) => {
     const reader = { access: deps.access, take: createProbeRunner(deps) };
     // Poll twice, because some recovery conditions compare a value with its value in the previous poll.
-    const first = await gatherReadings(reader, engine, cluster.members, null);
-    const { members } = await gatherReadings(reader, engine, cluster.members, first, "recovery");
+    const first = await pollClusterMembers(reader, engine, cluster.members, null);
+    const { members } = await pollClusterMembers(reader, engine, cluster.members, first, "recovery");
     const recoveries = await Promise.all(
-      choosePreflightTestCases(engine, members).map(
-        async ({ action, trials, blockers, notes }): Promise<PreflightRecovery> => {
+      chooseRecoveryDryRunScenarios(engine, members).map(
+        async ({ action, trials, blockers, notes }): Promise<RecoveryActionPreflightResult> => {
           const checks = await Promise.all(trials.map((trial) => plan(action, trial)));
           return { action, status: decideStatus(checks, blockers), checks, reasons: [...blockers, ...notes] };
         },
@@ -76,7 +76,7 @@ function planRecoveries(
     const problems = engine.health
       .filter(({ findsUnmonitored }) => findsUnmonitored)
       .flatMap((rule) => rule.find(snapshot).map(({ facts }): Message => ({ code: rule.code, facts: { ...facts } })));
-    const rank = ({ status }: PreflightRecovery): number => preflightStatusSchema.options.indexOf(status);
+    const rank = ({ status }: RecoveryActionPreflightResult): number => preflightStatusSchema.options.indexOf(status);
     return { problems, recoveries: recoveries.sort((one, other) => rank(one) - rank(other)) };
   });
 }

@@ -1,5 +1,10 @@
 import type { RequestInput } from "../../../contract/ipc/channels";
-import type { Cluster, DiscoveredCluster, Rediscovery, ServiceAccess } from "../../../contract/model/inventory";
+import type {
+  Cluster,
+  DiscoveredCluster,
+  Rediscovery,
+  ServiceLoginCredentials,
+} from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { mergeDiscovery, type DiscoveryMergeResult } from "../../discover/merge";
 import type { AnyEngine } from "../../engine/api/engine";
@@ -108,7 +113,7 @@ function removeMembers({ cluster, changes }: DiscoveryMergeResult, names: readon
 }
 
 /** Returns the service account and client certificate that are used to poll the saved members. */
-function inferServiceAccess(engine: AnyEngine, { members }: Cluster): ServiceAccess {
+function inferServiceAccess(engine: AnyEngine, { members }: Cluster): ServiceLoginCredentials {
   const pick = (name: string, among = members): string =>
     String(
       among

@@ -1,5 +1,5 @@
 import type { Cluster } from "../../../contract/model/inventory";
-import type { ClusterChange } from "../../../contract/model/settings";
+import type { ClusterChangeAuditEntry } from "../../../contract/model/settings";
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
 import { RequestError } from "../ipc/dispatch";
 import type { ClusterHandlerDeps } from "./cluster";
@@ -34,7 +34,7 @@ export function createRequestHelpers(deps: HandlerDeps): RequestHelpers {
     const open = deps.fleet.findRecovering();
     if (open !== null) throw createOpenRunError(open, code);
   };
-  const note = (cluster: string, subject: string, changes: ClusterChange["changes"]): void => {
+  const note = (cluster: string, subject: string, changes: ClusterChangeAuditEntry["changes"]): void => {
     if (changes.length > 0)
       deps.log.append({ at: deps.clock.nowMs(), operator: deps.operator, cluster, subject, changes });
   };

@@ -8,7 +8,7 @@ import { z } from "zod";
  * JSON.
  */
 export const controlSocketInfoFile = "control.json";
-export const controlFileSchema = z.object({ address: z.string(), token: z.string() });
+export const controlSocketInfoSchema = z.object({ address: z.string(), token: z.string() });
 
 export const controlRequestSchema = z.object({
   token: z.string(),

@@ -1,5 +1,5 @@
 import type { EventName, EventPayload, RequestReply, RequestName, RequestInput } from "../../../contract/ipc/channels";
-import type { DesktopState } from "../../../contract/model/desktop";
+import type { TrayAndAutostartStatus } from "../../../contract/model/desktop";
 import type { KeyStorage } from "../../store/secrets";
 
 /**
@@ -36,12 +36,12 @@ export interface DesktopServices {
   /** Renders HTML as a PDF. Null if no renderer is available, as in plain Node. */
   readonly printPdf: ((html: string) => Promise<Uint8Array>) | null;
   /** Desktop features such as start at login and test notifications. Undefined in the CLI. */
-  readonly desktop?: DesktopIntegration;
+  readonly desktop?: TrayAndAutostartControl;
 }
 
-export interface DesktopIntegration {
-  readState(): Promise<DesktopState>;
-  setStartAtLogin(isOn: boolean): Promise<DesktopState>;
+export interface TrayAndAutostartControl {
+  readState(): Promise<TrayAndAutostartStatus>;
+  setStartAtLogin(isOn: boolean): Promise<TrayAndAutostartStatus>;
   sendTestNotification(): Promise<void>;
 }
 

@@ -1,5 +1,5 @@
 import type { EventName, RequestName } from "../../../contract/ipc/channel-names";
-import type { DesktopState } from "../../../contract/model/desktop";
+import type { TrayAndAutostartStatus } from "../../../contract/model/desktop";
 import type { KeyStorageState } from "../../../contract/model/secrets";
 import type { CoreDeps } from "./port";
 
@@ -11,8 +11,8 @@ export interface ElectronRequests {
   readonly "choose-save-path": { readonly takes: string; readonly gives: string | null };
   readonly "choose-open-path": { readonly takes: null; readonly gives: string | null };
   readonly "print-pdf": { readonly takes: string; readonly gives: Uint8Array };
-  readonly "read-desktop": { readonly takes: null; readonly gives: DesktopState };
-  readonly "start-at-login": { readonly takes: boolean; readonly gives: DesktopState };
+  readonly "read-desktop": { readonly takes: null; readonly gives: TrayAndAutostartStatus };
+  readonly "start-at-login": { readonly takes: boolean; readonly gives: TrayAndAutostartStatus };
   readonly "test-notification": { readonly takes: null; readonly gives: undefined };
   readonly "key-storage": { readonly takes: null; readonly gives: KeyStorageState };
   readonly protect: { readonly takes: Uint8Array; readonly gives: Uint8Array };

@@ -1,7 +1,7 @@
-import type { Member, ServiceAccess } from "../../../contract/model/inventory";
+import type { Member, ServiceLoginCredentials } from "../../../contract/model/inventory";
 import type { Message } from "../../../contract/i18n/message";
 import type { SshForwardedCall } from "../../probe/probe";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { Container, ServiceControl } from "../shared/service-control";
 
 /** Finds an engine's members on one host, and further hosts to search, using processes, files and service calls. */
@@ -9,7 +9,7 @@ export interface EngineDiscovery {
   /** Names of processes, as shell patterns over /proc/<pid>/comm, that `processes` must list for this engine. */
   readonly processNames: readonly string[];
   /** Searches the host. Throws SshError only if the connection fails; anything unreadable is reported in `problems`. */
-  look(access: NodeAccess, ask: DiscoveryContext): Promise<HostDiscoveryResult>;
+  look(access: HostSshClient, ask: DiscoveryContext): Promise<HostDiscoveryResult>;
 }
 
 /**
@@ -22,7 +22,7 @@ export interface DiscoveryContext {
   /** All of the host's own addresses. They include `address` unless the host is behind a gateway. */
   readonly addresses: readonly string[];
   /** The service credentials that the user entered; any field may be empty. */
-  readonly given: ServiceAccess;
+  readonly given: ServiceLoginCredentials;
   /** Returns the host's processes, listed once for all engines. Processes of other accounts may have fewer details. */
   processes(): Promise<readonly HostProcess[]>;
   /** Makes a service call and returns the raw response, in the format documented on `SshForwardedCall`. */

@@ -1,20 +1,20 @@
-import type { Balance, DataMove } from "../../../contract/model/balance";
-import type { Consistency } from "../../../contract/model/consistency";
+import type { ClusterLoadDistribution, RunningDataTransfer } from "../../../contract/model/balance";
+import type { ClusterConsistencyReport } from "../../../contract/model/consistency";
 import type { FindingCode } from "../../../contract/model/health";
 import type { Catalogue, Language, Message } from "../../../contract/i18n/message";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
 import type { TopologyLayout } from "../../../contract/model/topology";
 import type { Probes } from "../../probe/probe";
-import { operatorCommandSettings } from "../shared/service-control";
-import type { PreflightSupport } from "../shared/preflight";
-import { createVersionRule, addVersionChecksToRecovery, type VersionSupport } from "../shared/versions";
-import type { SettingFields, MemberConfig, MemberReadings, EngineMember, ReplicationConnection } from "./member";
+import { customStopStartCommandSettings } from "../shared/service-control";
+import type { EnginePreflightConfig } from "../shared/preflight";
+import { createVersionRule, addVersionChecksToRecovery, type EngineVersionPolicy } from "../shared/versions";
+import type { SettingFields, MemberConfig, MemberProbeResults, EngineMember, ReplicationConnection } from "./member";
 import type { EngineLogs } from "./logs";
 import type { HealthRule } from "./rules";
 import type { Condition, RecoveryAction } from "./recovery";
 import type { EngineDiscovery } from "./discovery";
 
-export { applyOperatorCommands } from "../shared/service-control";
+export { applyCustomStopStartCommands } from "../shared/service-control";
 
 /**
  * The interface that every engine implements. `F` is its settings, `P` the probes run on each member, and `S` the
@@ -32,13 +32,13 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   /**
    * The supported versions of the database or service. Absent only for the engine that monitors the hosts themselves.
    */
-  readonly versions?: VersionSupport<S>;
+  readonly versions?: EngineVersionPolicy<S>;
   probes(memberConfig: MemberConfig<F>): P;
   /**
    * Combines the poll results of all servers into a cluster snapshot, without side effects. A value that could not be
    * read must stay missing and never become zero.
    */
-  snapshot(members: readonly MemberReadings<F, P>[]): S;
+  snapshot(members: readonly MemberProbeResults<F, P>[]): S;
   /** Returns one entry per member, in inventory order. */
   members(snapshot: S): readonly EngineMember[];
   /**
@@ -52,10 +52,10 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
    */
   peerLinks?(snapshot: S): readonly ReplicationConnection[];
   readonly health: readonly HealthRule<S>[];
-  balance(snapshot: S): readonly Balance[];
+  balance(snapshot: S): readonly ClusterLoadDistribution[];
   /** Lists the running data transfers, including those that Evenkeel did not start. */
-  moves?(snapshot: S): readonly DataMove[];
-  consistency(snapshot: S): Consistency;
+  moves?(snapshot: S): readonly RunningDataTransfer[];
+  consistency(snapshot: S): ClusterConsistencyReport;
   tolerance(snapshot: S): readonly FaultTolerance[];
   /**
    * Predicts, for each server, the impact of that server failing together with the servers in `ended`. Servers that are
@@ -65,7 +65,7 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   /** Null if the engine has no useful logs. */
   readonly logs: EngineLogs<F> | null;
   readonly recoveries: readonly RecoveryAction<S>[];
-  readonly preflight?: PreflightSupport<S>;
+  readonly preflight?: EnginePreflightConfig<S>;
   /** Evaluates a recovery condition against a snapshot, without side effects. Create it with `createConditionEvaluator`. */
   judge(snapshot: S, claim: Condition): Message | null;
 }
@@ -94,7 +94,8 @@ export function defineEngine<const F extends SettingFields, P extends Probes, S>
         };
   return {
     id: engine.id,
-    settings: "control" in engine.settings ? { ...engine.settings, ...operatorCommandSettings } : engine.settings,
+    settings:
+      "control" in engine.settings ? { ...engine.settings, ...customStopStartCommandSettings } : engine.settings,
     messages: engine.messages,
     discovery: engine.discovery,
     findings: engine.health.map((rule) => rule.code),

@@ -24,7 +24,7 @@ export interface MemberConfig<F extends SettingFields> {
 }
 
 /** One server of a cluster, with the results of its queries in the current poll. */
-export interface MemberReadings<F extends SettingFields, P extends Probes> {
+export interface MemberProbeResults<F extends SettingFields, P extends Probes> {
   readonly memberConfig: MemberConfig<F>;
   readonly reachability: Reachability;
   readonly readings: Readings<P>;

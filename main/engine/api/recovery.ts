@@ -1,7 +1,7 @@
 import type { AutoRecoveryKind } from "../../../contract/model/automatic";
 import type { FindingCode } from "../../../contract/model/health";
 import type {
-  DeferredFence,
+  ServerAwaitingFencing,
   RecoveryOptionValues,
   RecoveryOption,
   RecoveryRiskLevel,
@@ -15,9 +15,9 @@ export type ServiceControlAction = "start" | "stop" | "kill" | "fence";
 
 /**
  * Describes a recovery command that stops or starts a server, so that the planner can verify the command. Created by
- * `createControlEffect`.
+ * `createServiceControlStepCommand`.
  */
-export interface ServiceControlMetadata {
+export interface StartStopCommandDescription {
   readonly act: ServiceControlAction;
   /**
    * How the server is started and stopped, in the text form of its `control` setting, such as `systemd:etcd.service`.
@@ -33,21 +33,21 @@ export type RecoveryStepCommand =
   | {
       readonly kind: "run";
       readonly command: Command;
-      readonly controls?: ServiceControlMetadata;
-      readonly secretInput?: SecretStdinQuery;
+      readonly controls?: StartStopCommandDescription;
+      readonly secretInput?: SecretLookupQuery;
     }
-  | StepServiceCall
+  | RecoveryStepServiceRequest
   /** Calls that are sent in order, each only after the previous one has succeeded. */
-  | { readonly kind: "calls"; readonly calls: readonly [StepServiceCall, ...StepServiceCall[]] };
+  | { readonly kind: "calls"; readonly calls: readonly [RecoveryStepServiceRequest, ...RecoveryStepServiceRequest[]] };
 /**
  * A query that fetches a secret just before a command is sent, so that the secret never appears in a plan or the
  * journal. The query returns one row with the column `secret`, which is prepended to the command's standard input.
  */
-export interface SecretStdinQuery {
+export interface SecretLookupQuery {
   readonly node: string;
   readonly call: PostgresCall;
 }
-export type StepServiceCall = PostgresCall | RedisCall | HttpCall | KafkaCall | HadoopCall;
+export type RecoveryStepServiceRequest = PostgresCall | RedisCall | HttpCall | KafkaCall | HadoopCall;
 
 /**
  * A condition that a recovery checks against the cluster's state. Its code identifies both the check function and the
@@ -77,7 +77,7 @@ export function createConditionEvaluator<S>(
  * A shell command or service call to run on a host, with the conditions to check before and after it, all as plain
  * data. A rollback operation without postconditions is always sent, because nothing can show that it is already done.
  */
-export interface Operation {
+export interface CommandWithConditions {
   readonly title: Message;
   readonly node: string;
   readonly effect: RecoveryStepCommand;
@@ -91,7 +91,7 @@ export interface Operation {
   readonly postconditions: readonly Condition[];
 }
 
-export interface Step extends Operation {
+export interface Step extends CommandWithConditions {
   /** False for a read-only step. */
   readonly changes: boolean;
   readonly undo: StepRollback;
@@ -131,7 +131,7 @@ export interface RollbackConditions {
 }
 
 export type StepRollback =
-  | ({ readonly kind: "by" } & Operation & RollbackConditions)
+  | ({ readonly kind: "by" } & CommandWithConditions & RollbackConditions)
   /** The step needs no rollback. */
   | { readonly kind: "needless"; readonly reason: Message }
   /**
@@ -203,7 +203,7 @@ export interface PlannedSteps {
    * The unreachable servers that must be fenced (kept from running) later, when they can be reached again, because each
    * could return as a second leader.
    */
-  readonly deferredFences?: readonly DeferredFence[];
+  readonly deferredFences?: readonly ServerAwaitingFencing[];
   /**
    * The host of the old leader. Set only if the plan would be free of data loss risk, except that the old leader's
    * state is unknown.

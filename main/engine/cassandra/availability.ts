@@ -1,4 +1,4 @@
-import { isUnknownState } from "../shared/member-process";
+import { isMemberStateUnknown } from "../shared/member-process";
 import {
   getReplicationFactor,
   computeRingFaultTolerance,
@@ -39,7 +39,7 @@ export interface NetworkPartitionSide {
 const sidesCache = new WeakMap<CassandraSnapshot, readonly NetworkPartitionSide[]>();
 
 /** Returns the sides of the network partition, starting with the side that reaches the most nodes. */
-export function getPartitionSides(snapshot: CassandraSnapshot): readonly NetworkPartitionSide[] {
+export function getNetworkPartitionSides(snapshot: CassandraSnapshot): readonly NetworkPartitionSide[] {
   const sides = sidesCache.get(snapshot) ?? computeNetworkSides(snapshot);
   sidesCache.set(snapshot, sides);
   return sides;
@@ -104,7 +104,7 @@ export function listConsistencyLevels(replication: KeyspaceReplication): readonl
  * Lists the quorum levels, which most clients use: `LOCAL_QUORUM` for each data centre if there are several, otherwise
  * `QUORUM`.
  */
-export function listQuorumLevels(replication: KeyspaceReplication): readonly ConsistencyLevel[] {
+export function listQuorumConsistencyLevels(replication: KeyspaceReplication): readonly ConsistencyLevel[] {
   const levels = listConsistencyLevels(replication);
   const local = levels.filter(({ name }) => name === "LOCAL_QUORUM");
   return local.length > 0 ? local : levels.filter(({ name }) => name === "QUORUM");
@@ -131,7 +131,7 @@ export type FailureDomain = "node" | "host" | "rack";
  * Computes how many more nodes, hosts or racks can fail before some rows become unavailable at this consistency level.
  * The member named by `without` is treated as down.
  */
-export function computeConsistencyFaultTolerance(
+export function computeFaultToleranceForLevel(
   snapshot: CassandraSnapshot,
   keyspace: DistributedKeyspace,
   level: ConsistencyLevel,
@@ -139,7 +139,7 @@ export function computeConsistencyFaultTolerance(
   without: string | null = null,
 ): RingFaultTolerance {
   const { places } = snapshot;
-  const [side] = getPartitionSides(snapshot);
+  const [side] = getNetworkPartitionSides(snapshot);
   const getDomainName = (at: number): string => {
     const place = places[at];
     if (domain === "rack") return `${place?.told.dataCentre ?? ""} ${place?.told.rack ?? ""}`;
@@ -164,24 +164,24 @@ export function computeUnavailableRingShare(
   keyspace: DistributedKeyspace,
   level: ConsistencyLevel,
 ): number {
-  return computeUnservedShare(getPartitionSides(snapshot), snapshot, keyspace, level);
+  return computeUnservedShare(getNetworkPartitionSides(snapshot), snapshot, keyspace, level);
 }
 
 /**
  * Returns the fraction of the token ring that is certainly unavailable to every client. Unreachable nodes count as
  * available unless they are confirmed stopped, because they may be serving behind a network partition.
  */
-export function computeConfirmedUnavailableShare(
+export function computeDefinitelyUnavailableRingFraction(
   snapshot: CassandraSnapshot,
   keyspace: DistributedKeyspace,
   level: ConsistencyLevel,
 ): number {
   const farSide = { mayReach: snapshot.places.map(isPossiblyPartitioned) };
-  return computeUnservedShare([...getPartitionSides(snapshot), farSide], snapshot, keyspace, level);
+  return computeUnservedShare([...getNetworkPartitionSides(snapshot), farSide], snapshot, keyspace, level);
 }
 
 export function isPossiblyPartitioned({ node, state }: RingMember): boolean {
-  return state !== "up" && (node === null || isUnknownState(node.memberState));
+  return state !== "up" && (node === null || isMemberStateUnknown(node.memberState));
 }
 
 function computeUnservedShare(

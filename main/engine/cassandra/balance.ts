@@ -1,9 +1,9 @@
-import type { Balance } from "../../../contract/model/balance";
-import { computeBalanceLimits } from "../../../contract/logic/balance-limits";
+import type { ClusterLoadDistribution } from "../../../contract/model/balance";
+import { computeImbalanceThresholds } from "../../../contract/logic/balance-limits";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/metric-values";
-import { computeBalance } from "../shared/shares";
+import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../shared/metric-values";
+import { computeDistributionAcrossMembers } from "../shared/shares";
 import { getDataSizeMetric, computeRequestRate } from "./members";
 import { computeEffectiveOwnership } from "./ring";
 import { ringUnknownMessage, findRingMember, type CassandraSnapshot, type CassandraNode } from "./snapshot";
@@ -20,18 +20,18 @@ const loadTolerance = 1.5;
  */
 const minComparableLoadBytes = 1 << 30;
 
-export function assessCassandraBalance(snapshot: CassandraSnapshot): readonly Balance[] {
+export function assessCassandraBalance(snapshot: CassandraSnapshot): readonly ClusterLoadDistribution[] {
   const { nodes } = snapshot;
   const isLittle = nodes.every((node) => (getMetricNumber(getDataSizeMetric(node)) ?? 0) < minComparableLoadBytes);
   return [
     assessOwnershipBalance(snapshot),
     assessPerDataCentre(snapshot, (some) =>
-      computeBalance("cassandra/balance.load", "bytes", some, getDataSizeMetric, {
+      computeDistributionAcrossMembers("cassandra/balance.load", "bytes", some, getDataSizeMetric, {
         tolerance: isLittle ? null : loadTolerance,
       }),
     ),
     assessPerDataCentre(snapshot, (some) =>
-      computeBalance("cassandra/balance.requests", "per-second", some, computeRequestRate),
+      computeDistributionAcrossMembers("cassandra/balance.requests", "per-second", some, computeRequestRate),
     ),
   ];
 }
@@ -42,8 +42,8 @@ export function assessCassandraBalance(snapshot: CassandraSnapshot): readonly Ba
  */
 function assessPerDataCentre(
   { nodes, places }: CassandraSnapshot,
-  assessNodes: (some: readonly CassandraNode[]) => Balance,
-): Balance {
+  assessNodes: (some: readonly CassandraNode[]) => ClusterLoadDistribution,
+): ClusterLoadDistribution {
   const centres = new Map(places.map(({ node, told }) => [node, told.dataCentre]));
   const racks = new Map(places.map(({ name, told }) => [name, `${told.dataCentre} ${told.rack}`]));
   const ungrouped = assessNodes(nodes);
@@ -58,7 +58,7 @@ function assessPerDataCentre(
     .sort((one, other) => (getMetricNumber(other.skew) ?? 0) - (getMetricNumber(one.skew) ?? 0));
   // Compute the mean over all nodes. With several data centres, the mean is reported without low and high limits,
   // because each data centre has its own normal range.
-  const mean = computeBalanceLimits(all)?.mean;
+  const mean = computeImbalanceThresholds(all)?.mean;
   const hasSeveral = worst.shares.length < shares.length && mean !== undefined;
   return { ...worst, shares, ...(hasSeveral && { limits: { mean, low: null, high: null } }) };
 }
@@ -67,7 +67,7 @@ function assessPerDataCentre(
  * Assesses ring ownership for the keyspace with the most replicas, because that keyspace determines how much data a
  * node stores.
  */
-function assessOwnershipBalance(snapshot: CassandraSnapshot): Balance {
+function assessOwnershipBalance(snapshot: CassandraSnapshot): ClusterLoadDistribution {
   const { ring, places, keyspaces } = snapshot;
   const [widest] = keyspaces
     .filter(({ replicas }) => replicas.length > 0)
@@ -82,13 +82,15 @@ function assessOwnershipBalance(snapshot: CassandraSnapshot): Balance {
     const { id } = node.local.evidence;
     const place = findRingMember(snapshot, node.member);
     const share = place === null ? undefined : shares[places.indexOf(place)];
-    if (share !== undefined) return createKnownMetric(share, "ratio", id);
+    if (share !== undefined) return createMetricWithValue(share, "ratio", id);
     return createMissingMetric(
       ring === null ? ringUnknownMessage : createMessage("cassandra/not-in-ring", { member: node.member }),
       id,
     );
   };
   return assessPerDataCentre(snapshot, (some) =>
-    computeBalance("cassandra/balance.ownership", "ratio", some, getOwnershipMetric, { tolerance: shareTolerance }),
+    computeDistributionAcrossMembers("cassandra/balance.ownership", "ratio", some, getOwnershipMetric, {
+      tolerance: shareTolerance,
+    }),
   );
 }

@@ -6,7 +6,7 @@ import type { CassandraMemberConfig } from "./settings";
  * The time of each table's last cleanup, keyed by `keyspace.table`. The values are log timestamps, which sort
  * chronologically as strings.
  */
-export type CleanupTimes = ReadonlyMap<string, string>;
+export type LastCleanupTimeByTable = ReadonlyMap<string, string>;
 
 /**
  * Shell script that prints the "cleanup finished" lines of `system.log` and of the logs rotated within the last day. It
@@ -21,10 +21,10 @@ const cleanupLogScript = `[ -r "$1/system.log" ] || { echo closed; exit; }
  * Reads finished cleanups from the log, because no system table records them (4.1, 5.0). The log can be large, so this
  * probe runs only for recoveries.
  */
-export function createCleanupsProbe({
+export function createCleanupHistoryProbe({
   member,
   settings: { logDirectory },
-}: CassandraMemberConfig): Probe<CleanupTimes> {
+}: CassandraMemberConfig): Probe<LastCleanupTimeByTable> {
   return {
     ask: { kind: "run", command: { argv: ["/bin/sh", "-c", cleanupLogScript, "sh", logDirectory] } },
     parse: (text) => {
@@ -46,7 +46,7 @@ export function createCleanupsProbe({
  * INFO [RMI TCP Connection(4)-127.0.0.1] 2026-12-17T16:58:25,130 CompactionManager.java:480 - No sstables to CLEANUP for shop.carts
  * ```
  */
-function parseCleanups(text: string): CleanupTimes {
+function parseCleanups(text: string): LastCleanupTimeByTable {
   const latest = new Map<string, string>();
   for (const [, at = "", table = ""] of text.matchAll(
     /^.*?(\d{4}-\d\d-\d\d[ T][\d:,.]+).* (?:Cleanup|CLEANUP) for (\S+)/gm,

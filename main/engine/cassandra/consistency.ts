@@ -1,17 +1,21 @@
-import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
+import type {
+  ClusterConsistencyReport,
+  ConsistencyDetailsTable,
+  CrossServerAgreementCheck,
+} from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
 import { extractMetric, markNotApplicable } from "../shared/metric-values";
-import { compareMemberValues } from "../shared/member-agreement";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
 import { listRepairableTables, getLastRepairTime } from "./repair-status";
 import { computeEffectiveOwnership } from "./ring";
 import { buildRingMap } from "./ring-map";
 import { isServingClients, type CassandraSnapshot, type CassandraNode, type RingMember } from "./snapshot";
 
-export function assessCassandraConsistency(snapshot: CassandraSnapshot): Consistency {
-  const compareNodes = (name: string, getValue: (node: CassandraNode) => ObservedMetric): MemberValueComparison =>
-    compareMemberValues(`cassandra/claim.${name}`, snapshot.nodes, getValue);
+export function assessCassandraConsistency(snapshot: CassandraSnapshot): ClusterConsistencyReport {
+  const compareNodes = (name: string, getValue: (node: CassandraNode) => ObservedMetric): CrossServerAgreementCheck =>
+    checkMembersAgreeOnValue(`cassandra/claim.${name}`, snapshot.nodes, getValue);
   return {
     witnesses: [
       compareNodes("schema", ({ local }) =>
@@ -49,7 +53,7 @@ const listEvidenceIds = (
   pick: (readings: CassandraNode["readings"]) => { readonly evidence: { readonly id: string } },
 ): readonly string[] => nodes.map(({ readings }) => pick(readings).evidence.id);
 
-function buildNodeTable(snapshot: CassandraSnapshot): DetailTableData {
+function buildNodeTable(snapshot: CassandraSnapshot): ConsistencyDetailsTable {
   const { places, nodes } = snapshot;
   const evidence = listEvidenceIds(snapshot, ({ gossip }) => gossip);
   const from = evidence[0] ?? "";
@@ -81,7 +85,7 @@ function buildNodeTable(snapshot: CassandraSnapshot): DetailTableData {
  * Builds a table of each keyspace's replication factor and per-node ownership, like "Owns (effective)" in `nodetool
  * status KEYSPACE`.
  */
-function buildKeyspaceTable(snapshot: CassandraSnapshot): DetailTableData {
+function buildKeyspaceTable(snapshot: CassandraSnapshot): ConsistencyDetailsTable {
   const { keyspaces } = snapshot;
   const evidence = listEvidenceIds(snapshot, (readings) => readings.keyspaces);
   const from = evidence[0] ?? "";
@@ -127,7 +131,7 @@ function formatOwnership(
     .join(", ");
 }
 
-function buildHintTable(snapshot: CassandraSnapshot): DetailTableData {
+function buildHintTable(snapshot: CassandraSnapshot): ConsistencyDetailsTable {
   const { nodes, places } = snapshot;
   return buildDetailTable({
     name: "cassandra/table.hints",
@@ -149,7 +153,7 @@ function buildHintTable(snapshot: CassandraSnapshot): DetailTableData {
 }
 
 /** Builds a table of the running compactions, like `nodetool compactionstats`. */
-function buildCompactionTable(snapshot: CassandraSnapshot): DetailTableData {
+function buildCompactionTable(snapshot: CassandraSnapshot): ConsistencyDetailsTable {
   const { nodes } = snapshot;
   return buildDetailTable({
     name: "cassandra/table.compactions",
@@ -170,7 +174,7 @@ function buildCompactionTable(snapshot: CassandraSnapshot): DetailTableData {
   });
 }
 
-function buildRepairTable(snapshot: CassandraSnapshot): DetailTableData {
+function buildRepairTable(snapshot: CassandraSnapshot): ConsistencyDetailsTable {
   const evidence = listEvidenceIds(snapshot, ({ repairHistory }) => repairHistory);
   const from = evidence[0] ?? "";
   return buildDetailTable({

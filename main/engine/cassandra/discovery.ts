@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProcess } from "../api/discovery";
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
-import { toProcessFilePath } from "../shared/control/host-access";
+import { resolveProcessPathOnHost } from "../shared/control/host-access";
 import {
   findSystemProperty,
   listClassPath,
@@ -12,8 +12,8 @@ import {
   resolveProcessPath,
 } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
-import { readAsOwner } from "../shared/read-as-owner";
-import { serializeControl } from "../shared/service-control";
+import { runReadAsProcessOwner } from "../shared/read-as-owner";
+import { serializeServiceControl } from "../shared/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
 import { systemLocalQuery, parseSystemLocal, parsePeers, systemPeersQuery } from "./parsers";
 import { findCassandraServiceControl } from "./launch";
@@ -104,13 +104,13 @@ export const cassandraDiscovery: EngineDiscovery = {
 };
 
 async function discoverProcess(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   process: HostProcess,
 ): Promise<HostDiscoveryResult> {
   const { root = "" } = process;
-  const paths = listCandidatePaths(process).map((path) => toProcessFilePath(process, path));
-  const read = await readAsOwner(
+  const paths = listCandidatePaths(process).map((path) => resolveProcessPathOnHost(process, path));
+  const read = await runReadAsProcessOwner(
     access,
     process,
     ["/bin/sh", "-c", readConfigScript, "sh", ...paths],
@@ -229,7 +229,7 @@ function buildSettings(
       findSystemProperty(process, "cassandra.logdir") ?? cassandraSettings.logDirectory.default,
     ),
     account: account === "" ? "cassandra" : account,
-    control: serializeControl(findCassandraServiceControl(process, configured.startScript)),
+    control: serializeServiceControl(findCassandraServiceControl(process, configured.startScript)),
     nodetool: configured.nodetool,
   };
 }

@@ -65,7 +65,7 @@ export function findDowntimeBeyondGcGrace(snapshot: CassandraSnapshot, node: Cas
 }
 
 /** Returns true if at least one serving node has been running for `spanMs` or longer. */
-export function hasNodeWithMinUptime({ nodes }: CassandraSnapshot, spanMs: number): boolean {
+export function isAnyNodeUpFor({ nodes }: CassandraSnapshot, spanMs: number): boolean {
   return nodes
     .filter(isServingClients)
     .some(

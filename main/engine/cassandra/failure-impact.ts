@@ -3,10 +3,10 @@ import { createMessage } from "../../../contract/i18n/message";
 import {
   getReplicasForConsistencyLevel,
   formatConsistencyLevel,
-  listQuorumLevels,
-  getPartitionSides,
+  listQuorumConsistencyLevels,
+  getNetworkPartitionSides,
 } from "./availability";
-import { findCriticalNodes } from "./ring";
+import { findNodesNeededForAvailability } from "./ring";
 import { isServingClients, listKeyspacesUsedByClients, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
 /**
@@ -17,17 +17,17 @@ export function assessCassandraFailureImpact(
   snapshot: CassandraSnapshot,
   downMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
-  const [side] = getPartitionSides(snapshot);
+  const [side] = getNetworkPartitionSides(snapshot);
   const downIndexes = new Set(
     snapshot.nodes.filter(({ member }) => downMembers.has(member)).map((node) => findRingIndex(snapshot, node)),
   );
   const levels = listKeyspacesUsedByClients(snapshot)
     .filter(({ replicas }) => replicas.length > 0)
     .flatMap((keyspace) =>
-      listQuorumLevels(keyspace.replication).map((level) => ({
+      listQuorumConsistencyLevels(keyspace.replication).map((level) => ({
         keyspace: keyspace.name,
         level: formatConsistencyLevel(level),
-        needed: findCriticalNodes(
+        needed: findNodesNeededForAvailability(
           getReplicasForConsistencyLevel(snapshot, keyspace, level),
           level.needs,
           (at) => side?.reaches[at] === true,

@@ -1,20 +1,20 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import { isTimeoutMessage } from "../../probe/probe";
-import type { DetectedProblem, PossiblyUnconfirmedProblem, HealthRule } from "../api/rules";
+import type { DetectedProblem, ProblemWithOptionalUncertainty, HealthRule } from "../api/rules";
 import { listMembersInUnknownState } from "../shared/member-process";
-import { createMemberRuleFactory, createDisagreementRule, createFailedReadingRule } from "../shared/member-rule";
+import { createMemberHealthRuleFactory, createDisagreementRule, createProbeFailureRule } from "../shared/member-rule";
 import { markAsUnmonitoredMemberRule } from "../shared/unmonitored";
 import { isRemovedFromRing } from "./downtime";
 import {
   formatConsistencyLevel,
-  computeConfirmedUnavailableShare,
-  listQuorumLevels,
+  computeDefinitelyUnavailableRingFraction,
+  listQuorumConsistencyLevels,
   computeUnavailableRingShare,
-  getPartitionSides,
+  getNetworkPartitionSides,
 } from "./availability";
 import { overloadHealthRules } from "./health/load";
-import { areLoginsUnavailable, listUnknownDataCentres, clientAccessHealthRules } from "./health/service";
+import { areAuthReplicasDown, listDataCentresWithoutNodes, clientAccessHealthRules } from "./health/service";
 import { repairHistoryTtlMs } from "./repair-history";
 import { listRepairableTables, getLastRepairTime } from "./repair-status";
 import { getReplicationFactor } from "./ring";
@@ -40,7 +40,7 @@ const listStateEvidence = ({ nodes }: CassandraSnapshot): readonly string[] =>
     liveness.evidence.id,
   ]);
 
-const defineNodeRule = createMemberRuleFactory<"local" | "liveness", CassandraNode, CassandraSnapshot>(
+const defineNodeRule = createMemberHealthRuleFactory<"local" | "liveness", CassandraNode, CassandraSnapshot>(
   ({ nodes }) => nodes,
   "local",
 );
@@ -61,11 +61,11 @@ export const cassandraHealthRules: readonly Rule[] = [
       const { nodes } = snapshot;
       if (
         nodes.some((node) => isServingClients(node) || node.memberState.kind === "withdrawn") ||
-        areLoginsUnavailable(snapshot)
+        areAuthReplicasDown(snapshot)
       )
         return [];
       const unknownNodes = listMembersInUnknownState(nodes);
-      const seen: PossiblyUnconfirmedProblem = {
+      const seen: ProblemWithOptionalUncertainty = {
         subject: cluster,
         facts: { members: joinNodeNames(nodes) },
         evidence: listStateEvidence(snapshot),
@@ -84,40 +84,43 @@ export const cassandraHealthRules: readonly Rule[] = [
     find: (snapshot) =>
       snapshot.nodes.some(isServingClients)
         ? listKeyspacesUsedByClients(snapshot).flatMap((keyspace) =>
-            listQuorumLevels(keyspace.replication).flatMap((level): readonly PossiblyUnconfirmedProblem[] => {
-              const seen = keyspace.replicas.length === 0 ? 0 : computeUnavailableRingShare(snapshot, keyspace, level);
-              const unknown = listUnknownDataCentres(snapshot, keyspace);
-              // Skip this consistency level if all rows are available at it. Also skip it if it needs replicas in a
-              // data centre that does not exist: starting a node would not help, and the DataCentreUnknown finding
-              // reports that case.
-              if (seen === 0 || (level.dataCentre === null ? unknown.length > 0 : unknown.includes(level.dataCentre)))
-                return [];
-              const proven = computeConfirmedUnavailableShare(snapshot, keyspace, level);
-              const share = proven === 0 ? seen : proven;
-              const facts = {
-                keyspace: keyspace.name,
-                level: formatConsistencyLevel(level),
-                share,
-                needs: level.needs,
-                copies: getReplicationFactor(keyspace.replication),
-                down: snapshot.places
-                  .flatMap(({ name, state }) => (state === "down" ? [name] : []))
-                  .sort()
-                  .join(", "),
-              };
-              const subject: FindingSubject = {
-                kind: "object",
-                object: `${keyspace.name} ${formatConsistencyLevel(level)}`,
-                member: "",
-              };
-              const detection = {
-                subject,
-                facts: { ...facts, ...(facts.down === "" && { cause: "replication" }) },
-                evidence: listStateEvidence(snapshot),
-              };
-              if (proven > 0) return [detection];
-              return [{ ...detection, cannotTell: createMessage("cassandra/not-all-seen", { members: facts.down }) }];
-            }),
+            listQuorumConsistencyLevels(keyspace.replication).flatMap(
+              (level): readonly ProblemWithOptionalUncertainty[] => {
+                const seen =
+                  keyspace.replicas.length === 0 ? 0 : computeUnavailableRingShare(snapshot, keyspace, level);
+                const unknown = listDataCentresWithoutNodes(snapshot, keyspace);
+                // Skip this consistency level if all rows are available at it. Also skip it if it needs replicas in a
+                // data centre that does not exist: starting a node would not help, and the DataCentreUnknown finding
+                // reports that case.
+                if (seen === 0 || (level.dataCentre === null ? unknown.length > 0 : unknown.includes(level.dataCentre)))
+                  return [];
+                const proven = computeDefinitelyUnavailableRingFraction(snapshot, keyspace, level);
+                const share = proven === 0 ? seen : proven;
+                const facts = {
+                  keyspace: keyspace.name,
+                  level: formatConsistencyLevel(level),
+                  share,
+                  needs: level.needs,
+                  copies: getReplicationFactor(keyspace.replication),
+                  down: snapshot.places
+                    .flatMap(({ name, state }) => (state === "down" ? [name] : []))
+                    .sort()
+                    .join(", "),
+                };
+                const subject: FindingSubject = {
+                  kind: "object",
+                  object: `${keyspace.name} ${formatConsistencyLevel(level)}`,
+                  member: "",
+                };
+                const detection = {
+                  subject,
+                  facts: { ...facts, ...(facts.down === "" && { cause: "replication" }) },
+                  evidence: listStateEvidence(snapshot),
+                };
+                if (proven > 0) return [detection];
+                return [{ ...detection, cannotTell: createMessage("cassandra/not-all-seen", { members: facts.down }) }];
+              },
+            ),
           )
         : [],
   },
@@ -130,7 +133,7 @@ export const cassandraHealthRules: readonly Rule[] = [
         ({ node, missedBy }) => node !== null && isServingClients(node) && missedBy.length > 0,
       );
       if (cut.length === 0) return [];
-      const sides = getPartitionSides(snapshot)
+      const sides = getNetworkPartitionSides(snapshot)
         .map(({ nodes }) => joinNodeNames(nodes))
         .join(" | ");
       return [{ subject: cluster, facts: { sides }, evidence: listStateEvidence(snapshot) }];
@@ -183,7 +186,7 @@ export const cassandraHealthRules: readonly Rule[] = [
         cannotTell: "reason" in node.memberState ? node.memberState.reason : createMessage("probe/not-told"),
       })),
   },
-  createFailedReadingRule("cassandra/NodePartlyRead", ({ nodes }) =>
+  createProbeFailureRule("cassandra/NodePartlyRead", ({ nodes }) =>
     nodes.filter(isServingClients).map(({ member, readings }) => ({
       member,
       readings: [
@@ -262,7 +265,7 @@ export const cassandraHealthRules: readonly Rule[] = [
     code: "cassandra/RepairOverdue",
     level: "degraded",
     find: (snapshot) =>
-      listRepairableTables(snapshot).flatMap((table): readonly PossiblyUnconfirmedProblem[] => {
+      listRepairableTables(snapshot).flatMap((table): readonly ProblemWithOptionalUncertainty[] => {
         const { keyspace, table: name, graceMs, createdAt } = table;
         const [history] = snapshot.nodes.flatMap(({ readings: { repairHistory } }) =>
           repairHistory.kind === "value" ? [repairHistory.evidence] : [],
@@ -301,7 +304,7 @@ export const cassandraHealthRules: readonly Rule[] = [
     level: "watch",
     find: (snapshot) =>
       listKeyspacesUsedByClients(snapshot)
-        .filter((keyspace) => listUnknownDataCentres(snapshot, keyspace).length === 0)
+        .filter((keyspace) => listDataCentresWithoutNodes(snapshot, keyspace).length === 0)
         .flatMap(({ name, replication, replicas }) => {
           const [copies, kept] = [getReplicationFactor(replication), replicas[0]?.length ?? 0];
           if (replicas.length === 0 || kept >= copies) return [];

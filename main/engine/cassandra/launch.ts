@@ -1,5 +1,5 @@
 import type { HostProcess } from "../api/discovery";
-import { createStartScriptControl } from "../shared/control/launch";
+import { createScriptBasedServiceControl } from "../shared/control/launch";
 import { findSystemProperty, omitEnvironmentVariables } from "../shared/java-process";
 import type { ServiceControl } from "../shared/service-control";
 
@@ -22,7 +22,7 @@ export function findCassandraServiceControl(process: HostProcess, script: string
   // select this instance's files and ports.
   const properties = process.argv.filter((word) => word.startsWith("-Dcassandra") && !excludedProperties.test(word));
   const configuration = findSystemProperty(process, "cassandra.config");
-  return createStartScriptControl(process, {
+  return createScriptBasedServiceControl(process, {
     start: [
       script,
       ...(process.account === "root" ? ["-R"] : []),

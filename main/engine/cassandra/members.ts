@@ -2,7 +2,7 @@ import type { ObservedMetric } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
-import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/metric-values";
+import { extractMetric, createMetricWithValue, createMissingMetric, markNotApplicable } from "../shared/metric-values";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import { computeGcPauseShare } from "./jvm";
 import { ringUnknownMessage, type CassandraSnapshot, type CassandraNode } from "./snapshot";
@@ -25,10 +25,10 @@ export function getRoleMetric({ memberState, local, liveness }: CassandraNode): 
     case "moving":
     case "left":
     case "withdrawn":
-      return createKnownMetric(`cassandra/role.${memberState.kind}`, "text", local.evidence.id);
+      return createMetricWithValue(`cassandra/role.${memberState.kind}`, "text", local.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`cassandra/role.${memberState.kind}`, "text", liveness.evidence.id);
+      return createMetricWithValue(`cassandra/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":

@@ -1,4 +1,4 @@
-import { listConsistencyLevels, formatConsistencyLevel, computeConsistencyFaultTolerance } from "./availability";
+import { listConsistencyLevels, formatConsistencyLevel, computeFaultToleranceForLevel } from "./availability";
 import { computeReplicas, buildRing } from "./ring";
 import { listKeyspacesUsedByClients, type CassandraSnapshot, type RingMember } from "./snapshot";
 
@@ -93,8 +93,8 @@ export function listFaultToleranceReductions(before: CassandraSnapshot, after: C
     if (changed === undefined || keyspace.replicas.length === 0) return [];
     return listConsistencyLevels(keyspace.replication).flatMap((level) => {
       const [now, then] = [
-        computeConsistencyFaultTolerance(before, keyspace, level, "node").tolerates,
-        computeConsistencyFaultTolerance(after, changed, level, "node").tolerates,
+        computeFaultToleranceForLevel(before, keyspace, level, "node").tolerates,
+        computeFaultToleranceForLevel(after, changed, level, "node").tolerates,
       ];
       const formatTolerance = (count: number): string => (count < 0 ? "✗" : String(count));
       return then < now

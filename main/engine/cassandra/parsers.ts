@@ -329,7 +329,7 @@ export function parseRepairs(text: string): readonly CassandraRepair[] {
   }));
 }
 
-export interface NodeOptions {
+export interface CassandraNodeConfigValues {
   /**
    * The `max_hint_window` setting: how long hints are stored for a node that is down. Null if this Cassandra version
    * does not report it.
@@ -344,7 +344,7 @@ const msPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000
  * Parses settings such as `[{"name": "max_hint_window", "value": "3h"}, {"name": "authenticator", "value": null}]`. A
  * null authenticator is Cassandra's default, which requires no login.
  */
-export function parseNodeOptions(text: string): NodeOptions {
+export function parseCassandraNodeConfigValues(text: string): CassandraNodeConfigValues {
   const values = new Map(
     parseJsonRows("the settings", text).map((row) => [row.text("name"), row.textOrNull("value") ?? ""]),
   );

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import type { PreflightSupport } from "../shared/preflight";
+import type { EnginePreflightConfig } from "../shared/preflight";
 import { isServingClients, type CassandraSnapshot, type RingMember } from "./snapshot";
 
 /**
@@ -8,7 +8,7 @@ import { isServingClients, type CassandraSnapshot, type RingMember } from "./sna
  */
 const maxSimulatedOutages = 41;
 
-export const cassandraPreflight: PreflightSupport<CassandraSnapshot> = {
+export const cassandraPreflight: EnginePreflightConfig<CassandraSnapshot> = {
   routine: ["cassandra/restart-node", "cassandra/rolling-restart"],
   outages: (simulator) =>
     simulator.now.nodes

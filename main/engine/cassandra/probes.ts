@@ -1,8 +1,8 @@
 import type { Probe, Readings } from "../../probe/probe";
 import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
-import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { createCleanupsProbe, type CleanupTimes } from "./cleanups";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
+import { createCleanupHistoryProbe, type LastCleanupTimeByTable } from "./cleanups";
 import { createHintFilesProbe } from "./hint-files";
 import { createJvmProbe, type JvmStats } from "./jvm";
 import { parseRepairHistory, type RepairHistory } from "./repair-history";
@@ -35,8 +35,8 @@ import {
   parseTables,
   type CassandraRepair,
   parseRepairs,
-  type NodeOptions,
-  parseNodeOptions,
+  type CassandraNodeConfigValues,
+  parseCassandraNodeConfigValues,
 } from "./parsers";
 
 export interface CassandraProbes extends Readonly<Record<string, Probe<unknown>>> {
@@ -54,13 +54,13 @@ export interface CassandraProbes extends Readonly<Record<string, Probe<unknown>>
   readonly tables: Probe<readonly CassandraTable[]>;
   readonly repairs: Probe<readonly CassandraRepair[]>;
   readonly repairHistory: Probe<RepairHistory>;
-  readonly options: Probe<NodeOptions>;
+  readonly options: Probe<CassandraNodeConfigValues>;
   readonly jvm: Probe<JvmStats>;
-  readonly liveness: Probe<Liveness>;
+  readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
   readonly keeper: Probe<ServiceManagerState>;
   readonly storage: Probe<NodeStorageState>;
-  readonly cleanups: Probe<CleanupTimes>;
+  readonly cleanups: Probe<LastCleanupTimeByTable>;
 }
 
 const slowPollIntervalMs = 30_000;
@@ -150,7 +150,7 @@ export function createCassandraProbes(memberConfig: CassandraMemberConfig): Cass
     },
     options: createTableProbe(
       "SELECT JSON name, value FROM system_views.settings WHERE name IN ('max_hint_window', 'authenticator', 'authenticator.class_name')",
-      parseNodeOptions,
+      parseCassandraNodeConfigValues,
       verySlowPollIntervalMs,
     ),
     jvm: createJvmProbe(memberConfig),
@@ -158,6 +158,6 @@ export function createCassandraProbes(memberConfig: CassandraMemberConfig): Cass
     activity: createActivityProbe(process, port),
     keeper: createServiceManagerProbe(control),
     storage: createStorageProbe(memberConfig),
-    cleanups: createCleanupsProbe(memberConfig),
+    cleanups: createCleanupHistoryProbe(memberConfig),
   };
 }

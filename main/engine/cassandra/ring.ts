@@ -156,7 +156,7 @@ export function computeRingFaultTolerance(
  * Finds the nodes whose failure, in addition to `downNodes`, would leave a token range with fewer than `needs` live
  * replicas. Ranges that already have too few are ignored.
  */
-export function findCriticalNodes(
+export function findNodesNeededForAvailability(
   replicas: ReplicasByRange,
   needs: number,
   isLive: (node: number) => boolean,

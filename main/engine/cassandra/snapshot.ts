@@ -1,17 +1,17 @@
 import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberProbeResults } from "../api/member";
 import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
 import { isCrashLooping } from "../shared/process-liveness";
 import { findMostReportedValue } from "../shared/majority";
 import type { CassandraProbes } from "./probes";
-import type { Keyspace, NodeOptions, CassandraTable, RingNodeDetails } from "./parsers";
+import type { Keyspace, CassandraNodeConfigValues, CassandraTable, RingNodeDetails } from "./parsers";
 import { computeReplicas, buildRing, type ReplicasByRange, type Ring } from "./ring";
 import type { CassandraMemberConfig, cassandraSettings } from "./settings";
 import { hasHeartbeatAdvanced, findGossipState, computePeerStatuses, type PeerStatus } from "./peer-status";
 
-type NodeReadings = MemberReadings<typeof cassandraSettings, CassandraProbes>;
+type NodeReadings = MemberProbeResults<typeof cassandraSettings, CassandraProbes>;
 
 /**
  * The state that a responding node reports for itself. Only a `normal` node owns its full share of the ring. A
@@ -71,7 +71,7 @@ export interface CassandraSnapshot {
   readonly places: readonly RingMember[];
   readonly keyspaces: readonly DistributedKeyspace[];
   readonly tables: readonly CassandraTable[];
-  readonly options: NodeOptions | null;
+  readonly options: CassandraNodeConfigValues | null;
 }
 
 /**
@@ -126,7 +126,7 @@ function findFirstValue<T>(
  * Returns the cluster's options, taken from the first node that reports them. Authentication counts as enabled if any
  * node requires it.
  */
-function mergeNodeOptions(nodes: readonly CassandraNode[]): NodeOptions | null {
+function mergeNodeOptions(nodes: readonly CassandraNode[]): CassandraNodeConfigValues | null {
   const told = nodes.flatMap(({ readings: { options } }) => (options.kind === "value" ? [options.value] : []));
   const [first] = told;
   return first === undefined ? null : { ...first, hasLogins: told.some(({ hasLogins }) => hasLogins) };

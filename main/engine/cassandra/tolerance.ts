@@ -4,8 +4,8 @@ import {
   isPossiblyPartitioned,
   listConsistencyLevels,
   formatConsistencyLevel,
-  computeConfirmedUnavailableShare,
-  computeConsistencyFaultTolerance,
+  computeDefinitelyUnavailableRingFraction,
+  computeFaultToleranceForLevel,
   type ConsistencyLevel,
 } from "./availability";
 import { listKeyspacesUsedByClients, type CassandraSnapshot, type DistributedKeyspace } from "./snapshot";
@@ -25,9 +25,9 @@ export function assessCassandraTolerance(snapshot: CassandraSnapshot): readonly 
     domain: "host" | "rack",
   ): FaultTolerance => {
     const facts = { keyspaces: names, level: formatConsistencyLevel(level) };
-    const spare = computeConsistencyFaultTolerance(snapshot, keyspace, level, domain);
+    const spare = computeFaultToleranceForLevel(snapshot, keyspace, level, domain);
     const mayBeServed = (): boolean =>
-      isPartHidden && computeConfirmedUnavailableShare(snapshot, keyspace, level) === 0;
+      isPartHidden && computeDefinitelyUnavailableRingFraction(snapshot, keyspace, level) === 0;
     const isKnown = keyspace.replicas.length > 0 && (spare.tolerates >= 0 || !mayBeServed());
     return {
       object: createMessage(domain === "host" ? "cassandra/tolerance.hosts" : "cassandra/tolerance.racks", facts),

@@ -1,11 +1,11 @@
-import type { VersionSupport } from "../shared/versions";
+import type { EngineVersionPolicy } from "../shared/versions";
 import { findNode, type CassandraSnapshot } from "./snapshot";
 
 /**
  * Only 4.1 and 5.0 are supported. 4.0 lacks the virtual tables for gossip, hints and repairs, and 3.11 has no virtual
  * tables and no `system.peers_v2`.
  */
-export const cassandraVersions: VersionSupport<CassandraSnapshot> = {
+export const cassandraVersions: EngineVersionPolicy<CassandraSnapshot> = {
   products: { Cassandra: { reads: ["4.1", "5.0"], recovers: ["4.1", "5.0"] } },
   reported: ({ nodes }) =>
     nodes.flatMap(({ member, local }) =>

@@ -1,10 +1,14 @@
-import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
+import type {
+  ClusterConsistencyReport,
+  ConsistencyDetailsTable,
+  CrossServerAgreementCheck,
+} from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
 import { extractMetric } from "../shared/metric-values";
 import { findMajorityValue } from "../shared/majority";
-import { compareMemberValues } from "../shared/member-agreement";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
 import type { KeyHash } from "./probes";
 import {
   listAlarms,
@@ -16,12 +20,12 @@ import {
   type EtcdSnapshot,
 } from "./snapshot";
 
-export function assessEtcdConsistency(snapshot: EtcdSnapshot): Consistency {
+export function assessEtcdConsistency(snapshot: EtcdSnapshot): ClusterConsistencyReport {
   const { members } = snapshot;
   const compareAcrossMembers = (
     name: string,
     getValue: (member: EtcdMember) => ObservedMetric,
-  ): MemberValueComparison => compareMemberValues(`etcd/claim.${name}`, members, getValue);
+  ): CrossServerAgreementCheck => checkMembersAgreeOnValue(`etcd/claim.${name}`, members, getValue);
   return {
     witnesses: [
       compareAcrossMembers("leader", ({ status }) =>
@@ -59,7 +63,7 @@ interface MemberHash {
  * Returns the largest set of key hashes that members computed at the same revision, because only such hashes can be
  * compared. A set whose hashes disagree takes precedence over a larger set.
  */
-export function findComparableHashes(snapshot: EtcdSnapshot): readonly MemberHash[] | null {
+export function findHashesAtSameRevision(snapshot: EtcdSnapshot): readonly MemberHash[] | null {
   const reported = listRespondingMembers(snapshot).flatMap((member): readonly MemberHash[] =>
     member.hash.kind === "value" ? [{ member, hash: member.hash.value }] : [],
   );
@@ -109,7 +113,7 @@ export function listDivergentMembers(snapshot: EtcdSnapshot): readonly string[] 
 }
 
 export function listHashMismatches(snapshot: EtcdSnapshot): readonly string[] {
-  const compared = findComparableHashes(snapshot) ?? [];
+  const compared = findHashesAtSameRevision(snapshot) ?? [];
   const majority = findMajorityValue(compared.map(({ hash }) => String(hash.hash)));
   return majority === null
     ? []
@@ -121,13 +125,13 @@ function countDistinctHashes(hashed: readonly MemberHash[]): number {
 }
 
 function getHashMetric(snapshot: EtcdSnapshot, { hash, member: name }: EtcdMember): ObservedMetric {
-  const isComparable = findComparableHashes(snapshot)?.some(({ member }) => member.member === name) ?? false;
+  const isComparable = findHashesAtSameRevision(snapshot)?.some(({ member }) => member.member === name) ?? false;
   return extractMetric(hash, "text", (reported) =>
     isComparable ? `${reported.revision}: ${reported.hash.toString(16)}` : createMessage("etcd/hash-moments-differ"),
   );
 }
 
-function buildMemberTable(snapshot: EtcdSnapshot): DetailTableData {
+function buildMemberTable(snapshot: EtcdSnapshot): ConsistencyDetailsTable {
   const { members, listed } = snapshot;
   const from = members.find((member) => member.members.kind === "value")?.members.evidence.id ?? "";
   return buildDetailTable({
@@ -148,7 +152,7 @@ function buildMemberTable(snapshot: EtcdSnapshot): DetailTableData {
   });
 }
 
-function buildRaftTable(snapshot: EtcdSnapshot): DetailTableData {
+function buildRaftTable(snapshot: EtcdSnapshot): ConsistencyDetailsTable {
   const leader = findEtcdLeader(snapshot);
   return buildDetailTable({
     name: "etcd/table.raft",
@@ -177,7 +181,7 @@ function buildRaftTable(snapshot: EtcdSnapshot): DetailTableData {
   });
 }
 
-function buildAlarmTable(snapshot: EtcdSnapshot): DetailTableData {
+function buildAlarmTable(snapshot: EtcdSnapshot): ConsistencyDetailsTable {
   const evidence = snapshot.members.map(({ status }) => status.evidence.id);
   return buildDetailTable({
     name: "etcd/table.alarms",

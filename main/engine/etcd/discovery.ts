@@ -1,18 +1,18 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { tryParseUrl } from "../../probe/parse/url";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../api/discovery";
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
 import { toHostReachableAddress, mapPathToHost } from "../shared/control/container";
-import { toProcessFilePath, runElevated } from "../shared/control/host-access";
-import { createCommandLineControl } from "../shared/control/launch";
+import { resolveProcessPathOnHost, runElevated } from "../shared/control/host-access";
+import { createDirectLaunchServiceControl } from "../shared/control/launch";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
-import { serializeControl, type ServiceControl } from "../shared/service-control";
+import { serializeServiceControl, type ServiceControl } from "../shared/service-control";
 import { getInitialTlsSettings, type TlsSettings } from "../shared/tls";
 import { parseMembers, parseStatus, type EtcdMemberListEntry } from "./probes";
-import { buildGatewayCall, getEtcdLogin, type EtcdMemberConfig } from "./settings";
+import { buildEtcdJsonGatewayRequest, getEtcdLogin, type EtcdMemberConfig } from "./settings";
 
 const wantedKeys = {
   values: [
@@ -117,11 +117,11 @@ export const etcdDiscovery: EngineDiscovery = {
 
 /** Reads the configuration as the login user, falling back to sudo. */
 async function readProcessConfig(
-  access: NodeAccess,
+  access: HostSshClient,
   process: HostProcess,
 ): Promise<{ readonly configured: EtcdProcessConfig; readonly problems: Message[] }> {
   const { service, pid } = process;
-  const file = toProcessFilePath(process, parseEtcdFlags(process.argv).get("config-file") ?? "");
+  const file = resolveProcessPathOnHost(process, parseEtcdFlags(process.argv).get("config-file") ?? "");
   const unit = service.kind === "systemd" && service.user === undefined ? service.unit : "";
   const argv = ["/bin/sh", "-c", readConfigScript, "sh", String(pid), unit, file] as const;
   const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
@@ -142,7 +142,7 @@ function findControl(process: HostProcess): ServiceControl {
   const isToken = (word: string): boolean => /^--?(initial-cluster|auth)-token=/.test(word);
   const [program = "etcd", ...words] = process.argv;
   if (!words.some(isToken)) return process.service;
-  return createCommandLineControl(process, {
+  return createDirectLaunchServiceControl(process, {
     argv: [program, ...words.flatMap((word) => (isToken(word) ? word.split(/=(.*)/s, 2) : word))],
     match: words
       .map((word) => (isToken(word) ? "\0" : word))
@@ -153,7 +153,7 @@ function findControl(process: HostProcess): ServiceControl {
 }
 
 async function discoverMember(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   process: HostProcess,
 ): Promise<HostDiscoveryResult> {
@@ -164,8 +164,12 @@ async function discoverMember(
   const member = { node: access.node, settings };
   try {
     const login = getEtcdLogin(memberConfig);
-    const status = parseStatus(await ask.call({ ...buildGatewayCall(login, "/v3/maintenance/status"), reads: true }));
-    const listed = parseMembers(await ask.call({ ...buildGatewayCall(login, "/v3/cluster/member/list"), reads: true }));
+    const status = parseStatus(
+      await ask.call({ ...buildEtcdJsonGatewayRequest(login, "/v3/maintenance/status"), reads: true }),
+    );
+    const listed = parseMembers(
+      await ask.call({ ...buildEtcdJsonGatewayRequest(login, "/v3/cluster/member/list"), reads: true }),
+    );
     const own = listed.find(({ id }) => id === status.memberId);
     const found = { ...member, settings: { ...settings, ...(own !== undefined && getListedSettings(own)) } };
     return {
@@ -214,7 +218,7 @@ function chooseClientCertificate(
   // Maps a certificate path in a container to the host. A volume path is preferred, because a /proc path is valid only
   // until the container restarts.
   const locate = (file: string): string =>
-    `host:${mapPathToHost(process.service, resolveAbsolutePath(file, process)) ?? toProcessFilePath(process, file)}`;
+    `host:${mapPathToHost(process.service, resolveAbsolutePath(file, process)) ?? resolveProcessPathOnHost(process, file)}`;
   return { ...given, certFile: locate(certFile), keyFile: locate(keyFile) };
 }
 
@@ -255,7 +259,7 @@ function buildMemberSettings(
     dataDirectory: resolveAbsolutePath(configured.setting("data-dir") ?? `${name}.etcd`, process),
     walDirectory: resolveAbsolutePath(configured.setting("wal-dir") ?? "", process),
     account: process.account === "" ? "etcd" : process.account,
-    control: serializeControl(findControl(process)),
+    control: serializeServiceControl(findControl(process)),
     configuredBy: configured.by,
     hasClusterArguments: ["initial-cluster", "initial-cluster-state"].some((flag) =>
       parseEtcdFlags(process.argv).has(flag),

@@ -2,10 +2,10 @@ import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric"
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
-import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/metric-values";
+import { extractMetric, createMetricWithValue, createMissingMetric, markNotApplicable } from "../shared/metric-values";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import type { MemberMetrics, MemberStatus } from "./probes";
-import { getQuotaBytes, type EtcdMember, type EtcdSnapshot, type EtcdPollIntervalStats } from "./snapshot";
+import { getQuotaBytes, type EtcdMember, type EtcdSnapshot, type EtcdStatsSinceLastPoll } from "./snapshot";
 
 /** Returns one entry per member, with the metrics shown in the members table. */
 export function listEtcdMembers({ members }: EtcdSnapshot): readonly EngineMember[] {
@@ -24,10 +24,10 @@ function getMemberRole({ memberState, status, liveness }: EtcdMember): ObservedM
     case "learner":
     case "leaderless":
     case "elsewhere":
-      return createKnownMetric(`etcd/role.${memberState.kind}`, "text", status.evidence.id);
+      return createMetricWithValue(`etcd/role.${memberState.kind}`, "text", status.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`etcd/role.${memberState.kind}`, "text", liveness.evidence.id);
+      return createMetricWithValue(`etcd/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
@@ -71,7 +71,7 @@ function listMemberMetrics(member: EtcdMember): readonly NamedMetric[] {
     {
       name: "etcd/figure.requests",
       charted: "per-second",
-      figure: getRateMetric(member, "per-second", (since) => since.requestsPerSecond),
+      figure: computeRateBetweenPolls(member, "per-second", (since) => since.requestsPerSecond),
     },
     {
       ...createPrometheusMetric("pending", "count", ({ proposalsPending }) => proposalsPending),
@@ -102,7 +102,7 @@ function getQuotaUsage(member: EtcdMember): ObservedMetric {
 function getP99Latency(
   member: EtcdMember,
   of: "fsync" | "commit",
-  pick: (since: EtcdPollIntervalStats) => number | null,
+  pick: (since: EtcdStatsSinceLastPoll) => number | null,
 ): ObservedMetric {
   const { since } = member;
   return extractMetric(member.metrics, "duration", (metrics) => {
@@ -115,10 +115,10 @@ function getP99Latency(
 }
 
 /** Returns a rate computed from two consecutive readings. */
-export function getRateMetric(
+export function computeRateBetweenPolls(
   member: EtcdMember,
   unit: MetricUnit,
-  pick: (since: EtcdPollIntervalStats) => number | null,
+  pick: (since: EtcdStatsSinceLastPoll) => number | null,
 ): ObservedMetric {
   const { since, metrics } = member;
   return extractMetric(metrics, unit, () => {

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
+import { mapReadingValue, type EnginePreflightConfig } from "../shared/preflight";
 import { listRespondingMembers, findEtcdLeader, type EtcdSnapshot } from "./snapshot";
 
-export const etcdPreflight: PreflightSupport<EtcdSnapshot> = {
+export const etcdPreflight: EnginePreflightConfig<EtcdSnapshot> = {
   routine: ["etcd/move-leader", "etcd/restart-member", "etcd/rolling-restart"],
   // Simulates the failure of each non-leader member. The leader is skipped, because the result of the election that
   // would follow cannot be simulated.

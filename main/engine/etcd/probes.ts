@@ -4,9 +4,9 @@ import { parseHttpResponse } from "../../probe/parse/http-response";
 import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { parsePrometheusMetrics, type HistogramBucket, type PrometheusMetrics } from "../../probe/parse/metrics";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
-import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
 import { createDirectoryProbes, type DirectoryProbes } from "./directory";
-import { buildGatewayCall, getEtcdLogin, getMetricsLogin, type EtcdMemberConfig } from "./settings";
+import { buildEtcdJsonGatewayRequest, getEtcdLogin, getMetricsLogin, type EtcdMemberConfig } from "./settings";
 
 export interface EtcdAlarm {
   /** The hexadecimal ID of the member that raised the alarm. */
@@ -260,7 +260,7 @@ export interface EtcdProbes extends DirectoryProbes, Readonly<Record<string, Pro
    * and compaction change it without a new revision.
    */
   readonly hash: Probe<KeyHash>;
-  readonly liveness: Probe<Liveness>;
+  readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
 }
 
@@ -273,7 +273,7 @@ const hashEveryMs = 30 * 60_000;
 export function createEtcdProbes(memberConfig: EtcdMemberConfig): EtcdProbes {
   const login = getEtcdLogin(memberConfig);
   const post = <T>(path: string, parse: (text: string) => T, body = {}): Probe<T> => ({
-    ask: { ...buildGatewayCall(login, path, body), reads: true },
+    ask: { ...buildEtcdJsonGatewayRequest(login, path, body), reads: true },
     parse,
     deadlineMs: 3_000,
   });

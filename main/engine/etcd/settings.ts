@@ -76,7 +76,7 @@ export function getMetricsLogin(memberConfig: EtcdMemberConfig): HttpLogin {
 }
 
 /** Builds a request to etcd's JSON gateway. */
-export function buildGatewayCall(
+export function buildEtcdJsonGatewayRequest(
   login: HttpLogin,
   path: string,
   body: Readonly<Record<string, unknown>> = {},

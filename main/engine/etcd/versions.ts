@@ -1,8 +1,8 @@
-import type { VersionSupport } from "../shared/versions";
+import type { EngineVersionPolicy } from "../shared/versions";
 import { findEtcdMember, type EtcdSnapshot } from "./snapshot";
 
 /** The supported etcd versions. The minimum is 3.4, which introduced learners and the `/v3/` gateway paths. */
-export const etcdVersions: VersionSupport<EtcdSnapshot> = {
+export const etcdVersions: EngineVersionPolicy<EtcdSnapshot> = {
   products: { etcd: { reads: ["3.4", "3.6"], recovers: ["3.4", "3.6"] } },
   reported: ({ members }) =>
     members.flatMap(({ member, status }) =>

@@ -1,8 +1,8 @@
-import type { Balance, BalancePlan, DataMove } from "../../../contract/model/balance";
+import type { ClusterLoadDistribution, BalancePlan, RunningDataTransfer } from "../../../contract/model/balance";
 import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
-import { computeBalance } from "../shared/shares";
+import { createMetricWithValue, createMissingMetric } from "../shared/metric-values";
+import { computeDistributionAcrossMembers } from "../shared/shares";
 import {
   balanceThresholdPercent,
   estimateBytesToMove,
@@ -23,18 +23,18 @@ import { findActiveNameNode, type HdfsSnapshot } from "./snapshot";
 
 type BalanceAction = Pick<BalancePlan, "action" | "target">;
 
-export function assessHdfsBalance(snapshot: HdfsSnapshot): readonly Balance[] {
+export function assessHdfsBalance(snapshot: HdfsSnapshot): readonly ClusterLoadDistribution[] {
   return [...assessDataNodeBalance(snapshot), ...assessVolumeBalance(snapshot)];
 }
 
-export function listRunningHdfsBalancerJobs(snapshot: HdfsSnapshot): readonly DataMove[] {
+export function listRunningHdfsBalancerJobs(snapshot: HdfsSnapshot): readonly RunningDataTransfer[] {
   const balancers = listRunningBalancers(snapshot).map(({ beside: { node }, points }) => ({
     id: `balancer ${node}`,
     title: createMessage("hdfs/move.balancer", { node, points }),
     leftBytes: estimateBytesToMove(snapshot, points),
     pause: { action: stopBalancer.action, target: node },
   }));
-  const diskBalancers = snapshot.dataNodes.flatMap((dataNode): readonly DataMove[] => {
+  const diskBalancers = snapshot.dataNodes.flatMap((dataNode): readonly RunningDataTransfer[] => {
     const plan = getDiskBalancerPlan(dataNode);
     if (plan?.isRunning !== true) return [];
     const { member } = dataNode;
@@ -51,11 +51,11 @@ export function listRunningHdfsBalancerJobs(snapshot: HdfsSnapshot): readonly Da
   return [...balancers, ...diskBalancers];
 }
 
-function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {
+function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly ClusterLoadDistribution[] {
   const answer = findActiveNameNode(snapshot)?.answer;
   if (answer?.kind !== "value") {
     const unread = createMissingMetric(createMessage("hdfs/no-one-active"), answer?.evidence.id ?? null);
-    return [computeBalance("hdfs/balance.used", "ratio", [{ member: "HDFS" }], () => unread)];
+    return [computeDistributionAcrossMembers("hdfs/balance.used", "ratio", [{ member: "HDFS" }], () => unread)];
   }
   const { id } = answer.evidence;
   const stores = listDataNodeStorageUsage(snapshot);
@@ -75,8 +75,8 @@ function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {
     // fuller, because every block needs a replica in a second rack.
     ...(racks.length > 1
       ? [
-          computeBalance("hdfs/balance.racks", "ratio", racks, (one) =>
-            createKnownMetric(getUtilization(one), "ratio", id),
+          computeDistributionAcrossMembers("hdfs/balance.racks", "ratio", racks, (one) =>
+            createMetricWithValue(getUtilization(one), "ratio", id),
           ),
         ]
       : []),
@@ -87,7 +87,7 @@ function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {
  * Assesses only the volumes of the most unbalanced DataNode, because a large cluster has tens of thousands of volumes.
  * Every DataNode also has its own imbalance metric.
  */
-function assessVolumeBalance({ dataNodes }: HdfsSnapshot): readonly Balance[] {
+function assessVolumeBalance({ dataNodes }: HdfsSnapshot): readonly ClusterLoadDistribution[] {
   const uneven = dataNodes
     .flatMap((dataNode) => {
       const volumes = listVolumeStorageUsage(dataNode);
@@ -125,27 +125,27 @@ function assessStoreBalance(
   stores: readonly (StorageUsage & { readonly rack?: string })[],
   id: EvidenceId,
   balanceAction: BalanceAction,
-): Balance {
+): ClusterLoadDistribution {
   const moves = planHdfsBlockMoves(stores, balanceThresholdPercent);
   const maxSkew = 1 + balanceThresholdPercent / 100 / getUtilization(sumStorageUsage("", stores));
   // `tolerance` is the highest allowed ratio of a DataNode's or volume's utilization to the mean utilization. It is
   // null (no limit) if so little data is stored that the limit could never be exceeded.
   const tolerance = moves.length > 0 || maxSkew < stores.length ? maxSkew : null;
-  const shared = computeBalance(
+  const shared = computeDistributionAcrossMembers(
     measure,
     "ratio",
     stores,
-    (one) => createKnownMetric(getUtilization(one), "ratio", id),
+    (one) => createMetricWithValue(getUtilization(one), "ratio", id),
     { tolerance },
   );
   const mean = getUtilization(sumStorageUsage("", stores));
   const margin = balanceThresholdPercent / 100;
   const predict = createUtilizationPredictor(moves);
-  const balance: Balance = {
+  const balance: ClusterLoadDistribution = {
     ...shared,
     shares: stores.map((store) => ({
       member: store.member,
-      amount: createKnownMetric(getUtilization(store), "ratio", id),
+      amount: createMetricWithValue(getUtilization(store), "ratio", id),
       ...(store.rack !== undefined && { group: store.rack }),
       ...(moves.length > 0 && { after: predict(store) }),
     })),
@@ -178,7 +178,7 @@ function buildPlanPreview(
       to: to.member,
       what: "hdfs/balance.blocks",
       count: Math.ceil((from.blocks * bytes) / from.usedBytes),
-      bytes: createKnownMetric(bytes, "bytes", id),
+      bytes: createMetricWithValue(bytes, "bytes", id),
     })),
     skewBefore: computeSkew(stores.map(getUtilization)),
     skewAfter: computeSkew(stores.map(createUtilizationPredictor(moves))),

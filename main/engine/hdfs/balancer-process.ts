@@ -5,7 +5,7 @@ import {
   parseLiveness,
   processStatScript,
   uptimeScript,
-  type Liveness,
+  type ProcessRunningState,
 } from "../shared/process-liveness";
 
 /**
@@ -19,7 +19,7 @@ const processMarker = ["hdfs-balancer", "rounds"];
  * The maximum number of balancer iterations. Without a limit, client writes could keep the balancer running forever. By
  * default an iteration moves up to 10 GB per DataNode.
  */
-export const mostRounds = 200;
+export const maxBalancerIterations = 200;
 
 /**
  * The Hadoop 3.4.3 balancer crashes at the start of its second round. This script restarts it after that crash, but
@@ -30,12 +30,12 @@ export const mostRounds = 200;
  * ```
  */
 export const balancerLoopScript = [
-  `log=$2 left=${mostRounds}; shift 2`,
+  `log=$2 left=${maxBalancerIterations}; shift 2`,
   'trap "kill \\$!; wait; exit 143" TERM',
   'while :; do "$@" >"$log" 2>&1 & wait $!; code=$?',
   'grep -q "Metrics source Balancer-.* already exists" "$log" || exit $code',
   'grep -Eq " 0 +[0-9.,]+ [KMGTP]B .*hdfs://" "$log" || exit $code',
-  `[ $((left -= 1)) -gt 0 ] || { echo "Not started again after ${mostRounds} rounds." >>"$log"; exit $code; }`,
+  `[ $((left -= 1)) -gt 0 ] || { echo "Not started again after ${maxBalancerIterations} rounds." >>"$log"; exit $code; }`,
   "done",
   // The script must be a single line, because Evenkeel reads only the first line of a process's command line when it
   // looks for the running balancer.
@@ -54,7 +54,7 @@ for second in 1 2 3 4 5 6 7 8 9 10; do
 done`;
 
 /** Whether the HDFS balancer process is running, and its `-threshold` argument if it was started with one. */
-export type BalancerProcess = Liveness & { readonly thresholdPercent?: number };
+export type BalancerProcess = ProcessRunningState & { readonly thresholdPercent?: number };
 
 const wrapperProcess = { name: "sh", words: [processMarker.join("")], control: "" };
 const javaProcess = { name: "java", words: ["org.apache.hadoop.hdfs.server.balancer.Balancer"], control: "" };

@@ -1,15 +1,19 @@
-import type { Consistency, PartitionOrBlockStateCounts, DetailTableData } from "../../../contract/model/consistency";
+import type {
+  ClusterConsistencyReport,
+  DataCountsByReplicationState,
+  ConsistencyDetailsTable,
+} from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { HealthLevel } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
 import {
   extractMetric,
-  createKnownMetric,
+  createMetricWithValue,
   createMissingMetric,
   createNotApplicableMetric,
 } from "../shared/metric-values";
-import { compareMemberValues } from "../shared/member-agreement";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
 import type { NameNodeStatus } from "./name-node";
 import {
   listActiveNameNodes,
@@ -22,14 +26,14 @@ import {
   type HdfsSnapshot,
 } from "./snapshot";
 
-export function assessHdfsConsistency(snapshot: HdfsSnapshot): Consistency {
+export function assessHdfsConsistency(snapshot: HdfsSnapshot): ClusterConsistencyReport {
   const { nameNodes, journalNodes, dataNodes } = snapshot;
   const all = [...nameNodes, ...journalNodes, ...dataNodes];
   return {
     witnesses: [
       // Compares which NameNode each daemon considers active. Only active NameNodes and DataNodes are included, because
       // a standby reports only its own state.
-      compareMemberValues(
+      checkMembersAgreeOnValue(
         "hdfs/claim.active",
         [
           ...listSelfReportedActive(snapshot),
@@ -38,10 +42,10 @@ export function assessHdfsConsistency(snapshot: HdfsSnapshot): Consistency {
         ({ says }) => says,
       ),
       ...compareLockViews(snapshot),
-      compareMemberValues("hdfs/claim.epoch", journalNodes, ({ answer }) =>
+      checkMembersAgreeOnValue("hdfs/claim.epoch", journalNodes, ({ answer }) =>
         extractMetric(answer, "count", ({ epoch }) => epoch),
       ),
-      compareMemberValues("hdfs/claim.cluster", all, ({ answer }) =>
+      checkMembersAgreeOnValue("hdfs/claim.cluster", all, ({ answer }) =>
         extractMetric<{ readonly clusterId: string }>(answer, "text", ({ clusterId }) => clusterId),
       ),
     ],
@@ -55,13 +59,13 @@ export function assessHdfsConsistency(snapshot: HdfsSnapshot): Consistency {
  * Returns the active NameNode's counts of missing, corrupt, under-replicated and total blocks. The counts overlap: a
  * missing block is usually also corrupt and under-replicated.
  */
-function countBlocks(snapshot: HdfsSnapshot): PartitionOrBlockStateCounts {
+function countBlocks(snapshot: HdfsSnapshot): DataCountsByReplicationState {
   const answer = findActiveNameNode(snapshot)?.answer;
   const count = (
     state: string,
     level: HealthLevel,
     pick: (view: NameNodeStatus) => number | Message,
-  ): PartitionOrBlockStateCounts["counts"][number] => ({
+  ): DataCountsByReplicationState["counts"][number] => ({
     state,
     level,
     count:
@@ -90,7 +94,7 @@ function countBlocks(snapshot: HdfsSnapshot): PartitionOrBlockStateCounts {
  * Compares the NameNode that reports itself as active with the holder of the ZooKeeper election lock. The lock is read
  * from each failover controller's host, using the first ZooKeeper server that responds.
  */
-function compareLockViews(snapshot: HdfsSnapshot): Consistency["witnesses"] {
+function compareLockViews(snapshot: HdfsSnapshot): ClusterConsistencyReport["witnesses"] {
   const describeHolder = (id: unknown): string | Message =>
     id === ""
       ? createMessage("hdfs/lock-free")
@@ -101,7 +105,7 @@ function compareLockViews(snapshot: HdfsSnapshot): Consistency["witnesses"] {
   });
   return read.length === 0
     ? []
-    : [compareMemberValues("hdfs/claim.lock", [...listSelfReportedActive(snapshot), ...read], ({ says }) => says)];
+    : [checkMembersAgreeOnValue("hdfs/claim.lock", [...listSelfReportedActive(snapshot), ...read], ({ says }) => says)];
 }
 
 function listSelfReportedActive(
@@ -109,12 +113,12 @@ function listSelfReportedActive(
 ): readonly { readonly member: string; readonly says: ObservedMetric }[] {
   return listActiveNameNodes(snapshot).map(({ member, answer }) => ({
     member,
-    says: createKnownMetric(member, "text", answer.evidence.id),
+    says: createMetricWithValue(member, "text", answer.evidence.id),
   }));
 }
 
 /** Builds the table of HDFS files that have missing blocks. */
-function buildLostFilesTables(snapshot: HdfsSnapshot): readonly DetailTableData[] {
+function buildLostFilesTables(snapshot: HdfsSnapshot): readonly ConsistencyDetailsTable[] {
   const answer = findActiveNameNode(snapshot)?.answer;
   if (answer?.kind !== "value" || answer.value.corruptFiles.length === 0) return [];
   const { corruptFiles, blocks } = answer.value;
@@ -146,7 +150,7 @@ function getReportedActive({ nameNodes }: HdfsSnapshot, { answer }: DataNode): R
 }
 
 /** Lists the last transaction ID of every NameNode and JournalNode. */
-function buildTransactionTable({ nameNodes, journalNodes }: HdfsSnapshot): DetailTableData {
+function buildTransactionTable({ nameNodes, journalNodes }: HdfsSnapshot): ConsistencyDetailsTable {
   const reporters = [...nameNodes, ...journalNodes];
   return buildDetailTable({
     name: "hdfs/table.transactions",
@@ -178,7 +182,7 @@ function buildTransactionTable({ nameNodes, journalNodes }: HdfsSnapshot): Detai
 }
 
 /** Lists the DataNodes as reported by the active NameNode. */
-function buildDataNodeTable(snapshot: HdfsSnapshot): DetailTableData {
+function buildDataNodeTable(snapshot: HdfsSnapshot): ConsistencyDetailsTable {
   const from = findActiveNameNode(snapshot)?.answer.evidence.id ?? "";
   const view = getActiveNameNodeStatus(snapshot);
   const describeDead = ({ silentMs }: { readonly silentMs: number }): Message =>

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { buildJmxRequest } from "../shared/hadoop/beans";
@@ -22,7 +22,7 @@ import {
 } from "../shared/hadoop/daemons";
 import { mapServerPathsToHost } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
-import { serializeControl } from "../shared/service-control";
+import { serializeServiceControl } from "../shared/service-control";
 import { getInitialTlsSettings } from "../shared/tls";
 import { parseDataNodeStatus } from "./data-node";
 import { sshFenceKeyFilesSetting } from "./fencing";
@@ -74,7 +74,7 @@ const hadoop2Ports = {
  * dfs.namenode.shared.edits.dir = qjournal://n1:8485;n2:8485;n3:8485/lab
  * ```
  */
-export function parseHdfsLayout(
+export function parseHdfsTopologyConfig(
   configuration: HadoopConfiguration,
   isHadoop2 = false,
   nameservice = listNameservices(configuration)[0] ?? "",
@@ -139,12 +139,14 @@ export const hdfsDiscovery: EngineDiscovery = {
  * separate cluster, so a DataNode belongs to all of those clusters.
  */
 async function discoverNameservices(
-  access: NodeAccess,
+  access: HostSshClient,
   discoveryContext: DiscoveryContext,
   daemon: HadoopDaemon,
 ): Promise<HostDiscoveryResult> {
   const { configuration, isHadoop2 } = daemon;
-  const layouts = listNameservices(configuration).map((name) => parseHdfsLayout(configuration, isHadoop2, name));
+  const layouts = listNameservices(configuration).map((name) =>
+    parseHdfsTopologyConfig(configuration, isHadoop2, name),
+  );
   return mergeDiscoveryResults(
     await Promise.all(
       layouts.map((layout) =>
@@ -180,7 +182,7 @@ function servesNameservice(
 }
 
 async function discoverDaemon(
-  access: NodeAccess,
+  access: HostSshClient,
   discoveryContext: DiscoveryContext,
   daemon: HadoopDaemon,
   layout: HdfsLayout,
@@ -236,7 +238,7 @@ async function discoverDaemon(
         : "",
     tool: daemon.tool,
     account: process.account === "" ? "hdfs" : process.account,
-    control: serializeControl(daemon.control),
+    control: serializeServiceControl(daemon.control),
     logFile: daemon.logFile,
   };
 

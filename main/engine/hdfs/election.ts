@@ -3,7 +3,7 @@ import { parseJsonObject } from "../../probe/parse/json";
 import { ValueUnavailableError, ParseError, type Probes, type Reading, type Readings } from "../../probe/probe";
 import { decodeProtobufFields } from "../../probe/parse/protobuf";
 import { parseAddress, splitCommaList } from "../shared/hadoop/configuration";
-import type { Liveness } from "../shared/process-liveness";
+import type { ProcessRunningState } from "../shared/process-liveness";
 import {
   getZooKeeperServingState,
   createZooKeeperProbe,
@@ -49,7 +49,7 @@ export function createZooKeeperElectionProbes({ settings }: HdfsMemberConfig): P
 }
 
 function isStopped({ liveness }: Readings<Probes>): boolean {
-  return liveness?.kind === "value" && (liveness.value as Liveness).kind === "not-running";
+  return liveness?.kind === "value" && (liveness.value as ProcessRunningState).kind === "not-running";
 }
 
 export function listZooKeeperElectionStatuses(

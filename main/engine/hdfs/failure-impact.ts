@@ -16,7 +16,7 @@ import {
   hasSingleNameNode,
 } from "./snapshot";
 import { wouldLoseZooKeeperQuorum, reliesOnSshFence } from "./takeover";
-import { estimateMinReplicas, isFailoverReadinessUnknown, canTakeOverAutomatically } from "./tolerance";
+import { estimateLowestBlockReplicaCount, isFailoverReadinessUnknown, canTakeOverAutomatically } from "./tolerance";
 
 export function assessHdfsFailureImpact(
   snapshot: HdfsSnapshot,
@@ -82,7 +82,7 @@ function assessDataNodeLoss(
   const running = snapshot.dataNodes
     .filter(({ memberState }) => memberState.kind === "running")
     .map(({ member }) => member);
-  const [replicas, replication] = [estimateMinReplicas(snapshot, view), getDefaultReplication(snapshot)];
+  const [replicas, replication] = [estimateLowestBlockReplicaCount(snapshot, view), getDefaultReplication(snapshot)];
   const countLostWith = createLossCounter(running, failedMembers);
   const offline = new Set(getOfflineDataNodes(snapshot).all);
   const stores = new Map(

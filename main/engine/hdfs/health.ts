@@ -1,8 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { addSingleMasterMessageParam } from "../shared/hadoop/single-master";
+import { addNonHaFindingWording } from "../shared/hadoop/single-master";
 import { listMembersInUnknownState } from "../shared/member-process";
 import { createIncompleteStatusRule, createUnmonitoredDaemonRule } from "../shared/hadoop/health";
-import { createMinorityValueRule } from "../shared/member-rule";
+import { createDiffersFromMajorityRule } from "../shared/member-rule";
 import { findMismatchedClusterId } from "./offline-data-nodes";
 import { balancerProgressRules } from "./health/balancers";
 import { rpcHandlersBusyRule } from "./health/handlers";
@@ -81,7 +81,7 @@ const rules: readonly HdfsHealthRule[] = [
       ];
     },
   },
-  createMinorityValueRule("hdfs/OfAnotherCluster", "critical", ({ nameNodes, journalNodes, dataNodes }) =>
+  createDiffersFromMajorityRule("hdfs/OfAnotherCluster", "critical", ({ nameNodes, journalNodes, dataNodes }) =>
     [...nameNodes, ...journalNodes, ...dataNodes].flatMap(({ member, answer }) =>
       answer.kind === "value" && answer.value.clusterId !== ""
         ? [{ member, says: answer.value.clusterId, evidence: answer.evidence.id }]
@@ -265,4 +265,4 @@ const rules: readonly HdfsHealthRule[] = [
   keepsRestarting,
 ];
 
-export const hdfsHealthRules = rules.map((rule) => addSingleMasterMessageParam(rule, hasSingleNameNode));
+export const hdfsHealthRules = rules.map((rule) => addNonHaFindingWording(rule, hasSingleNameNode));

@@ -2,7 +2,7 @@ import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric"
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
-import { extractMetric, createKnownMetric, markNotApplicable, type NotApplicable } from "../shared/metric-values";
+import { extractMetric, createMetricWithValue, markNotApplicable, type NotApplicable } from "../shared/metric-values";
 import { buildRpcMetrics } from "../shared/hadoop/rpc-metrics";
 import { buildRoleMetric } from "../shared/hadoop/daemon-state";
 import { getValueOrNotReportedMessage } from "../shared/not-reported";
@@ -49,7 +49,7 @@ function mapDecommissionedRoles(snapshot: HdfsSnapshot): ReadonlyMap<string | nu
       .filter(({ state }) => state === "Decommissioned")
       .map((one) => [
         findDataNodeMemberName(snapshot, one),
-        createKnownMetric("hdfs/role.emptied", "text", answer.evidence.id),
+        createMetricWithValue("hdfs/role.emptied", "text", answer.evidence.id),
       ]),
   );
 }
@@ -57,7 +57,7 @@ function mapDecommissionedRoles(snapshot: HdfsSnapshot): ReadonlyMap<string | nu
 function buildDaemonMetrics(daemon: HdfsDaemon, nameNodes: readonly NameNode[]): readonly NamedMetric[] {
   const service: NamedMetric = {
     name: "hdfs/figure.service",
-    figure: createKnownMetric(hdfsDaemonDisplayNames[daemon.kind], "text", daemon.liveness.evidence.id),
+    figure: createMetricWithValue(hdfsDaemonDisplayNames[daemon.kind], "text", daemon.liveness.evidence.id),
   };
   switch (daemon.kind) {
     case "namenode":

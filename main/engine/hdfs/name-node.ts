@@ -77,7 +77,7 @@ export interface NameNodeStatus extends HadoopLoadMetrics {
   /** Files with blocks that have no healthy replica. The NameNode reports only the first 100 such blocks. */
   readonly corruptFiles: readonly { readonly path: string; readonly blocks: number }[];
   readonly capacity: { readonly totalBytes: number; readonly usedBytes: number; readonly remainingBytes: number };
-  readonly dataNodes: readonly NameNodeDataNodeEntry[];
+  readonly dataNodes: readonly ReportedDataNodeStatus[];
   /** DataNode volumes that have not sent a block report since this NameNode became active. */
   readonly staleStorages: number;
   /** Metadata directories that the NameNode can no longer write to. */
@@ -93,7 +93,7 @@ interface RpcPort {
 }
 
 /** A DataNode as reported by a NameNode. */
-export interface NameNodeDataNodeEntry {
+export interface ReportedDataNodeStatus {
   /** The host name and port, such as `n1:9866`. */
   readonly name: string;
   /** The DataNode's IP address and data transfer port. */
@@ -252,7 +252,7 @@ function readListedDataNodes(
   nodes: JsonFieldReader,
   isDead: boolean,
   decommissioning: JsonFieldReader,
-): readonly NameNodeDataNodeEntry[] {
+): readonly ReportedDataNodeStatus[] {
   return nodes.names().map((name) => {
     const node = nodes.object(name);
     return {

@@ -1,4 +1,4 @@
-import type { NameNodeDataNodeEntry } from "./name-node";
+import type { ReportedDataNodeStatus } from "./name-node";
 import {
   findActiveNameNode,
   findDataNodeMemberName,
@@ -32,7 +32,7 @@ export function getOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
 }
 
 function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
-  const collectNames = (is: (one: NameNodeDataNodeEntry) => boolean): ReadonlySet<string> =>
+  const collectNames = (is: (one: ReportedDataNodeStatus) => boolean): ReadonlySet<string> =>
     new Set(
       (getActiveNameNodeStatus(snapshot)?.dataNodes ?? [])
         .filter(is)
@@ -55,7 +55,7 @@ function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
  * NameNode's next heartbeat check after it declares the DataNode dead, which can be half the DataNode timeout later.
  * Replicas on a DataNode in maintenance are always counted.
  */
-function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state }: NameNodeDataNodeEntry): boolean {
+function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state }: ReportedDataNodeStatus): boolean {
   const [active, view] = [findActiveNameNode(snapshot), getActiveNameNodeStatus(snapshot)];
   if (active === null || view === null || !isDead || state.includes("Maintenance")) return false;
   return view.blocks.lowRedundancy > 0 || silentMs > 2 * active.memberConfig.settings.deadAfterMs;
@@ -65,8 +65,8 @@ function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state
  * Lists the DataNodes that the active NameNode considers live, excluding those whose process is known to be stopped or
  * hung.
  */
-export function listServingDataNodes(snapshot: HdfsSnapshot): readonly NameNodeDataNodeEntry[] {
-  const isDown = (one: NameNodeDataNodeEntry): boolean =>
+export function listServingDataNodes(snapshot: HdfsSnapshot): readonly ReportedDataNodeStatus[] {
+  const isDown = (one: ReportedDataNodeStatus): boolean =>
     ["stopped", "hung"].includes(
       snapshot.byMember.get(findDataNodeMemberName(snapshot, one) ?? "")?.memberState.kind ?? "",
     );

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
+import { mapReadingValue, type EnginePreflightConfig } from "../shared/preflight";
 import { findActiveNameNode, isNameNodeAddress, type HdfsSnapshot } from "./snapshot";
 import { isAutoFailoverEnabled } from "./takeover";
 
@@ -9,7 +9,7 @@ import { isAutoFailoverEnabled } from "./takeover";
  */
 const silentMs = 600_000;
 
-export const hdfsPreflight: PreflightSupport<HdfsSnapshot> = {
+export const hdfsPreflight: EnginePreflightConfig<HdfsSnapshot> = {
   routine: ["hdfs/restart-daemon", "hdfs/failover", "hdfs/rolling-restart"],
   roleBlockers: ["hdfs/is-active", "hdfs/controls-active"],
   outages: (simulator) => {

@@ -8,7 +8,7 @@ import { createTcpConnectionsProbe } from "../shared/hadoop/connections";
 import { createExcludeFileProbe } from "../shared/hadoop/exclude-file";
 import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
-import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
 import { quoteShellArgs } from "../../ssh/quote";
 import { balancerProcessProbe, type BalancerProcess } from "./balancer-process";
 import { parseDataNodeStatus, type DataNodeStatus } from "./data-node";
@@ -115,7 +115,7 @@ function createBandwidthProbe(memberConfig: HdfsMemberConfig): Probe<number> {
 
 /** The probes of an HDFS daemon. Probes that do not apply to its kind are absent. */
 export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
-  readonly liveness: Probe<Liveness>;
+  readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
   readonly nameNode?: Probe<NameNodeStatus>;
   readonly readiness?: Probe<NameNodeFailoverReadiness>;

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberProbeResults } from "../api/member";
 import type { ServiceManagerState } from "../shared/service-manager";
 import { parseAddress } from "../shared/hadoop/configuration";
 import { getDaemonState, readReportedRole, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
@@ -11,7 +11,7 @@ import type { DataNodeStatus } from "./data-node";
 import { listZooKeeperElectionStatuses, type ZooKeeperElectionStatus } from "./election";
 import type { FencingConfig } from "./fencing";
 import type { JournalNodeStatus } from "./journal-node";
-import type { NameNodeDataNodeEntry, NameNodeStatus } from "./name-node";
+import type { ReportedDataNodeStatus, NameNodeStatus } from "./name-node";
 import { getNameNodeHealthCheckError, type HdfsProbes, type NameNodeFailoverReadiness } from "./probes";
 import type { SecondaryNameNodeStatus } from "./secondary";
 import { getDaemonKind, type HdfsDaemonKind, type HdfsMemberConfig, type hdfsSettings } from "./settings";
@@ -73,7 +73,7 @@ export interface HdfsSnapshot {
   readonly dataNodes: readonly DataNode[];
 }
 
-type Readings = MemberReadings<typeof hdfsSettings, HdfsProbes>;
+type Readings = MemberProbeResults<typeof hdfsSettings, HdfsProbes>;
 
 export function buildHdfsSnapshot(members: readonly Readings[]): HdfsSnapshot {
   const daemons = members.map((one) => buildDaemon(one, members));
@@ -296,7 +296,7 @@ export function findStandbyLag(
 }
 
 /** Lists the reasons why a NameNode cannot take over now; empty if it is ready. */
-export function listFailoverReadinessBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Message[] {
+export function listNameNodeTakeoverBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Message[] {
   const { member, memberState, answer, readiness, health } = nameNode;
   const reasons: Message[] = [];
   if (memberState.kind !== "standby") reasons.push(createMessage("hdfs/not-standby", { member }));
@@ -325,7 +325,7 @@ export const dataNodeHeartbeatWarningMs = 10_000;
  * Evidence of a network partition between two NameNode hosts: a DataNode on the host of NameNode `by` has had no
  * response from NameNode `of` for `silentMs`.
  */
-export interface NameNodeContactLoss {
+export interface NameNodeNetworkPartitionEvidence {
   readonly by: string;
   readonly of: string;
   readonly silentMs: number;
@@ -335,7 +335,7 @@ export function findNameNodeContactLoss(
   { dataNodes }: HdfsSnapshot,
   one: NameNode,
   other: NameNode,
-): NameNodeContactLoss | null {
+): NameNodeNetworkPartitionEvidence | null {
   for (const [by, of] of [
     [one, other],
     [other, one],
@@ -349,6 +349,9 @@ export function findNameNodeContactLoss(
 }
 
 /** Returns the member name of a DataNode listed by a NameNode, or null if it is not in the inventory. */
-export function findDataNodeMemberName({ byListedName }: HdfsSnapshot, { name }: NameNodeDataNodeEntry): string | null {
+export function findDataNodeMemberName(
+  { byListedName }: HdfsSnapshot,
+  { name }: ReportedDataNodeStatus,
+): string | null {
   return byListedName.get(name) ?? null;
 }

@@ -4,7 +4,7 @@ import { quoteShellArgs } from "../../ssh/quote";
 import { splitCommaList } from "../shared/hadoop/configuration";
 import type { NameNodeStatus } from "./name-node";
 import type { HdfsMemberConfig } from "./settings";
-import type { Liveness } from "../shared/process-liveness";
+import type { ProcessRunningState } from "../shared/process-liveness";
 
 /**
  * Measures the free bytes on the fullest disk of a NameNode's directories. The probe starts `df`, so it runs only while
@@ -45,7 +45,7 @@ done`;
       if (ids.length === 0) throw new ValueUnavailableError(createMessage("probe/not-told"));
       return ids;
     },
-    isNeeded: ({ liveness }: Readings<{ liveness: Probe<Liveness> }>) =>
+    isNeeded: ({ liveness }: Readings<{ liveness: Probe<ProcessRunningState> }>) =>
       liveness.kind === "value" && liveness.value.kind === "not-running",
   };
 }

@@ -11,7 +11,7 @@ import {
   listInSyncJournalNodes,
   countWritableJournalNodes,
   getDefaultReplication,
-  listFailoverReadinessBlockers,
+  listNameNodeTakeoverBlockers,
   type HdfsSnapshot,
   type NameNode,
 } from "./snapshot";
@@ -53,7 +53,7 @@ export function canTakeOverAutomatically(snapshot: HdfsSnapshot, nameNode: NameN
   return (
     isAutomatic &&
     isControlled &&
-    listFailoverReadinessBlockers(snapshot, nameNode).length === 0 &&
+    listNameNodeTakeoverBlockers(snapshot, nameNode).length === 0 &&
     listUnfenceableNameNodes(snapshot, nameNode).length === 0
   );
 }
@@ -76,7 +76,9 @@ function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const view = getActiveNameNodeStatus(snapshot);
   const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
   const has =
-    view === null || view.blocks.missing + view.blocks.unreported > 0 ? 0 : estimateMinReplicas(snapshot, view);
+    view === null || view.blocks.missing + view.blocks.unreported > 0
+      ? 0
+      : estimateLowestBlockReplicaCount(snapshot, view);
   // Report the fault tolerance as unknown if the active NameNode could not be read. Also do so if Evenkeel's estimate
   // (a block with no live replica) contradicts the NameNode, which reports no missing blocks.
   const isUncertain =
@@ -90,7 +92,7 @@ function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
  * Estimates the replica count of the least replicated readable block. Assumes the default replication factor, although
  * some files may use a lower one.
  */
-export function estimateMinReplicas(snapshot: HdfsSnapshot, view: NameNodeStatus): number {
+export function estimateLowestBlockReplicaCount(snapshot: HdfsSnapshot, view: NameNodeStatus): number {
   const { lastReplica, lowRedundancy, unreported, pending } = view.blocks;
   const replication = getDefaultReplication(snapshot);
   // If any block is under-replicated, assume that it has two replicas. Blocks with only one replica have their own

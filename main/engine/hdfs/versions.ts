@@ -1,7 +1,7 @@
-import type { VersionSupport } from "../shared/versions";
+import type { EngineVersionPolicy } from "../shared/versions";
 import { findDaemon, type HdfsSnapshot } from "./snapshot";
 
-export const hdfsVersions: VersionSupport<HdfsSnapshot> = {
+export const hdfsVersions: EngineVersionPolicy<HdfsSnapshot> = {
   products: { Hadoop: { reads: ["2.7", "3.4"], recovers: ["2.7", "3.4"] } },
   reported: ({ daemons }) =>
     daemons.flatMap(({ member, kind, answer }) =>

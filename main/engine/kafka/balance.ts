@@ -1,8 +1,8 @@
-import type { Balance, BalancePlan, DataMove } from "../../../contract/model/balance";
+import type { ClusterLoadDistribution, BalancePlan, RunningDataTransfer } from "../../../contract/model/balance";
 import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/metric-values";
-import { computeBalance } from "../shared/shares";
+import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../shared/metric-values";
+import { computeDistributionAcrossMembers } from "../shared/shares";
 import { formatPartitionName, type LogDirectory } from "./parsers";
 import { getDataSizeMetric, getPartitionCountMetric, getMessageRateMetric } from "./members";
 import { computeReplicaCopyProgress, listPartitionPlacements, listBrokerCapacities } from "./placement";
@@ -13,7 +13,7 @@ import { planPartitionRebalance } from "./rebalance";
 
 const tolerance = 1.2;
 
-export function assessKafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] {
+export function assessKafkaBalance(snapshot: KafkaSnapshot): readonly ClusterLoadDistribution[] {
   const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   const plans = previewRebalance(snapshot);
   const leaders = (server: KafkaServer): ObservedMetric => getPartitionCountMetric(snapshot, server, "leaders");
@@ -22,8 +22,14 @@ export function assessKafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] 
     brokers.flatMap((server) => listDirectoryShares(server, unit, getAmount));
   const disks = listAllDirectoryShares("bytes", ({ usedBytes }) => usedBytes);
   const balances = [
-    computeBalance("kafka/balance.leaders", "count", brokers, leaders, { tolerance, plan: plans.leaders }),
-    computeBalance("kafka/balance.replicas", "count", brokers, replicas, { tolerance, plan: plans.replicas }),
+    computeDistributionAcrossMembers("kafka/balance.leaders", "count", brokers, leaders, {
+      tolerance,
+      plan: plans.leaders,
+    }),
+    computeDistributionAcrossMembers("kafka/balance.replicas", "count", brokers, replicas, {
+      tolerance,
+      plan: plans.replicas,
+    }),
     assessLoadBalance("kafka/balance.bytes", "bytes", listBrokerShares(brokers, getDataSizeMetric)),
     assessLoadBalance("kafka/balance.messages", "per-second", listBrokerShares(brokers, getMessageRateMetric)),
     ...(disks.length > brokers.length
@@ -51,7 +57,7 @@ export function assessKafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] 
   }));
 }
 
-export function listRunningKafkaReassignments(snapshot: KafkaSnapshot): readonly DataMove[] {
+export function listRunningKafkaReassignments(snapshot: KafkaSnapshot): readonly RunningDataTransfer[] {
   const moving = snapshot.layout?.from.moving;
   if (moving?.kind !== "value" || moving.value.size === 0) return [];
   const { copiedBytes, bytes } = computeReplicaCopyProgress(snapshot, [...moving.value.keys()]);
@@ -66,7 +72,7 @@ export function listRunningKafkaReassignments(snapshot: KafkaSnapshot): readonly
   return [{ id: "reassignment", title, leftBytes: isMeasured ? bytes - copiedBytes : null, pause: null }];
 }
 
-type Shares = Balance["shares"];
+type Shares = ClusterLoadDistribution["shares"];
 
 /**
  * The minimum data size and message rate for reporting an imbalance between brokers. If every broker is below the
@@ -74,17 +80,23 @@ type Shares = Balance["shares"];
  */
 const minLoadForImbalance = { bytes: 2 ** 30, "per-second": 1_000 } satisfies Partial<Record<MetricUnit, number>>;
 
-function assessLoadBalance(measure: string, unit: keyof typeof minLoadForImbalance, shares: Shares): Balance {
+function assessLoadBalance(
+  measure: string,
+  unit: keyof typeof minLoadForImbalance,
+  shares: Shares,
+): ClusterLoadDistribution {
   const matters = shares.some(({ amount }) => (getMetricNumber(amount) ?? 0) >= minLoadForImbalance[unit]);
-  return computeBalance(measure, unit, shares, ({ amount }) => amount, { tolerance: matters ? tolerance : null });
+  return computeDistributionAcrossMembers(measure, unit, shares, ({ amount }) => amount, {
+    tolerance: matters ? tolerance : null,
+  });
 }
 
 /**
  * Shows how replica or leader counts are spread over racks or disks. The result is never flagged as an imbalance,
  * because racks and brokers differ in size and uneven counts are normal.
  */
-const assessCountBalance = (measure: string, shares: Shares): Balance =>
-  computeBalance(measure, "count", shares, ({ amount }) => amount);
+const assessCountBalance = (measure: string, shares: Shares): ClusterLoadDistribution =>
+  computeDistributionAcrossMembers(measure, "count", shares, ({ amount }) => amount);
 
 const countReplicas = ({ sizes }: LogDirectory): number => [...sizes.values()].reduce((sum, { size }) => sum + size, 0);
 
@@ -104,7 +116,7 @@ function listDirectoryShares(
     member: `${member}:${directory.path}`,
     amount: directory.hasFailed
       ? createMissingMetric(createMessage("kafka/directory-unread"), id)
-      : createKnownMetric(getAmount(directory), unit, id),
+      : createMetricWithValue(getAmount(directory), unit, id),
   }));
 }
 
@@ -175,7 +187,7 @@ function buildBalancePlan(
   const evidence = snapshot.layout?.from.directories.evidence.id ?? "";
   const moveSummaries = [...transfers.values()].map(({ from, to, bytes, ...way }) => ({
     ...{ from: getServerName(snapshot, from), to: getServerName(snapshot, to), what, count: way.count },
-    bytes: createKnownMetric(bytes, "bytes", evidence),
+    bytes: createMetricWithValue(bytes, "bytes", evidence),
   }));
   const { action } = rebalancePartitions;
   return {

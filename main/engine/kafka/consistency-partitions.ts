@@ -1,14 +1,14 @@
 import {
-  partitionStates,
-  type PartitionOrBlockStateCounts,
-  type PartitionMap,
+  kafkaPartitionHealthStates,
+  type DataCountsByReplicationState,
+  type KafkaPartitionHealthMap,
 } from "../../../contract/model/consistency";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
+import { createMetricWithValue, createMissingMetric } from "../shared/metric-values";
 import type { PartitionWithIsrStatus } from "./partitions";
 import { getServerName, type KafkaSnapshot } from "./snapshot";
 
-type PartitionHealthState = (typeof partitionStates)[number];
+type PartitionHealthState = (typeof kafkaPartitionHealthStates)[number];
 
 /**
  * The partition map (the UI's overview of all partitions) includes details for at most this many partitions, because it
@@ -40,33 +40,35 @@ const levelByState = {
 
 /** Returns the state of every partition, as counts and as a map by topic. */
 export function summarizePartitionHealth(snapshot: KafkaSnapshot): {
-  readonly states: PartitionOrBlockStateCounts[];
-  readonly partitions?: PartitionMap;
+  readonly states: DataCountsByReplicationState[];
+  readonly partitions?: KafkaPartitionHealthMap;
 } {
   const { layout, partitions, gone } = snapshot;
   const all = partitions.map((partition) => ({ partition, state: classifyPartition(partition, gone) }));
   const evidence = layout?.from.layout.evidence.id ?? null;
-  const counts = partitionStates.map((state) => ({
+  const counts = kafkaPartitionHealthStates.map((state) => ({
     state,
     level: levelByState[state],
     count:
       evidence === null
         ? createMissingMetric(createMessage("kafka/partitions-untold"), null)
-        : createKnownMetric(all.filter((one) => one.state === state).length, "count", evidence),
+        : createMetricWithValue(all.filter((one) => one.state === state).length, "count", evidence),
   }));
-  const states: PartitionOrBlockStateCounts[] = [{ of: "partitions", counts }];
+  const states: DataCountsByReplicationState[] = [{ of: "partitions", counts }];
   if (evidence === null) return { states };
 
   const topics = new Map<string, (number | undefined)[]>();
   for (const { partition, state } of all) {
     const own = topics.get(partition.topic) ?? [];
-    own[partition.index] = partitionStates.indexOf(state);
+    own[partition.index] = kafkaPartitionHealthStates.indexOf(state);
     topics.set(partition.topic, own);
   }
   const names = new Map<number, string>();
   const name = (id: number): string => names.get(id) ?? (names.set(id, getServerName(snapshot, id)).get(id) as string);
   const detailed = (all.length <= maxDetails ? all : all.filter(({ state }) => state !== "in-sync"))
-    .toSorted((one, other) => partitionStates.indexOf(one.state) - partitionStates.indexOf(other.state))
+    .toSorted(
+      (one, other) => kafkaPartitionHealthStates.indexOf(one.state) - kafkaPartitionHealthStates.indexOf(other.state),
+    )
     .slice(0, maxDetails);
   return {
     states,

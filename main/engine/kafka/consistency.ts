@@ -1,9 +1,9 @@
-import type { Consistency, DetailTableData } from "../../../contract/model/consistency";
+import type { ClusterConsistencyReport, ConsistencyDetailsTable } from "../../../contract/model/consistency";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import { buildDetailTable } from "../shared/detail-table";
 import { extractMetric, markNotApplicable } from "../shared/metric-values";
-import { compareMemberValues } from "../shared/member-agreement";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
 import {
   estimateConsumerLagMs,
   computeConsumerGroupProgress,
@@ -26,14 +26,14 @@ const maxListedPartitions = 200;
 const maxListedGroups = 200;
 const maxListedTransactions = 200;
 
-export function assessKafkaConsistency(snapshot: KafkaSnapshot): Consistency {
+export function assessKafkaConsistency(snapshot: KafkaSnapshot): ClusterConsistencyReport {
   const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   return {
     witnesses: [
       ...compareLeaderViews(snapshot),
       // Compare the broker list that each broker reports, because a broker that is cut off from the controllers keeps
       // serving stale metadata.
-      compareMemberValues("kafka/claim.brokers", brokers, ({ layout }) =>
+      checkMembersAgreeOnValue("kafka/claim.brokers", brokers, ({ layout }) =>
         extractMetric(layout, "text", (reportedLayout) =>
           reportedLayout.brokers.map(({ id }) => getServerName(snapshot, id)).join(", "),
         ),
@@ -50,12 +50,12 @@ export function assessKafkaConsistency(snapshot: KafkaSnapshot): Consistency {
   };
 }
 
-function compareLeaderViews(snapshot: KafkaSnapshot): Consistency["witnesses"] {
+function compareLeaderViews(snapshot: KafkaSnapshot): ClusterConsistencyReport["witnesses"] {
   const getLeaderName = ({ leader }: { readonly leader: number | null }) =>
     leader === null || leader < 0 ? createMessage("kafka/follows-nobody") : getServerName(snapshot, leader);
   if (usesZooKeeper(snapshot))
     return [
-      compareMemberValues("kafka/claim.leader", snapshot.servers, ({ served }) =>
+      checkMembersAgreeOnValue("kafka/claim.leader", snapshot.servers, ({ served }) =>
         extractMetric(served, "text", getLeaderName),
       ),
     ];
@@ -68,8 +68,8 @@ function compareLeaderViews(snapshot: KafkaSnapshot): Consistency["witnesses"] {
         snapshot.gone.has(one.nodeId) ? () => createMessage("kafka/view-of-the-past") : pick,
       );
   return [
-    compareMemberValues("kafka/claim.leader", controllers, createViewGetter("text", getLeaderName)),
-    compareMemberValues(
+    checkMembersAgreeOnValue("kafka/claim.leader", controllers, createViewGetter("text", getLeaderName)),
+    checkMembersAgreeOnValue(
       "kafka/claim.epoch",
       controllers,
       createViewGetter("count", ({ epoch }) => epoch),
@@ -78,7 +78,7 @@ function compareLeaderViews(snapshot: KafkaSnapshot): Consistency["witnesses"] {
 }
 
 /** Builds the table of partitions that are under-replicated or have no leader. */
-function buildPartitionTable(snapshot: KafkaSnapshot): DetailTableData {
+function buildPartitionTable(snapshot: KafkaSnapshot): ConsistencyDetailsTable {
   const from = snapshot.layout?.from.layout.evidence.id ?? "";
   const unhealthy = snapshot.partitions.filter(({ lacking, leader }) => lacking.length > 0 || leader < 0);
   const names = (ids: readonly number[]): string => ids.map((id) => getServerName(snapshot, id)).join(", ");
@@ -114,7 +114,7 @@ function isReportedByAllBrokers(
 }
 
 /** Builds the consumer group table, like `kafka-consumer-groups --describe` but summed over each group's partitions. */
-function buildGroupTable(snapshot: KafkaSnapshot): DetailTableData {
+function buildGroupTable(snapshot: KafkaSnapshot): ConsistencyDetailsTable {
   const { groups, servers } = snapshot;
   const brokers = servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   return buildDetailTable({
@@ -159,7 +159,7 @@ function createProgressGetter(
 }
 
 /** Builds the table of open transactions that block `read_committed` consumers. */
-function buildTransactionTable(snapshot: KafkaSnapshot): DetailTableData {
+function buildTransactionTable(snapshot: KafkaSnapshot): ConsistencyDetailsTable {
   const { transactions, servers } = snapshot;
   const brokers = servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   // List only long-running transactions, because a busy cluster always has some that have just started.
@@ -195,7 +195,7 @@ function buildTransactionTable(snapshot: KafkaSnapshot): DetailTableData {
 }
 
 /** Builds the table of each broker's log directories, including the number of replicas lost in failed directories. */
-function buildDirectoryTable(snapshot: KafkaSnapshot): DetailTableData {
+function buildDirectoryTable(snapshot: KafkaSnapshot): ConsistencyDetailsTable {
   const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
   const all = brokers.flatMap((server) =>
     (server.directories.kind === "value" ? server.directories.value : []).map((directory) => ({ server, directory })),

@@ -1,14 +1,14 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { parseJsonObject } from "../../probe/parse/json";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProcess } from "../api/discovery";
-import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
-import { toProcessFilePath } from "../shared/control/host-access";
+import { buildPropertyAllowlistCommand, parseFilteredProperties } from "../shared/config-files/properties";
+import { resolveProcessPathOnHost } from "../shared/control/host-access";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { findSystemProperty, mapServerAddressToHost, mapServerPathsToHost } from "../shared/java-process";
 import { toLocalConnectAddress, isLoopback } from "../shared/loopback";
-import { readAsOwner } from "../shared/read-as-owner";
-import { serializeControl } from "../shared/service-control";
+import { runReadAsProcessOwner } from "../shared/read-as-owner";
+import { serializeServiceControl } from "../shared/service-control";
 import { getInitialTlsSettings } from "../shared/tls";
 import { findKafkaServiceControl, findStartScript, kafkaMainClass } from "./launch";
 import { buildKafkaRequest, type KafkaMemberConfig } from "./settings";
@@ -38,14 +38,14 @@ const requiredSettings = [
   "zookeeper.ssl.client.enable",
 ];
 
-const readConfigScript = `if [ -r "$1" ]; then ${buildPropertiesFilter("line", requiredSettings)} <"$1"; else echo closed; fi
+const readConfigScript = `if [ -r "$1" ]; then ${buildPropertyAllowlistCommand("line", requiredSettings)} <"$1"; else echo closed; fi
 [ ! -x "$2" ] || echo startable`;
 /**
  * Reads the cluster and node IDs from meta.properties. Every directory is tried, because a failed directory has no
  * readable file.
  */
 const storageScript = `for directory; do
-  [ ! -r "$directory/meta.properties" ] || ${buildPropertiesFilter("meta", ["cluster.id", "node.id", "broker.id"])} <"$directory/meta.properties"
+  [ ! -r "$directory/meta.properties" ] || ${buildPropertyAllowlistCommand("meta", ["cluster.id", "node.id", "broker.id"])} <"$directory/meta.properties"
 done; exit 0`;
 
 export interface DiscoveredKafkaConfig {
@@ -132,16 +132,16 @@ export const kafkaDiscovery: EngineDiscovery = {
 };
 
 async function discoverProcess(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   process: HostProcess,
 ): Promise<HostDiscoveryResult> {
   const given = process.argv[process.argv.indexOf(kafkaMainClass) + 1] ?? "";
   const read = (script: string, paths: readonly string[], isComplete: (output: string) => boolean) =>
-    readAsOwner(
+    runReadAsProcessOwner(
       access,
       process,
-      ["/bin/sh", "-c", script, "sh", ...paths.map((path) => toProcessFilePath(process, path))],
+      ["/bin/sh", "-c", script, "sh", ...paths.map((path) => resolveProcessPathOnHost(process, path))],
       isComplete,
     );
   const { node } = access;
@@ -161,7 +161,7 @@ async function discoverProcess(
   const storage = await read(storageScript, directories, (output) => output !== "");
   const configured = parseDiscoveredConfig(file.text + storage.text, process.argv);
   const control = findKafkaServiceControl(process, /^startable$/m.test(file.text) ? startScript : null);
-  const settings = { ...buildSettings(ask, process, configured, given), control: serializeControl(control) };
+  const settings = { ...buildSettings(ask, process, configured, given), control: serializeServiceControl(control) };
   const problems: Message[] = [...storage.problems];
   const fetchBrokerHosts = async (): Promise<readonly string[]> => {
     try {

@@ -1,5 +1,5 @@
 import type { TopologyLayout, ReplicationLink } from "../../../contract/model/topology";
-import { createKnownMetric } from "../shared/metric-values";
+import { createMetricWithValue } from "../shared/metric-values";
 import { kafkaQuorumModel, listQuorumEvidence } from "./quorum";
 import { listControllers, type KafkaSnapshot } from "./snapshot";
 
@@ -34,7 +34,7 @@ function buildQuorumLinks(snapshot: KafkaSnapshot): ReplicationLink[] {
         from: leader.member,
         to: member,
         state: memberState.kind === "stopped" ? "cut" : close.has(member) ? "flows" : "unknown",
-        lag: behindMs === null ? null : createKnownMetric(behindMs, "duration", evidence),
+        lag: behindMs === null ? null : createMetricWithValue(behindMs, "duration", evidence),
       };
     });
 }

@@ -53,7 +53,7 @@ function findBrokersWithUnknownImpact(partitions: readonly PartitionWithIsrStatu
 }
 
 /** The partitions that are affected when one broker stops. */
-export interface AffectedPartitions<P> {
+export interface PartitionsAffectedByBrokerStop<P> {
   /** The partitions that would have no in-sync replica left to become leader. */
   readonly offline: readonly P[];
   /** The partitions that accept `acks=all` writes but would start rejecting them. */
@@ -72,7 +72,7 @@ export function computeAffectedPartitionsPerBroker<
   partitions: readonly P[],
   inService: ReadonlySet<number>,
   alsoDown: ReadonlySet<number>,
-): ReadonlyMap<number, AffectedPartitions<P>> {
+): ReadonlyMap<number, PartitionsAffectedByBrokerStop<P>> {
   const lost = new Map(
     [...inService].map((id) => [id, { offline: [] as P[], readOnly: [] as P[], withoutCopy: [] as P[] }]),
   );
@@ -99,7 +99,7 @@ function countRemaining(ids: readonly number[], gone: number, alsoDown: Readonly
 
 function assessBrokerLoss(
   { member, memberState }: KafkaServer,
-  lost: AffectedPartitions<PartitionWithIsrStatus> | undefined,
+  lost: PartitionsAffectedByBrokerStop<PartitionWithIsrStatus> | undefined,
   isUnsure: boolean,
   describeImpact: ImpactDescriber,
 ): readonly FailureImpact[] {

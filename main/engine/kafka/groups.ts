@@ -1,6 +1,6 @@
 import type { EvidenceId } from "../../../contract/model/metric";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberProbeResults } from "../api/member";
 import type { ConsumerGroupListing, PartitionOffsets } from "./group-parsers";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
@@ -52,7 +52,7 @@ export interface ConsumerPartitionProgress {
 /** Kafka's state name for a group without members. */
 const emptyGroupState = "Empty";
 
-type Member = MemberReadings<typeof kafkaSettings, KafkaProbes>;
+type Member = MemberProbeResults<typeof kafkaSettings, KafkaProbes>;
 type ServerReadings = Member["readings"];
 
 const getValue = <T>(reading: Reading<T> | undefined): T | null => (reading?.kind === "value" ? reading.value : null);

@@ -2,7 +2,11 @@ import type { FindingCode, FindingSubject } from "../../../contract/model/health
 import { createMessage } from "../../../contract/i18n/message";
 import type { DetectedProblem, HealthRule } from "../api/rules";
 import { listMembersInUnknownState } from "../shared/member-process";
-import { createMemberRuleFactory, createFailedReadingRule, createMinorityValueRule } from "../shared/member-rule";
+import {
+  createMemberHealthRuleFactory,
+  createProbeFailureRule,
+  createDiffersFromMajorityRule,
+} from "../shared/member-rule";
 import { formatPartitionName } from "./parsers";
 import { listFailedLogDirectories } from "./directories";
 import { consumerGroupRules } from "./health/groups";
@@ -20,7 +24,7 @@ import {
   type KafkaServer,
 } from "./snapshot";
 import { findLeftoverThrottle } from "./throttle";
-import { formatTruncatedList, summarizePartitions } from "./name-lists";
+import { formatTruncatedList, summarizePartitionCountAndNames } from "./name-lists";
 
 type Rule = HealthRule<KafkaSnapshot>;
 
@@ -33,7 +37,7 @@ const maxNonPreferredShare = 0.1;
 const diskDegradedShare = 0.95;
 const openFilesWatchShare = 0.8;
 const joinServerNames = (servers: readonly KafkaServer[]): string => servers.map(({ member }) => member).join(", ");
-const defineServerRule = createMemberRuleFactory<
+const defineServerRule = createMemberHealthRuleFactory<
   "served" | "liveness" | "directories" | "usage",
   KafkaServer,
   KafkaSnapshot
@@ -57,7 +61,11 @@ function definePartitionRule(
       const found = selectPartitions(snapshot);
       if (found.length === 0 || snapshot.layout === null) return [];
       return [
-        { subject: cluster, facts: summarizePartitions(found), evidence: [snapshot.layout.from.layout.evidence.id] },
+        {
+          subject: cluster,
+          facts: summarizePartitionCountAndNames(found),
+          evidence: [snapshot.layout.from.layout.evidence.id],
+        },
       ];
     },
   };
@@ -93,7 +101,7 @@ export const kafkaHealthRules: readonly Rule[] = [
         : [{ ...seen, cannotTell: createMessage("kafka/controllers-unread", { members: unread.join(", ") }) }];
     },
   },
-  createMinorityValueRule("kafka/OfAnotherCluster", "critical", ({ servers }) =>
+  createDiffersFromMajorityRule("kafka/OfAnotherCluster", "critical", ({ servers }) =>
     servers.flatMap(({ member, served }) =>
       served.kind === "value" ? [{ member, says: served.value.clusterId, evidence: served.evidence.id }] : [],
     ),
@@ -146,7 +154,7 @@ export const kafkaHealthRules: readonly Rule[] = [
     // LogDirectoryFailed rule reports.
     if (memberState.kind === "broker" || memberState.kind === "combined") return null;
     const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
-    return own.length === 0 ? null : { facts: summarizePartitions(own) };
+    return own.length === 0 ? null : { facts: summarizePartitionCountAndNames(own) };
   }),
   definePartitionRule("kafka/PartitionsShareRack", "watch", ({ racks, layout }) => {
     const moving = layout?.from.moving;
@@ -177,7 +185,7 @@ export const kafkaHealthRules: readonly Rule[] = [
         cannotTell: "reason" in memberState ? memberState.reason : createMessage("kafka/partitions-untold"),
       })),
   },
-  createFailedReadingRule("kafka/ServerPartlyRead", ({ servers }) =>
+  createProbeFailureRule("kafka/ServerPartlyRead", ({ servers }) =>
     servers
       .filter(({ memberState }) => ["broker", "combined", "fenced"].includes(memberState.kind))
       .map(({ member, memberConfig, layout, directories, configs, moving, groupReadings, openWrites }) => ({

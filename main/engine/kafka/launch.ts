@@ -1,5 +1,5 @@
 import type { HostProcess } from "../api/discovery";
-import { createStartScriptControl } from "../shared/control/launch";
+import { createScriptBasedServiceControl } from "../shared/control/launch";
 import { findSystemProperty, listClassPath, resolveProcessPath } from "../shared/java-process";
 import type { ServiceControl } from "../shared/service-control";
 
@@ -33,7 +33,7 @@ export function findKafkaServiceControl(process: HostProcess, script: string | n
   const [file, ...overrides] = process.argv.slice(process.argv.indexOf(kafkaMainClass) + 1);
   const logs = findSystemProperty(process, "kafka.logs.dir");
   if (script === null || file === undefined || logs === undefined) return process.service;
-  return createStartScriptControl(process, {
+  return createScriptBasedServiceControl(process, {
     start: [script, "-daemon", file, ...overrides],
     environment: restoreEnvironment,
     files: [file],

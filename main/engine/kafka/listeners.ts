@@ -1,7 +1,7 @@
 import { isLoopback } from "../shared/loopback";
 import { parseKafkaResponse, throwOnErrorCode } from "./parsers";
 
-export const listenerSettings = ["listeners", "advertised.listeners"];
+export const listenerConfigKeys = ["listeners", "advertised.listeners"];
 
 /**
  * Returns the listeners that accept remote connections but advertise a loopback address, from the broker's

@@ -3,7 +3,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
 import {
   extractMetric,
-  createKnownMetric,
+  createMetricWithValue,
   createMissingMetric,
   createNotApplicableMetric,
   markNotApplicable,
@@ -48,25 +48,25 @@ function getRoleMetric(
   switch (memberState.kind) {
     case "broker": {
       const controls = quorum === null && layout?.from.memberConfig === memberConfig;
-      return createKnownMetric(`kafka/role.${controls ? "combined-leader" : "broker"}`, "text", served.evidence.id);
+      return createMetricWithValue(`kafka/role.${controls ? "combined-leader" : "broker"}`, "text", served.evidence.id);
     }
     case "fenced":
-      return createKnownMetric("kafka/role.fenced", "text", served.evidence.id);
+      return createMetricWithValue("kafka/role.fenced", "text", served.evidence.id);
     case "controller":
-      return createKnownMetric(
+      return createMetricWithValue(
         `kafka/role.${quorum?.leader === nodeId ? "leader" : "controller"}`,
         "text",
         served.evidence.id,
       );
     case "combined":
-      return createKnownMetric(
+      return createMetricWithValue(
         `kafka/role.${quorum?.leader === nodeId ? "combined-leader" : "combined"}`,
         "text",
         served.evidence.id,
       );
     case "stopped":
     case "hung":
-      return createKnownMetric(`kafka/role.${memberState.kind}`, "text", liveness.evidence.id);
+      return createMetricWithValue(`kafka/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
@@ -83,7 +83,7 @@ export function getPartitionCountMetric(
   const { id } = served.evidence;
   if (!memberConfig.settings.isBroker) return { state: "none", reason: createMessage("kafka/no-broker"), evidence: id };
   if (snapshot.layout === null) return createMissingMetric(createMessage("kafka/partitions-untold"), id);
-  return createKnownMetric(
+  return createMetricWithValue(
     getPartitionCounts(snapshot, nodeId)[what],
     "count",
     snapshot.layout.from.layout.evidence.id,

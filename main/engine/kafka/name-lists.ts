@@ -7,7 +7,7 @@ export const formatTruncatedList = (names: readonly string[]): string =>
   `${names.slice(0, maxListedNames).join(", ")}${names.length > maxListedNames ? ", …" : ""}`;
 
 /** Returns the number of partitions and the names of the first few. */
-export function summarizePartitions(found: readonly Pick<Partition, "topic" | "index">[]): {
+export function summarizePartitionCountAndNames(found: readonly Pick<Partition, "topic" | "index">[]): {
   readonly count: number;
   readonly partitions: string;
 } {

@@ -1,5 +1,5 @@
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberProbeResults } from "../api/member";
 import { formatPartitionName, type Partition } from "./parsers";
 import type { PartitionOffsets } from "./group-parsers";
 import type { KafkaProbes } from "./probes";
@@ -18,7 +18,7 @@ export interface OfflinePartition extends Partition {
   readonly knownEnd: number;
 }
 
-type Member = MemberReadings<typeof kafkaSettings, KafkaProbes>;
+type Member = MemberProbeResults<typeof kafkaSettings, KafkaProbes>;
 
 const collectValues = <T>(readings: readonly (Reading<T> | undefined)[]): readonly T[] =>
   readings.flatMap((one) => (one?.kind === "value" ? [one.value] : []));

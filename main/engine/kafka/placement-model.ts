@@ -28,7 +28,7 @@ export const maxPartitionMovesPerRun = 500;
 /** Brokers count as balanced if their replica or leader counts differ by less than this fraction of the mean. */
 const imbalanceTolerance = 0.1;
 
-export const computeAllowedCountImbalance = (counts: readonly number[]): number =>
+export const computeAllowedPartitionCountSkew = (counts: readonly number[]): number =>
   Math.max(1, (imbalanceTolerance * counts.reduce((sum, count) => sum + count, 0)) / counts.length);
 
 const replaceReplica = (replicas: readonly number[], source: number, destination: number): readonly number[] =>
@@ -207,7 +207,7 @@ export class ReplicaPlacementModel {
    */
   private even(countOf: (id: number) => number, give: (source: number, destination: number) => boolean): void {
     const ids = this.places.map(({ id }) => id);
-    const most = computeAllowedCountImbalance(ids.map(countOf));
+    const most = computeAllowedPartitionCountSkew(ids.map(countOf));
     const exhausted = new Set<number>();
     while (this.movedCount() < maxPartitionMovesPerRun) {
       const ranked = ids.toSorted((one, other) => countOf(one) - countOf(other) || one - other);

@@ -79,7 +79,7 @@ function computeRanges(
  * comparison with Evenkeel's plan. Kafka's tool ignores where partitions are now and reassigns all of them, starting
  * from a random broker.
  */
-export function describeReassignToolCost(
+export function describeKafkaReassignToolEstimate(
   partitions: readonly PartitionPlacement[],
   brokers: readonly number[],
 ): Message {

@@ -2,15 +2,15 @@ import { createMessage, type MessageCode } from "../../../contract/i18n/message"
 import {
   ValueUnavailableError,
   type KafkaCall,
-  type KafkaItemSelector,
+  type KafkaResourceSelector,
   type Probe,
   type Readings,
 } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
-import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { listenerSettings, parseMisadvertisedListeners } from "./listeners";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
+import { listenerConfigKeys, parseMisadvertisedListeners } from "./listeners";
 import { buildKafkaRequest, buildControllerRequest, getLogDirectoryPaths, type KafkaMemberConfig } from "./settings";
 import {
   type KafkaClusterMetadata,
@@ -56,10 +56,10 @@ import {
   parseIdleProducers,
   parsePartitionTransactions,
   parseCoordinatorTransactions,
-  type PartitionTransaction,
-  type CoordinatorTransaction,
+  type TransactionSeenByPartitionLeader,
+  type TransactionSeenByCoordinator,
 } from "./transaction-parsers";
-import { createUsageProbe, type ProcessUsage } from "./usage";
+import { createProcessResourceUsageProbe, type ProcessResourceUsage } from "./usage";
 import { parseVersions, type ServerVersions } from "./versions";
 import { createZooKeeperProbes, findZooKeeperOutage, listZooKeeperServerStatuses } from "./zookeeper";
 
@@ -91,8 +91,8 @@ export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly assigned: Probe<ConsumerGroupAssignments>;
   readonly assignedByBroker: Probe<ConsumerGroupAssignments>;
   /** The open transactions that block `read_committed` consumers, as reported by the partition leaders. */
-  readonly openWrites: Probe<readonly PartitionTransaction[]>;
-  readonly transactions: Probe<readonly CoordinatorTransaction[]>;
+  readonly openWrites: Probe<readonly TransactionSeenByPartitionLeader[]>;
+  readonly transactions: Probe<readonly TransactionSeenByCoordinator[]>;
   readonly idleProducers: Probe<ReadonlyMap<number, string>>;
   readonly eligible: Probe<EligibleLeaders>;
   /** The end offsets of this broker's replicas of leaderless partitions. */
@@ -100,10 +100,10 @@ export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   /** The high watermarks that a stopped broker left in its checkpoint files. */
   readonly checkpoint: Probe<PartitionOffsets>;
   readonly versions: Probe<ServerVersions>;
-  readonly usage: Probe<ProcessUsage>;
+  readonly usage: Probe<ProcessResourceUsage>;
   readonly onDisk: Probe<readonly LogDirectoryDiskState[]>;
   readonly ownView: Probe<LocalQuorumState>;
-  readonly liveness: Probe<Liveness>;
+  readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
   readonly keeper: Probe<ServiceManagerState>;
 }
@@ -192,7 +192,7 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
     configs: createConfigsProbe(memberConfig),
     misadvertised: {
       ...createBrokerProbeFactory(memberConfig, settingsIntervalMs)(
-        buildBrokerConfigRequest(nodeId, listenerSettings),
+        buildBrokerConfigRequest(nodeId, listenerConfigKeys),
         parseMisadvertisedListeners,
       ),
       asked: "in-cycles",
@@ -222,7 +222,7 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
       ? { ...createDiskInspectionProbe(memberConfig), isNeeded: hasFailedDirectory }
       : createInapplicableProbe("kafka/no-broker"),
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
-    usage: createUsageProbe(process),
+    usage: createProcessResourceUsageProbe(process),
     activity: createActivityProbe(process, port),
     keeper: createServiceManagerProbe(control),
   };
@@ -248,8 +248,11 @@ function createConfigsProbe(memberConfig: KafkaMemberConfig): Probe<TopicConfigs
 function createClientProbes(memberConfig: KafkaMemberConfig) {
   const { nodeId } = memberConfig.settings;
   const createSlowProbe = createBrokerProbeFactory(memberConfig, groupsIntervalMs);
-  const ofEvery = <T>(request: KafkaCall["request"], list: KafkaItemSelector, parse: (text: string) => T): Probe<T> =>
-    createSlowProbe({ request, body: {}, ofEvery: list }, parse);
+  const ofEvery = <T>(
+    request: KafkaCall["request"],
+    list: KafkaResourceSelector,
+    parse: (text: string) => T,
+  ): Probe<T> => createSlowProbe({ request, body: {}, ofEvery: list }, parse);
   return {
     groups: createSlowProbe({ request: "ListGroups", body: {} }, parseConsumerGroups),
     committed: ofEvery("OffsetFetch", { group: "all" }, parseCommittedOffsets),

@@ -1,6 +1,6 @@
 import type { EvidenceId } from "../../../contract/model/metric";
 import { listMembersInUnknownState } from "../shared/member-process";
-import type { QuorumModel } from "../shared/voting";
+import type { QuorumStateAccessors } from "../shared/voting";
 import { listControllers, getServerName, normalMetadataLagMs, type KafkaSnapshot } from "./snapshot";
 
 /**
@@ -32,7 +32,7 @@ export function listPossibleActiveControllers(snapshot: KafkaSnapshot): readonly
 const maxVoterLagMs = 10_000;
 
 /** Adapts the KRaft controller quorum to the shared rules and conditions for majority-based clusters. */
-export const kafkaQuorumModel: QuorumModel<KafkaSnapshot> = {
+export const kafkaQuorumModel: QuorumStateAccessors<KafkaSnapshot> = {
   voters: (now) => now.quorum?.voters.length ?? 0,
   quorum: ({ quorum }) => (quorum === null ? null : Math.floor(quorum.voters.length / 2) + 1),
   inSync: (now) =>

@@ -1,4 +1,4 @@
-import { computeHostTolerance } from "../shared/quorum";
+import { computeTolerableHostFailures } from "../shared/quorum";
 import type { KafkaClusterMetadata } from "./parsers";
 import { listLiveInSyncReplicas, type PartitionWithIsrStatus } from "./partitions";
 
@@ -39,7 +39,9 @@ export function computeRackDistribution(
     else if (leader < 0) tolerates = -1;
     else {
       const own: number =
-        used === replicas.length ? inSync.length - least : computeHostTolerance(inSync.map(getRack), least).tolerates;
+        used === replicas.length
+          ? inSync.length - least
+          : computeTolerableHostFailures(inSync.map(getRack), least).tolerates;
       tolerates = Math.max(-1, Math.min(tolerates, own));
     }
   }

@@ -1,7 +1,7 @@
 import type { Partition } from "./parsers";
 import {
   ReplicaPlacementModel,
-  computeAllowedCountImbalance,
+  computeAllowedPartitionCountSkew,
   maxPartitionMovesPerRun,
   type PartitionMove,
   type BrokerCapacity,
@@ -30,7 +30,7 @@ export function isPartitionDistributionUneven(
     });
   return [held, led].some((counts) => {
     const all = places.map(({ id }) => counts.get(id) ?? 0);
-    return Math.max(...all) - Math.min(...all) > computeAllowedCountImbalance(all);
+    return Math.max(...all) - Math.min(...all) > computeAllowedPartitionCountSkew(all);
   });
 }
 
@@ -103,7 +103,7 @@ export function planBrokerDemotion(partitions: readonly Partition[], broker: num
 const roundToPowerOfTwo = (bytes: number): number => (bytes < 1 ? 0 : 2 ** Math.round(Math.log2(bytes)));
 
 /** Plans moving a few large partitions from a broker with more than its share of data to brokers that hold less. */
-export function planBrokerOffload(
+export function planMovesOffOverloadedBroker(
   partitions: readonly PartitionPlacement[],
   places: readonly BrokerCapacity[],
   broker: number,

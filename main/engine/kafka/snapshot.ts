@@ -1,12 +1,12 @@
 import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberProbeResults } from "../api/member";
 import type { ServiceManagerState } from "../shared/service-manager";
 import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
-import { isCrashLooping, type Liveness } from "../shared/process-liveness";
+import { isCrashLooping, type ProcessRunningState } from "../shared/process-liveness";
 import { findMajorityValue, findMostReportedValue } from "../shared/majority";
-import { compareVersion } from "../shared/versions";
+import { compareVersionToBound } from "../shared/versions";
 import { countWrittenMessages, type PartitionOffsets, type CommittedOffsets } from "./group-parsers";
 import { listConsumerGroups, type ConsumerGroup } from "./groups";
 import { isSamePartition, formatPartitionName } from "./parsers";
@@ -32,9 +32,9 @@ import type {
 import { computeRackDistribution, type RackDistribution } from "./racks";
 import type { KafkaMemberConfig, kafkaSettings } from "./settings";
 import { formatTruncatedList } from "./name-lists";
-import type { PartitionTransaction } from "./transaction-parsers";
+import type { TransactionSeenByPartitionLeader } from "./transaction-parsers";
 import { listOpenTransactions, type OpenTransaction } from "./transactions";
-import { computeRatePerSecond, computeDiskReadDelta, type ProcessUsage } from "./usage";
+import { computeRatePerSecond, computeDiskReadDelta, type ProcessResourceUsage } from "./usage";
 import type { ServerVersions } from "./versions";
 import { findZooKeeperOutage, listZooKeeperServerStatuses, type ZooKeeperServerStatus } from "./zookeeper";
 
@@ -70,18 +70,18 @@ export interface KafkaServer {
   readonly directories: Reading<readonly LogDirectory[]>;
   readonly onDisk: Reading<readonly LogDirectoryDiskState[]>;
   readonly groupReadings: readonly Reading<unknown>[];
-  readonly openWrites: Reading<readonly PartitionTransaction[]>;
+  readonly openWrites: Reading<readonly TransactionSeenByPartitionLeader[]>;
   readonly transactionReadings: readonly Reading<unknown>[];
   readonly ends: Reading<PartitionOffsets>;
   /**
    * The rate of messages written to the partitions that this broker leads. Null until the broker has been polled twice.
    */
   readonly messagesPerSecond: number | null;
-  readonly usage: Reading<ProcessUsage>;
+  readonly usage: Reading<ProcessResourceUsage>;
   readonly diskReadBytesPerSecond: number | null;
   readonly versions: Reading<ServerVersions>;
   readonly ownView: Reading<LocalQuorumState>;
-  readonly liveness: Reading<Liveness>;
+  readonly liveness: Reading<ProcessRunningState>;
   readonly keeper: Reading<ServiceManagerState>;
   readonly keepsRestarting: boolean;
 }
@@ -111,7 +111,7 @@ export interface KafkaSnapshot {
   readonly transactions: readonly OpenTransaction[];
 }
 
-type ServerReadings = MemberReadings<typeof kafkaSettings, KafkaProbes>;
+type ServerReadings = MemberProbeResults<typeof kafkaSettings, KafkaProbes>;
 
 export function buildKafkaSnapshot(members: readonly ServerReadings[]): KafkaSnapshot {
   const quorum = findLatestQuorum(members);
@@ -253,7 +253,7 @@ function evaluatePartitions(
   { partitions }: KafkaClusterMetadata,
   { moving, configs, versions }: KafkaServer,
 ): readonly PartitionWithIsrStatus[] {
-  const isCapped = versions.kind !== "value" || compareVersion(versions.value.release, "3.7") !== -1;
+  const isCapped = versions.kind !== "value" || compareVersionToBound(versions.value.release, "3.7") !== -1;
   const adding = moving.kind === "value" ? moving.value : new Map<string, readonly number[]>();
   const least = configs.kind === "value" ? configs.value.leastInSync : new Map<string, number>();
   return partitions.map((partition) => {

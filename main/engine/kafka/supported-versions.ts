@@ -1,8 +1,8 @@
-import type { VersionSupport } from "../shared/versions";
+import type { EngineVersionPolicy } from "../shared/versions";
 import type { KafkaSnapshot } from "./snapshot";
 
 /** Kafka 2.4 is the minimum, because it introduced the requests for listing reassignments and electing leaders. */
-export const kafkaVersions: VersionSupport<KafkaSnapshot> = {
+export const kafkaVersions: EngineVersionPolicy<KafkaSnapshot> = {
   products: { Kafka: { reads: ["2.4", "4.4"], recovers: ["2.4", "4.4"] } },
   reported: ({ servers }) =>
     servers.flatMap(({ member, versions }) =>

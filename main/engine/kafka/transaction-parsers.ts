@@ -10,7 +10,7 @@ import {
  * An open transaction as seen by one partition's leader. The leader does not learn the outcome until a commit or abort
  * marker is written to the partition.
  */
-export interface PartitionTransaction {
+export interface TransactionSeenByPartitionLeader {
   readonly topic: string;
   readonly index: number;
   readonly producerId: number;
@@ -26,7 +26,7 @@ export interface PartitionTransaction {
  * Parses the open transactions in each partition from a `DescribeProducers` response:
  * `{"topics":[{"name":"payments","partitions":[{"errorCode":0,"activeProducers":[{"producerId":7,"currentTxnStartOffset":42,…}]}]}]}`
  */
-export function parsePartitionTransactions(text: string): readonly PartitionTransaction[] {
+export function parsePartitionTransactions(text: string): readonly TransactionSeenByPartitionLeader[] {
   return parseKafkaResponse("the open transactions of the partitions", text)
     .objects("topics")
     .flatMap((topic) =>
@@ -51,7 +51,7 @@ export function parsePartitionTransactions(text: string): readonly PartitionTran
 }
 
 /** A transaction as reported by its coordinator. */
-export interface CoordinatorTransaction {
+export interface TransactionSeenByCoordinator {
   readonly name: string;
   readonly producerId: number;
   /** The partitions in the transaction, as `topic-index`. */
@@ -65,7 +65,7 @@ const unknownTransactionErrorCode = 105;
  * Parses each transaction's ID, producer and partitions from a `DescribeTransactions` response:
  * `{"transactionStates":[{"errorCode":0,"transactionalId":"billing-1","producerId":7,"topics":[{"topic":"payments","partitions":[1]}]}]}`
  */
-export function parseCoordinatorTransactions(text: string): readonly CoordinatorTransaction[] {
+export function parseCoordinatorTransactions(text: string): readonly TransactionSeenByCoordinator[] {
   return parseKafkaResponse("the open transactions", text)
     .objects("transactionStates")
     .filter((one) => one.number("errorCode") !== unknownTransactionErrorCode)

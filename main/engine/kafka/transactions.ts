@@ -1,18 +1,18 @@
 import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberProbeResults } from "../api/member";
 import { formatPartitionName } from "./parsers";
 import type { PartitionWithIsrStatus } from "./partitions";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
-import type { PartitionTransaction } from "./transaction-parsers";
+import type { TransactionSeenByPartitionLeader } from "./transaction-parsers";
 
 /**
  * A transaction that is still open in one partition. Until it ends, `read_committed` consumers receive nothing from its
  * first offset onwards.
  */
-export interface OpenTransaction extends PartitionTransaction {
+export interface OpenTransaction extends TransactionSeenByPartitionLeader {
   readonly partition: string;
   readonly leader: string;
   /**
@@ -42,7 +42,7 @@ type TransactionState =
   | { readonly kind: "hanging"; readonly name: string }
   | { readonly kind: "unsettled"; readonly reason: Message };
 
-type ServerReadings = MemberReadings<typeof kafkaSettings, KafkaProbes>;
+type ServerReadings = MemberProbeResults<typeof kafkaSettings, KafkaProbes>;
 type ClusterObservation = readonly Pick<ServerReadings, "memberConfig" | "readings">[];
 
 const transactionStateTopic = "__transaction_state";
@@ -96,8 +96,8 @@ export function listOpenTransactions(
 
 /** Returns true if the list of open transactions contains one with the same partition, producer ID and start offset. */
 function containsTransaction(
-  openWrites: Reading<readonly PartitionTransaction[]>,
-  write: PartitionTransaction,
+  openWrites: Reading<readonly TransactionSeenByPartitionLeader[]>,
+  write: TransactionSeenByPartitionLeader,
 ): boolean {
   return (
     openWrites.kind === "value" &&
@@ -111,7 +111,10 @@ function containsTransaction(
 }
 
 /** Returns the transactional ID if a coordinator tracks this transaction as open, otherwise null. */
-function findOpenTransactionId(observation: ClusterObservation, write: PartitionTransaction): string | null {
+function findOpenTransactionId(
+  observation: ClusterObservation,
+  write: TransactionSeenByPartitionLeader,
+): string | null {
   const partition = formatPartitionName(write);
   const [known] = observation.flatMap(({ readings: { transactions } }) =>
     (transactions.kind === "value" ? transactions.value : []).filter(
@@ -129,7 +132,7 @@ function findOpenTransactionId(observation: ClusterObservation, write: Partition
 function classifyUntrackedTransaction(
   now: ClusterObservation,
   before: ClusterObservation,
-  write: PartitionTransaction,
+  write: TransactionSeenByPartitionLeader,
 ): TransactionState {
   const name = findIdleTransactionId(now, write);
   // If no coordinator lists this producer at all, classify the transaction as undetermined instead of hanging.
@@ -148,7 +151,7 @@ function classifyUntrackedTransaction(
  */
 function findIdleTransactionId(
   observation: ClusterObservation,
-  { producerId, topic }: PartitionTransaction,
+  { producerId, topic }: TransactionSeenByPartitionLeader,
 ): string | null {
   for (const { readings } of observation) {
     const { transactions, idleProducers, layout } = readings;

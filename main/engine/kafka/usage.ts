@@ -3,7 +3,7 @@ import { ValueUnavailableError, ParseError, type Probe, type Reading } from "../
 import { buildForEachProcessScript, type ProcessMatcher } from "../shared/process-liveness";
 
 /** A server's resource usage, read from /proc because Kafka exposes these values only through JMX. */
-export interface ProcessUsage {
+export interface ProcessResourceUsage {
   readonly pid: number;
   /** The number of open file descriptors. Each log segment and each connection uses one. */
   readonly openFiles: number;
@@ -17,7 +17,7 @@ const usageScript = `[ -r "$p/fd" ] || continue; set -- "$p/fd/"*; most= cold=
  [ -r "$p/io" ] && while read -r what count; do [ "$what" = read_bytes: ] && cold=$count; done <"$p/io"
  echo "usage \${p#/proc/} $# $most \${cold:--}"; set --; break`;
 
-export function createUsageProbe(process: ProcessMatcher): Probe<ProcessUsage> {
+export function createProcessResourceUsageProbe(process: ProcessMatcher): Probe<ProcessResourceUsage> {
   return {
     ask: { kind: "read", script: `${buildForEachProcessScript(process, usageScript)}\n:` },
     parse: parseUsage,
@@ -28,7 +28,7 @@ export function createUsageProbe(process: ProcessMatcher): Probe<ProcessUsage> {
 }
 
 /** Parses a line of PID, open files, file limit and bytes read, such as `usage 214 187 524288 4096`. */
-function parseUsage(text: string): ProcessUsage {
+function parseUsage(text: string): ProcessResourceUsage {
   if (text.trim() === "") throw new ValueUnavailableError(createMessage("kafka/usage-closed"));
   const [, pid, openFiles, maxFiles, read] = /^usage (\d+) (\d+) (\d+) (\d+|-)$/.exec(text.trim()) ?? [];
   if (pid === undefined) throw new ParseError("the process's resource usage", text);
@@ -51,7 +51,7 @@ export function computeRatePerSecond<T>(
   return amount === null || amount < 0 ? null : amount / seconds;
 }
 
-export function computeDiskReadDelta(before: ProcessUsage, now: ProcessUsage): number | null {
+export function computeDiskReadDelta(before: ProcessResourceUsage, now: ProcessResourceUsage): number | null {
   if (before.pid !== now.pid || before.diskReadBytes === null || now.diskReadBytes === null) return null;
   return now.diskReadBytes - before.diskReadBytes;
 }

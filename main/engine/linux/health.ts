@@ -1,6 +1,6 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
-import type { PossiblyUnconfirmedProblem, HealthRule, DetectedProblem } from "../api/rules";
+import type { ProblemWithOptionalUncertainty, HealthRule, DetectedProblem } from "../api/rules";
 import type { FileSystem, KernelState } from "./probes";
 import {
   getClockOffsetMs,
@@ -34,7 +34,7 @@ function findReadFailure(host: HostSnapshot): Message | null {
 }
 
 /** Turns a function that detects problems on one host into a function that checks every host in the snapshot. */
-function detectPerHost<D extends PossiblyUnconfirmedProblem>(
+function detectPerHost<D extends ProblemWithOptionalUncertainty>(
   detect: (host: HostSnapshot) => readonly D[],
 ): (snapshot: LinuxHostsSnapshot) => readonly D[] {
   return ({ hosts }) => hosts.flatMap(detect);

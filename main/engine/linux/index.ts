@@ -3,7 +3,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NamedMetric } from "../../../contract/model/health";
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
-import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/metric-values";
+import { extractMetric, createMetricWithValue, createMissingMetric, markNotApplicable } from "../shared/metric-values";
 import { isBootPartition, linuxHealthRules } from "./health";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
@@ -45,7 +45,7 @@ function buildHostMetrics(host: HostSnapshot): readonly NamedMetric[] {
       notableRise: 0.3,
       figure:
         host.cpuBusyRatio !== null
-          ? createKnownMetric(host.cpuBusyRatio, "ratio", pulseId)
+          ? createMetricWithValue(host.cpuBusyRatio, "ratio", pulseId)
           : extractMetric(host.pulse, "ratio", () => createMessage("linux/needs-two-readings")),
     },
     {

@@ -193,7 +193,7 @@ const ignoredFileSystemTypes = new Set([
  * tracked 12 262144
  * ```
  */
-export function parseHostDetails(text: string): HostClockAndUsage {
+export function parseHostClockAndUsage(text: string): HostClockAndUsage {
   const lines = splitLinesIntoWords(text);
   const clock = lines[0]?.[0] ?? "";
   if (!/^\d{19}$/.test(clock)) throw new ParseError("the node's clock in nanoseconds", clock);
@@ -331,7 +331,7 @@ export const linuxProbes: LinuxProbes = {
     ask: { kind: "run", command: { argv: ["/bin/sh", "-c", hostDetailsScript] } },
     everyMs: slowProbeIntervalMs,
     deadlineMs: 8_000,
-    parse: parseHostDetails,
+    parse: parseHostClockAndUsage,
   },
   kernel: { ask: { kind: "read", script: kernelScript }, everyMs: slowProbeIntervalMs, parse: parseKernelState },
 };

@@ -1,5 +1,5 @@
 import type { Reachability } from "../../../contract/model/health";
-import type { MemberReadings, SettingFields } from "../api/member";
+import type { MemberProbeResults, SettingFields } from "../api/member";
 import type { Reading } from "../../probe/probe";
 import type { HostClockAndUsage, KernelState, OomKillCount, LinuxProbes, HostMetrics } from "./probes";
 
@@ -23,7 +23,9 @@ export interface LinuxHostsSnapshot {
   readonly hosts: readonly HostSnapshot[];
 }
 
-export function buildHostsSnapshot(members: readonly MemberReadings<SettingFields, LinuxProbes>[]): LinuxHostsSnapshot {
+export function buildHostsSnapshot(
+  members: readonly MemberProbeResults<SettingFields, LinuxProbes>[],
+): LinuxHostsSnapshot {
   return {
     hosts: members.map(({ memberConfig, reachability, readings, previous }) => {
       const metricsPair = pairIfSameBoot(readings.pulse, previous?.pulse);

@@ -1,5 +1,5 @@
-import type { Balance } from "../../../contract/model/balance";
-import { computeBalance } from "../shared/shares";
+import type { ClusterLoadDistribution } from "../../../contract/model/balance";
+import { computeDistributionAcrossMembers } from "../shared/shares";
 import { getSessionActivityMetric, getLagMetric } from "./members";
 import type { PatroniSnapshot } from "./snapshot";
 
@@ -7,13 +7,15 @@ import type { PatroniSnapshot } from "./snapshot";
  * Computes how client connections and replication lag are spread across the members. Data size is not compared, because
  * every member holds all the data. An uneven spread is not a fault.
  */
-export function computePatroniBalance(snapshot: PatroniSnapshot): readonly Balance[] {
+export function computePatroniBalance(snapshot: PatroniSnapshot): readonly ClusterLoadDistribution[] {
   const { members } = snapshot;
   const followers = members.filter(({ memberState }) => memberState.kind !== "leader");
   return [
-    computeBalance("patroni/balance.connections", "count", members, (member) =>
+    computeDistributionAcrossMembers("patroni/balance.connections", "count", members, (member) =>
       getSessionActivityMetric(member, ({ connectionCount }) => connectionCount),
     ),
-    computeBalance("patroni/balance.lag", "bytes", followers, (member) => getLagMetric(member, snapshot)),
+    computeDistributionAcrossMembers("patroni/balance.lag", "bytes", followers, (member) =>
+      getLagMetric(member, snapshot),
+    ),
   ];
 }

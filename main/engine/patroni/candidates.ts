@@ -112,7 +112,7 @@ function hasOtherSystemIdentifier(snapshot: PatroniSnapshot, { status }: Patroni
  * Lists the members that Patroni might promote but that Evenkeel cannot assess, because they could not be read or are
  * not monitored.
  */
-export function listUnverifiedCandidates(snapshot: PatroniSnapshot): readonly string[] {
+export function listUnassessableFailoverCandidates(snapshot: PatroniSnapshot): readonly string[] {
   const { members, view, settings } = snapshot;
   const unmonitoredMembers = (view?.members ?? []).filter(
     ({ name, role, isKeptFromLeading }) =>
@@ -135,7 +135,7 @@ export function listFailoverCandidates(snapshot: PatroniSnapshot): readonly Patr
  * Counts the synchronous standbys that are guaranteed to have each acknowledged commit. In quorum mode this is at most
  * synchronous_node_count, although Patroni lists all eligible standbys.
  */
-export function countConfirmingStandbys(snapshot: PatroniSnapshot): number {
+export function countStandbysAcknowledgingEachCommit(snapshot: PatroniSnapshot): number {
   const listed = listSynchronousStandbys(snapshot);
   const isQuorum = listed.some(({ role }) => role === "quorum_standby");
   return isQuorum ? Math.min(listed.length, snapshot.settings?.synchronousCount ?? 1) : listed.length;
@@ -145,7 +145,7 @@ export function countConfirmingStandbys(snapshot: PatroniSnapshot): number {
  * Returns true if, in quorum commit mode, an acknowledged commit may be missing from every responding replica. That can
  * happen if enough standbys are unresponsive to have confirmed a commit without any of the responding ones.
  */
-export function mayMissQuorumCommits(snapshot: PatroniSnapshot): boolean {
+export function mayLoseQuorumAcknowledgedCommits(snapshot: PatroniSnapshot): boolean {
   const listed = listSynchronousStandbys(snapshot);
   if (!listed.some(({ role }) => role === "quorum_standby")) return false;
   const isCompared = (name: string): boolean =>
@@ -154,5 +154,5 @@ export function mayMissQuorumCommits(snapshot: PatroniSnapshot): boolean {
   // former leader. The names come from both Patroni's member list and Evenkeel's own, because Patroni drops stopped
   // members from its list.
   const names = new Set([...listed, ...snapshot.members].map(({ name }) => name));
-  return [...names].filter((name) => !isCompared(name)).length - 1 >= countConfirmingStandbys(snapshot);
+  return [...names].filter((name) => !isCompared(name)).length - 1 >= countStandbysAcknowledgingEachCommit(snapshot);
 }

@@ -1,10 +1,10 @@
 import { createPostgresqlIdentityProbe, getPostgresqlServerIdentity } from "../shared/client-routing/postgresql";
 import { clientDatabaseSettings, promotionCommandSettings } from "../shared/client-routing/settings";
-import type { RoutingAdapter } from "../shared/client-routing/with-client-routing";
+import type { ClientRoutingEngineAdapter } from "../shared/client-routing/with-client-routing";
 import type { PatroniProbes } from "./probes";
 import type { patroniSettings } from "./settings";
 
-export const patroniRouting: RoutingAdapter<typeof patroniSettings, PatroniProbes> = {
+export const patroniClientRoutingAdapter: ClientRoutingEngineAdapter<typeof patroniSettings, PatroniProbes> = {
   engine: "patroni",
   settings: { ...clientDatabaseSettings, ...promotionCommandSettings },
   leaderChanges: { "patroni/switchover": "promotion", "patroni/failover": "promotion" },

@@ -1,10 +1,14 @@
-import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
+import type {
+  ClusterConsistencyReport,
+  ConsistencyDetailsTable,
+  CrossServerAgreementCheck,
+} from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
 import { extractMetric } from "../shared/metric-values";
-import { compareMemberValues } from "../shared/member-agreement";
-import { getLagMetric, getTimelineMetric, getTagsMetric } from "./members";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
+import { getLagMetric, getTimelineMetric, formatPatroniTagsAsMetric } from "./members";
 import {
   listRespondingMembers,
   getLeaderName,
@@ -14,9 +18,9 @@ import {
   type PatroniSnapshot,
 } from "./snapshot";
 
-export function checkPatroniConsistency(snapshot: PatroniSnapshot): Consistency {
-  const compareValue = (name: string, getValue: (member: PatroniMember) => ObservedMetric): MemberValueComparison =>
-    compareMemberValues(`patroni/claim.${name}`, snapshot.members, getValue);
+export function checkPatroniConsistency(snapshot: PatroniSnapshot): ClusterConsistencyReport {
+  const compareValue = (name: string, getValue: (member: PatroniMember) => ObservedMetric): CrossServerAgreementCheck =>
+    checkMembersAgreeOnValue(`patroni/claim.${name}`, snapshot.members, getValue);
   return {
     witnesses: [
       compareValue("leader", ({ cluster }) =>
@@ -40,7 +44,7 @@ export function checkPatroniConsistency(snapshot: PatroniSnapshot): Consistency 
 }
 
 /** Builds a table that compares each server's role according to Patroni, PostgreSQL and the process list. */
-function buildRoleTable(snapshot: PatroniSnapshot): DetailTableData {
+function buildRoleTable(snapshot: PatroniSnapshot): ConsistencyDetailsTable {
   const { members } = snapshot;
   return buildDetailTable({
     name: "patroni/table.roles",
@@ -73,7 +77,7 @@ function buildRoleTable(snapshot: PatroniSnapshot): DetailTableData {
 /**
  * Builds a table of the member list stored in the DCS. The list can be out of date by up to Patroni's `ttl` setting.
  */
-function buildMemberTable({ view, members }: PatroniSnapshot): DetailTableData {
+function buildMemberTable({ view, members }: PatroniSnapshot): ConsistencyDetailsTable {
   const from = members.find(({ cluster }) => cluster.kind === "value")?.cluster.evidence.id ?? "";
   return buildDetailTable({
     name: "patroni/table.members",
@@ -83,14 +87,14 @@ function buildMemberTable({ view, members }: PatroniSnapshot): DetailTableData {
       ["patroni/column.state", "text", ({ state }) => state],
       ["patroni/column.timeline", "count", ({ timeline }) => timeline ?? createMessage("patroni/not-told")],
       ["patroni/column.listedLag", "bytes", ({ lagBytes }) => lagBytes ?? createMessage("patroni/not-told")],
-      ["patroni/column.tags", "text", ({ tags }) => getTagsMetric(tags, from)],
+      ["patroni/column.tags", "text", ({ tags }) => formatPatroniTagsAsMetric(tags, from)],
     ],
     complete: view !== null,
     evidence: members.map(({ cluster }) => cluster.evidence.id),
   });
 }
 
-function buildHistoryTable(snapshot: PatroniSnapshot): DetailTableData {
+function buildHistoryTable(snapshot: PatroniSnapshot): ConsistencyDetailsTable {
   const sourceMember =
     findSoleLeader(snapshot) ?? listRespondingMembers(snapshot).find(({ history }) => history.kind === "value");
   const changes = sourceMember?.history.kind === "value" ? sourceMember.history.value : [];

@@ -11,7 +11,7 @@ export function assessDcsAvailability(snapshot: PatroniSnapshot): {
   readonly isLost: boolean;
 } {
   const reporters = snapshot.members.filter(
-    (one) => one.memberConfig.settings.storeHost !== "" && hasValidDcsCheck(one),
+    (one) => one.memberConfig.settings.storeHost !== "" && isDcsHealthCheckTrustworthy(one),
   );
   // True if all hosts checked the same endpoint of the DCS (Patroni's configuration store) and none got a response.
   // This does not prove that the whole DCS is down, because Patroni may be using another endpoint.
@@ -38,7 +38,7 @@ export function assessDcsAvailability(snapshot: PatroniSnapshot): {
  * If both that check and the check of the Patroni process timed out, the host itself may be at fault, so the result is
  * false.
  */
-export function hasValidDcsCheck({ store, liveness, reachability }: PatroniMember): boolean {
+export function isDcsHealthCheckTrustworthy({ store, liveness, reachability }: PatroniMember): boolean {
   return reachability.state === "reachable" && hasDcsResult(store) && !(isTimeout(store) && isTimeout(liveness));
 }
 

@@ -1,14 +1,14 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { tryParseUrl } from "../../probe/parse/url";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../api/discovery";
 import { quoteShellArgs } from "../../ssh/quote";
 import { toHostReachableAddress } from "../shared/control/container";
-import { toProcessFilePath } from "../shared/control/host-access";
+import { resolveProcessPathOnHost } from "../shared/control/host-access";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
-import { isAccountSwitchRefused } from "../shared/postgresql-server/socket";
-import { serializeControl } from "../shared/service-control";
+import { isSudoOrChannelRefused } from "../shared/postgresql-server/socket";
+import { serializeServiceControl } from "../shared/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
 import { parseClusterResponse, parseMemberStatus, type DcsMemberEntry } from "./parsers";
 import { readPatroniConfigScript, parsePatroniConfig, type PatroniConfiguration } from "./configuration";
@@ -40,7 +40,7 @@ function isPatroni({ name, argv }: HostProcess): boolean {
 }
 
 async function inspectPatroniProcess(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   process: HostProcess,
   processes: readonly HostProcess[],
@@ -51,7 +51,7 @@ async function inspectPatroniProcess(
     access,
     ask,
     process,
-    toProcessFilePath(process, file),
+    resolveProcessPathOnHost(process, file),
   );
   const server = findManagedServer(process, processes, configuration);
   const configured = { ...buildMemberSettings(access, ask, process, configuration, server), fileAccount };
@@ -114,7 +114,7 @@ async function inspectPatroniProcess(
  * passwords and other accounts usually cannot read it.
  */
 async function readConfiguration(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   process: HostProcess,
   file: string,
@@ -141,7 +141,7 @@ async function readConfiguration(
     };
   } catch (error) {
     const reason = ask.describeReason(error);
-    if (!isAccountSwitchRefused(reason)) throw error;
+    if (!isSudoOrChannelRefused(reason)) throw error;
     const configuration = parsePatroniConfig((await access.run({ argv }, limits)).stdout);
     return { configuration, fileAccount: "", problems: configuration.isReadable ? [] : [unreadableProblem, reason] };
   }
@@ -205,7 +205,7 @@ function findManagedServer(
 }
 
 function buildMemberSettings(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   process: HostProcess,
   configuration: PatroniConfiguration,
@@ -238,7 +238,7 @@ function buildMemberSettings(
     peerAccount: "",
     fileAccount: "",
     account: process.account === "" ? "postgres" : process.account,
-    control: serializeControl(process.service),
+    control: serializeServiceControl(process.service),
     processName: process.name,
     logFile: process.outputFile,
     storeKind: configuration.store?.kind ?? "",
@@ -267,7 +267,7 @@ function chooseDcsEndpoint(
  */
 async function detectLoginMethod(
   ask: DiscoveryContext,
-  access: NodeAccess,
+  access: HostSshClient,
   settings: PatroniMemberConfig["settings"],
 ): Promise<PatroniMemberConfig["settings"]> {
   const testLogin = async (tried: PatroniMemberConfig["settings"]): Promise<PatroniMemberConfig["settings"]> => {

@@ -7,7 +7,7 @@ import { patroniHealthRules } from "./health";
 import { patroniLogs } from "./logs";
 import { listPatroniMembers } from "./members";
 import { withClientRouting } from "../shared/client-routing/with-client-routing";
-import { patroniRouting } from "./client-routing";
+import { patroniClientRoutingAdapter } from "./client-routing";
 import { withSharedMessages } from "../shared/messages";
 import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
 import en from "./messages.en.json";
@@ -34,7 +34,7 @@ import { computePatroniTolerance } from "./tolerance";
  * The engine for PostgreSQL clusters managed by Patroni. It uses Patroni's REST API and was tested with Patroni 3.0.
  */
 export const patroni = defineEngine(
-  withClientRouting(patroniRouting, {
+  withClientRouting(patroniClientRoutingAdapter, {
     id: "patroni",
     settings: patroniSettings,
     messages: withSharedMessages("patroni", { en, "zh-CN": zhCN }, postgresqlServerMessages),

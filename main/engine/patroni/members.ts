@@ -4,7 +4,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
 import {
   extractMetric,
-  createKnownMetric,
+  createMetricWithValue,
   createMissingMetric,
   createNotApplicableMetric,
 } from "../shared/metric-values";
@@ -38,10 +38,10 @@ export function getRoleMetric({ memberState, status, liveness }: PatroniMember):
     case "standby-leader":
     case "replica":
     case "serverless":
-      return createKnownMetric(`patroni/role.${memberState.kind}`, "text", status.evidence.id);
+      return createMetricWithValue(`patroni/role.${memberState.kind}`, "text", status.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`patroni/role.${memberState.kind}`, "text", liveness.evidence.id);
+      return createMetricWithValue(`patroni/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
@@ -105,7 +105,7 @@ function listMemberMetrics(member: PatroniMember, snapshot: PatroniSnapshot): re
               createMessage("patroni/not-listed", { member: member.member }),
               member.cluster.evidence.id,
             )
-          : getTagsMetric(member.listed.tags, member.cluster.evidence.id),
+          : formatPatroniTagsAsMetric(member.listed.tags, member.cluster.evidence.id),
     },
     { name: "patroni/figure.startedAt", figure: getStatusMetric("instant", ({ startedAt }) => startedAt) },
     { name: "patroni/figure.version", figure: getStatusMetric("text", ({ version }) => version) },
@@ -128,22 +128,22 @@ function getReplayLagMetric(member: PatroniMember): ObservedMetric {
  */
 function getWritableMetric({ takesWrites, server, status, postmaster }: PatroniMember): ObservedMetric {
   const source = [server, status, postmaster].find((reading) => reading.kind === "value") ?? status;
-  if (takesWrites !== null) return createKnownMetric(takesWrites, "flag", source.evidence.id);
+  if (takesWrites !== null) return createMetricWithValue(takesWrites, "flag", source.evidence.id);
   return createMissingMetric(
     status.kind === "value" ? createMessage("patroni/not-told") : status.reason,
     status.evidence.id,
   );
 }
 
-export function getTagsMetric(tags: readonly string[], evidence: EvidenceId): ObservedMetric {
+export function formatPatroniTagsAsMetric(tags: readonly string[], evidence: EvidenceId): ObservedMetric {
   return tags.length === 0
     ? createNotApplicableMetric(createMessage("patroni/no-tags"), evidence)
-    : createKnownMetric(tags.join(", "), "text", evidence);
+    : createMetricWithValue(tags.join(", "), "text", evidence);
 }
 
 export function getTimelineMetric(member: PatroniMember): ObservedMetric {
   const timeline = getTimeline(member);
-  if (timeline !== null) return createKnownMetric(timeline, "count", member.status.evidence.id);
+  if (timeline !== null) return createMetricWithValue(timeline, "count", member.status.evidence.id);
   return createMissingMetric(
     member.status.kind === "value" ? createMessage("patroni/not-told") : member.status.reason,
     member.status.evidence.id,
@@ -153,7 +153,7 @@ export function getTimelineMetric(member: PatroniMember): ObservedMetric {
 export function getLagMetric(member: PatroniMember, snapshot: PatroniSnapshot): ObservedMetric {
   const { id } = member.status.evidence;
   const bytes = getLagBytes(snapshot, member);
-  if (bytes !== null) return createKnownMetric(bytes, "bytes", id);
+  if (bytes !== null) return createMetricWithValue(bytes, "bytes", id);
   if (member.memberState.kind === "leader") return createNotApplicableMetric(createMessage("patroni/leads"), id);
   if (member.status.kind !== "value") return createMissingMetric(member.status.reason, id);
   return createMissingMetric(

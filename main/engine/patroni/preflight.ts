@@ -1,9 +1,9 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
+import { mapReadingValue, type EnginePreflightConfig } from "../shared/preflight";
 import type { PatroniClusterView, MemberStatus } from "./parsers";
 import { findSoleLeader, isStreaming, getWalPosition, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
-export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
+export const patroniPreflight: EnginePreflightConfig<PatroniSnapshot> = {
   routine: [
     "patroni/switchover",
     "patroni/reinitialize",

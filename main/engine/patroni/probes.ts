@@ -9,7 +9,7 @@ import {
   createSharedPostgresProbes,
   type SharedPostgresProbes,
 } from "../shared/postgresql-server/probes";
-import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
 import {
   parseClusterResponse,
   parseTimelineHistory,
@@ -70,7 +70,7 @@ export interface PatroniProbes extends SharedPostgresProbes, Readonly<Record<str
   readonly history: Probe<readonly LeaderChangeRecord[]>;
   readonly server: Probe<ServerState>;
   readonly postmaster: Probe<PostmasterState>;
-  readonly liveness: Probe<Liveness>;
+  readonly liveness: Probe<ProcessRunningState>;
   /**
    * Measures the resource usage of the Patroni process. PostgreSQL is not included, because it is not a child process
    * of Patroni.

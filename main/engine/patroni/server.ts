@@ -5,13 +5,13 @@ import { ValueUnavailableError, ParseError } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { BufferCacheCounters } from "../shared/postgresql-server/blocks";
 import {
-  healthIndicatorColumns,
-  parseHealthIndicators,
-  type HealthIndicators,
+  healthStatsSelectSql,
+  parsePostgresqlHealthStats,
+  type PostgresqlHealthStats,
 } from "../shared/postgresql-server/health-indicators";
 
 /** The server's state, queried directly from PostgreSQL instead of through Patroni. */
-export interface ServerState extends BufferCacheCounters, HealthIndicators {
+export interface ServerState extends BufferCacheCounters, PostgresqlHealthStats {
   readonly isInRecovery: boolean;
   readonly timeline: number | null;
   readonly maxConnections: number;
@@ -37,7 +37,7 @@ export const serverStateSql = `SELECT pg_is_in_recovery() AS in_recovery,
   ELSE ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int END AS timeline,
  round(extract(epoch FROM pg_postmaster_start_time()) * 1000) AS started_at,
  a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.idle_in_transaction_ms, d.hit_blocks, d.read_blocks,
- ${healthIndicatorColumns}
+ ${healthStatsSelectSql}
 FROM (SELECT sum(blks_hit) AS hit_blocks, sum(blks_read) AS read_blocks FROM pg_stat_database) d
 LEFT JOIN (SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS connections,
   count(*) FILTER (WHERE wait_event_type = 'Lock') AS lock_waits,
@@ -68,7 +68,7 @@ export function parseServerState(text: string): ServerState {
               ? row.numberOrNull("idle_in_transaction_ms")
               : null,
           },
-    ...parseHealthIndicators(row),
+    ...parsePostgresqlHealthStats(row),
     startedAt: row.number("started_at"),
     hitBlocks: row.numberOrNull("hit_blocks"),
     readBlocks: row.numberOrNull("read_blocks"),

@@ -1,13 +1,13 @@
 import type { Reachability } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberProbeResults } from "../api/member";
 import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { computeBufferCacheDelta, type BufferCacheAccessDelta } from "../shared/postgresql-server/blocks";
 import type { ArchivingStatus, PreparedTransaction } from "../shared/postgresql-server/probes";
-import { computeSlotGrowth, type ServerSlotUsage } from "../shared/postgresql-server/slots";
-import { isCrashLooping, type Liveness } from "../shared/process-liveness";
+import { computeSlotGrowth, type ReplicationSlotDiskUsage } from "../shared/postgresql-server/slots";
+import { isCrashLooping, type ProcessRunningState } from "../shared/process-liveness";
 import { findMajorityValue, findMostReportedValue } from "../shared/majority";
 import type { ClusterSettings, PatroniClusterView, DcsMemberEntry, MemberStatus, LeaderChangeRecord } from "./parsers";
 import type { PatroniProbes, DcsHealth } from "./probes";
@@ -24,7 +24,7 @@ export type PatroniMemberState =
   | { readonly kind: "leader" | "keyless" | "standby-leader" | "replica" | "serverless"; readonly status: MemberStatus }
   | UnresponsiveMemberState;
 
-export interface PatroniMember extends ServerSlotUsage {
+export interface PatroniMember extends ReplicationSlotDiskUsage {
   readonly memberConfig: PatroniMemberConfig;
   readonly member: string;
   readonly node: string;
@@ -40,7 +40,7 @@ export interface PatroniMember extends ServerSlotUsage {
   readonly postmaster: Reading<PostmasterState>;
   readonly prepared: Reading<readonly PreparedTransaction[]>;
   readonly archiving: Reading<ArchivingStatus>;
-  readonly liveness: Reading<Liveness>;
+  readonly liveness: Reading<ProcessRunningState>;
   readonly store: Reading<DcsHealth>;
   /**
    * Whether the server accepts writes, or null if unknown. The value comes from SQL if possible, otherwise from
@@ -65,7 +65,7 @@ export interface PatroniSnapshot {
   readonly settings: ClusterSettings | null;
 }
 
-type Readings = MemberReadings<typeof patroniSettings, PatroniProbes>;
+type Readings = MemberProbeResults<typeof patroniSettings, PatroniProbes>;
 
 export function buildPatroniSnapshot(all: readonly Readings[]): PatroniSnapshot {
   const view = chooseClusterView(all);
@@ -217,7 +217,7 @@ export function listWritableMembers({ members }: PatroniSnapshot): readonly Patr
 }
 
 /** Lists the distinct leader names that the responding members report. */
-export function listReportedLeaders({ members }: PatroniSnapshot): readonly (string | null)[] {
+export function listLeaderNamesMembersReport({ members }: PatroniSnapshot): readonly (string | null)[] {
   return [
     ...new Set(members.flatMap(({ cluster }) => (cluster.kind === "value" ? [getLeaderName(cluster.value)] : []))),
   ];
@@ -228,7 +228,7 @@ export function listReportedLeaders({ members }: PatroniSnapshot): readonly (str
  * returns null.
  */
 export function findSoleLeader(snapshot: PatroniSnapshot): RespondingMember | null {
-  const named = listReportedLeaders(snapshot);
+  const named = listLeaderNamesMembersReport(snapshot);
   const writableMembers = listWritableMembers(snapshot);
   const leader = listRespondingMembers(snapshot).find(({ memberState }) => memberState.kind === "leader");
   return leader !== undefined &&
@@ -245,7 +245,7 @@ export function findStandbyLeader(snapshot: PatroniSnapshot): RespondingMember |
   const [leader, ...others] = listRespondingMembers(snapshot).filter(
     ({ memberState }) => memberState.kind === "standby-leader",
   );
-  const named = listReportedLeaders(snapshot);
+  const named = listLeaderNamesMembersReport(snapshot);
   return leader !== undefined && others.length === 0 && named.length === 1 && named[0] === leader.name ? leader : null;
 }
 

@@ -1,6 +1,6 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { listFailoverCandidates, countConfirmingStandbys } from "./candidates";
+import { listFailoverCandidates, countStandbysAcknowledgingEachCommit } from "./candidates";
 import { findSoleLeader, listPossiblyWritableMembers, type PatroniSnapshot } from "./snapshot";
 import { assessDcsAvailability } from "./dcs";
 
@@ -36,7 +36,7 @@ export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly Fau
     isAside: true,
   };
   if (leader === null || snapshot.settings?.isSynchronous !== true) return [service, store];
-  const synchronous = countConfirmingStandbys(snapshot);
+  const synchronous = countStandbysAcknowledgingEachCommit(snapshot);
   const isKnown = listPossiblyWritableMembers(snapshot).length === 0;
   const data: FaultTolerance = {
     object: createMessage("patroni/tolerance.data"),

@@ -1,4 +1,4 @@
-import type { VersionSupport } from "../shared/versions";
+import type { EngineVersionPolicy } from "../shared/versions";
 import type { PatroniSnapshot } from "./snapshot";
 
 /**
@@ -11,7 +11,7 @@ const versionIndependentActions = ["patroni/restart-patroni", "patroni/fence-old
  * The Patroni and PostgreSQL versions that Evenkeel can monitor and recover. PostgreSQL 10 and 11 can be recovered too,
  * because Patroni writes recovery.conf itself.
  */
-export const patroniVersions: VersionSupport<PatroniSnapshot> = {
+export const patroniVersions: EngineVersionPolicy<PatroniSnapshot> = {
   products: {
     Patroni: { reads: ["2", "4"], recovers: ["2", "4"] },
     PostgreSQL: { reads: ["10", "18"], recovers: ["10", "18"] },

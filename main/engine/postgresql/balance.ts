@@ -1,8 +1,8 @@
-import type { Balance } from "../../../contract/model/balance";
+import type { ClusterLoadDistribution } from "../../../contract/model/balance";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { extractMetric, createKnownMetric } from "../shared/metric-values";
-import { computeBalance } from "../shared/shares";
+import { extractMetric, createMetricWithValue } from "../shared/metric-values";
+import { computeDistributionAcrossMembers } from "../shared/shares";
 import { getSessionActivityMetric } from "./members";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "./snapshot";
 
@@ -10,20 +10,20 @@ import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "./snapshot
  * Computes how connections, database size and WAL rate are spread across the servers. An uneven spread is not a fault,
  * because every server holds all the data.
  */
-export function computePostgresqlBalance({ servers }: PostgresClusterSnapshot): readonly Balance[] {
+export function computePostgresqlBalance({ servers }: PostgresClusterSnapshot): readonly ClusterLoadDistribution[] {
   return [
-    computeBalance("postgresql/balance.connections", "count", servers, (server) =>
+    computeDistributionAcrossMembers("postgresql/balance.connections", "count", servers, (server) =>
       getSessionActivityMetric(server, "count", (activity) => activity.connectionCount),
     ),
-    computeBalance("postgresql/balance.databaseBytes", "bytes", servers, (server) =>
+    computeDistributionAcrossMembers("postgresql/balance.databaseBytes", "bytes", servers, (server) =>
       extractMetric(server.sizes, "bytes", (sizes) => sizes.databaseBytes),
     ),
-    computeBalance("postgresql/balance.walRate", "bytes-per-second", servers, getWalRateMetric),
+    computeDistributionAcrossMembers("postgresql/balance.walRate", "bytes-per-second", servers, getWalRateMetric),
   ];
 }
 
 function getWalRateMetric(server: PostgresServerSnapshot): ObservedMetric {
   const { id } = server.state.evidence;
-  if (server.walBytesPerSecond !== null) return createKnownMetric(server.walBytesPerSecond, "bytes-per-second", id);
+  if (server.walBytesPerSecond !== null) return createMetricWithValue(server.walBytesPerSecond, "bytes-per-second", id);
   return extractMetric(server.state, "bytes-per-second", () => createMessage("postgresql/needs-two-readings"));
 }

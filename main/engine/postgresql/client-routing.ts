@@ -1,10 +1,10 @@
 import { createPostgresqlIdentityProbe, getPostgresqlServerIdentity } from "../shared/client-routing/postgresql";
 import { clientDatabaseSettings, promotionCommandSettings, fenceSettings } from "../shared/client-routing/settings";
-import type { RoutingAdapter } from "../shared/client-routing/with-client-routing";
+import type { ClientRoutingEngineAdapter } from "../shared/client-routing/with-client-routing";
 import type { PostgresqlProbes } from "./probes";
 import type { postgresqlSettings } from "./settings";
 
-export const postgresqlRouting: RoutingAdapter<typeof postgresqlSettings, PostgresqlProbes> = {
+export const postgresqlClientRoutingAdapter: ClientRoutingEngineAdapter<typeof postgresqlSettings, PostgresqlProbes> = {
   engine: "postgresql",
   settings: { ...clientDatabaseSettings, ...promotionCommandSettings, ...fenceSettings },
   leaderChanges: {

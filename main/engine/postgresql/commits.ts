@@ -1,7 +1,7 @@
 import type { ConnectedReplica, ServerState } from "./probes";
 
 /** The synchronous standbys that a primary's commits wait for. */
-export interface SynchronousRequirement {
+export interface SyncStandbyCommitRequirement {
   /** The value of `synchronous_standby_names`. */
   readonly wanted: string;
   readonly needs: number;
@@ -11,11 +11,11 @@ export interface SynchronousRequirement {
  * Returns the synchronous standbys that commits wait for, or null if `synchronous_standby_names` is empty. Also returns
  * null if synchronous_commit is off or local, unless a session is seen waiting anyway.
  */
-export function getSynchronousRequirement({
+export function getSyncStandbyCommitRequirement({
   synchronousStandbyNames: wanted,
   commitsAlone,
   activity,
-}: ServerState): SynchronousRequirement | null {
+}: ServerState): SyncStandbyCommitRequirement | null {
   const commitsLocally = commitsAlone && (activity?.commitWaitCount ?? 0) === 0;
   return wanted === "" || commitsLocally ? null : { wanted, needs: parseRequiredStandbyCount(wanted) };
 }

@@ -1,15 +1,19 @@
-import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
+import type {
+  ClusterConsistencyReport,
+  ConsistencyDetailsTable,
+  CrossServerAgreementCheck,
+} from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
 import { extractMetric, createMissingMetric } from "../shared/metric-values";
-import { compareMemberValues } from "../shared/member-agreement";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
 import { getLagBytesMetric, getLagTimeMetric } from "./members";
 import type { ReplicationSlot } from "../shared/postgresql-server/probes";
 import {
   forecastDiskFull,
   estimateMsUntilSlotInvalidated,
-  findPossibleDiskFullRisk,
+  findUnquantifiedSlotDiskRisk,
 } from "../shared/postgresql-server/slots";
 import type { ServerState } from "./probes";
 import {
@@ -21,12 +25,12 @@ import {
   type PostgresClusterSnapshot,
 } from "./snapshot";
 
-export function checkPostgresqlConsistency(snapshot: PostgresClusterSnapshot): Consistency {
+export function checkPostgresqlConsistency(snapshot: PostgresClusterSnapshot): ClusterConsistencyReport {
   const compareValue = (
     name: string,
     getValue: (state: ServerState, server: PostgresServerSnapshot) => string | Message,
-  ): MemberValueComparison =>
-    compareMemberValues(`postgresql/claim.${name}`, snapshot.servers, (server) =>
+  ): CrossServerAgreementCheck =>
+    checkMembersAgreeOnValue(`postgresql/claim.${name}`, snapshot.servers, (server) =>
       extractMetric(server.state, "text", (state) => getValue(state, server)),
     );
   return {
@@ -49,7 +53,7 @@ export function checkPostgresqlConsistency(snapshot: PostgresClusterSnapshot): C
   };
 }
 
-function buildReplicaTable(snapshot: PostgresClusterSnapshot): DetailTableData {
+function buildReplicaTable(snapshot: PostgresClusterSnapshot): ConsistencyDetailsTable {
   const { servers } = snapshot;
   return buildDetailTable({
     name: "postgresql/table.replicas",
@@ -74,7 +78,7 @@ function buildReplicaTable(snapshot: PostgresClusterSnapshot): DetailTableData {
   });
 }
 
-function buildSlotTable({ servers }: PostgresClusterSnapshot): DetailTableData {
+function buildSlotTable({ servers }: PostgresClusterSnapshot): ConsistencyDetailsTable {
   return buildDetailTable({
     name: "postgresql/table.slots",
     rows: servers.flatMap((server) => {
@@ -118,7 +122,7 @@ function estimateSlotTimeLeft(
 ): number | Message | ObservedMetric {
   const until = forecastDiskFull(server, slot)?.untilFullMs ?? estimateMsUntilSlotInvalidated(server, slot);
   if (until !== null) return until;
-  const undetermined = findPossibleDiskFullRisk(server, slot);
+  const undetermined = findUnquantifiedSlotDiskRisk(server, slot);
   if (undetermined !== null) return createMissingMetric(undetermined.reason, server.walDisk.evidence.id);
   if (slot.isActive) return createMessage("postgresql/slot-is-read");
   if (slot.walStatus === "lost") return createMessage("postgresql/slot-is-lost");
@@ -126,7 +130,7 @@ function estimateSlotTimeLeft(
   return createMessage("postgresql/slot-does-not-grow");
 }
 
-function buildPreparedTransactionTable(snapshot: PostgresClusterSnapshot): DetailTableData {
+function buildPreparedTransactionTable(snapshot: PostgresClusterSnapshot): ConsistencyDetailsTable {
   const primaries = listPrimaries(snapshot);
   return buildDetailTable({
     name: "postgresql/table.prepared",

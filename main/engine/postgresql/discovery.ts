@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { parsePostgresRows, type PostgresRow } from "../../probe/parse/rows";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult, HostProcess } from "../api/discovery";
 import { findContainer } from "../shared/control/container";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
-import { serializeControl, type ProcessLaunchContext } from "../shared/service-control";
+import { serializeServiceControl, type ProcessLaunchContext } from "../shared/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
 import { parseConninfo, buildRedactedConninfoSql } from "./conninfo";
 import {
@@ -14,8 +14,8 @@ import {
   type DiscoveredPostgresSocket,
   type PostgresHostScanResult,
 } from "./find-servers";
-import { pgCtlControl, buildPostgresLogin, type PostgresqlMemberConfig } from "./settings";
-import { findHostPath } from "./tools";
+import { pgCtlControlMethodName, buildPostgresLogin, type PostgresqlMemberConfig } from "./settings";
+import { translateContainerPathToHost } from "./tools";
 
 type Settings = PostgresqlMemberConfig["settings"];
 type Login = Pick<Settings, "socketDirectory" | "user" | "peerAccount">;
@@ -48,12 +48,12 @@ export const postgresqlDiscovery: EngineDiscovery = {
   },
 };
 
-function readLoginAccount(access: NodeAccess): string {
+function readLoginAccount(access: HostSshClient): string {
   const state = access.state();
   return state.state === "ready" ? state.account : "";
 }
 
-function describeMissingRights(access: NodeAccess, runAs: string): Message {
+function describeMissingRights(access: HostSshClient, runAs: string): Message {
   const account = readLoginAccount(access);
   return createMessage("postgresql/rights-missing", {
     node: access.node,
@@ -95,7 +95,8 @@ function buildSettings(
     configFile: "",
     binDirectory,
     account: container === null ? account : "root",
-    control: service === undefined || service.kind === "plain" ? pgCtlControl : serializeControl(service),
+    control:
+      service === undefined || service.kind === "plain" ? pgCtlControlMethodName : serializeServiceControl(service),
     environment: service?.kind === "plain" ? formatEnvironment(process?.environment ?? {}) : "",
     archiveVariables: service?.kind === "plain" ? listArchiveVariables(service).join(", ") : "",
     logFile,
@@ -128,7 +129,7 @@ function listArchiveVariables({
 }
 
 function inspectServer(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   server: PostgresHostScanResult["servers"][number],
   processes: readonly HostProcess[],
@@ -137,7 +138,7 @@ function inspectServer(
   const process = processes.find(({ pid }) => pid === server.pid);
   const settings = buildSettings(ask, server, process);
   const { dataDirectory, socketDirectory } = server;
-  if (findHostPath({ member: "", node, settings }, dataDirectory) === null) {
+  if (translateContainerPathToHost({ member: "", node, settings }, dataDirectory) === null) {
     const problems = [createMessage("postgresql/data-not-on-volume", { node, dataDirectory })];
     return Promise.resolve({ members: [], peers: [], problems });
   }
@@ -163,7 +164,7 @@ function inspectServer(
  * cannot be recovered.
  */
 function inspectUnreadableServer(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   { owner, directory, port }: DiscoveredPostgresSocket,
   processes: readonly HostProcess[],
@@ -211,7 +212,7 @@ FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) WHERE a.datid IS 
  * optional `complete` callback derives more settings from the data directory that the server reports.
  */
 async function identifyServer(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   found: Settings,
   logins: readonly Login[],

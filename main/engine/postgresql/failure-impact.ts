@@ -1,9 +1,9 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { assessFailoverImpact } from "../shared/failover-impact";
-import { getSynchronousRequirement } from "./commits";
+import { getSyncStandbyCommitRequirement } from "./commits";
 import { predictFailoverImpact } from "./readiness";
-import { findStandbySettingTooLow, rankStandbys } from "./recovery/candidates";
+import { findSettingLowerThanPrimary, rankStandbys } from "./recovery/candidates";
 import { findPausedReplayBlocker, mayBePrimary } from "./recovery/conditions";
 import {
   isStreamingFrom,
@@ -34,7 +34,7 @@ export function assessPostgresqlFailureImpact(
       (one) =>
         isStreamingFrom(one.memberState.state, primary.memberState.state) &&
         findPausedReplayBlocker(one) === null &&
-        findStandbySettingTooLow(snapshot, one) === null,
+        findSettingLowerThanPrimary(snapshot, one) === null,
     )
     .map(({ member }) => member);
   const succession = {
@@ -77,7 +77,7 @@ function assessLossWithoutPrimary(
  */
 function areAllStandbysRequired(snapshot: PostgresClusterSnapshot, failedCount: number): boolean | null {
   const primary = findSolePrimary(snapshot);
-  const awaited = primary === null ? null : getSynchronousRequirement(primary.memberState.state);
+  const awaited = primary === null ? null : getSyncStandbyCommitRequirement(primary.memberState.state);
   if (awaited === null) return false;
   if (primary?.replication.kind !== "value") return null;
   const streaming = primary.replication.value.filter(({ state }) => state === "streaming");

@@ -1,7 +1,7 @@
 import type { Message } from "../../../contract/i18n/message";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { DiscoveryContext } from "../api/discovery";
-import { isAccountSwitchRefused } from "../shared/postgresql-server/socket";
+import { isSudoOrChannelRefused } from "../shared/postgresql-server/socket";
 
 /**
  * A shell script that lists the running PostgreSQL servers on a host. A process is a postmaster if its PID matches the
@@ -125,7 +125,7 @@ export interface PostgresHostScanResult {
 const limits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
 
 /** Scans the host as the SSH account, and then through sudo as the owner of each server that was unreadable. */
-export async function findServers(access: NodeAccess, ask: DiscoveryContext): Promise<PostgresHostScanResult> {
+export async function findServers(access: HostSshClient, ask: DiscoveryContext): Promise<PostgresHostScanResult> {
   const first = parseScan((await access.run({ argv: ["/bin/sh", "-c", findServersScript] }, limits)).stdout);
   const servers = new Map(first.servers.map((server) => [server.pid, { ...server, fileAccount: "" }]));
   const accounts = new Set(first.neededAccounts);
@@ -146,7 +146,7 @@ export async function findServers(access: NodeAccess, ask: DiscoveryContext): Pr
         if (!servers.has(server.pid)) servers.set(server.pid, { ...server, fileAccount: isRoot(access) ? "" : runAs });
     } catch (error) {
       const reason = ask.describeReason(error);
-      if (!isAccountSwitchRefused(reason)) throw error;
+      if (!isSudoOrChannelRefused(reason)) throw error;
       refusals.push({ account: runAs, reason });
     }
   const found = [...servers.values()];
@@ -160,7 +160,7 @@ export function isPostgresProcessName(processName: string): boolean {
   return processName === "postgres" || processName === "postmaster";
 }
 
-function isRoot(access: NodeAccess): boolean {
+function isRoot(access: HostSshClient): boolean {
   const state = access.state();
   return state.state === "ready" && state.isRoot;
 }

@@ -7,7 +7,7 @@ import { postgresqlHealthRules } from "./health";
 import { postgresqlLogs } from "./logs";
 import { listPostgresqlMembers } from "./members";
 import { withClientRouting } from "../shared/client-routing/with-client-routing";
-import { postgresqlRouting } from "./client-routing";
+import { postgresqlClientRoutingAdapter } from "./client-routing";
 import { withSharedMessages } from "../shared/messages";
 import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
 import en from "./messages.en.json";
@@ -15,7 +15,7 @@ import zhCN from "./messages.zh-CN.json";
 import { postgresqlPreflight } from "./preflight";
 import { createPostgresqlProbes } from "./probes";
 import { dropSlotAction } from "./recovery/drop-slot";
-import { failoverAction, attestedFailoverAction } from "./recovery/failover";
+import { failoverAction, operatorAttestedFailoverAction } from "./recovery/failover";
 import { fencePrimary } from "./recovery/fence-primary";
 import { postgresqlConditionChecks } from "./recovery/conditions";
 import { blockIfPatroniManaged } from "./recovery/patroni-guard";
@@ -36,7 +36,7 @@ import { computePostgresqlTolerance } from "./tolerance";
 
 /** The engine for PostgreSQL with streaming replication. */
 export const postgresql = defineEngine(
-  withClientRouting(postgresqlRouting, {
+  withClientRouting(postgresqlClientRoutingAdapter, {
     id: "postgresql",
     settings: postgresqlSettings,
     messages: withSharedMessages("postgresql", { en, "zh-CN": zhCN }, postgresqlServerMessages),
@@ -59,7 +59,7 @@ export const postgresql = defineEngine(
       startPrimary,
       startStandby,
       failoverAction,
-      attestedFailoverAction,
+      operatorAttestedFailoverAction,
       fencePrimary,
       rejoinAsStandby,
       rewindAction,

@@ -1,7 +1,7 @@
 import type { EngineLogs } from "../api/logs";
 import { listServiceLogSources } from "../shared/control/logs";
 import { normalizeMemberConfig, type postgresqlSettings } from "./settings";
-import { findHostDataDirectory, findHostPath } from "./tools";
+import { findHostDataDirectory, translateContainerPathToHost } from "./tools";
 
 /**
  * Parses the timestamp of a log line with the default log_line_prefix `%m [%p]`:
@@ -22,7 +22,7 @@ export const postgresqlLogs: EngineLogs<typeof postgresqlSettings> = {
   sources: (stored) => {
     const memberConfig = normalizeMemberConfig(stored);
     const { logFile, control } = memberConfig.settings;
-    const file = logFile === "" ? null : findHostPath(memberConfig, logFile);
+    const file = logFile === "" ? null : translateContainerPathToHost(memberConfig, logFile);
     return [
       // With logging_collector on, output moves from stderr to rotating files. current_logfiles names the active one.
       { kind: "listed", list: `${findHostDataDirectory(memberConfig)}/current_logfiles`, word: "stderr" },

@@ -4,7 +4,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
 import {
   extractMetric,
-  createKnownMetric,
+  createMetricWithValue,
   createMissingMetric,
   markNotApplicable,
   type NotApplicable,
@@ -32,7 +32,7 @@ export function listPostgresqlMembers(snapshot: PostgresClusterSnapshot): readon
   }));
   const aliases = snapshot.aliases.map(({ member, node, of }) => {
     const evidence = snapshot.servers.find((server) => server.member === of)?.state.evidence.id ?? "";
-    return { member, node, role: createKnownMetric("postgresql/role.alias", "text", evidence), figures: [] };
+    return { member, node, role: createMetricWithValue("postgresql/role.alias", "text", evidence), figures: [] };
   });
   return [...servers, ...aliases];
 }
@@ -42,10 +42,10 @@ export function getRoleMetric(server: PostgresServerSnapshot): ObservedMetric {
   switch (memberState.kind) {
     case "primary":
     case "standby":
-      return createKnownMetric(`postgresql/role.${memberState.kind}`, "text", server.state.evidence.id);
+      return createMetricWithValue(`postgresql/role.${memberState.kind}`, "text", server.state.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`postgresql/role.${memberState.kind}`, "text", server.liveness.evidence.id);
+      return createMetricWithValue(`postgresql/role.${memberState.kind}`, "text", server.liveness.evidence.id);
     case "refusing":
     case "silent":
     case "unseen":

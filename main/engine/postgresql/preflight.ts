@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
+import { mapReadingValue, type EnginePreflightConfig } from "../shared/preflight";
 import type { ServerState } from "./probes";
 import {
   findSolePrimary,
@@ -15,7 +15,7 @@ const rejoinActions = [
   "postgresql/rebuild-from-primary",
 ];
 
-export const postgresqlPreflight: PreflightSupport<PostgresClusterSnapshot> = {
+export const postgresqlPreflight: EnginePreflightConfig<PostgresClusterSnapshot> = {
   routine: ["postgresql/switchover", "postgresql/restart-server", "postgresql/rolling-restart"],
   outages: (simulator) => {
     const { now } = simulator;

@@ -4,7 +4,7 @@ import { quoteShellArgs } from "../../ssh/quote";
 import { listHostAddressesScript, parseAddresses } from "../shared/host-addresses";
 import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import {
-  buildPidLookupActivityScript,
+  buildMatchedProcessActivityScript,
   parseActivity,
   type ProcessActivityStats as ProcessActivity,
 } from "../shared/process-activity";
@@ -14,19 +14,19 @@ import {
   type SharedPostgresProbes,
 } from "../shared/postgresql-server/probes";
 import {
-  healthIndicatorColumns,
-  parseHealthIndicators,
-  type HealthIndicators,
+  healthStatsSelectSql,
+  parsePostgresqlHealthStats,
+  type PostgresqlHealthStats,
 } from "../shared/postgresql-server/health-indicators";
 import { parseServiceControl } from "../shared/service-control";
 import { parseConninfo, buildConninfoHasSecretsSql, buildRedactedConninfoSql } from "./conninfo";
 import {
   buildMissingProgramsScript,
   isRoleLocalLoginOnlySql,
-  parseLocalOnlyRole,
+  parseIsRoleLocalOnly,
   parseMissingPrograms,
   parseNameColumn,
-  rewindRolesSql,
+  pgRewindCapableRolesSql,
   externalTablespacesSql,
   unloggedDatabasesSql,
 } from "./recovery-probes";
@@ -36,7 +36,7 @@ import {
   type ConfigFileReplicationSettings,
 } from "./stored-settings";
 import { buildWalTimelineScript, parseWalTimeline } from "./wal-timeline";
-import { findHostDataDirectory, findHostPath, isInContainer } from "./tools";
+import { findHostDataDirectory, translateContainerPathToHost, isInContainer } from "./tools";
 import { haManagersProbe } from "./other-managers";
 import { normalizeMemberConfig, buildPostgresLogin, type PostgresqlMemberConfig } from "./settings";
 import {
@@ -68,7 +68,7 @@ export interface SessionActivity {
  * The server's state, read through SQL. WAL positions (LSNs) are converted to byte offsets, which a JavaScript number
  * holds exactly up to 2^53 (8 PiB of WAL).
  */
-export interface ServerState extends HealthIndicators {
+export interface ServerState extends PostgresqlHealthStats {
   readonly isInRecovery: boolean;
   readonly versionNumber: number;
   readonly name: string;
@@ -159,7 +159,7 @@ const serverStateSql = `SELECT pg_is_in_recovery() AS in_recovery,
  a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.commit_waits,
  a.idle_in_transaction, a.idle_in_transaction_ms, a.longest_transaction_ms,
  d.hit_blocks, d.read_blocks,
- ${healthIndicatorColumns},
+ ${healthStatsSelectSql},
  coalesce((SELECT setting <> '' FROM pg_settings WHERE name = 'restore_command'), false) AS has_archive,
  'on' IN (current_setting('data_checksums'), current_setting('wal_log_hints')) AS logs_hints,
  current_setting('synchronous_standby_names') AS synchronous_standby_names,
@@ -210,7 +210,7 @@ export function parseServerState(text: string): ServerState {
     activity: parseSessionActivity(row),
     hitBlocks: row.numberOrNull("hit_blocks"),
     readBlocks: row.numberOrNull("read_blocks"),
-    ...parseHealthIndicators(row),
+    ...parsePostgresqlHealthStats(row),
     synchronousStandbyNames: row.text("synchronous_standby_names"),
     // Older recorded test fixtures have no `commits_alone` column.
     commitsAlone: row.has("commits_alone") && row.flag("commits_alone"),
@@ -394,7 +394,7 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
   const asAccount = fileAccount === "" ? {} : { runAs: fileAccount };
   const read = (script: string): ProbeQuery => ({ kind: "read", script, ...asAccount });
   const settingFiles = [
-    configFile === "" ? null : findHostPath(memberConfig, configFile),
+    configFile === "" ? null : translateContainerPathToHost(memberConfig, configFile),
     `${dataDirectory}/postgresql.auto.conf`,
   ];
   const service = parseServiceControl(control);
@@ -413,7 +413,7 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
     liveness: { ask: read(buildLivenessScript(dataDirectory, unitFile)), parse: parseLiveness },
     activity: {
       ask: read(
-        buildPidLookupActivityScript("running", buildLivenessScript(dataDirectory, unitFile), socketPort || port),
+        buildMatchedProcessActivityScript("running", buildLivenessScript(dataDirectory, unitFile), socketPort || port),
       ),
       parse: parseActivity,
       asked: "when-silent",
@@ -440,8 +440,8 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
       isNeeded: ({ state }) => state?.kind !== "value",
     },
     tablespaces: { ...sql(externalTablespacesSql, parseNameColumn), asked: "for-recoveries" },
-    rewindRoles: { ...sql(rewindRolesSql, parseNameColumn), asked: "for-recoveries" },
-    isLocalOnlyUser: { ...sql(isRoleLocalLoginOnlySql, parseLocalOnlyRole), asked: "for-recoveries" },
+    rewindRoles: { ...sql(pgRewindCapableRolesSql, parseNameColumn), asked: "for-recoveries" },
+    isLocalOnlyUser: { ...sql(isRoleLocalLoginOnlySql, parseIsRoleLocalOnly), asked: "for-recoveries" },
     missingPrograms: {
       ask: read(buildMissingProgramsScript(isInContainer(memberConfig) ? null : memberConfig.settings.binDirectory)),
       parse: parseMissingPrograms,

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact } from "../../../contract/model/tolerance";
-import { describePotentialLoss } from "../shared/failover-impact";
+import { describePotentialDataLoss } from "../shared/failover-impact";
 import { failoverAction } from "./recovery/failover";
 import { findServer } from "./recovery/conditions";
 import { assessUnmonitoredSlotRisk } from "./recovery/unknown-slots";
@@ -39,7 +39,7 @@ export function predictFailoverImpact(
     action: failoverAction.action,
     ...(!isRisky && lossBytes !== null && { lossBytes }),
     notes: [
-      describePotentialLoss("postgresql", [lossBytes]),
+      describePotentialDataLoss("postgresql", [lossBytes]),
       ...(isRisky
         ? [createMessage("postgresql/gone.risky"), ...assessUnmonitoredSlotRisk(simulated, primary).warnings]
         : []),

@@ -11,7 +11,7 @@ export const pgRewindRequiredFunctions = [
   "pg_read_binary_file(text, bigint, bigint, boolean)",
 ].map((signature) => `pg_catalog.${signature}`);
 
-export const rewindRolesSql = `SELECT rolname AS name FROM pg_roles WHERE rolcanlogin AND (rolreplication OR rolsuper)
+export const pgRewindCapableRolesSql = `SELECT rolname AS name FROM pg_roles WHERE rolcanlogin AND (rolreplication OR rolsuper)
 ${pgRewindRequiredFunctions.map((signature) => ` AND has_function_privilege(oid, '${signature}', 'EXECUTE')`).join("\n")}`;
 
 /** Lists the tablespaces that are outside the data directory. */
@@ -39,7 +39,7 @@ export const isRoleLocalLoginOnlySql = `SELECT rolpassword IS NULL AND NOT EXIST
  AND auth_method NOT IN ('md5', 'scram-sha-256', 'password', 'reject') AND address NOT IN ('127.0.0.1', '::1', 'localhost')) AS local_only
 FROM pg_authid WHERE rolname = current_user`;
 
-export function parseLocalOnlyRole(text: string): boolean {
+export function parseIsRoleLocalOnly(text: string): boolean {
   const [row] = parsePostgresRows("whether the user has a password", text);
   if (row === undefined) throw new ParseError("whether the user has a password", text);
   return row.flag("local_only");

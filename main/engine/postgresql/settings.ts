@@ -8,7 +8,7 @@ import { getTlsOptions, tlsSettings } from "../shared/tls";
 /**
  * The value of the `control` setting for a server that has no service manager and is started and stopped with pg_ctl.
  */
-export const pgCtlControl = "pg_ctl";
+export const pgCtlControlMethodName = "pg_ctl";
 
 /** The settings of one server. Discovery fills them in. */
 export const postgresqlSettings = {
@@ -39,7 +39,7 @@ export const postgresqlSettings = {
    * The service that starts and stops the server, such as `systemd:postgresql@15-main.service`, or `pg_ctl` if there is
    * no service manager.
    */
-  control: { kind: "text", default: pgCtlControl },
+  control: { kind: "text", default: pgCtlControlMethodName },
   /** The environment for starting the server with pg_ctl, as space-separated `NAME=value` pairs. */
   environment: { kind: "text", default: "" },
   /**
@@ -83,6 +83,6 @@ export function buildPostgresLogin({ settings }: PostgresqlMemberConfig): Postgr
  */
 export function normalizeMemberConfig(memberConfig: PostgresqlMemberConfig): PostgresqlMemberConfig {
   const { control } = memberConfig.settings;
-  if (control === pgCtlControl || parseServiceControl(control) !== null) return memberConfig;
+  if (control === pgCtlControlMethodName || parseServiceControl(control) !== null) return memberConfig;
   return { ...memberConfig, settings: { ...memberConfig.settings, control: `systemd:${control}` } };
 }

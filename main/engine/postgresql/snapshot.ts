@@ -1,6 +1,6 @@
 import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { MemberReadings, ReplicationConnection } from "../api/member";
+import type { MemberProbeResults, ReplicationConnection } from "../api/member";
 import type { Reading } from "../../probe/probe";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { computeBufferCacheDelta, type BufferCacheAccessDelta } from "../shared/postgresql-server/blocks";
@@ -8,7 +8,7 @@ import type { ServiceManagerState } from "../shared/service-manager";
 import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
 import { isOutOfConnections } from "../shared/postgresql-server/health";
 import type { ArchivingStatus, PreparedTransaction, ReplicationSlot } from "../shared/postgresql-server/probes";
-import { computeSlotGrowth, type ServerSlotUsage } from "../shared/postgresql-server/slots";
+import { computeSlotGrowth, type ReplicationSlotDiskUsage } from "../shared/postgresql-server/slots";
 import { isCrashLooping } from "../shared/process-liveness";
 import { parseConninfo } from "./conninfo";
 import type { ConfigFileReplicationSettings } from "./stored-settings";
@@ -22,7 +22,7 @@ export type PostgresqlMemberState =
   | { readonly kind: "standby"; readonly state: ServerState }
   | UnresponsiveMemberState;
 
-export interface PostgresServerSnapshot extends ServerSlotUsage, ServerAddresses {
+export interface PostgresServerSnapshot extends ReplicationSlotDiskUsage, ServerAddresses {
   readonly memberConfig: PostgresqlMemberConfig;
   readonly member: string;
   readonly node: string;
@@ -91,7 +91,7 @@ export interface PostgresClusterSnapshot {
   readonly aliases: readonly { readonly member: string; readonly node: string; readonly of: string }[];
 }
 
-type Readings = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
+type Readings = MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>;
 
 export function buildPostgresClusterSnapshot(members: readonly Readings[]): PostgresClusterSnapshot {
   const all = members.map((one) => ({ ...one, memberConfig: normalizeMemberConfig(one.memberConfig) }));
@@ -470,7 +470,7 @@ export function getConfiguredSlot({ memberState, liveness }: PostgresServerSnaps
  * it is inactive and no other standby is configured to use it. Synchronized failover slots (PostgreSQL 17 and newer)
  * never count.
  */
-export function isLeftoverSlot(
+export function isSlotFromFormerPrimary(
   { servers }: PostgresClusterSnapshot,
   standby: PostgresServerSnapshot,
   slot: ReplicationSlot,

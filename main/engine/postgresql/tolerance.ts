@@ -1,6 +1,6 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { getSynchronousRequirement } from "./commits";
+import { getSyncStandbyCommitRequirement } from "./commits";
 import { listStandbysOfClonedPrimary } from "./system-identifiers";
 import { mayBePrimary } from "./recovery/conditions";
 import {
@@ -26,7 +26,7 @@ export function computePostgresqlTolerance(snapshot: PostgresClusterSnapshot): r
           isStreamingFrom(memberState.state, primary.memberState.state),
         ).length - listStandbysOfClonedPrimary(snapshot).length;
   const service = buildServiceTolerance(candidates === null ? null : candidates + 1, primary?.node ?? null, evidence);
-  const syncRequirement = primary === null ? null : getSynchronousRequirement(primary.memberState.state);
+  const syncRequirement = primary === null ? null : getSyncStandbyCommitRequirement(primary.memberState.state);
   if (primary === null || syncRequirement === null) return [service];
   const { needs } = syncRequirement;
   const has =

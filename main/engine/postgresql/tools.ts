@@ -1,5 +1,5 @@
 import type { Command } from "../../ssh/access";
-import { findContainer, mapPathToHost, buildServerToolCommand } from "../shared/control/container";
+import { findContainer, mapPathToHost, buildHostOrContainerCommand } from "../shared/control/container";
 import { parseServiceControl } from "../shared/service-control";
 import type { PostgresqlMemberConfig } from "./settings";
 
@@ -11,19 +11,19 @@ export function isInContainer({ settings }: PostgresqlMemberConfig): boolean {
  * Builds a command that runs a program as the server's OS account, inside its container if it has one. For a container,
  * paths must be container paths.
  */
-export function buildPostgresAccountCommand(
+export function buildCommandAsPostgresUser(
   { settings }: PostgresqlMemberConfig,
   argv: Command["argv"],
   state: "running" | "stopped",
 ): Command {
-  return buildServerToolCommand(parseServiceControl(settings.control), settings.account, argv, state);
+  return buildHostOrContainerCommand(parseServiceControl(settings.control), settings.account, argv, state);
 }
 
 /**
  * Converts a path as the server sees it to the path on the host. Returns null for a container file that is not on a
  * volume.
  */
-export function findHostPath({ settings }: PostgresqlMemberConfig, path: string): string | null {
+export function translateContainerPathToHost({ settings }: PostgresqlMemberConfig, path: string): string | null {
   return mapPathToHost(parseServiceControl(settings.control), path);
 }
 
@@ -31,7 +31,7 @@ export function findHostPath({ settings }: PostgresqlMemberConfig, path: string)
  * Returns the data directory's path on the host. Discovery rejects containers whose data directory is not on a volume.
  */
 export function findHostDataDirectory(memberConfig: PostgresqlMemberConfig): string {
-  return findHostPath(memberConfig, memberConfig.settings.dataDirectory) ?? "/nonexistent";
+  return translateContainerPathToHost(memberConfig, memberConfig.settings.dataDirectory) ?? "/nonexistent";
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { VersionSupport } from "../shared/versions";
+import type { EngineVersionPolicy } from "../shared/versions";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "./snapshot";
 
 /**
@@ -10,7 +10,7 @@ function findMajorVersion({ state, liveness }: PostgresServerSnapshot): number |
   return liveness.kind === "value" ? (liveness.value.majorVersion ?? null) : null;
 }
 
-export function isOlderThan(server: PostgresServerSnapshot, majorVersion: number): boolean {
+export function isMajorVersionBelow(server: PostgresServerSnapshot, majorVersion: number): boolean {
   return (findMajorVersion(server) ?? majorVersion) < majorVersion;
 }
 
@@ -28,7 +28,7 @@ const versionIndependentActions = [
   "roll-back-prepared",
 ].map((name) => `postgresql/${name}`);
 
-export const postgresqlVersions: VersionSupport<PostgresClusterSnapshot> = {
+export const postgresqlVersions: EngineVersionPolicy<PostgresClusterSnapshot> = {
   products: { PostgreSQL: { reads: ["10", "18"], recovers: ["12", "18"] } },
   reported: ({ servers }) =>
     servers.flatMap((server) => {

@@ -1,9 +1,9 @@
-import type { Balance, BalancePlan } from "../../../contract/model/balance";
+import type { ClusterLoadDistribution, BalancePlan } from "../../../contract/model/balance";
 import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/metric-values";
+import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../shared/metric-values";
 import { buildRateMetric, buildRedisInfoMetric } from "../shared/redis-server/metrics";
-import { computeBalance } from "../shared/shares";
+import { computeDistributionAcrossMembers } from "../shared/shares";
 import { getNodeName, findNodeById, type ClusterNode, type ClusterSnapshot } from "./snapshot";
 import { countSlots, type ClusterNodesEntry } from "./topology";
 import type { RedisInfo } from "../../probe/parse/redis-info";
@@ -30,7 +30,7 @@ export interface SlotMove {
 /** Whether a rebalance equalizes the number of slots or the size of the data. */
 export type SlotBalanceCriterion = "slots" | "bytes";
 
-export function assessRedisClusterBalance(snapshot: ClusterSnapshot): readonly Balance[] {
+export function assessRedisClusterBalance(snapshot: ClusterSnapshot): readonly ClusterLoadDistribution[] {
   const masters = listBalanceMasters(snapshot);
   const buildShare = (
     measure: string,
@@ -38,7 +38,8 @@ export function assessRedisClusterBalance(snapshot: ClusterSnapshot): readonly B
     getAmount: (master: Master) => ObservedMetric,
     tolerance: number | null,
     plan: BalancePlan | null = null,
-  ): Balance => computeBalance(`redis-cluster/balance.${measure}`, unit, masters, getAmount, { tolerance, plan });
+  ): ClusterLoadDistribution =>
+    computeDistributionAcrossMembers(`redis-cluster/balance.${measure}`, unit, masters, getAmount, { tolerance, plan });
   const info = (unit: MetricUnit, pick: (info: RedisInfo) => number | null) => (master: Master) =>
     master.node === null
       ? unmonitoredMetric
@@ -75,7 +76,7 @@ function listBalanceMasters(snapshot: ClusterSnapshot): readonly Master[] {
 }
 
 function getSlotCountMetric({ known: { ranges }, node }: Master): ObservedMetric {
-  return node === null ? unmonitoredMetric : createKnownMetric(countSlots(ranges), "count", node.nodes.evidence.id);
+  return node === null ? unmonitoredMetric : createMetricWithValue(countSlots(ranges), "count", node.nodes.evidence.id);
 }
 
 function getDatasetSizeMetric({ node }: Master): ObservedMetric {
@@ -99,7 +100,7 @@ function getCommandRateMetric({ node }: Master): ObservedMetric {
  * Compares how many slot-owning masters each host runs. Each such master has one failover vote, so losing a host with
  * half of them takes the whole cluster down.
  */
-function assessVotesByHost(masters: readonly Master[]): Balance {
+function assessVotesByHost(masters: readonly Master[]): ClusterLoadDistribution {
   const hosts = new Map<string, { count: number; evidence: string }>();
   for (const {
     node,
@@ -111,8 +112,10 @@ function assessVotesByHost(masters: readonly Master[]): Balance {
   }
   const votes = [...hosts].map(([member, host]) => ({ member, ...host }));
   const getAmount = ({ count, evidence }: (typeof votes)[number]): ObservedMetric =>
-    createKnownMetric(count, "count", evidence);
-  return computeBalance("redis-cluster/balance.votesByHost", "count", votes, getAmount, { tolerance: loadTolerance });
+    createMetricWithValue(count, "count", evidence);
+  return computeDistributionAcrossMembers("redis-cluster/balance.votesByHost", "count", votes, getAmount, {
+    tolerance: loadTolerance,
+  });
 }
 
 /**
@@ -141,7 +144,7 @@ export function planSlotMoves(snapshot: ClusterSnapshot, balanceBy: SlotBalanceC
     const size = bytesPerSlot(source);
     for (const destination of destinations) {
       const amount = Math.min(source.over, destination.under);
-      const count = balanceBy === "slots" ? Math.floor(amount) : roundDownSlotCount(amount / (size ?? Infinity));
+      const count = balanceBy === "slots" ? Math.floor(amount) : roundDownToCoarseStep(amount / (size ?? Infinity));
       if (count < 1) continue;
       moves.push({
         from: source.member,
@@ -161,7 +164,7 @@ export function planSlotMoves(snapshot: ClusterSnapshot, balanceBy: SlotBalanceC
  * Rounds a slot count down to three significant bits (for example, 1000 becomes 896). This keeps the rebalance plan
  * stable when data sizes change slightly between polls.
  */
-export function roundDownSlotCount(amount: number): number {
+export function roundDownToCoarseStep(amount: number): number {
   const step = 2 ** Math.max(0, Math.floor(Math.log2(amount)) - 2);
   return Math.floor(amount / step) * step;
 }
@@ -196,14 +199,14 @@ function buildRebalancePlan(snapshot: ClusterSnapshot, balanceBy: SlotBalanceCri
       bytes:
         bytes === null || evidence === null
           ? createMissingMetric(createMessage("probe/not-told"), evidence)
-          : createKnownMetric(bytes, "bytes", evidence),
+          : createMetricWithValue(bytes, "bytes", evidence),
     })),
     skewBefore,
     skewAfter: skew(),
     action: `redis-cluster/rebalance-by-${balanceBy}`,
-    target: rebalanceTargetName,
+    target: allMastersTargetLabel,
   };
 }
 
 /** The name shown as the target of a rebalance, which applies to all masters instead of a single server. */
-export const rebalanceTargetName = "all masters";
+export const allMastersTargetLabel = "all masters";

@@ -1,11 +1,16 @@
-import type { Consistency, DetailTableData, SlotMap, MemberValueComparison } from "../../../contract/model/consistency";
+import type {
+  ClusterConsistencyReport,
+  ConsistencyDetailsTable,
+  SlotMap,
+  CrossServerAgreementCheck,
+} from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
 import { extractMetric, markNotApplicable } from "../shared/metric-values";
 import { getLagTimeMetric, buildSlowLogTable } from "../shared/redis-server/metrics";
 import { isServerStateUnknown, getReplicationInfo } from "../shared/redis-server/server";
-import { compareMemberValues } from "../shared/member-agreement";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
 import { formatSlotLayout } from "./health/views";
 import { getClusterReplicaLagMetric } from "./members";
 import {
@@ -20,10 +25,10 @@ import {
 } from "./snapshot";
 import { countSlots, formatSlotRanges, slotCount } from "./topology";
 
-export function assessRedisClusterConsistency(snapshot: ClusterSnapshot): Consistency {
-  const compareValue = (name: string, getValue: (node: ClusterNode) => ObservedMetric): MemberValueComparison =>
-    compareMemberValues(`redis-cluster/claim.${name}`, snapshot.nodes, getValue);
-  const count = (name: string, pick: (state: ClusterState) => number): MemberValueComparison =>
+export function assessRedisClusterConsistency(snapshot: ClusterSnapshot): ClusterConsistencyReport {
+  const compareValue = (name: string, getValue: (node: ClusterNode) => ObservedMetric): CrossServerAgreementCheck =>
+    checkMembersAgreeOnValue(`redis-cluster/claim.${name}`, snapshot.nodes, getValue);
+  const count = (name: string, pick: (state: ClusterState) => number): CrossServerAgreementCheck =>
     compareValue(name, ({ state }) => extractMetric(state, "count", pick));
   return {
     witnesses: [
@@ -52,7 +57,7 @@ export function assessRedisClusterConsistency(snapshot: ClusterSnapshot): Consis
 
 type ClusterState = NonNullable<ClusterSnapshot["leading"]>["state"];
 
-function buildShardTable(snapshot: ClusterSnapshot): DetailTableData {
+function buildShardTable(snapshot: ClusterSnapshot): ConsistencyDetailsTable {
   const from = snapshot.leading?.node.nodes.evidence.id ?? null;
   const shards = from === null ? [] : snapshot.shards;
   return buildDetailTable({
@@ -76,7 +81,7 @@ function buildShardTable(snapshot: ClusterSnapshot): DetailTableData {
   });
 }
 
-function buildReplicaTable(snapshot: ClusterSnapshot): DetailTableData {
+function buildReplicaTable(snapshot: ClusterSnapshot): ConsistencyDetailsTable {
   const replicas = snapshot.nodes.filter((node) => getReplicationInfo(node)?.role === "replica");
   const isUp = (node: ClusterNode): boolean => {
     const replication = getReplicationInfo(node);
@@ -119,7 +124,7 @@ function compareReplicationHistory(snapshot: ClusterSnapshot, node: ClusterNode)
   return isSame ? "redis-cluster/history.same" : "redis-cluster/history.other";
 }
 
-function buildOpenSlotTable(snapshot: ClusterSnapshot): DetailTableData {
+function buildOpenSlotTable(snapshot: ClusterSnapshot): ConsistencyDetailsTable {
   return buildDetailTable({
     name: "redis-cluster/table.openSlots",
     rows: snapshot.nodes.flatMap(({ member, nodes, own }) =>
@@ -139,7 +144,7 @@ function buildOpenSlotTable(snapshot: ClusterSnapshot): DetailTableData {
  * Builds a table of which nodes each node reports as failing. During a network partition, it shows which nodes are cut
  * off from each other.
  */
-function buildFailureReportTable(snapshot: ClusterSnapshot): DetailTableData {
+function buildFailureReportTable(snapshot: ClusterSnapshot): ConsistencyDetailsTable {
   return buildDetailTable({
     name: "redis-cluster/table.accusations",
     rows: snapshot.nodes.flatMap(({ member, nodes }) =>

@@ -1,4 +1,4 @@
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import {
@@ -25,7 +25,7 @@ export const redisClusterDiscovery: EngineDiscovery = {
 };
 
 async function inspectClusterServer(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   server: RedisServerProcess,
 ): Promise<HostDiscoveryResult> {

@@ -11,7 +11,7 @@ import {
 import {
   shardWithoutMasterRule,
   masterRecoveringRule,
-  shardNotServedRule,
+  shardUnavailableHealthRule,
   slotsUnassignedRule,
   unfinishedSlotMigrationRule,
 } from "./health/shards";
@@ -24,7 +24,7 @@ import {
   slotMapMismatchRule,
   createPeerFailureRule,
   nodeUnmonitoredRule,
-  incompleteNodeReadingsRule,
+  nodeProbeFailedRule,
   allNodesDownRule,
 } from "./health/views";
 
@@ -34,7 +34,7 @@ export const redisClusterHealthRules: readonly RedisClusterRule[] = [
   clusterDownRule,
   shardWithoutMasterRule,
   masterRecoveringRule,
-  shardNotServedRule,
+  shardUnavailableHealthRule,
   slotsUnassignedRule,
   nodeNotInClusterRule,
   nodePartitionedRule,
@@ -43,7 +43,7 @@ export const redisClusterHealthRules: readonly RedisClusterRule[] = [
   createPeerFailureRule("PeerFailed", "degraded", "agreed"),
   createPeerFailureRule("PeerSuspected", "watch", "suspected"),
   nodeUnmonitoredRule,
-  incompleteNodeReadingsRule,
+  nodeProbeFailedRule,
   replicaLinkDownRule,
   replicaLaggingRule,
   shardWithoutReplicaRule,

@@ -29,14 +29,14 @@ import { redisClusterSettings } from "./settings";
 import { buildRedisClusterSnapshot, type ClusterSnapshot } from "./snapshot";
 import { assessRedisClusterFailureImpact } from "./failure-impact";
 import { assessRedisClusterTolerance } from "./tolerance";
-import { createRedisVersionSupport } from "../shared/redis-server/version";
+import { createRedisVersionPolicy } from "../shared/redis-server/version";
 
 /** The engine for Redis Cluster and Valkey Cluster. */
 export const redisClusterEngine = defineEngine({
   id: "redis-cluster",
   settings: redisClusterSettings,
   messages: withSharedMessages("redis-cluster", { en, "zh-CN": zhCN }, redisServerMessages),
-  versions: createRedisVersionSupport<ClusterSnapshot>(({ nodes }) => nodes, "redis-cluster/start-node"),
+  versions: createRedisVersionPolicy<ClusterSnapshot>(({ nodes }) => nodes, "redis-cluster/start-node"),
   discovery: redisClusterDiscovery,
   probes: createRedisClusterProbes,
   snapshot: buildRedisClusterSnapshot,

@@ -1,9 +1,9 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
+import { mapReadingValue, type EnginePreflightConfig } from "../shared/preflight";
 import { getReplicationInfo } from "../shared/redis-server/server";
 import { findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
 
-export const redisClusterPreflight: PreflightSupport<ClusterSnapshot> = {
+export const redisClusterPreflight: EnginePreflightConfig<ClusterSnapshot> = {
   routine: ["redis-cluster/failover", "redis-cluster/restart-node", "redis-cluster/rolling-restart"],
   roleBlockers: ["redis-cluster/fail-over-first"],
   outages: (simulator) => {

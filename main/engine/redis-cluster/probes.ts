@@ -68,7 +68,7 @@ export interface ClusterSettings {
   readonly validityFactor: number;
 }
 
-export const defaultValidityFactor = 10;
+export const defaultReplicaValidityFactor = 10;
 
 /** Parses a reply such as `["cluster-node-timeout","15000","cluster-require-full-coverage","yes",…]`. */
 function parseClusterSettings(text: string): ClusterSettings {
@@ -78,7 +78,7 @@ function parseClusterSettings(text: string): ClusterSettings {
   const factor =
     pairs.get("cluster-replica-validity-factor") ??
     pairs.get("cluster-slave-validity-factor") ??
-    String(defaultValidityFactor);
+    String(defaultReplicaValidityFactor);
   if (!/^\d+$/.test(timeout) || !/^\d+$/.test(factor))
     throw new ParseError("cluster-node-timeout or the validity factor", `${timeout} ${factor}`);
   return {

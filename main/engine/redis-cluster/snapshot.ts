@@ -1,6 +1,6 @@
 import type { ClientListEntry } from "../../probe/parse/redis-lists";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberProbeResults } from "../api/member";
 import {
   hasMasterContactSince,
   getServerInfo,
@@ -10,7 +10,12 @@ import {
   buildRedisServerSnapshot,
   type RedisServer,
 } from "../shared/redis-server/server";
-import { defaultValidityFactor, type ClusterSettings, type ClusterState, type RedisClusterProbes } from "./probes";
+import {
+  defaultReplicaValidityFactor,
+  type ClusterSettings,
+  type ClusterState,
+  type RedisClusterProbes,
+} from "./probes";
 import type { RedisClusterMemberConfig, redisClusterSettings } from "./settings";
 import {
   allHashSlotRanges,
@@ -60,7 +65,7 @@ export interface Shard {
   readonly replicas: readonly ClusterNodesEntry[];
 }
 
-type Readings = MemberReadings<typeof redisClusterSettings, RedisClusterProbes>;
+type Readings = MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>;
 
 export function buildRedisClusterSnapshot(members: readonly Readings[]): ClusterSnapshot {
   const nodes = members.map((one) => buildClusterNode(one, members));
@@ -260,7 +265,7 @@ export function assessReplicaDataFreshness(snapshot: ClusterSnapshot, node: Clus
   const { isLinkUp, linkDownSeconds } = info.replication;
   if (isLinkUp) return { kind: "current" };
   if (linkDownSeconds === null) return { kind: "never-linked", keyCount: info.keyCount };
-  const factor = node.settings.kind === "value" ? node.settings.value.validityFactor : defaultValidityFactor;
+  const factor = node.settings.kind === "value" ? node.settings.value.validityFactor : defaultReplicaValidityFactor;
   const ageMs = linkDownSeconds * 1000;
   const maxAgeMs = getNodeTimeoutMs(snapshot) * (factor + 1) + pingPeriodMs;
   return factor > 0 && ageMs > maxAgeMs ? { kind: "old", ageMs } : { kind: "current" };

@@ -1,11 +1,11 @@
 import { createRedisIdentityProbe, getRedisServerIdentity } from "../shared/client-routing/redis";
 import { fenceSettings, promotionCommandSettings } from "../shared/client-routing/settings";
-import type { RoutingAdapter } from "../shared/client-routing/with-client-routing";
+import type { ClientRoutingEngineAdapter } from "../shared/client-routing/with-client-routing";
 import { parseAddress } from "../shared/redis-server/address";
 import type { ReplicationProbes } from "./probes";
 import type { replicationSettings } from "./settings";
 
-export const replicationClientRouting: RoutingAdapter<typeof replicationSettings, ReplicationProbes> = {
+export const redisClientRoutingAdapter: ClientRoutingEngineAdapter<typeof replicationSettings, ReplicationProbes> = {
   engine: "redis-replication",
   settings: { ...promotionCommandSettings, ...fenceSettings },
   leaderChanges: { "redis-replication/switchover": "promotion", "redis-replication/failover": "attested-promotion" },

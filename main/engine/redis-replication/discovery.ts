@@ -1,6 +1,6 @@
 import type { RedisReplicationInfo } from "../../probe/parse/redis-info";
 import { parseClientList } from "../../probe/parse/redis-lists";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
@@ -11,13 +11,13 @@ import {
   findRedisServers,
   listLocalAddresses,
   inspectRedisServer,
-  readSetting,
+  readRedisConfigValue,
   redisProcessNames,
   detectConnectionOptions,
   type RedisServerProcess,
 } from "../shared/redis-server/discovery";
 import { findSentinelManagedServer } from "../shared/redis-server/upstream";
-import { fencingMasterAddress, getMasterAddress } from "./snapshot";
+import { unreachableMasterAddressForFencing, getMasterAddress } from "./snapshot";
 
 const emptyDiscovery: HostDiscoveryResult = { members: [], peers: [], problems: [] };
 
@@ -33,7 +33,7 @@ export const replicationDiscovery: EngineDiscovery = {
 };
 
 async function inspectServer(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   server: RedisServerProcess,
 ): Promise<HostDiscoveryResult> {
@@ -49,7 +49,7 @@ async function inspectServer(
     const resolved = await resolveMaster(ask, found, replication);
     const configured = replication.role === "replica" ? [getMasterAddress(replication)] : [];
     const masters = (resolved === null ? configured : [resolved]).filter(
-      ({ port }) => port !== fencingMasterAddress.port,
+      ({ port }) => port !== unreachableMasterAddressForFencing.port,
     );
     const related = [...masters, ...replication.replicas];
     const announced = await findAnnouncedAddress(ask, found, related);
@@ -116,8 +116,8 @@ async function findAnnouncedAddress(
   found: RedisServerProcess,
   related: readonly Address[],
 ): Promise<Address> {
-  const host = await readSetting(ask, found, "replica-announce-ip");
-  const port = Number(await readSetting(ask, found, "replica-announce-port")) || found.port;
+  const host = await readRedisConfigValue(ask, found, "replica-announce-ip");
+  const port = Number(await readRedisConfigValue(ask, found, "replica-announce-port")) || found.port;
   if (host !== null && host !== "") return { host, port };
   if (!isLoopback(found.host)) return { host: found.host, port };
   const remote = related.find((peer) => !isLoopback(peer.host));

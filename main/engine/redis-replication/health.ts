@@ -2,10 +2,10 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { DetectedProblem, HealthRule } from "../api/rules";
 import { getMetricNumber } from "../shared/metric-values";
 import { formatAddress } from "../shared/redis-server/address";
-import { createMemberSubject, createRedisServerRules } from "../shared/redis-server/health";
+import { createMemberFindingSubject, createRedisServerRules } from "../shared/redis-server/health";
 import { detectReplicaLag, detectReplicationLinkDown } from "../shared/redis-server/replica-health";
 import {
-  listServerEvidence,
+  listServerProbeResultIds,
   getServerInfo,
   isServerDown,
   isServerStateUnknown,
@@ -42,7 +42,7 @@ function checkEachServer(detect: Detect): (snapshot: ReplicationSnapshot) => rea
       const detected = detect(server, snapshot);
       return detected === null
         ? []
-        : [{ subject: createMemberSubject(server), evidence: [server.info.evidence.id], ...detected }];
+        : [{ subject: createMemberFindingSubject(server), evidence: [server.info.evidence.id], ...detected }];
     });
 }
 
@@ -85,7 +85,7 @@ const noMasterRule: Rule = {
       {
         subject: { kind: "cluster" },
         facts: { down: joinMemberNames(servers.filter(isServerDown)) },
-        evidence: servers.flatMap(listServerEvidence),
+        evidence: servers.flatMap(listServerProbeResultIds),
         ...(unreadable.length > 0 && {
           cannotTell: createMessage("redis-replication/not-all-seen", { members: unreadable.join(", ") }),
         }),

@@ -4,7 +4,7 @@ import { withSharedMessages } from "../shared/messages";
 import { redisServerMessages } from "../shared/redis-server/messages";
 import { replicationDiscovery } from "./discovery";
 import { replicationHealthRules } from "./health";
-import { replicationLogs } from "./logs";
+import { redisLogSourcesAndPatterns } from "./logs";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { assessReplicationConsistency, listRedisReplicationMembers, assessReplicationLoadBalance } from "./overview";
@@ -17,21 +17,18 @@ import { switchoverAction } from "./recovery/switchover";
 import { replicationSettings } from "./settings";
 import { buildRedisReplicationSnapshot, listReplicationLinks, type ReplicationSnapshot } from "./snapshot";
 import { assessReplicationFaultTolerance, predictFailureImpact } from "./tolerance";
-import { createRedisVersionSupport } from "../shared/redis-server/version";
+import { createRedisVersionPolicy } from "../shared/redis-server/version";
 import { withClientRouting } from "../shared/client-routing/with-client-routing";
-import { replicationClientRouting } from "./client-routing";
-import { replicationPreflight } from "./preflight";
+import { redisClientRoutingAdapter } from "./client-routing";
+import { redisReplicationPreflightChecks } from "./preflight";
 
 /** Redis or Valkey without Sentinel and without cluster mode: a master with replicas, or a single server. */
 export const redisReplicationEngine = defineEngine(
-  withClientRouting(replicationClientRouting, {
+  withClientRouting(redisClientRoutingAdapter, {
     id: "redis-replication",
     settings: replicationSettings,
     messages: withSharedMessages("redis-replication", { en, "zh-CN": zhCN }, redisServerMessages),
-    versions: createRedisVersionSupport<ReplicationSnapshot>(
-      ({ servers }) => servers,
-      "redis-replication/start-server",
-    ),
+    versions: createRedisVersionPolicy<ReplicationSnapshot>(({ servers }) => servers, "redis-replication/start-server"),
     discovery: replicationDiscovery,
     probes: createRedisReplicationProbes,
     snapshot: buildRedisReplicationSnapshot,
@@ -42,8 +39,8 @@ export const redisReplicationEngine = defineEngine(
     consistency: assessReplicationConsistency,
     tolerance: assessReplicationFaultTolerance,
     ifGone: predictFailureImpact,
-    logs: replicationLogs,
-    preflight: replicationPreflight,
+    logs: redisLogSourcesAndPatterns,
+    preflight: redisReplicationPreflightChecks,
     judge: createConditionEvaluator(judges),
     recoveries: [
       switchoverAction,

@@ -6,7 +6,7 @@ import type { replicationSettings } from "./settings";
  * The log sources and log patterns for Redis replication. Valkey 8 and later write "PRIMARY" where Redis writes
  * "MASTER", so the patterns match both.
  */
-export const replicationLogs: EngineLogs<typeof replicationSettings> = {
+export const redisLogSourcesAndPatterns: EngineLogs<typeof replicationSettings> = {
   sources: listRedisLogSources,
   timeOf: parseRedisLogTime,
   patterns: [

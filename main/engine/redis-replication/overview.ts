@@ -1,10 +1,10 @@
-import type { Balance } from "../../../contract/model/balance";
-import type { Consistency } from "../../../contract/model/consistency";
+import type { ClusterLoadDistribution } from "../../../contract/model/balance";
+import type { ClusterConsistencyReport } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
 import { buildDetailTable } from "../shared/detail-table";
-import { extractMetric, createKnownMetric, markNotApplicable } from "../shared/metric-values";
+import { extractMetric, createMetricWithValue, markNotApplicable } from "../shared/metric-values";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import {
   getLagTimeMetric,
@@ -15,8 +15,8 @@ import {
   buildWorkloadMetrics,
 } from "../shared/redis-server/metrics";
 import { isServerStateUnknown } from "../shared/redis-server/server";
-import { computeBalance } from "../shared/shares";
-import { compareMemberValues } from "../shared/member-agreement";
+import { computeDistributionAcrossMembers } from "../shared/shares";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
 import {
   getReplicaState,
   isReplicatingFrom,
@@ -37,7 +37,7 @@ export function listRedisReplicationMembers(snapshot: ReplicationSnapshot): read
     member: server.member,
     node: server.node,
     role: isFenced(server)
-      ? createKnownMetric(`${engine}/role.fenced`, "text", server.info.evidence.id)
+      ? createMetricWithValue(`${engine}/role.fenced`, "text", server.info.evidence.id)
       : getRedisRoleMetric(engine, server),
     figures: [
       { name: `${engine}/figure.master`, figure: describeSource(snapshot, server) },
@@ -70,18 +70,18 @@ function describeSource(snapshot: ReplicationSnapshot, server: ReplicationServer
  * Compares client connections and command rates across the servers. Data size is not compared, because every server
  * holds the whole dataset.
  */
-export function assessReplicationLoadBalance({ servers }: ReplicationSnapshot): readonly Balance[] {
+export function assessReplicationLoadBalance({ servers }: ReplicationSnapshot): readonly ClusterLoadDistribution[] {
   return [
-    computeBalance("redis-replication/balance.clients", "count", servers, (server) =>
+    computeDistributionAcrossMembers("redis-replication/balance.clients", "count", servers, (server) =>
       buildRedisInfoMetric(server, "count", notReported, ({ clients }) => clients.connected),
     ),
-    computeBalance("redis-replication/balance.commandRate", "per-second", servers, (server) =>
+    computeDistributionAcrossMembers("redis-replication/balance.commandRate", "per-second", servers, (server) =>
       buildRateMetric(server, "per-second", ({ statistics }) => statistics.commands),
     ),
   ];
 }
 
-export function assessReplicationConsistency(snapshot: ReplicationSnapshot): Consistency {
+export function assessReplicationConsistency(snapshot: ReplicationSnapshot): ClusterConsistencyReport {
   const { servers } = snapshot;
   const nameMaster = (server: ReplicationServer): string =>
     listMasters(snapshot).find((master) => master === server || isReplicatingFrom(snapshot, server, master))?.member ??
@@ -105,10 +105,10 @@ export function assessReplicationConsistency(snapshot: ReplicationSnapshot): Con
   });
   return {
     witnesses: [
-      compareMemberValues("redis-replication/claim.master", servers, (server) =>
+      checkMembersAgreeOnValue("redis-replication/claim.master", servers, (server) =>
         extractMetric(server.info, "text", () => nameMaster(server)),
       ),
-      compareMemberValues("redis-replication/claim.replicationId", servers, (server) =>
+      checkMembersAgreeOnValue("redis-replication/claim.replicationId", servers, (server) =>
         buildRedisInfoMetric(server, "text", notReported, ({ replication }) => replication?.replicationId ?? null),
       ),
     ],

@@ -1,13 +1,13 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { RedisReplicationInfo } from "../../probe/parse/redis-info";
-import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
+import { mapReadingValue, type EnginePreflightConfig } from "../shared/preflight";
 import { getServerInfo } from "../shared/redis-server/server";
 import { rankFailoverCandidates } from "./candidates";
 import { findSoleMaster, getReplicaState, listDirectReplicas, type ReplicationSnapshot } from "./snapshot";
 
 const startActionCode = "redis-replication/start-server";
 
-export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
+export const redisReplicationPreflightChecks: EnginePreflightConfig<ReplicationSnapshot> = {
   routine: ["redis-replication/switchover", "redis-replication/restart-server", "redis-replication/rolling-restart"],
   roleBlockers: ["redis-replication/switch-over-first"],
   outages: (simulator) => {

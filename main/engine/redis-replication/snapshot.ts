@@ -1,7 +1,7 @@
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { RedisReplicationInfo, ConnectedReplica } from "../../probe/parse/redis-info";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings, ReplicationConnection } from "../api/member";
+import type { MemberProbeResults, ReplicationConnection } from "../api/member";
 import { isLoopback } from "../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import type { RedisConfigFile } from "../shared/redis-server/config-file";
@@ -36,13 +36,13 @@ export interface ReplicationSnapshot {
 }
 
 export type ReplicaState = Extract<RedisReplicationInfo, { readonly role: "replica" }>;
-type ServerReadings = MemberReadings<typeof replicationSettings, ReplicationProbes>;
+type ServerReadings = MemberProbeResults<typeof replicationSettings, ReplicationProbes>;
 
 /**
  * The master address used to fence a server. Nothing can listen on port 0, so a replica of this address rejects writes,
  * never syncs and keeps its data.
  */
-export const fencingMasterAddress: Address = { host: "127.0.0.1", port: 0 };
+export const unreachableMasterAddressForFencing: Address = { host: "127.0.0.1", port: 0 };
 
 export function buildRedisReplicationSnapshot(members: readonly ServerReadings[]): ReplicationSnapshot {
   return {
@@ -145,7 +145,7 @@ export function listReplicas({ servers }: ReplicationSnapshot): readonly Replica
 }
 
 export function isFenced(server: ReplicationServer): boolean {
-  return getReplicaState(server)?.masterPort === fencingMasterAddress.port;
+  return getReplicaState(server)?.masterPort === unreachableMasterAddressForFencing.port;
 }
 
 /** Returns the monitored server that a replica is configured to follow. */
@@ -197,7 +197,7 @@ export function isReplicatingFrom(
  * Returns the entry for `replica` in the INFO output of its master, `source`. Returns null if there is no entry, or if
  * several match, as happens when NAT gives replicas the same address.
  */
-export function findReplicaInfoEntry(
+export function findReplicaInSourceInfo(
   snapshot: ReplicationSnapshot,
   source: ReplicationServer,
   replica: ReplicationServer,

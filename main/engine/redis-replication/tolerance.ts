@@ -2,7 +2,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
 import { getMetricNumber } from "../shared/metric-values";
 import { isServerStateUnknown } from "../shared/redis-server/server";
-import { describePotentialLoss, assessFailoverImpact } from "../shared/failover-impact";
+import { describePotentialDataLoss, assessFailoverImpact } from "../shared/failover-impact";
 import { listSwitchoverCandidates } from "./candidates";
 import { findSoleMaster, listReplicas, measureReplicaLagBytes, type ReplicationSnapshot } from "./snapshot";
 
@@ -50,7 +50,7 @@ export function predictFailureImpact(
     {
       level: "watch",
       outcome: createMessage("redis-replication/gone.by-hand", { heir: best?.member ?? "" }),
-      notes: [describePotentialLoss("redis-replication", [lossBytes])],
+      notes: [describePotentialDataLoss("redis-replication", [lossBytes])],
       ...(lossBytes !== null && { lossBytes }),
     },
   );

@@ -1,5 +1,5 @@
 import { createRedisIdentityProbe, getRedisServerIdentity } from "../shared/client-routing/redis";
-import type { RoutingAdapter } from "../shared/client-routing/with-client-routing";
+import type { ClientRoutingEngineAdapter } from "../shared/client-routing/with-client-routing";
 import type { RedisSentinelProbes } from "./probes";
 import type { redisSentinelSettings } from "./settings";
 
@@ -7,7 +7,10 @@ import type { redisSentinelSettings } from "./settings";
  * Client routing support for Sentinel deployments. It has no setting for a command that redirects clients, because the
  * sentinels choose the new master and run their own `client-reconfig-script`.
  */
-export const redisSentinelRouting: RoutingAdapter<typeof redisSentinelSettings, RedisSentinelProbes> = {
+export const sentinelClientRoutingAdapter: ClientRoutingEngineAdapter<
+  typeof redisSentinelSettings,
+  RedisSentinelProbes
+> = {
   engine: "redis-sentinel",
   settings: {},
   leaderChanges: { "redis-sentinel/failover": "election", "redis-sentinel/failover-after-loss": "election" },

@@ -1,12 +1,16 @@
-import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
+import type {
+  ClusterConsistencyReport,
+  ConsistencyDetailsTable,
+  CrossServerAgreementCheck,
+} from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
 import { extractMetric } from "../shared/metric-values";
 import { getLagTimeMetric, buildSlowLogTable } from "../shared/redis-server/metrics";
 import { isServerStateUnknown, getReplicationInfo } from "../shared/redis-server/server";
-import { compareMemberValues } from "../shared/member-agreement";
-import { listDeadMembersInSentinels, getMemberNameByAddress } from "./health/sentinels";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
+import { listStaleSentinelEntries, getMemberNameByAddress } from "./health/sentinels";
 import { getReplicaLagMetric } from "./members";
 import {
   getServerNameByAddress,
@@ -18,9 +22,12 @@ import {
 } from "./snapshot";
 import type { SentinelMasterEntry } from "./parsers";
 
-export function assessSentinelConsistency(snapshot: SentinelSnapshot): Consistency {
-  const compareSentinelValue = (claim: string, pick: (master: SentinelMasterEntry) => number): MemberValueComparison =>
-    compareMemberValues(`redis-sentinel/claim.${claim}`, snapshot.sentinels, ({ master }) =>
+export function assessSentinelConsistency(snapshot: SentinelSnapshot): ClusterConsistencyReport {
+  const compareSentinelValue = (
+    claim: string,
+    pick: (master: SentinelMasterEntry) => number,
+  ): CrossServerAgreementCheck =>
+    checkMembersAgreeOnValue(`redis-sentinel/claim.${claim}`, snapshot.sentinels, ({ master }) =>
       extractMetric(master, "count", pick),
     );
   return {
@@ -44,7 +51,7 @@ export function assessSentinelConsistency(snapshot: SentinelSnapshot): Consisten
  * Compares which server each member considers the master. A sentinel reports the address that it gives to clients, a
  * master reports itself, and a replica reports its source.
  */
-function compareReportedMasters(snapshot: SentinelSnapshot): MemberValueComparison {
+function compareReportedMasters(snapshot: SentinelSnapshot): CrossServerAgreementCheck {
   const getReportedMaster = (one: RedisDataServer | Sentinel): ObservedMetric => {
     if (one.kind === "sentinel")
       return extractMetric(one.master, "text", ({ address }) => getServerNameByAddress(snapshot, address));
@@ -53,10 +60,10 @@ function compareReportedMasters(snapshot: SentinelSnapshot): MemberValueComparis
       source === null ? one.member : getServerNameByAddress(snapshot, source),
     );
   };
-  return compareMemberValues("redis-sentinel/claim.master", snapshot.members, getReportedMaster);
+  return checkMembersAgreeOnValue("redis-sentinel/claim.master", snapshot.members, getReportedMaster);
 }
 
-function buildReplicaTable(snapshot: SentinelSnapshot): DetailTableData {
+function buildReplicaTable(snapshot: SentinelSnapshot): ConsistencyDetailsTable {
   const getReplicaState = (one: RedisDataServer) => {
     const replication = getReplicationInfo(one);
     return replication?.role === "replica" ? replication : null;
@@ -93,10 +100,10 @@ function buildReplicaTable(snapshot: SentinelSnapshot): DetailTableData {
   });
 }
 
-function buildStaleEntryTable(snapshot: SentinelSnapshot): DetailTableData {
+function buildStaleEntryTable(snapshot: SentinelSnapshot): ConsistencyDetailsTable {
   return buildDetailTable({
     name: "redis-sentinel/table.ghosts",
-    rows: listDeadMembersInSentinels(snapshot).map((of) => ({
+    rows: listStaleSentinelEntries(snapshot).map((of) => ({
       subject: getMemberNameByAddress(snapshot, of.address),
       from: of.by[0]?.master.evidence.id ?? "",
       of,

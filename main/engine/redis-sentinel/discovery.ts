@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import { parseRedisMapList, parseClientList } from "../../probe/parse/redis-lists";
 import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
@@ -11,7 +11,7 @@ import {
   listLocalAddresses,
   inspectRedisServer,
   redisProcessNames,
-  reportServersWithoutAddress,
+  warnAboutUnknownListenAddresses,
   sentinelProcessNames,
   detectConnectionOptions,
   type RedisServerProcess,
@@ -55,14 +55,14 @@ export const redisSentinelDiscovery: EngineDiscovery = {
       peers: results.flatMap(({ peers }) => peers).filter(({ names }) => !names.some((name) => local.includes(name))),
       problems: [
         ...results.flatMap(({ problems }) => problems),
-        ...reportServersWithoutAddress(access.node, await ask.processes()),
+        ...warnAboutUnknownListenAddresses(access.node, await ask.processes()),
       ],
     };
   },
 };
 
 async function inspectSentinel(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   server: RedisServerProcess,
 ): Promise<{ readonly views: readonly SentinelView[]; readonly sighted: HostDiscoveryResult }> {
@@ -93,7 +93,7 @@ async function inspectSentinel(
 }
 
 async function inspectDataServer(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   server: RedisServerProcess,
   own: readonly SentinelView[],
@@ -229,7 +229,7 @@ function getAddressHost(address: string): string {
  * access.
  */
 async function readConfiguredFilePaths(
-  access: NodeAccess,
+  access: HostSshClient,
   configFile: string,
 ): Promise<Readonly<Record<string, string | undefined>>> {
   if (configFile === "") return {};

@@ -9,10 +9,10 @@ import {
   isPromotableReplica,
   listReplicas,
   findSoleMaster,
-  listActiveSentinels,
+  listSentinelsMonitoringMaster,
   type SentinelSnapshot,
 } from "./snapshot";
-import { countUsableSentinels, countRequiredSentinelVotes } from "./tolerance";
+import { countSentinelsAbleToVote, countRequiredSentinelVotes } from "./tolerance";
 
 /**
  * Predicts the impact of losing each member. The master is replaced if enough sentinels agree. A data server and a
@@ -25,8 +25,8 @@ export function assessSentinelFailureImpact(
   const master = findSoleMaster(snapshot);
   const needs = countRequiredSentinelVotes(snapshot);
   if (master === null || needs === null || isQuorumUnknown(snapshot)) return [];
-  const watching = listActiveSentinels(snapshot).map(({ member }) => member);
-  const spare = countUsableSentinels(snapshot) - needs;
+  const watching = listSentinelsMonitoringMaster(snapshot).map(({ member }) => member);
+  const spare = countSentinelsAbleToVote(snapshot) - needs;
   const spareAfter = spare - watching.filter((one) => downMembers.has(one)).length;
   const replicas = listReplicas(snapshot);
   const left = replicas.filter(({ member }) => !downMembers.has(member));

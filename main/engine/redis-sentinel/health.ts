@@ -6,7 +6,7 @@ import {
   noMasterRule,
   masterOnLoopbackRule,
   advertisedMasterIsReplicaRule,
-  unadvertisedMasterRule,
+  sentinelsAdvertiseOtherMasterRule,
 } from "./health/master";
 import { wrongMasterRule, replicaLinkDownRule, replicaLaggingRule, noPromotableReplicaRule } from "./health/replicas";
 import {
@@ -16,7 +16,7 @@ import {
   noQuorumRule,
   tiltModeRule,
   deadMemberStillListedRule,
-  incompleteSentinelReadingsRule,
+  sentinelQueryFailedRule,
   noActiveSentinelRule,
 } from "./health/sentinels";
 import { memberNotMonitoredRule } from "./health/unmonitored";
@@ -28,7 +28,7 @@ export const sentinelHealthRules: readonly SentinelRule[] = [
   missingSentinelPeersRule,
   masterOnLoopbackRule,
   advertisedMasterIsReplicaRule,
-  unadvertisedMasterRule,
+  sentinelsAdvertiseOtherMasterRule,
   noQuorumRule,
   noActiveSentinelRule,
   createMasterDownRule("ObjectivelyDown", "critical", (flags) => flags.includes("o_down")),
@@ -40,6 +40,6 @@ export const sentinelHealthRules: readonly SentinelRule[] = [
   replicaLinkDownRule,
   replicaLaggingRule,
   noPromotableReplicaRule,
-  incompleteSentinelReadingsRule,
+  sentinelQueryFailedRule,
   ...createRedisServerRules<SentinelSnapshot>("redis-sentinel", ({ members }) => members),
 ];

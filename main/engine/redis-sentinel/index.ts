@@ -7,12 +7,12 @@ import { sentinelHealthRules } from "./health";
 import { redisSentinelLogs } from "./logs";
 import { listSentinelMembers } from "./members";
 import { withClientRouting } from "../shared/client-routing/with-client-routing";
-import { redisSentinelRouting } from "./client-routing";
+import { sentinelClientRoutingAdapter } from "./client-routing";
 import { withSharedMessages } from "../shared/messages";
 import { redisServerMessages } from "../shared/redis-server/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { redisSentinelPreflight } from "./preflight";
+import { redisSentinelPreflightChecks } from "./preflight";
 import { createSentinelProbes } from "./probes";
 import { sentinelFailoverAction, emergencyFailoverAction } from "./recovery/failover";
 import { removeDeadMembersAction } from "./recovery/forget";
@@ -24,15 +24,15 @@ import { redisSentinelSettings } from "./settings";
 import { buildSentinelSnapshot, type SentinelSnapshot } from "./snapshot";
 import { assessSentinelFailureImpact } from "./failure-impact";
 import { assessSentinelTolerance } from "./tolerance";
-import { createRedisVersionSupport } from "../shared/redis-server/version";
+import { createRedisVersionPolicy } from "../shared/redis-server/version";
 
 /** The engine for Redis replication managed by Sentinel. */
 export const redisSentinelEngine = defineEngine(
-  withClientRouting(redisSentinelRouting, {
+  withClientRouting(sentinelClientRoutingAdapter, {
     id: "redis-sentinel",
     settings: redisSentinelSettings,
     messages: withSharedMessages("redis-sentinel", { en, "zh-CN": zhCN }, redisServerMessages),
-    versions: createRedisVersionSupport<SentinelSnapshot>(({ members }) => members, "redis-sentinel/start-member"),
+    versions: createRedisVersionPolicy<SentinelSnapshot>(({ members }) => members, "redis-sentinel/start-member"),
     discovery: redisSentinelDiscovery,
     probes: createSentinelProbes,
     snapshot: buildSentinelSnapshot,
@@ -43,7 +43,7 @@ export const redisSentinelEngine = defineEngine(
     tolerance: assessSentinelTolerance,
     ifGone: assessSentinelFailureImpact,
     logs: redisSentinelLogs,
-    preflight: redisSentinelPreflight,
+    preflight: redisSentinelPreflightChecks,
     judge: createConditionEvaluator(redisSentinelEvaluators),
     recoveries: [
       sentinelFailoverAction,

@@ -2,7 +2,7 @@ import type { ObservedMetric } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
-import { extractMetric, createKnownMetric, markNotApplicable } from "../shared/metric-values";
+import { extractMetric, createMetricWithValue, markNotApplicable } from "../shared/metric-values";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import {
   getLagBytesMetric,
@@ -64,7 +64,7 @@ function buildDataServerMetrics(snapshot: SentinelSnapshot, one: RedisDataServer
     ...buildWorkloadMetrics("redis-sentinel", one),
     {
       name: "redis-sentinel/figure.address",
-      figure: createKnownMetric(one.memberConfig.settings.announced, "text", id),
+      figure: createMetricWithValue(one.memberConfig.settings.announced, "text", id),
     },
   ];
 }

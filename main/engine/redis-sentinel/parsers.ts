@@ -93,7 +93,7 @@ export function parseSentinelPeers(text: string): readonly SentinelPeerEntry[] {
 }
 
 /** The result of SENTINEL CKQUORUM on one sentinel. */
-export interface QuorumCheck {
+export interface CkquorumResult {
   readonly usableCount: number;
   /** Too few sentinels are reachable to agree that the master is down. */
   readonly lacksQuorum: boolean;
@@ -108,7 +108,7 @@ export interface QuorumCheck {
  * NOQUORUM 1 usable Sentinels. Not enough available Sentinels to reach the specified quorum for this master. Not enough available Sentinels to reach the majority and authorize a failover
  * ```
  */
-export function parseQuorumCheck(text: string): QuorumCheck {
+export function parseQuorumCheck(text: string): CkquorumResult {
   const reply = parseRedisReply("SENTINEL CKQUORUM", text);
   const problem = getRedisError(reply);
   if (problem !== null && !problem.startsWith("NOQUORUM"))

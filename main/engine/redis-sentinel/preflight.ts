@@ -1,8 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
+import { mapReadingValue, type EnginePreflightConfig } from "../shared/preflight";
 import { findDataServerByAddress, type Sentinel, type SentinelSnapshot } from "./snapshot";
 
-export const redisSentinelPreflight: PreflightSupport<SentinelSnapshot> = {
+export const redisSentinelPreflightChecks: EnginePreflightConfig<SentinelSnapshot> = {
   routine: ["redis-sentinel/failover", "redis-sentinel/restart-member", "redis-sentinel/rolling-restart"],
   roleBlockers: ["redis-sentinel/fail-over-first"],
   outages: (simulator) => {

@@ -15,7 +15,7 @@ import {
   parseSentinelMaster,
   parseSentinelReplicas,
   parseSentinelPeers,
-  type QuorumCheck,
+  type CkquorumResult,
   type SentinelMasterEntry,
   type SentinelReplicaEntry,
   type SentinelPeerEntry,
@@ -32,7 +32,7 @@ export interface RedisSentinelProbes extends CommonRedisProbes, Readonly<Record<
   readonly master?: Probe<SentinelMasterEntry>;
   readonly replicas?: Probe<readonly SentinelReplicaEntry[]>;
   readonly sentinels?: Probe<readonly SentinelPeerEntry[]>;
-  readonly quorum?: Probe<QuorumCheck>;
+  readonly quorum?: Probe<CkquorumResult>;
 }
 
 export function createSentinelProbes(memberConfig: SentinelMemberConfig): RedisSentinelProbes {

@@ -1,5 +1,5 @@
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberProbeResults } from "../api/member";
 import type { RedisInfo } from "../../probe/parse/redis-info";
 import {
   hasMasterContactSince,
@@ -12,7 +12,7 @@ import {
 } from "../shared/redis-server/server";
 import type { RedisSentinelProbes } from "./probes";
 import type { SentinelMemberConfig, redisSentinelSettings } from "./settings";
-import type { QuorumCheck, SentinelMasterEntry, SentinelReplicaEntry, SentinelPeerEntry } from "./parsers";
+import type { CkquorumResult, SentinelMasterEntry, SentinelReplicaEntry, SentinelPeerEntry } from "./parsers";
 import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 interface Member extends RedisServer {
@@ -28,7 +28,7 @@ export interface Sentinel extends Member {
   readonly master: Reading<SentinelMasterEntry>;
   readonly replicas: Reading<readonly SentinelReplicaEntry[]>;
   readonly sentinels: Reading<readonly SentinelPeerEntry[]>;
-  readonly quorum: Reading<QuorumCheck>;
+  readonly quorum: Reading<CkquorumResult>;
 }
 
 export interface SentinelSnapshot {
@@ -44,7 +44,7 @@ export interface SentinelSnapshot {
   readonly told: { readonly address: string; readonly configEpoch: number; readonly by: Sentinel } | null;
 }
 
-type Readings = MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>;
+type Readings = MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>;
 
 export function buildSentinelSnapshot(readings: readonly Readings[]): SentinelSnapshot {
   const members = readings.map((one) => buildMember(one, readings));
@@ -250,7 +250,7 @@ export function isPromotableReplica(snapshot: SentinelSnapshot, server: RedisDat
   return (
     replication.isLinkUp ||
     (!isMasterServing(snapshot, server) &&
-      listActiveSentinels(snapshot).some((one) => passesSentinelSelection(one, server)))
+      listSentinelsMonitoringMaster(snapshot).some((one) => passesSentinelSelection(one, server)))
   );
 }
 
@@ -311,7 +311,7 @@ export function countKnownSentinels({ sentinels }: SentinelSnapshot): number | n
   return known.length === 0 ? null : Math.max(...known);
 }
 
-export function listActiveSentinels({ sentinels }: SentinelSnapshot): readonly Sentinel[] {
+export function listSentinelsMonitoringMaster({ sentinels }: SentinelSnapshot): readonly Sentinel[] {
   return sentinels.filter((one) => one.memberState.kind === "serving" && one.master.kind === "value");
 }
 
@@ -325,5 +325,7 @@ export function hasFailoverQuorum({ quorum }: Sentinel): boolean {
  * some sentinels could not be read. The unread sentinels may have a quorum on the other side of a network partition.
  */
 export function isQuorumUnknown(snapshot: SentinelSnapshot): boolean {
-  return !listActiveSentinels(snapshot).some(hasFailoverQuorum) && snapshot.sentinels.some(isServerStateUnknown);
+  return (
+    !listSentinelsMonitoringMaster(snapshot).some(hasFailoverQuorum) && snapshot.sentinels.some(isServerStateUnknown)
+  );
 }

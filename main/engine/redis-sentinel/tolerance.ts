@@ -6,7 +6,7 @@ import {
   isPromotableReplica,
   countKnownSentinels,
   findSoleMaster,
-  listActiveSentinels,
+  listSentinelsMonitoringMaster,
   type SentinelSnapshot,
 } from "./snapshot";
 
@@ -17,7 +17,7 @@ import {
 export function assessSentinelTolerance(snapshot: SentinelSnapshot): readonly FaultTolerance[] {
   const evidence = snapshot.members.map(({ info }) => info.evidence.id);
   const needs = countRequiredSentinelVotes(snapshot);
-  const usable = isQuorumUnknown(snapshot) ? null : countUsableSentinels(snapshot);
+  const usable = isQuorumUnknown(snapshot) ? null : countSentinelsAbleToVote(snapshot);
   const master = findSoleMaster(snapshot);
   const eligible = snapshot.data.filter((one) => isPromotableReplica(snapshot, one)).length;
   const isUnknown = needs === null || usable === null || master === null;
@@ -64,8 +64,8 @@ export function countRequiredSentinelVotes(snapshot: SentinelSnapshot): number |
  * Returns how many sentinels can vote: the highest count from SENTINEL CKQUORUM on any sentinel, capped at the number
  * of sentinels that are not confirmed down.
  */
-export function countUsableSentinels(snapshot: SentinelSnapshot): number {
-  const reportedCounts = listActiveSentinels(snapshot).map(({ quorum }) =>
+export function countSentinelsAbleToVote(snapshot: SentinelSnapshot): number {
+  const reportedCounts = listSentinelsMonitoringMaster(snapshot).map(({ quorum }) =>
     quorum.kind === "value" ? quorum.value.usableCount : 1,
   );
   return Math.min(Math.max(0, ...reportedCounts), snapshot.sentinels.filter((one) => !isServerDown(one)).length);
@@ -73,7 +73,7 @@ export function countUsableSentinels(snapshot: SentinelSnapshot): number {
 
 function findHostWithMostSentinels(snapshot: SentinelSnapshot): string | null {
   const counts = new Map<string, number>();
-  for (const { node } of listActiveSentinels(snapshot)) counts.set(node, (counts.get(node) ?? 0) + 1);
+  for (const { node } of listSentinelsMonitoringMaster(snapshot)) counts.set(node, (counts.get(node) ?? 0) + 1);
   return [...counts].sort(([one, many], [other, more]) => more - many || one.localeCompare(other))[0]?.[0] ?? null;
 }
 
@@ -85,7 +85,7 @@ function findCriticalHost(snapshot: SentinelSnapshot, needs: number): string | n
   if (master === null) return null;
   const others = snapshot.data.filter((one) => one.node !== master.node && isPromotableReplica(snapshot, one)).length;
   const onHost = snapshot.sentinels.filter((one) => one.node === master.node && !isServerDown(one)).length;
-  const votes = countUsableSentinels(snapshot) - onHost;
+  const votes = countSentinelsAbleToVote(snapshot) - onHost;
   // Return the master's host if losing it would leave no replica to promote (`others`) or too few sentinel votes. Other
   // hosts need no check, because the master keeps serving if one of them fails.
   return others === 0 || votes < needs ? master.node : null;

@@ -43,7 +43,7 @@ interface ConditionSet<S, C> {
  * Defines an engine's recovery conditions from its check functions. For a check named `inSync`,
  * `conditions.inSync(member)` creates the condition to store in a plan, and the check evaluates it.
  */
-export function defineConditions<S>(engine: ServerEngineId) {
+export function defineRecoveryConditions<S>(engine: ServerEngineId) {
   return <const C extends TypedChecks<S>>(checks: C): ConditionSet<S, C> => {
     const entries = Object.entries(checks).map(([name, check]) => ({
       code: getConditionCode(engine, name),

@@ -1,16 +1,16 @@
-import type { DetailTableData } from "../../../contract/model/consistency";
+import type { ConsistencyDetailsTable } from "../../../contract/model/consistency";
 import type { EvidenceId, ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import type { Message } from "../../../contract/i18n/message";
 import {
-  createKnownMetric,
+  createMetricWithValue,
   createMissingMetric,
   createNotApplicableMetric,
   type NotApplicable,
-  type DisplayValue,
+  type MetricScalarValue,
 } from "./metric-values";
 
 /** A cell is a plain value, a reason why there is no value, or a metric with its own evidence. */
-type Cell = DisplayValue | Message | NotApplicable | ObservedMetric;
+type Cell = MetricScalarValue | Message | NotApplicable | ObservedMetric;
 
 /** A column's heading, its unit and the function that computes its cells. */
 type Column<T> = readonly [name: string, unit: MetricUnit, cell: (of: T) => Cell];
@@ -22,14 +22,20 @@ interface Row<T> {
   readonly of: T;
 }
 
-interface DetailTableInput<T> extends Pick<DetailTableData, "name" | "complete"> {
+interface DetailTableInput<T> extends Pick<ConsistencyDetailsTable, "name" | "complete"> {
   readonly rows: readonly Row<T>[];
   readonly columns: readonly Column<T>[];
   readonly evidence: readonly EvidenceId[];
 }
 
 /** Builds a table from column definitions, so that headings and cells cannot get out of step. */
-export function buildDetailTable<T>({ name, rows, columns, complete, evidence }: DetailTableInput<T>): DetailTableData {
+export function buildDetailTable<T>({
+  name,
+  rows,
+  columns,
+  complete,
+  evidence,
+}: DetailTableInput<T>): ConsistencyDetailsTable {
   return {
     name,
     columns: columns.map(([heading, unit]) => ({ name: heading, unit })),
@@ -43,7 +49,7 @@ export function buildDetailTable<T>({ name, rows, columns, complete, evidence }:
 }
 
 function toCellMetric(cellValue: Cell, unit: MetricUnit, from: EvidenceId): ObservedMetric {
-  if (typeof cellValue !== "object") return createKnownMetric(cellValue, unit, from);
+  if (typeof cellValue !== "object") return createMetricWithValue(cellValue, unit, from);
   if ("state" in cellValue) return cellValue;
   return "none" in cellValue ? createNotApplicableMetric(cellValue.none, from) : createMissingMetric(cellValue, from);
 }

@@ -3,7 +3,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { ServerEngineId } from "./messages";
 
 /** A leader and its replicas, some of which could replace it. */
-export interface FailoverGroup {
+export interface LeaderWithFailoverCandidates {
   readonly leader: string;
   readonly copies: readonly string[];
   /** The replicas that could take over now, best first. */
@@ -25,7 +25,7 @@ export interface FailoverGroup {
  */
 export function assessFailoverImpact(
   engine: ServerEngineId,
-  { leader, copies, heirs, mayMiss, getCandidateLagBytes, waitedMs }: FailoverGroup,
+  { leader, copies, heirs, mayMiss, getCandidateLagBytes, waitedMs }: LeaderWithFailoverCandidates,
   leaderImpact: Omit<FailureImpact, "member"> | null = null,
 ): readonly FailureImpact[] {
   const followers = copies.flatMap((member): readonly FailureImpact[] => {
@@ -46,7 +46,7 @@ export function assessFailoverImpact(
     ...(leaderImpact === null && waitedMs !== undefined ? [createMessage(`${engine}/gone.after`, { waitedMs })] : []),
     ...(getCandidateLagBytes === undefined || leaderImpact?.level === "critical"
       ? []
-      : [describePotentialLoss(engine, heirs.map(getCandidateLagBytes))]),
+      : [describePotentialDataLoss(engine, heirs.map(getCandidateLagBytes))]),
   ];
   return [{ member: leader, ...(leaderImpact ?? { level: "ok", outcome: automaticOutcome }), notes }, ...followers];
 }
@@ -55,7 +55,7 @@ export function assessFailoverImpact(
  * Describes how much data a failover could lose, based on the largest lag among the replicas that could take over. Even
  * with zero lag now, later writes could be lost.
  */
-export function describePotentialLoss(engine: ServerEngineId, lagsBytes: readonly (number | null)[]): Message {
+export function describePotentialDataLoss(engine: ServerEngineId, lagsBytes: readonly (number | null)[]): Message {
   const knownLags = lagsBytes.filter((one) => one !== null);
   if (knownLags.length < lagsBytes.length) return createMessage(`${engine}/gone.loss-unknown`);
   const bytes = Math.max(0, ...knownLags);

@@ -6,7 +6,7 @@ import { findContainer } from "./control/container";
 import type { ServiceManagerState } from "./service-manager";
 import { getHungPid, type MemberWithProcess } from "./member-process";
 import type { ServerEngineId } from "./messages";
-import { canFence, createKillEffect, createFenceEffect } from "./service";
+import { canFence, createKillStepCommand, createFenceStepCommand } from "./service";
 import { parseServiceControl, type ServiceControl } from "./service-control";
 
 /** A member that is about to be replaced, with the state of its service manager. */
@@ -121,7 +121,8 @@ function buildTerminateSteps(
       {
         title: createMessage(`${engine}/step.kill`, { member, pid }),
         node,
-        effect: keeper === null ? buildKillEffect(memberConfig.settings, pid) : createFenceEffect(keeper, account, pid),
+        effect:
+          keeper === null ? buildKillEffect(memberConfig.settings, pid) : createFenceStepCommand(keeper, account, pid),
         changes: true,
         deadlineMs: killDeadlineMs,
         preconditions: [createMessage(`${engine}/holds.hung`, { member, pid })],
@@ -134,7 +135,7 @@ function buildTerminateSteps(
     {
       title: createMessage(`${engine}/step.keepDown`, { member }),
       node,
-      effect: createFenceEffect(keeper, account),
+      effect: createFenceStepCommand(keeper, account),
       changes: true,
       deadlineMs: stopDeadlineMs,
       preconditions: [createMessage(`${engine}/holds.stopped`, { member })],
@@ -152,5 +153,5 @@ function buildKillEffect(
   { control, account }: MemberWithProcess["memberConfig"]["settings"],
   pid: number,
 ): RecoveryStepCommand {
-  return createKillEffect(null, findContainer(parseServiceControl(control)) === null ? account : "root", pid);
+  return createKillStepCommand(null, findContainer(parseServiceControl(control)) === null ? account : "root", pid);
 }

@@ -1,5 +1,5 @@
 /** One member's report of something on which all members should agree, such as the cluster layout. */
-export interface MemberReport<T> {
+export interface MemberReportedValue<T> {
   readonly says: T;
   /** The reported value as a string, used to compare reports for equality. */
   readonly text: string;
@@ -8,7 +8,7 @@ export interface MemberReport<T> {
 }
 
 /** Returns the value that the most members report; null if there are no reports. */
-export function findMostReportedValue<T>(reports: readonly MemberReport<T>[]): T | null {
+export function findMostReportedValue<T>(reports: readonly MemberReportedValue<T>[]): T | null {
   const tally = new Map<string, { readonly says: T; readonly count: number; readonly epoch: number }>();
   for (const { says, text, epoch } of reports) {
     const known = tally.get(text);

@@ -1,14 +1,14 @@
-import type { MemberValueComparison } from "../../../contract/model/consistency";
+import type { CrossServerAgreementCheck } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 
 /**
  * Compares each member's value with the most common one. If a member reports no value, agreement cannot be confirmed.
  */
-export function compareMemberValues<M extends { readonly member: string }>(
+export function checkMembersAgreeOnValue<M extends { readonly member: string }>(
   claim: string,
   members: readonly M[],
   getValue: (member: M) => ObservedMetric,
-): MemberValueComparison {
+): CrossServerAgreementCheck {
   const reports = members.map((one) => ({ member: one.member, says: getValue(one) }));
   const values = reports.flatMap(({ says }) => (says.state === "known" ? [says.value] : []));
   const counts = new Map<string | number | boolean, number>();

@@ -2,13 +2,13 @@ import { createMessage, type MessageCode, type Message } from "../../../contract
 import { isTimeoutMessage, type Reading } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { MemberConditionParams, ProcessConditionParams } from "./conditions";
-import { findControlBlockers } from "./control/blockers";
+import { listUnsupportedStopStartReasons } from "./control/blockers";
 import type { Condition, RecoveryStepCommand, PlannedSteps, Step } from "../api/recovery";
 import type { ServerEngineId } from "./messages";
-import { compareActivity, type ProcessActivityStats } from "./process-activity";
+import { detectProcessProgress, type ProcessActivityStats } from "./process-activity";
 import type { ServiceManagerState } from "./service-manager";
-import type { Liveness } from "./process-liveness";
-import { createKillEffect, createStartEffect, createStopEffect } from "./service";
+import type { ProcessRunningState } from "./process-liveness";
+import { createKillStepCommand, createStartStepCommand, createStopStepCommand } from "./service";
 import { parseServiceControl, type ServiceControl } from "./service-control";
 
 /**
@@ -24,8 +24,8 @@ export type UnresponsiveMemberState =
   | { readonly kind: "unseen"; readonly reason: Message };
 
 /** The information used to decide whether a member is alive after a query to it has failed. */
-export interface LivenessEvidence {
-  readonly liveness: Reading<Liveness>;
+export interface ProcessLivenessSignals {
+  readonly liveness: Reading<ProcessRunningState>;
   readonly activity: Reading<ProcessActivityStats>;
   /**
    * The process's CPU time and client count from the previous poll. They are compared with the current values to tell
@@ -45,7 +45,7 @@ export function classifyUnresponsiveMember(
   engine: ServerEngineId,
   member: string,
   reason: Message,
-  livenessEvidence: LivenessEvidence,
+  livenessEvidence: ProcessLivenessSignals,
 ): UnresponsiveMemberState {
   const { liveness, activity, activityBefore, receivers } = livenessEvidence;
   if (liveness.kind !== "value") return { kind: "unseen", reason };
@@ -62,7 +62,7 @@ export function classifyUnresponsiveMember(
   });
   if (receivers.length > 0)
     return toUnresponsive(createMessage(`${engine}/silent.feeds`, { member, pid, receivers: receivers.join(", ") }));
-  const seen = compareActivity(activityBefore, activity);
+  const seen = detectProcessProgress(activityBefore, activity);
   switch (seen.kind) {
     case "still":
       // If the timeout was in SSH, report the server as unresponsive but not as hung. The query may never have reached
@@ -89,7 +89,7 @@ export interface MemberWithProcess {
   readonly node: string;
   readonly memberConfig: { readonly settings: { readonly control: string; readonly account: string } };
   readonly memberState: UnresponsiveMemberState | { readonly kind: string };
-  readonly liveness: Reading<Liveness>;
+  readonly liveness: Reading<ProcessRunningState>;
   /**
    * The state of the member's service manager, such as systemd. Only engines that perform failovers read it, to check
    * that a replaced member stays stopped.
@@ -99,10 +99,10 @@ export interface MemberWithProcess {
 
 /** Lists the members whose state is unknown. Stopped and hung members have a known state. */
 export function listMembersInUnknownState<M extends MemberWithProcess>(members: readonly M[]): readonly M[] {
-  return members.filter(({ memberState }) => isUnknownState(memberState));
+  return members.filter(({ memberState }) => isMemberStateUnknown(memberState));
 }
 
-export function isUnknownState({ kind }: MemberWithProcess["memberState"]): boolean {
+export function isMemberStateUnknown({ kind }: MemberWithProcess["memberState"]): boolean {
   return kind === "unseen" || kind === "refusing" || kind === "silent";
 }
 
@@ -111,10 +111,10 @@ export function getHungPid({ memberState }: MemberWithProcess): number | null {
 }
 
 /** A recovery plan with no steps. It is used if the member to recover is missing from the latest cluster snapshot. */
-export const emptyPlannedSteps: PlannedSteps = { steps: [], warnings: [], assumptions: [], goal: [] };
+export const emptyRecoveryPlan: PlannedSteps = { steps: [], warnings: [], assumptions: [], goal: [] };
 
 /** Creates the process conditions that all engines share. */
-export function createProcessChecks<S>(
+export function createProcessStateConditionChecks<S>(
   engine: ServerEngineId,
   findMember: (now: S, member: string) => MemberWithProcess | null,
 ) {
@@ -153,7 +153,7 @@ export function createProcessChecks<S>(
  * Returns one precondition per member that requires it to keep its current role. A plan with these conditions is
  * refused if any role changes between planning and running.
  */
-export function listCurrentRoleConditions(
+export function buildRolesUnchangedConditions(
   engine: ServerEngineId,
   members: readonly MemberWithProcess[],
 ): readonly Condition[] {
@@ -166,15 +166,15 @@ export function listCurrentRoleConditions(
  * Returns the reasons why a member cannot be stopped or started. One reason is that the host hides its processes
  * (`hidepid`), because a stop could then never be confirmed.
  */
-export function listControlBlockers(
+export function listMemberStopStartBlockers(
   engine: ServerEngineId,
   { member, node, memberConfig, memberState, liveness, keeper }: MemberWithProcess,
 ): readonly Message[] {
   const control = parseServiceControl(memberConfig.settings.control);
   if (control === null) return [createMessage(`${engine}/control-unknown`, { member })];
-  const blockers = findControlBlockers(control, node);
+  const blockers = listUnsupportedStopStartReasons(control, node);
   if (blockers.length > 0) return blockers;
-  if (liveness.kind !== "value" && !isUnknownState(memberState))
+  if (liveness.kind !== "value" && !isMemberStateUnknown(memberState))
     return [createMessage(`${engine}/stop-not-seen`, { member, node }), liveness.reason];
   if (control.kind !== "systemd" || keeper?.kind !== "value" || !keeper.value.isMasked) return [];
   return [
@@ -194,7 +194,7 @@ interface ProcessConditions {
 }
 
 /** Creates the steps that stop, start and kill a member's process. */
-export function createProcessSteps(
+export function createStopStartStepBuilders(
   engine: ServerEngineId,
   conditions: ProcessConditions,
   { stopMs, startMs } = defaultTimeouts,
@@ -204,7 +204,7 @@ export function createProcessSteps(
     facts: MemberConditionParams | ProcessConditionParams,
   ): Message => createMessage(`${engine}/${code}`, { ...facts });
   const getStartEffect = ({ memberConfig }: MemberWithProcess): RecoveryStepCommand =>
-    createStartEffect(getControlOrDefault(engine, memberConfig), memberConfig.settings.account);
+    createStartStepCommand(getControlOrDefault(engine, memberConfig), memberConfig.settings.account);
 
   /** The rollback of a stop or kill is always to start the member again. */
   const buildRestartRollback = (target: MemberWithProcess): Pick<Step, "takesBack" | "undo"> => ({
@@ -232,7 +232,7 @@ export function createProcessSteps(
     return {
       title: createStepTitle("step.stop", { member }),
       node,
-      effect: createStopEffect(getControlOrDefault(engine, memberConfig), memberConfig.settings.account, pid),
+      effect: createStopStepCommand(getControlOrDefault(engine, memberConfig), memberConfig.settings.account, pid),
       changes: true,
       deadlineMs: stopMs,
       preconditions,
@@ -259,7 +259,7 @@ export function createProcessSteps(
   const endHung = (target: MemberWithProcess, pid: number): Step => ({
     title: createStepTitle("step.kill", { member: target.member, pid }),
     node: target.node,
-    effect: createKillEffect(
+    effect: createKillStepCommand(
       getControlOrDefault(engine, target.memberConfig),
       target.memberConfig.settings.account,
       pid,

@@ -2,7 +2,7 @@ import type { Evidence } from "../../../contract/model/metric";
 import type { FindingCode } from "../../../contract/model/health";
 import type { MessageParam } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { DetectedProblem, UnconfirmedProblem, HealthRule } from "../api/rules";
+import type { DetectedProblem, ProblemWithMissingEvidence, HealthRule } from "../api/rules";
 import { findMajorityValue } from "./majority";
 
 type RuleLevel = NonNullable<DetectedProblem["level"]>;
@@ -21,7 +21,7 @@ interface MemberDetection<ReadingName extends string> {
  * Returns a factory for health rules that check each member separately. `defaultReading` names the probe result that is
  * attached to findings as evidence, unless a rule names another.
  */
-export function createMemberRuleFactory<
+export function createMemberHealthRuleFactory<
   ReadingName extends string,
   M extends { readonly member: string } & Readonly<Record<ReadingName, { readonly evidence: Evidence }>>,
   S,
@@ -87,7 +87,7 @@ export function createDisagreementRule<S>(
  * Creates a rule that reports each member whose value differs from the majority's. Without a majority, all members are
  * reported.
  */
-export function createMinorityValueRule<S>(
+export function createDiffersFromMajorityRule<S>(
   code: FindingCode,
   level: RuleLevel,
   listValues: (snapshot: S) => readonly ReportedValue[],
@@ -113,7 +113,7 @@ export function createMinorityValueRule<S>(
  * Creates a health rule that reports a member's health as unknown if its probes failed. Without this rule, a member
  * that cannot be read would be shown as healthy.
  */
-export function createFailedReadingRule<S>(
+export function createProbeFailureRule<S>(
   code: FindingCode,
   read: (snapshot: S) => readonly { readonly member: string; readonly readings: readonly Reading<unknown>[] }[],
 ): HealthRule<S> {
@@ -122,7 +122,7 @@ export function createFailedReadingRule<S>(
     level: "unknown",
     find: (snapshot) =>
       read(snapshot).flatMap(({ member, readings }) =>
-        readings.flatMap((reading): readonly UnconfirmedProblem[] =>
+        readings.flatMap((reading): readonly ProblemWithMissingEvidence[] =>
           reading.kind === "value"
             ? []
             : [

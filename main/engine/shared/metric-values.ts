@@ -2,7 +2,7 @@ import type { EvidenceId, ObservedMetric, MetricUnit } from "../../../contract/m
 import type { Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 
-export type DisplayValue = string | number | boolean;
+export type MetricScalarValue = string | number | boolean;
 
 /**
  * Marks a metric that does not apply to a member even though its probe succeeded, such as replication lag on a primary.
@@ -19,12 +19,12 @@ export interface NotApplicable {
 export function extractMetric<T>(
   reading: Reading<T>,
   unit: MetricUnit,
-  pick: (value: T) => DisplayValue | Message | NotApplicable,
+  pick: (value: T) => MetricScalarValue | Message | NotApplicable,
 ): ObservedMetric {
   const { id } = reading.evidence;
   if (reading.kind !== "value") return createMissingMetric(reading.reason, id);
   const picked = pick(reading.value);
-  if (typeof picked !== "object") return createKnownMetric(picked, unit, id);
+  if (typeof picked !== "object") return createMetricWithValue(picked, unit, id);
   return "none" in picked ? { state: "none", reason: picked.none, evidence: id } : createMissingMetric(picked, id);
 }
 
@@ -32,7 +32,11 @@ export function markNotApplicable(reason: Message): NotApplicable {
   return { none: reason };
 }
 
-export function createKnownMetric(value: DisplayValue, unit: MetricUnit, evidence: EvidenceId): ObservedMetric {
+export function createMetricWithValue(
+  value: MetricScalarValue,
+  unit: MetricUnit,
+  evidence: EvidenceId,
+): ObservedMetric {
   return { state: "known", value, unit, evidence };
 }
 

@@ -30,7 +30,7 @@ export interface SimulatedOutage<S> {
  * Tells the preflight check which of an engine's recoveries to test, and under which simulated outages. Recoveries that
  * automatically start a stopped member are always tested.
  */
-export interface PreflightSupport<S> {
+export interface EnginePreflightConfig<S> {
   /**
    * The IDs of the recovery actions that must be possible on a healthy cluster. If one of them is blocked, the
    * preflight check reports a setup problem.

@@ -35,7 +35,7 @@ const activityFunction = `activity() { pid=$1 port=$2 runs=0 next=$1
 /**
  * Builds a script that prints the CPU time and client count of one process. `pid` is a shell expression for its PID.
  */
-export function buildActivityScript(pid: string, port: number): string {
+export function buildCpuAndConnectionsScript(pid: string, port: number): string {
   return `{ ${activityFunction}\nactivity ${pid} ${port.toString(16).toUpperCase().padStart(4, "0")}; } 2>/dev/null`;
 }
 
@@ -56,7 +56,7 @@ export function parseActivity(text: string): ProcessActivityStats {
  * hung.
  */
 export function createActivityProbe(wanted: ProcessMatcher, port: number): Probe<ProcessActivityStats> {
-  const script = buildPidLookupActivityScript("process", buildLivenessScript(wanted), port);
+  const script = buildMatchedProcessActivityScript("process", buildLivenessScript(wanted), port);
   return { ask: { kind: "read", script }, parse: parseActivity, asked: "when-silent" };
 }
 
@@ -64,18 +64,18 @@ export function createActivityProbe(wanted: ProcessMatcher, port: number): Probe
  * Builds a shell script that prints a process's CPU time and client count. The parameter `script` is shell code that
  * finds the process. It must print a line that starts with the value of `word`, followed by the PID.
  */
-export function buildPidLookupActivityScript(word: string, script: string, port: number): string {
+export function buildMatchedProcessActivityScript(word: string, script: string, port: number): string {
   return `found=; while read -r word number _; do [ "$word" = ${word} ] && found=$number; done <<END
 $(${script})
 END
-[ -z "$found" ] || ${buildActivityScript('"$found"', port)}`;
+[ -z "$found" ] || ${buildCpuAndConnectionsScript('"$found"', port)}`;
 }
 
 /** CPU time readings further apart than this are not used to decide whether a process is hung. */
 const maxPollGapMs = 120_000;
 
 /** The result of comparing two activity readings of an unresponsive member. */
-export type ProcessActivityComparison =
+export type ProcessProgressBetweenPolls =
   | { readonly kind: "still" }
   | { readonly kind: "working"; readonly clientCount: number }
   /**
@@ -84,10 +84,10 @@ export type ProcessActivityComparison =
    */
   | { readonly kind: "unproven" };
 
-export function compareActivity(
+export function detectProcessProgress(
   before: Reading<ProcessActivityStats> | undefined,
   now: Reading<ProcessActivityStats>,
-): ProcessActivityComparison {
+): ProcessProgressBetweenPolls {
   if (before?.kind !== "value" || now.kind !== "value") return { kind: "unproven" };
   const gapMs = now.evidence.takenAt - before.evidence.takenAt;
   if (before.value.pid !== now.value.pid || gapMs <= 0 || gapMs > maxPollGapMs) return { kind: "unproven" };

@@ -2,11 +2,11 @@ import { createMessage } from "../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Reading } from "../../probe/probe";
 import { parseNonNegativeInt } from "../../probe/parse/key-values";
 import { quoteShellArgs } from "../../ssh/quote";
-import { listCommandLineMatchStrings, buildUnitOrContainerTest } from "./control/identity";
+import { listProcessIdentifyingArguments, buildProcessMembershipShellTest } from "./control/identity";
 import { parseServiceControl } from "./service-control";
 
 /** Whether a member's process is running according to its host, regardless of whether the service responds. */
-export type Liveness =
+export type ProcessRunningState =
   | { readonly kind: "not-running" }
   | {
       readonly kind: "running";
@@ -43,10 +43,10 @@ export const processStatScript = 'line=; read -r line <"$p/stat" && echo "proces
 /** Builds a script that runs `script` for each matching process, with its /proc directory in `$p`. */
 export function buildForEachProcessScript({ name, words, control }: ProcessMatcher, script: string): string {
   const serviceControl = parseServiceControl(control);
-  const lines = [...words, ...listCommandLineMatchStrings(serviceControl)].map(
+  const lines = [...words, ...listProcessIdentifyingArguments(serviceControl)].map(
     (word) => `line=; read -r line <"$p/cmdline"; case $line in *${quoteShellArgs([word])}*) ;; *) continue;; esac`,
   );
-  const owns = buildUnitOrContainerTest(serviceControl, "$p");
+  const owns = buildProcessMembershipShellTest(serviceControl, "$p");
   return `for p in /proc/[0-9]*; do
  name=; read -r name <"$p/comm" || continue; [ "$name" = ${quoteShellArgs([name])} ] || continue
 ${[...lines, ...(owns === null ? [] : [`${owns} || continue`])].map((line) => ` ${line}\n`).join("")} ${script}
@@ -67,7 +67,7 @@ if [ -r /proc/1/stat ]; then read -r line </proc/1/stat; echo "first $line"; els
  * first 1 (systemd) S 0 1 1 0 -1 4194560 …
  * ```
  */
-export function parseLiveness(text: string): Liveness {
+export function parseLiveness(text: string): ProcessRunningState {
   const lines = text.trim().split("\n");
   if (parseUptimeTicks(lines) === null) throw new ParseError("whether the process runs", text);
   const found = lines.map((line) => /^process (\d+) \(.*\) (\w) /.exec(line)).find((one) => one !== null);

@@ -13,7 +13,7 @@ export interface HostFaultTolerance {
  * Computes how many hosts can fail before the quorum is lost. `voters` lists the host of each active voter, and `needs`
  * is the quorum size.
  */
-export function computeHostTolerance(voters: readonly string[], needs: number): HostFaultTolerance {
+export function computeTolerableHostFailures(voters: readonly string[], needs: number): HostFaultTolerance {
   const counts = new Map<string, number>();
   for (const host of voters) counts.set(host, (counts.get(host) ?? 0) + 1);
   const hosts = [...counts.entries()].sort(([, one], [, other]) => other - one);

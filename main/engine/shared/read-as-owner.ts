@@ -1,5 +1,5 @@
 import type { Message } from "../../../contract/i18n/message";
-import type { Command, NodeAccess } from "../../ssh/access";
+import type { Command, HostSshClient } from "../../ssh/access";
 import type { HostProcess } from "../api/discovery";
 import { runElevated } from "./control/host-access";
 
@@ -10,8 +10,8 @@ const limits = { deadlineMs: 15_000, maxBytes: 4 << 20 };
  * as the server's account (root for a container). If sudo refuses, the returned `problems` names the missing sudoers
  * line. Throws SshError.
  */
-export async function readAsOwner(
-  access: NodeAccess,
+export async function runReadAsProcessOwner(
+  access: HostSshClient,
   { account, root = "" }: HostProcess,
   argv: Command["argv"],
   isComplete: (output: string) => boolean,

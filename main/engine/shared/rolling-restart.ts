@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition, PlannedSteps, RecoveryAction, Step } from "../api/recovery";
-import { emptyPlannedSteps } from "./member-process";
+import { emptyRecoveryPlan } from "./member-process";
 
 /**
  * The target name for a rolling operation, such as a rolling restart. The operation covers the whole cluster, so it has
@@ -12,7 +12,7 @@ const allMembersTarget = "all";
  * The plan for one server (member) in an operation that handles the servers one at a time, such as a rolling restart.
  * `objections` lists the reasons that block this server's turn, and `plan` builds its steps.
  */
-export interface RollingMemberPlan {
+export interface MemberRollingRestartPlan {
   readonly member: string;
   readonly objections: readonly Message[];
   plan(): PlannedSteps;
@@ -21,7 +21,7 @@ export interface RollingMemberPlan {
 interface RollingRecoveryOptions<S> {
   readonly action: string;
   /** Returns each member's part of the rolling operation, in order, with the leader last. */
-  readonly turns: (snapshot: S) => readonly RollingMemberPlan[];
+  readonly turns: (snapshot: S) => readonly MemberRollingRestartPlan[];
   /**
    * The cluster health condition to check before and after each member's turn. If it is omitted, the success conditions
    * (`goal`) of all members' plans are checked instead. Do not omit it if the operation changes any member's role.
@@ -33,16 +33,16 @@ interface RollingRecoveryOptions<S> {
  * Tags the steps of a rolling operation with the member that they act on. The tags let the operation be stopped between
  * members and resumed later with the remaining members.
  */
-export function assignStepsToMember(member: string, steps: readonly Step[]): readonly Step[] {
+export function tagStepsWithMember(member: string, steps: readonly Step[]): readonly Step[] {
   return steps.map((step) => ({ ...step, turnOf: member }));
 }
 
 /** Builds the per-member parts of a rolling operation by applying a single-member recovery to each target. */
-export function buildRollingMemberPlans<S>(
+export function planRollingRestartPerMember<S>(
   one: RecoveryAction<S>,
   snapshot: S,
   targets: readonly { readonly member: string }[],
-): readonly RollingMemberPlan[] {
+): readonly MemberRollingRestartPlan[] {
   const general = one.objections(snapshot);
   const own = new Map(one.targets(snapshot).map(({ target, objections }) => [target, objections]));
   return targets.map(({ member }) => ({
@@ -56,18 +56,18 @@ export function buildRollingMemberPlans<S>(
  * Plans the leader's part of a rolling restart: transfer leadership to another member, then restart. `handovers` lists
  * the possible transfers, and the first one that is not blocked is used.
  */
-export function buildRollingLeaderPlan(
+export function planLeaderHandoverAndRestart(
   member: string,
-  handovers: readonly RollingMemberPlan[],
+  handovers: readonly MemberRollingRestartPlan[],
   objections: readonly Message[],
   buildSteps: (handOver: PlannedSteps) => readonly Step[],
-): RollingMemberPlan {
+): MemberRollingRestartPlan {
   const chosen = handovers.find((one) => one.objections.length === 0) ?? handovers[0];
   return {
     member,
     objections: [...(chosen?.objections ?? [createMessage("recovery/nobody-takes-over", { member })]), ...objections],
     plan: () => {
-      const handOver = chosen?.plan() ?? emptyPlannedSteps;
+      const handOver = chosen?.plan() ?? emptyRecoveryPlan;
       return { ...handOver, steps: buildSteps(handOver) };
     },
   };
@@ -77,7 +77,11 @@ export function buildRollingLeaderPlan(
  * Creates a recovery action that processes the members one at a time. The cluster must be healthy before each member is
  * processed, so the run stops if a member fails to come back.
  */
-export function createRollingRecovery<S>({ action, turns, between }: RollingRecoveryOptions<S>): RecoveryAction<S> {
+export function createRollingRestartAction<S>({
+  action,
+  turns,
+  between,
+}: RollingRecoveryOptions<S>): RecoveryAction<S> {
   return {
     action,
     risk: "R2",
@@ -94,7 +98,7 @@ export function createRollingRecovery<S>({ action, turns, between }: RollingReco
       const plans = turns(snapshot).map(({ member, plan }) => ({ member, ...plan() }));
       const goal = between === undefined ? dedupeMessages(plans.flatMap((plan) => plan.goal)) : [between.holds()];
       return {
-        steps: plans.flatMap(({ member, steps }) => assignStepsToMember(member, addHealthGates(steps, goal))),
+        steps: plans.flatMap(({ member, steps }) => tagStepsWithMember(member, addHealthGates(steps, goal))),
         warnings: dedupeMessages(plans.flatMap(({ warnings }) => warnings)),
         assumptions: dedupeMessages([...plans.flatMap(({ assumptions }) => assumptions), ...goal]),
         goal,
@@ -131,7 +135,7 @@ export function groupMembersByRack<M>(
 }
 
 /** Joins the names of a rack's members with commas, for use as the `members` parameter of a recovery condition. */
-export function toMemberListParams(rack: readonly { readonly member: string }[]): { readonly members: string } {
+export function joinRackMemberNamesParam(rack: readonly { readonly member: string }[]): { readonly members: string } {
   return { members: rack.map(({ member }) => member).join(", ") };
 }
 

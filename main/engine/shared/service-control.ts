@@ -1,13 +1,13 @@
 import {
   processLaunchContextSchema,
   serviceControlSchema,
-  type DirectProcessControl,
+  type UnorchestratedStartStopMethod,
   type ServiceControl,
 } from "../../../contract/model/control";
 
 export type {
   Container,
-  DirectProcessControl,
+  UnorchestratedStartStopMethod,
   ProcessLaunchContext,
   ExternalOrchestrator,
   ServiceControl,
@@ -18,7 +18,7 @@ export type {
  * Serializes how a server is stopped and started, for storage in its `control` setting. Examples:
  * `systemd:redis-server.service`, `plain:["/usr/bin/etcd"] {…}` and `container:{…}`.
  */
-export function serializeControl(control: ServiceControl): string {
+export function serializeServiceControl(control: ServiceControl): string {
   const { kind, ...fields } = control;
   switch (control.kind) {
     case "systemd":
@@ -75,7 +75,7 @@ function parsePlain(text: string): object {
  * Returns the underlying way in which the process runs, such as a systemd unit or container, ignoring any operator
  * commands or cluster manager on top of it.
  */
-export function getUnderlyingProcessControl(control: ServiceControl | null): DirectProcessControl | null {
+export function getUnderlyingProcessControl(control: ServiceControl | null): UnorchestratedStartStopMethod | null {
   return control?.kind === "commands" || control?.kind === "managed"
     ? getUnderlyingProcessControl(control.found)
     : control;
@@ -85,7 +85,7 @@ export function getUnderlyingProcessControl(control: ServiceControl | null): Dir
  * The settings in which the operator can enter custom stop and start commands. They are added to every engine that has
  * a `control` setting.
  */
-export const operatorCommandSettings = {
+export const customStopStartCommandSettings = {
   stopCommand: { kind: "text", default: "" },
   startCommand: { kind: "text", default: "" },
   commandAccount: { kind: "text", default: "" },
@@ -95,8 +95,8 @@ export const operatorCommandSettings = {
  * Returns a member's `control` setting with the operator's custom stop and start commands applied, so that engines need
  * no special handling for them.
  */
-export function applyOperatorCommands(control: string, settings: Readonly<Record<string, unknown>>): string {
-  const read = (name: keyof typeof operatorCommandSettings): string => {
+export function applyCustomStopStartCommands(control: string, settings: Readonly<Record<string, unknown>>): string {
+  const read = (name: keyof typeof customStopStartCommandSettings): string => {
     const value = settings[name];
     return typeof value === "string" ? value.trim() : "";
   };
@@ -104,5 +104,5 @@ export function applyOperatorCommands(control: string, settings: Readonly<Record
   if (stop === "" && start === "") return control;
   const stored = parseServiceControl(control);
   const found = stored?.kind === "commands" ? stored.found : stored;
-  return serializeControl({ kind: "commands", stop, start, runAs: read("commandAccount"), found });
+  return serializeServiceControl({ kind: "commands", stop, start, runAs: read("commandAccount"), found });
 }

@@ -6,8 +6,8 @@ import {
   buildContainerStopCommand,
 } from "./control/container-commands";
 import { buildLaunchCommand, buildTerminateCommand } from "./control/launch-commands";
-import { isGeneralPurposeUnit, buildSystemctlCommand, buildUnitScript } from "./control/systemd";
-import { serializeControl, type ServiceControl } from "./service-control";
+import { isSharedSystemUnit, buildSystemctlCommand, buildSystemctlScriptCommand } from "./control/systemd";
+import { serializeServiceControl, type ServiceControl } from "./service-control";
 
 type OperatorCommands = Extract<ServiceControl, { kind: "commands" }>;
 
@@ -15,52 +15,62 @@ type OperatorCommands = Extract<ServiceControl, { kind: "commands" }>;
  * Wraps a stop or start command for use in a recovery step. It records the action, service manager, account and PID, so
  * that Evenkeel can check on the host beforehand that the command can work.
  */
-export function createControlEffect(
+export function createServiceControlStepCommand(
   command: Command,
   act: ServiceControlAction,
   control: ServiceControl,
   account: string,
   pid = 0,
 ): RecoveryStepCommand {
-  return { kind: "run", command, controls: { act, control: serializeControl(control), account, pid } };
+  return { kind: "run", command, controls: { act, control: serializeServiceControl(control), account, pid } };
 }
 
-export function createStartEffect(control: ServiceControl, account: string): RecoveryStepCommand {
-  return createControlEffect(buildServiceStartCommand(control, account), "start", control, account);
+export function createStartStepCommand(control: ServiceControl, account: string): RecoveryStepCommand {
+  return createServiceControlStepCommand(buildServiceStartCommand(control, account), "start", control, account);
 }
 
 /** Stops the server gracefully. `pid` is 0 if it is unknown. */
-export function createStopEffect(control: ServiceControl, account: string, pid: number): RecoveryStepCommand {
-  return createControlEffect(buildServiceStopCommand(control, account, pid), "stop", control, account, pid);
+export function createStopStepCommand(control: ServiceControl, account: string, pid: number): RecoveryStepCommand {
+  return createServiceControlStepCommand(buildServiceStopCommand(control, account, pid), "stop", control, account, pid);
 }
 
 /**
  * Creates the command that fences a server after it has been replaced: it stops the server and keeps it from
- * restarting. Pass `hungPid` if the server's process is hung. `createStartEffect` reverses the fencing.
+ * restarting. Pass `hungPid` if the server's process is hung. `createStartStepCommand` reverses the fencing.
  */
-export function createFenceEffect(
+export function createFenceStepCommand(
   control: ServiceControl,
   account: string,
   hungPid: number | null = null,
 ): RecoveryStepCommand {
-  return createControlEffect(buildFenceCommand(control, account, hungPid), "fence", control, account, hungPid ?? 0);
+  return createServiceControlStepCommand(
+    buildFenceCommand(control, account, hungPid),
+    "fence",
+    control,
+    account,
+    hungPid ?? 0,
+  );
 }
 
 /**
  * Creates the command that kills an unresponsive process. The service manager is told to stop the service first,
  * because it would otherwise restart the process.
  */
-export function createKillEffect(control: ServiceControl | null, account: string, pid: number): RecoveryStepCommand {
+export function createKillStepCommand(
+  control: ServiceControl | null,
+  account: string,
+  pid: number,
+): RecoveryStepCommand {
   return control === null
     ? { kind: "run", command: { argv: buildKillArgv(pid), runAs: account } }
-    : createControlEffect(buildKillCommand(control, account, pid), "kill", control, account, pid);
+    : createServiceControlStepCommand(buildKillCommand(control, account, pid), "kill", control, account, pid);
 }
 
 /** Returns true if a service manager or an operator's command can keep the server stopped. */
 export function canFence(control: ServiceControl | null): control is ServiceControl {
   switch (control?.kind) {
     case "systemd":
-      return !isGeneralPurposeUnit(control.unit);
+      return !isSharedSystemUnit(control.unit);
     case "supervisor":
     case "runit":
       return true;
@@ -146,7 +156,11 @@ function buildKillCommand(control: ServiceControl, account: string, pid: number)
   });
   switch (control.kind) {
     case "systemd":
-      return buildUnitScript(control, `ctl stop --no-block "$1"; ${killWithChildren(2)}; ctl stop "$1"`, String(pid));
+      return buildSystemctlScriptCommand(
+        control,
+        `ctl stop --no-block "$1"; ${killWithChildren(2)}; ctl stop "$1"`,
+        String(pid),
+      );
     case "supervisor":
       // supervisor sends SIGKILL only after `stopwaitsecs`, so kill the process directly to avoid the wait.
       return shell(`supervisorctl stop "$1" & sleep 1; ${killWithChildren(2)}; wait`, control.program);
@@ -161,7 +175,7 @@ function buildKillCommand(control: ServiceControl, account: string, pid: number)
       return shell(
         `/bin/sh -c "$1" & sleep 1; ${killWithChildren(2)}; wait`,
         control.stop,
-        chooseOperatorCommandAccount(control, account),
+        chooseAccountForCustomCommands(control, account),
       );
     case "managed":
       return unsupportedCommand;
@@ -173,7 +187,7 @@ function buildKillCommand(control: ServiceControl, account: string, pid: number)
  * otherwise it is root for a server that has a service manager. A server without one uses its own account, because
  * starting it as root would create files that its account cannot write.
  */
-export function chooseOperatorCommandAccount({ runAs, found }: OperatorCommands, account: string): string {
+export function chooseAccountForCustomCommands({ runAs, found }: OperatorCommands, account: string): string {
   if (runAs !== "") return runAs;
   return found === null || found.kind === "plain" || found.kind === "script" ? account : "root";
 }
@@ -187,6 +201,6 @@ function buildOperatorCommand(control: OperatorCommands, line: string, account: 
   const isSimple = /^[\w@%+:,./= -]+$/.test(line) && !program.includes("=");
   return {
     argv: isSimple ? [program, ...words] : ["/bin/sh", "-c", line],
-    runAs: chooseOperatorCommandAccount(control, account),
+    runAs: chooseAccountForCustomCommands(control, account),
   };
 }

@@ -1,7 +1,12 @@
-import type { Balance, BalancePlan } from "../../../contract/model/balance";
+import type { ClusterLoadDistribution, BalancePlan } from "../../../contract/model/balance";
 import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric, createNotApplicableMetric, getMetricNumber } from "./metric-values";
+import {
+  createMetricWithValue,
+  createMissingMetric,
+  createNotApplicableMetric,
+  getMetricNumber,
+} from "./metric-values";
 
 interface BalanceGoal {
   /**
@@ -16,13 +21,13 @@ interface BalanceGoal {
  * Evaluates how evenly a resource is distributed among members. If `tolerance` is null, the distribution is only
  * displayed and never flagged as unbalanced.
  */
-export function computeBalance<M extends { readonly member: string }>(
+export function computeDistributionAcrossMembers<M extends { readonly member: string }>(
   measure: string,
   unit: MetricUnit,
   members: readonly M[],
   getAmount: (member: M) => ObservedMetric,
   { tolerance, plan = null }: BalanceGoal = { tolerance: null },
-): Balance {
+): ClusterLoadDistribution {
   const shares = members.map((one) => ({ member: one.member, amount: getAmount(one) }));
   const skew = computeSkew(shares.map(({ amount }) => amount));
   const ratio = getMetricNumber(skew);
@@ -49,5 +54,5 @@ export function computeSkew(amounts: readonly ObservedMetric[]): ObservedMetric 
   const numbers = amounts.map(getMetricNumber).filter((number) => number !== null);
   const sum = numbers.reduce((total, number) => total + number, 0);
   if (sum === 0) return createNotApplicableMetric(createMessage("assess/nothing-to-share"), first.evidence);
-  return createKnownMetric((Math.max(...numbers) * numbers.length) / sum, "count", first.evidence);
+  return createMetricWithValue((Math.max(...numbers) * numbers.length) / sum, "count", first.evidence);
 }

@@ -8,7 +8,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
  */
 export type VersionRange = readonly [oldest: string, newest: string];
 
-export interface ProductVersions {
+export interface SupportedVersionRanges {
   readonly reads: VersionRange;
   readonly recovers: VersionRange;
 }
@@ -23,9 +23,9 @@ export interface ReportedVersion {
 }
 
 /** The versions an engine supports. `defineEngine` applies them to the engine's health rules and recoveries. */
-export interface VersionSupport<S> {
+export interface EngineVersionPolicy<S> {
   /** The supported version ranges by product name, such as `Redis` and `Valkey`. */
-  readonly products: Readonly<Record<string, ProductVersions>>;
+  readonly products: Readonly<Record<string, SupportedVersionRanges>>;
   /**
    * Lists the version that each member reports. Members with an unknown version are omitted, so that one member being
    * down does not prevent the version check.
@@ -44,7 +44,7 @@ function parseVersion(version: string): readonly number[] | null {
  * Compares a version with a bound, using only as many components as the bound has, so 3.6.12 equals 3.6. Returns -1, 0
  * or 1, or null if the version is invalid or has too few components.
  */
-export function compareVersion(version: string, bound: string): number | null {
+export function compareVersionToBound(version: string, bound: string): number | null {
   const numbers = parseVersion(version);
   for (const [at, limit] of (parseVersion(bound) ?? []).entries()) {
     const number = numbers?.[at];
@@ -55,11 +55,11 @@ export function compareVersion(version: string, bound: string): number | null {
 }
 
 export function isProductVersionInRange(version: string, [oldest, newest]: VersionRange): boolean {
-  return (compareVersion(version, oldest) ?? -1) >= 0 && (compareVersion(version, newest) ?? 1) <= 0;
+  return (compareVersionToBound(version, oldest) ?? -1) >= 0 && (compareVersionToBound(version, newest) ?? 1) <= 0;
 }
 
 /** Lists each unsupported product version in the cluster, with the members that run it. */
-function findOutOfRange<S>(support: VersionSupport<S>, snapshot: S, use: keyof ProductVersions) {
+function findOutOfRange<S>(support: EngineVersionPolicy<S>, snapshot: S, use: keyof SupportedVersionRanges) {
   const groups = new Map<string, ReportedVersion[]>();
   for (const reported of support.reported(snapshot)) {
     const key = `${reported.product} ${reported.version}`;
@@ -76,7 +76,7 @@ function findOutOfRange<S>(support: VersionSupport<S>, snapshot: S, use: keyof P
 }
 
 /** Returns the reasons why version-dependent recoveries cannot be planned; empty if the versions are supported. */
-export function listVersionBlockers<S>(support: VersionSupport<S>, snapshot: S): readonly Message[] {
+export function listVersionBlockers<S>(support: EngineVersionPolicy<S>, snapshot: S): readonly Message[] {
   if (support.reported(snapshot).length === 0) return [createMessage("discover/version-unknown")];
   return findOutOfRange(support, snapshot, "recovers").map(({ facts }) =>
     createMessage("discover/version-not-recovered", facts),
@@ -87,7 +87,7 @@ export function listVersionBlockers<S>(support: VersionSupport<S>, snapshot: S):
  * Creates the health rule that reports server versions that Evenkeel cannot monitor. A version that can be monitored is
  * not reported, even if Evenkeel cannot run recoveries on it.
  */
-export function createVersionRule<S>(support: VersionSupport<S>) {
+export function createVersionRule<S>(support: EngineVersionPolicy<S>) {
   return {
     code: "discover/VersionUnsupported",
     level: "watch",
@@ -111,7 +111,10 @@ interface GatedRecovery<S> {
  * available for targets on which it works with any version. "Version unknown" is shown only if nothing else blocks the
  * action, because it usually just means that servers are down.
  */
-export function addVersionChecksToRecovery<S, R extends GatedRecovery<S>>(support: VersionSupport<S>, recovery: R): R {
+export function addVersionChecksToRecovery<S, R extends GatedRecovery<S>>(
+  support: EngineVersionPolicy<S>,
+  recovery: R,
+): R {
   const isDependent = (snapshot: S, { target }: { readonly target: string }): boolean =>
     !support.isVersionIndependent(recovery.action, target, snapshot);
   const isUnknown = (snapshot: S): boolean => support.reported(snapshot).length === 0;

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
 import type { MemberConditionParams } from "./conditions";
 import type { QuorumEngineId } from "./messages";
-import { computeHostTolerance } from "./quorum";
+import { computeTolerableHostFailures } from "./quorum";
 
 interface Voter {
   readonly member: string;
@@ -10,7 +10,7 @@ interface Voter {
 }
 
 /** Accessors for the snapshot of a cluster that decides by majority vote. */
-export interface QuorumModel<S> {
+export interface QuorumStateAccessors<S> {
   /** Returns the number of configured voters, including those that are down; 0 if unknown. */
   voters(now: S): number;
   /** Returns the quorum size; null if the voters are unknown or the quorum is not a simple majority. */
@@ -27,7 +27,7 @@ export interface QuorumModel<S> {
 }
 
 /** Returns how many voters can fail before the quorum is lost; null if the required readings are missing. */
-function countToleratedFailures<S>({ quorum, inSync, mayMiss }: QuorumModel<S>, now: S): number | null {
+function countToleratedFailures<S>({ quorum, inSync, mayMiss }: QuorumStateAccessors<S>, now: S): number | null {
   const needs = quorum(now);
   if (needs === null) return null;
   const has = inSync(now).length;
@@ -38,7 +38,10 @@ function countToleratedFailures<S>({ quorum, inSync, mayMiss }: QuorumModel<S>, 
  * Creates the recovery conditions about the leader and the quorum that all majority-vote clusters (etcd, Kafka and
  * ZooKeeper) share.
  */
-export function createQuorumChecks<S>(engine: QuorumEngineId, { voters, quorum, inSync, leaders }: QuorumModel<S>) {
+export function createQuorumChecks<S>(
+  engine: QuorumEngineId,
+  { voters, quorum, inSync, leaders }: QuorumStateAccessors<S>,
+) {
   const findOnlyLeader = (now: S): string | null => {
     const [first, ...others] = leaders(now);
     return others.length === 0 ? (first?.member ?? null) : null;
@@ -72,14 +75,14 @@ export function createQuorumChecks<S>(engine: QuorumEngineId, { voters, quorum, 
 /** Computes the fault tolerance by comparing the confirmed in-sync voters with the quorum size. */
 export function computeQuorumTolerance<S>(
   engine: QuorumEngineId,
-  voting: QuorumModel<S>,
+  voting: QuorumStateAccessors<S>,
   now: S,
   evidence: FaultTolerance["evidence"],
 ): readonly FaultTolerance[] {
   const needs = voting.quorum(now);
   const tolerates = countToleratedFailures(voting, now);
   const voters = voting.inSync(now);
-  const hosts = computeHostTolerance(
+  const hosts = computeTolerableHostFailures(
     voters.map(({ node }) => node),
     needs ?? 0,
   );
@@ -105,7 +108,7 @@ export function computeQuorumTolerance<S>(
 /** Predicts the impact of losing each in-sync voter. Other members do not affect the quorum. */
 export function assessQuorumFailureImpact<S>(
   engine: QuorumEngineId,
-  voting: QuorumModel<S>,
+  voting: QuorumStateAccessors<S>,
   now: S,
   ended: ReadonlySet<string>,
 ): readonly FailureImpact[] {

@@ -1,7 +1,7 @@
-import type { Balance } from "../../../contract/model/balance";
+import type { ClusterLoadDistribution } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
-import { computeBalance } from "../shared/shares";
+import { createMetricWithValue, createMissingMetric } from "../shared/metric-values";
+import { computeDistributionAcrossMembers } from "../shared/shares";
 import {
   findActiveResourceManager,
   getActiveResourceManagerStatus,
@@ -13,7 +13,7 @@ import {
  * Reports the memory utilization of each running NodeManager. Uneven utilization is never flagged, because YARN does
  * not move containers and already places new ones where memory is free.
  */
-export function assessYarnBalance(snapshot: YarnSnapshot): readonly Balance[] {
+export function assessYarnBalance(snapshot: YarnSnapshot): readonly ClusterLoadDistribution[] {
   const id = findActiveResourceManager(snapshot)?.answer.evidence.id ?? null;
   const view = getActiveResourceManagerStatus(snapshot);
   const unread = { member: "YARN", amount: createMissingMetric(createMessage("yarn/no-one-active"), id) };
@@ -25,9 +25,16 @@ export function assessYarnBalance(snapshot: YarnSnapshot): readonly Balance[] {
       return [
         {
           member: findNodeManagerMember(snapshot, node)?.member ?? node.name,
-          amount: createKnownMetric(node.usedMb / totalMb, "ratio", id),
+          amount: createMetricWithValue(node.usedMb / totalMb, "ratio", id),
         },
       ];
     });
-  return [computeBalance("yarn/balance.memory", "ratio", view === null ? [unread] : shares, ({ amount }) => amount)];
+  return [
+    computeDistributionAcrossMembers(
+      "yarn/balance.memory",
+      "ratio",
+      view === null ? [unread] : shares,
+      ({ amount }) => amount,
+    ),
+  ];
 }

@@ -1,8 +1,8 @@
-import type { Consistency, DetailTableData } from "../../../contract/model/consistency";
+import type { ClusterConsistencyReport, ConsistencyDetailsTable } from "../../../contract/model/consistency";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
-import { extractMetric, createKnownMetric } from "../shared/metric-values";
-import { compareMemberValues } from "../shared/member-agreement";
+import { extractMetric, createMetricWithValue } from "../shared/metric-values";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
 import {
   listActiveResourceManagers,
   findActiveResourceManager,
@@ -12,22 +12,22 @@ import {
   findNodeManagerMember,
   type YarnSnapshot,
 } from "./snapshot";
-import { maxRunningApplications } from "./probes";
+import { maxListedRunningApplications } from "./probes";
 
 const mebibyte = 1 << 20;
 
-export function assessYarnConsistency(snapshot: YarnSnapshot): Consistency {
+export function assessYarnConsistency(snapshot: YarnSnapshot): ClusterConsistencyReport {
   return {
     witnesses: [
       // Compare which ResourceManager each daemon considers active. An active ResourceManager names itself, and a
       // NodeManager names the ResourceManager that it is connected to. Standby ResourceManagers are left out, because
       // they report only their own state.
-      compareMemberValues(
+      checkMembersAgreeOnValue(
         "yarn/claim.active",
         [
           ...listActiveResourceManagers(snapshot).map(({ member, answer }) => ({
             member,
-            says: createKnownMetric(member, "text", answer.evidence.id),
+            says: createMetricWithValue(member, "text", answer.evidence.id),
           })),
           ...snapshot.nodeManagers
             .filter(({ memberState }) => memberState.kind === "running")
@@ -55,11 +55,11 @@ export function assessYarnConsistency(snapshot: YarnSnapshot): Consistency {
   };
 }
 
-const listEvidenceIds = ({ resourceManagers }: YarnSnapshot): DetailTableData["evidence"] =>
+const listEvidenceIds = ({ resourceManagers }: YarnSnapshot): ConsistencyDetailsTable["evidence"] =>
   resourceManagers.map(({ answer }) => answer.evidence.id);
 
 /** Lists the NodeManagers as reported by the active ResourceManager. */
-function buildNodeManagerTable(snapshot: YarnSnapshot): DetailTableData {
+function buildNodeManagerTable(snapshot: YarnSnapshot): ConsistencyDetailsTable {
   const from = findActiveResourceManager(snapshot)?.answer.evidence.id ?? "";
   const listed = listKnownNodeManagers(snapshot);
   return buildDetailTable({
@@ -82,7 +82,7 @@ function buildNodeManagerTable(snapshot: YarnSnapshot): DetailTableData {
   });
 }
 
-function buildQueueTable(snapshot: YarnSnapshot): DetailTableData {
+function buildQueueTable(snapshot: YarnSnapshot): ConsistencyDetailsTable {
   const from = findActiveResourceManager(snapshot)?.answer.evidence.id ?? "";
   const view = getActiveResourceManagerStatus(snapshot);
   const notReported = { none: createMessage("yarn/no-share") };
@@ -101,7 +101,7 @@ function buildQueueTable(snapshot: YarnSnapshot): DetailTableData {
 }
 
 /** Lists pending applications with the reason that YARN gives for each. */
-function buildPendingAppsTable(snapshot: YarnSnapshot): DetailTableData {
+function buildPendingAppsTable(snapshot: YarnSnapshot): ConsistencyDetailsTable {
   const waiting = findActiveResourceManager(snapshot)?.waiting;
   const from = waiting?.evidence.id ?? "";
   return buildDetailTable({
@@ -119,7 +119,7 @@ function buildPendingAppsTable(snapshot: YarnSnapshot): DetailTableData {
   });
 }
 
-function buildRunningAppsTable(snapshot: YarnSnapshot): DetailTableData {
+function buildRunningAppsTable(snapshot: YarnSnapshot): ConsistencyDetailsTable {
   const running = findActiveResourceManager(snapshot)?.running;
   const from = running?.evidence.id ?? "";
   return buildDetailTable({
@@ -136,7 +136,7 @@ function buildRunningAppsTable(snapshot: YarnSnapshot): DetailTableData {
         ({ usedMb }) => (usedMb === null ? createMessage("probe/not-told") : usedMb * mebibyte),
       ],
     ],
-    complete: running?.kind === "value" && running.value.length < maxRunningApplications,
+    complete: running?.kind === "value" && running.value.length < maxListedRunningApplications,
     evidence: listEvidenceIds(snapshot),
   });
 }

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { buildJmxRequest } from "../shared/hadoop/beans";
@@ -22,7 +22,7 @@ import {
 } from "../shared/hadoop/daemons";
 import { mapServerPathsToHost } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
-import { serializeControl } from "../shared/service-control";
+import { serializeServiceControl } from "../shared/service-control";
 import { getInitialTlsSettings } from "../shared/tls";
 import { parseNodeManagerHostName } from "./node-manager";
 import { parseResourceManagerStatus } from "./resource-manager";
@@ -84,7 +84,7 @@ export const yarnDiscovery: EngineDiscovery = {
 };
 
 async function discoverDaemon(
-  access: NodeAccess,
+  access: HostSshClient,
   discoveryContext: DiscoveryContext,
   daemon: HadoopDaemon,
 ): Promise<HostDiscoveryResult> {
@@ -124,7 +124,7 @@ async function discoverDaemon(
     excludeFile: mapServerPathsToHost(process, setting("yarn.resourcemanager.nodes.exclude-path") ?? ""),
     tool: daemon.tool,
     account: process.account === "" ? "yarn" : process.account,
-    control: serializeControl(daemon.control),
+    control: serializeServiceControl(daemon.control),
     logFile: daemon.logFile,
   };
   const reported = await queryPeers(discoveryContext, { member: "", node: access.node, settings });

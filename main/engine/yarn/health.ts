@@ -6,7 +6,7 @@ import {
   createIncompleteStatusRule,
   createUnmonitoredDaemonRule,
 } from "../shared/hadoop/health";
-import { addSingleMasterMessageParam } from "../shared/hadoop/single-master";
+import { addNonHaFindingWording } from "../shared/hadoop/single-master";
 import { isLoopback } from "../shared/loopback";
 import { listMembersInUnknownState } from "../shared/member-process";
 import { createUnmonitoredMemberRule } from "../shared/unmonitored";
@@ -247,4 +247,4 @@ const rules: readonly Rule[] = [
   keepsRestarting,
 ];
 
-export const yarnHealthRules = rules.map((rule) => addSingleMasterMessageParam(rule, hasSingleResourceManager));
+export const yarnHealthRules = rules.map((rule) => addNonHaFindingWording(rule, hasSingleResourceManager));

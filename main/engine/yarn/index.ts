@@ -1,6 +1,6 @@
 import { createConditionEvaluator } from "../api/recovery";
 import { defineEngine } from "../api/engine";
-import { createKerberosCheckWrapper } from "../shared/hadoop/command-line";
+import { createKerberosTicketPreconditionDecorator } from "../shared/hadoop/command-line";
 import { hadoopMessages } from "../shared/hadoop/messages";
 import { withSharedMessages } from "../shared/messages";
 import { assessYarnBalance } from "./balance";
@@ -23,9 +23,9 @@ import { rollingRestart } from "./recovery/rolling-restart";
 import { yarnSettings } from "./settings";
 import { buildYarnSnapshot, type YarnSnapshot } from "./snapshot";
 import { assessYarnFaultTolerance } from "./tolerance";
-import { yarnVersions } from "./versions";
+import { yarnSupportedVersions } from "./versions";
 
-const addKerberosCheck = createKerberosCheckWrapper(
+const addKerberosCheck = createKerberosTicketPreconditionDecorator(
   "yarn",
   ({ resourceManagers }: YarnSnapshot) => resourceManagers.map(({ memberConfig }) => memberConfig),
   ({ settings }) => ["rmadmin", "-getGroups", settings.account],
@@ -40,7 +40,7 @@ export const yarn = defineEngine({
   settings: yarnSettings,
   messages: withSharedMessages("yarn", { en, "zh-CN": zhCN }, hadoopMessages),
   discovery: yarnDiscovery,
-  versions: yarnVersions,
+  versions: yarnSupportedVersions,
   probes: createYarnProbes,
   snapshot: buildYarnSnapshot,
   members: listYarnMembers,

@@ -2,7 +2,12 @@ import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric"
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
-import { extractMetric, createKnownMetric, markNotApplicable, type DisplayValue } from "../shared/metric-values";
+import {
+  extractMetric,
+  createMetricWithValue,
+  markNotApplicable,
+  type MetricScalarValue,
+} from "../shared/metric-values";
 import { buildRpcMetrics } from "../shared/hadoop/rpc-metrics";
 import { buildRoleMetric } from "../shared/hadoop/daemon-state";
 import { getValueOrNotReportedMessage } from "../shared/not-reported";
@@ -22,7 +27,7 @@ export function listYarnMembers(snapshot: YarnSnapshot): readonly EngineMember[]
     figures: [
       {
         name: "yarn/figure.service",
-        figure: createKnownMetric(yarnDaemonDisplayNames[daemon.kind], "text", daemon.liveness.evidence.id),
+        figure: createMetricWithValue(yarnDaemonDisplayNames[daemon.kind], "text", daemon.liveness.evidence.id),
       },
       ...(daemon.kind === "resourcemanager"
         ? buildResourceManagerMetrics(daemon)
@@ -39,7 +44,7 @@ function buildResourceManagerMetrics({ answer, info, memberState }: ResourceMana
   const buildClusterMetric = (
     name: string,
     unit: MetricUnit,
-    pick: (view: ResourceManagerStatus) => DisplayValue | Message,
+    pick: (view: ResourceManagerStatus) => MetricScalarValue | Message,
   ): NamedMetric => ({
     name: `yarn/figure.${name}`,
     figure: extractMetric(answer, unit, (view) =>
@@ -49,7 +54,7 @@ function buildResourceManagerMetrics({ answer, info, memberState }: ResourceMana
   const buildMetric = (
     name: string,
     unit: MetricUnit,
-    pick: (view: ResourceManagerStatus) => DisplayValue | Message,
+    pick: (view: ResourceManagerStatus) => MetricScalarValue | Message,
   ): NamedMetric => ({
     name: `yarn/figure.${name}`,
     figure: extractMetric(answer, unit, pick),

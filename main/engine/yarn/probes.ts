@@ -5,7 +5,7 @@ import { createExcludeFileProbe } from "../shared/hadoop/exclude-file";
 import { listHostAddressesScript, parseAddresses } from "../shared/host-addresses";
 import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
-import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
 import { parseNodeManagerStatus, type NodeManagerStatus } from "./node-manager";
 import {
   parseClusterInfo,
@@ -23,7 +23,7 @@ import { getDaemonKind, yarnDaemonMainClasses, buildYarnHttpLogin, type YarnMemb
 
 /** The probes of a YARN daemon. Probes that do not apply to its kind are absent. */
 export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
-  readonly liveness: Probe<Liveness>;
+  readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
   readonly keeper: Probe<ServiceManagerState>;
   readonly resourceManager?: Probe<ResourceManagerStatus>;
@@ -52,11 +52,11 @@ const maxResponseBytes = 16 << 20;
 
 const pendingAppsPath = "apps?states=NEW,NEW_SAVING,SUBMITTED,ACCEPTED&limit=100";
 
-export const maxRunningApplications = 1_000;
+export const maxListedRunningApplications = 1_000;
 /**
  * The REST path that lists running applications. `deSelects` omits their resource requests to keep the response small.
  */
-const runningAppsPath = `apps?states=RUNNING&deSelects=resourceRequests&limit=${maxRunningApplications}`;
+const runningAppsPath = `apps?states=RUNNING&deSelects=resourceRequests&limit=${maxListedRunningApplications}`;
 
 export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
   const kind = getDaemonKind(memberConfig);

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberProbeResults } from "../api/member";
 import { parseAddress } from "../shared/hadoop/configuration";
 import { getDaemonState, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
 import type { ServiceManagerState } from "../shared/service-manager";
@@ -54,7 +54,7 @@ export interface YarnSnapshot {
   readonly byListedName: ReadonlyMap<string, NodeManager>;
 }
 
-type Readings = MemberReadings<typeof yarnSettings, YarnProbes>;
+type Readings = MemberProbeResults<typeof yarnSettings, YarnProbes>;
 
 export function buildYarnSnapshot(members: readonly Readings[]): YarnSnapshot {
   const daemons = members.flatMap(buildDaemon);

@@ -1,7 +1,7 @@
-import type { VersionSupport } from "../shared/versions";
+import type { EngineVersionPolicy } from "../shared/versions";
 import { findDaemon, type YarnSnapshot } from "./snapshot";
 
-export const yarnVersions: VersionSupport<YarnSnapshot> = {
+export const yarnSupportedVersions: EngineVersionPolicy<YarnSnapshot> = {
   products: { Hadoop: { reads: ["2.7", "3.4"], recovers: ["2.7", "3.4"] } },
   reported: ({ resourceManagers }) =>
     resourceManagers.flatMap(({ member, info }) =>

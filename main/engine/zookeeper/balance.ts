@@ -1,7 +1,7 @@
-import type { Balance } from "../../../contract/model/balance";
+import type { ClusterLoadDistribution } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
 import { extractMetric } from "../shared/metric-values";
-import { computeBalance } from "../shared/shares";
+import { computeDistributionAcrossMembers } from "../shared/shares";
 import { readServerMetric } from "./members";
 import type { EnsembleSnapshot } from "./snapshot";
 
@@ -17,24 +17,24 @@ const minConnectionsForSkew = 30;
  * Compares client connections, watches and request rates across the ZooKeeper servers. Data size is not compared,
  * because every server stores all the data.
  */
-export function assessZookeeperBalance({ servers }: EnsembleSnapshot): readonly Balance[] {
+export function assessZookeeperBalance({ servers }: EnsembleSnapshot): readonly ClusterLoadDistribution[] {
   const connections = servers.reduce(
     (sum, { measured }) =>
       sum + (measured.kind === "value" ? (measured.value.number("num_alive_connections") ?? 0) : 0),
     0,
   );
   return [
-    computeBalance(
+    computeDistributionAcrossMembers(
       "zookeeper/balance.connections",
       "count",
       servers,
       (server) => readServerMetric(server, "count", "num_alive_connections"),
       { tolerance: connections < minConnectionsForSkew ? null : maxConnectionSkew },
     ),
-    computeBalance("zookeeper/balance.watches", "count", servers, (server) =>
+    computeDistributionAcrossMembers("zookeeper/balance.watches", "count", servers, (server) =>
       readServerMetric(server, "count", "watch_count"),
     ),
-    computeBalance("zookeeper/balance.packets", "per-second", servers, ({ since, measured }) =>
+    computeDistributionAcrossMembers("zookeeper/balance.packets", "per-second", servers, ({ since, measured }) =>
       extractMetric(measured, "per-second", () => {
         if (since === null) return createMessage("zookeeper/needs-two-readings");
         const received = since.grown("packets_received");

@@ -1,9 +1,13 @@
-import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
+import type {
+  ClusterConsistencyReport,
+  ConsistencyDetailsTable,
+  CrossServerAgreementCheck,
+} from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
-import { extractMetric, createKnownMetric, createMissingMetric } from "../shared/metric-values";
-import { compareMemberValues } from "../shared/member-agreement";
+import { extractMetric, createMetricWithValue, createMissingMetric } from "../shared/metric-values";
+import { checkMembersAgreeOnValue } from "../shared/member-agreement";
 import {
   getConfiguredServerList,
   findLeader,
@@ -12,11 +16,11 @@ import {
   type EnsembleSnapshot,
   type ZookeeperServer,
 } from "./snapshot";
-import { formatServerListsForComparison, formatServerList, type ServerList } from "./server-lines";
+import { formatServerListsForComparison, formatServerList, type EnsembleMembership } from "./server-lines";
 
-export function assessZookeeperConsistency(snapshot: EnsembleSnapshot): Consistency {
-  const compareValue = (name: string, says: (server: ZookeeperServer) => ObservedMetric): MemberValueComparison =>
-    compareMemberValues(`zookeeper/claim.${name}`, snapshot.servers, says);
+export function assessZookeeperConsistency(snapshot: EnsembleSnapshot): ClusterConsistencyReport {
+  const compareValue = (name: string, says: (server: ZookeeperServer) => ObservedMetric): CrossServerAgreementCheck =>
+    checkMembersAgreeOnValue(`zookeeper/claim.${name}`, snapshot.servers, says);
   return {
     witnesses: [
       compareValue("leader", (server) => getReportedLeader(snapshot, server)),
@@ -50,7 +54,7 @@ const isWildcard = (host: string): boolean => /^(?:0\.0\.0\.0|\[?::\]?)$/.test(h
  * Replaces `0.0.0.0` in a server list with the address that other servers' configuration files give for that server ID.
  * A server may list itself as 0.0.0.0, which is not a real mismatch.
  */
-function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): ServerList {
+function resolveWildcards({ servers }: EnsembleSnapshot, file: EnsembleMembership): EnsembleMembership {
   const named = servers
     .flatMap((server) => getConfiguredServerList(server)?.servers ?? [])
     .filter(({ host }) => !isWildcard(host));
@@ -67,7 +71,7 @@ function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): Serv
  * If any of the lists omits a detail, such as observers, that detail is left out so that it does not count as a
  * difference.
  */
-function formatComparableList({ servers }: EnsembleSnapshot, own: ServerList): string {
+function formatComparableList({ servers }: EnsembleSnapshot, own: EnsembleMembership): string {
   const all = servers.flatMap(({ list }) => (list.kind === "value" ? [list.value] : []));
   return formatServerListsForComparison([own, ...all])[0] ?? "";
 }
@@ -79,15 +83,15 @@ function formatComparableList({ servers }: EnsembleSnapshot, own: ServerList): s
 function getReportedLeader(snapshot: EnsembleSnapshot, server: ZookeeperServer): ObservedMetric {
   const { leader, memberState, srvr } = server;
   if (leader.kind === "value")
-    return createKnownMetric(getServerName(snapshot, leader.value), "text", leader.evidence.id);
-  if (memberState.kind === "leader") return createKnownMetric(server.member, "text", srvr.evidence.id);
+    return createMetricWithValue(getServerName(snapshot, leader.value), "text", leader.evidence.id);
+  if (memberState.kind === "leader") return createMetricWithValue(server.member, "text", srvr.evidence.id);
   return createMissingMetric(
     srvr.kind === "value" ? createMessage("zookeeper/leader-untold") : srvr.reason,
     leader.evidence.id,
   );
 }
 
-function buildZxidTable(snapshot: EnsembleSnapshot): DetailTableData {
+function buildZxidTable(snapshot: EnsembleSnapshot): ConsistencyDetailsTable {
   const leader = findLeader(snapshot);
   const ahead = leader?.srvr.kind === "value" ? leader.srvr.value : null;
   return buildDetailTable({
@@ -114,7 +118,7 @@ function buildZxidTable(snapshot: EnsembleSnapshot): DetailTableData {
   });
 }
 
-function buildServerTable(snapshot: EnsembleSnapshot): DetailTableData {
+function buildServerTable(snapshot: EnsembleSnapshot): ConsistencyDetailsTable {
   const evidence = snapshot.servers.map(({ list }) => list.evidence.id);
   const from = evidence[0] ?? "";
   return buildDetailTable({

@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../api/discovery";
-import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
+import { buildPropertyAllowlistCommand, parseFilteredProperties } from "../shared/config-files/properties";
 import { toHostReachableAddress } from "../shared/control/container";
-import { toProcessFilePath, runElevated } from "../shared/control/host-access";
+import { resolveProcessPathOnHost, runElevated } from "../shared/control/host-access";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { toLocalConnectAddress, isLoopback } from "../shared/loopback";
-import { serializeControl } from "../shared/service-control";
+import { serializeServiceControl } from "../shared/service-control";
 import { getInitialTlsSettings } from "../shared/tls";
 import { parseConfCommandOutput, parseSrvrCommandOutput } from "./probes";
 import { parseServerLines, type EnsembleServerEntry } from "./server-lines";
@@ -42,7 +42,7 @@ const readConfigScript = `
 root=$1 cwd=$2
 locate() { case $1 in /*) echo "$root$1";; *) echo "$cwd/$1";; esac; }
 file=$(locate "$3")
-filter() { ${buildPropertiesFilter("line", settingPatterns)} <"$1"; }
+filter() { ${buildPropertyAllowlistCommand("line", settingPatterns)} <"$1"; }
 path() {
   filter "$file" | sed -e :a -e '/\\\\$/{N;s/\\\\\\nline //;ba' -e '}' | sed -n "s/^line $1[=: \t][=: \t]*//p" | tail -n 1 | sed 's/[[:space:]]*$//; s/\\\\//g'
 }
@@ -99,7 +99,7 @@ export const zookeeperDiscovery: EngineDiscovery = {
 };
 
 async function discoverServer(
-  access: NodeAccess,
+  access: HostSshClient,
   discoveryContext: DiscoveryContext,
   process: HostProcess,
 ): Promise<HostDiscoveryResult> {
@@ -115,7 +115,7 @@ async function discoverServer(
     : [createMessage("zookeeper/configuration-closed", { node: access.node }), ...(problem === null ? [] : [problem])];
   const found = buildServerSettings(discoveryContext, process, configured, file, given);
   const control = await detectZookeeperServiceControl(access, process, { ...found, configArgument: first });
-  const settings = { ...found, control: serializeControl(control) };
+  const settings = { ...found, control: serializeServiceControl(control) };
   const memberConfig: ZookeeperMemberConfig = { member: "", node: access.node, settings };
   try {
     parseSrvrCommandOutput(await discoveryContext.call(buildFourLetterCommand(memberConfig, "srvr")));
@@ -146,7 +146,7 @@ async function discoverServer(
 
 /** Reads the configuration as the SSH user, and falls back to sudo if access is denied. */
 async function readConfiguration(
-  access: NodeAccess,
+  access: HostSshClient,
   process: HostProcess,
   file: string,
 ): Promise<{ readonly text: string; readonly problem: Message | null }> {
@@ -156,7 +156,7 @@ async function readConfiguration(
     readConfigScript,
     "sh",
     process.root ?? "",
-    toProcessFilePath(process, "."),
+    resolveProcessPathOnHost(process, "."),
     file,
   ] as const;
   const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
@@ -220,7 +220,7 @@ function buildServerSettings(
     dataDirectory: toAbsolutePath(dataDirectory, process),
     dataLogDirectory: toAbsolutePath(configured.setting("dataLogDir") ?? dataDirectory, process),
     account: process.account === "" ? "zookeeper" : process.account,
-    control: serializeControl(process.service),
+    control: serializeServiceControl(process.service),
     logFile:
       process.outputFile === "" && property("log.dir") !== null
         ? `${property("log.dir") ?? ""}/zookeeper.log`

@@ -10,7 +10,10 @@ import type { ZookeeperMemberConfig } from "./settings";
  * `dynamicConfigFile`. It uses only shell builtins. A container's files are read through /proc while it runs, and from
  * its volumes while it is stopped.
  */
-export function buildOnDiskStateQuery({ settings }: ZookeeperMemberConfig, process: ProcessMatcher): ProbeQuery {
+export function buildDataDirectoryInspectionQuery(
+  { settings }: ZookeeperMemberConfig,
+  process: ProcessMatcher,
+): ProbeQuery {
   const { configFile, dataDirectory } = settings;
   const control = parseServiceControl(settings.control);
   const container = findContainer(control);

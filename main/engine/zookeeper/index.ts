@@ -11,7 +11,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { createZookeeperProbes } from "./probes";
 import { zookeeperEvaluators } from "./recovery/conditions";
-import { moveLeadership } from "./recovery/move-leadership";
+import { transferZookeeperLeadershipAction } from "./recovery/move-leadership";
 import { restartServer } from "./recovery/restart";
 import { resyncServer } from "./recovery/resync";
 import { rollingRestart } from "./recovery/rolling-restart";
@@ -19,7 +19,7 @@ import { zookeeperSettings } from "./settings";
 import { buildEnsembleSnapshot } from "./snapshot";
 import { assessZookeeperFailureImpact } from "./failure-impact";
 import { assessZookeeperFaultTolerance } from "./tolerance";
-import { zookeeperVersions } from "./versions";
+import { zookeeperSupportedVersions } from "./versions";
 
 /** The engine for ZooKeeper. It monitors servers through the four-letter commands and the AdminServer. */
 export const zookeeper = defineEngine({
@@ -27,7 +27,7 @@ export const zookeeper = defineEngine({
   settings: zookeeperSettings,
   messages: withSharedMessages("zookeeper", { en, "zh-CN": zhCN }),
   discovery: zookeeperDiscovery,
-  versions: zookeeperVersions,
+  versions: zookeeperSupportedVersions,
   probes: createZookeeperProbes,
   snapshot: buildEnsembleSnapshot,
   members: listZookeeperMembers,
@@ -37,7 +37,7 @@ export const zookeeper = defineEngine({
   tolerance: assessZookeeperFaultTolerance,
   ifGone: assessZookeeperFailureImpact,
   logs: zookeeperLogs,
-  recoveries: [restartServer, moveLeadership, rollingRestart, resyncServer],
+  recoveries: [restartServer, transferZookeeperLeadershipAction, rollingRestart, resyncServer],
   preflight: {
     routine: [
       "zookeeper/restart-server",

@@ -2,9 +2,9 @@ import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric"
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
-import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/metric-values";
+import { extractMetric, createMetricWithValue, createMissingMetric, markNotApplicable } from "../shared/metric-values";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
-import { sumRequestLatency, type EnsembleSnapshot, type ZookeeperServer } from "./snapshot";
+import { computeRequestCountAndDuration, type EnsembleSnapshot, type ZookeeperServer } from "./snapshot";
 
 /** Returns one member per server, with the metrics shown in the members table. */
 export function listZookeeperMembers({ servers }: EnsembleSnapshot): readonly EngineMember[] {
@@ -23,12 +23,12 @@ export function buildZookeeperRoleMetric({ memberState, measured, srvr, liveness
     case "observer":
     case "standalone":
     case "read-only":
-      return createKnownMetric(`zookeeper/role.${memberState.kind}`, "text", measured.evidence.id);
+      return createMetricWithValue(`zookeeper/role.${memberState.kind}`, "text", measured.evidence.id);
     case "waiting":
-      return createKnownMetric("zookeeper/role.waiting", "text", srvr.evidence.id);
+      return createMetricWithValue("zookeeper/role.waiting", "text", srvr.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`zookeeper/role.${memberState.kind}`, "text", liveness.evidence.id);
+      return createMetricWithValue(`zookeeper/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
@@ -78,7 +78,7 @@ function buildSyncedFollowersMetric(server: ZookeeperServer): ObservedMetric {
 function buildLatencyMetric({ since, measured }: ZookeeperServer): ObservedMetric {
   return extractMetric(measured, "duration", () => {
     if (since === null) return createMessage("zookeeper/needs-two-readings");
-    const answered = sumRequestLatency(since);
+    const answered = computeRequestCountAndDuration(since);
     if (answered === null) return createMessage("zookeeper/not-measured");
     return answered.count === 0
       ? markNotApplicable(createMessage("zookeeper/nothing-happened"))

@@ -3,9 +3,14 @@ import { createActivityProbe, type ProcessActivityStats } from "../shared/proces
 import { parseHttpResponse } from "../../probe/parse/http-response";
 import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
-import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { buildOnDiskStateQuery } from "./disk-script";
-import { parseServerLines, parseConfigVersion, type EnsembleServerEntry, type ServerList } from "./server-lines";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
+import { buildDataDirectoryInspectionQuery } from "./disk-script";
+import {
+  parseServerLines,
+  parseConfigVersion,
+  type EnsembleServerEntry,
+  type EnsembleMembership,
+} from "./server-lines";
 import { buildAdminServerLogin, buildFourLetterCommand, type ZookeeperMemberConfig } from "./settings";
 
 /** The response of a server that has no quorum. Such a server still answers `ruok` with `imok` (3.4 to 3.9). */
@@ -157,7 +162,7 @@ function parseRuok(text: string): true {
  * Parses the output of the `conf` command into the server list that the running server uses. Before ZooKeeper 3.5, the
  * output has only the server's own ports and no list.
  */
-export function parseConfCommandOutput(text: string): ServerList {
+export function parseConfCommandOutput(text: string): EnsembleMembership {
   const list = checkResponse("the server list", text);
   if (/^quorumPort=/m.test(list) && !/^server\./m.test(list))
     throw new ValueUnavailableError(createMessage("zookeeper/list-not-told"));
@@ -169,7 +174,7 @@ export function parseConfCommandOutput(text: string): ServerList {
  * Parses the server list from `/commands/voting_view`, which omits observers, groups and weights. This is the fallback
  * if `conf` is not whitelisted.
  */
-function parseVotingView(text: string): ServerList {
+function parseVotingView(text: string): EnsembleMembership {
   const what = "the voting servers";
   const config = parseAdminBody(what, text).object("current_config");
   const servers = config
@@ -202,7 +207,7 @@ function parseLeader(text: string): number {
   return parseAdminBody("the leader", text).count("leader_id");
 }
 
-export interface LastDataSnapshotInfo {
+export interface LatestSnapshotFileInfo {
   readonly at: number;
   /** The leader epoch, which is the upper 32 bits of the last transaction ID (zxid) in the data snapshot. */
   readonly epoch: number;
@@ -213,7 +218,7 @@ export interface LastDataSnapshotInfo {
  * Parses a response such as `{"zxid":"10000a3f2","timestamp":1795473531,…}`. The zxid is hexadecimal and the timestamp
  * is in seconds (3.8).
  */
-function parseLastSnapshot(text: string): LastDataSnapshotInfo {
+function parseLastSnapshot(text: string): LatestSnapshotFileInfo {
   const what = "the last snapshot";
   const body = parseAdminBody(what, text);
   const seconds = body.count("timestamp");
@@ -281,14 +286,14 @@ function parseDynamicVersion(fileName: string): number | null {
 export interface ZookeeperProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly mntr: Probe<ServerMetrics>;
   readonly srvr: Probe<SrvrCommandOutput>;
-  readonly conf: Probe<ServerList>;
+  readonly conf: Probe<EnsembleMembership>;
   readonly ruok: Probe<true>;
   readonly monitor: Probe<ServerMetrics>;
   readonly leader: Probe<number>;
-  readonly votingView: Probe<ServerList>;
-  readonly lastSnapshot: Probe<LastDataSnapshotInfo>;
+  readonly votingView: Probe<EnsembleMembership>;
+  readonly lastSnapshot: Probe<LatestSnapshotFileInfo>;
   readonly disk: Probe<ZookeeperOnDiskState>;
-  readonly liveness: Probe<Liveness>;
+  readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
 }
 
@@ -331,7 +336,7 @@ export function createZookeeperProbes(memberConfig: ZookeeperMemberConfig): Zook
     leader: createAdminProbe("leader", parseLeader),
     votingView: createAdminProbe("voting_view", parseVotingView),
     lastSnapshot: createAdminProbe("last_snapshot", parseLastSnapshot, snapshotEveryMs),
-    disk: { ask: buildOnDiskStateQuery(memberConfig, process), parse: parseOnDiskState },
+    disk: { ask: buildDataDirectoryInspectionQuery(memberConfig, process), parse: parseOnDiskState },
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
     activity: createActivityProbe(process, memberConfig.settings.port),
   };

@@ -11,7 +11,7 @@ export interface EnsembleServerEntry {
 }
 
 /** The ensemble membership according to one server or configuration file. */
-export interface ServerList {
+export interface EnsembleMembership {
   readonly servers: readonly EnsembleServerEntry[];
   /** True if the list includes observers, groups and weights. The AdminServer's `voting_view` omits them. */
   readonly isWhole: boolean;
@@ -35,7 +35,7 @@ export function parseConfigVersion(digits: string): number | null {
  * Returns true if the server list `own` has an older dynamic configuration version than the list `running`. A server
  * that starts with an older list adopts the newer one from its peers before voting (ZooKeeper 3.5).
  */
-export function isServerListOutdated(own: ServerList, running: ServerList): boolean {
+export function isServerListOutdated(own: EnsembleMembership, running: EnsembleMembership): boolean {
   return own.version !== null && running.version !== null && own.version < running.version;
 }
 
@@ -95,7 +95,7 @@ export function parseServerLines(text: string): readonly EnsembleServerEntry[] {
 }
 
 /** Formats a ZooKeeper server list as one line with each server's ID, address, role, group and weight. */
-export function formatServerList({ servers }: ServerList): string {
+export function formatServerList({ servers }: EnsembleMembership): string {
   return servers.map(formatServer).join(" ");
 }
 
@@ -113,7 +113,7 @@ function formatServer({ id, host, quorumPort, electionPort, role, group, weight 
  * spell it differently, for example as `0.0.0.0` and as a name. Observers, groups and weights are omitted if any list
  * lacks that information.
  */
-export function formatServerListsForComparison(lists: readonly ServerList[]): readonly string[] {
+export function formatServerListsForComparison(lists: readonly EnsembleMembership[]): readonly string[] {
   const isWhole = lists.every((list) => list.isWhole);
   const hosts = new Map<number, Set<string>>();
   for (const { id, host } of lists.flatMap(({ servers }) => servers))

@@ -1,7 +1,7 @@
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { HostProcess } from "../api/discovery";
-import { toProcessFilePath, runElevated } from "../shared/control/host-access";
-import { createStartScriptControl } from "../shared/control/launch";
+import { resolveProcessPathOnHost, runElevated } from "../shared/control/host-access";
+import { createScriptBasedServiceControl } from "../shared/control/launch";
 import type { ServiceControl } from "../shared/service-control";
 
 /**
@@ -37,13 +37,13 @@ function listInstallDirectories(process: HostProcess, configFile: string): reado
  * method detected for the process.
  */
 export async function detectZookeeperServiceControl(
-  access: NodeAccess,
+  access: HostSshClient,
   process: HostProcess,
   files: { readonly configArgument: string; readonly configFile: string; readonly dataDirectory: string },
 ): Promise<ServiceControl> {
   const { configArgument, configFile, dataDirectory } = files;
   if (process.service.kind !== "plain" || configFile === "") return process.service;
-  const pidFile = toProcessFilePath(
+  const pidFile = resolveProcessPathOnHost(
     process,
     process.environment?.["ZOOPIDFILE"] ?? `${dataDirectory}/zookeeper_server.pid`,
   );
@@ -60,7 +60,7 @@ export async function detectZookeeperServiceControl(
   const script = output.stdout.trim();
   if (script === "") return process.service;
   const configDirectory = getParentDirectory(configArgument);
-  return createStartScriptControl(process, {
+  return createScriptBasedServiceControl(process, {
     start: [script, "start", configArgument],
     stop: [script, "stop", configArgument],
     files: [configFile],

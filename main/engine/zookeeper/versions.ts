@@ -1,7 +1,7 @@
-import type { VersionSupport } from "../shared/versions";
+import type { EngineVersionPolicy } from "../shared/versions";
 import { findServer, type EnsembleSnapshot } from "./snapshot";
 
-export const zookeeperVersions: VersionSupport<EnsembleSnapshot> = {
+export const zookeeperSupportedVersions: EngineVersionPolicy<EnsembleSnapshot> = {
   products: { ZooKeeper: { reads: ["3.4", "3.9"], recovers: ["3.4", "3.9"] } },
   reported: ({ servers }) =>
     servers.flatMap(({ member, srvr, measured }) => {

@@ -69,7 +69,7 @@ function getLabelValue(labels: string, label: string): string {
  * Estimates a quantile (`share`, from 0 to 1) for the interval between two readings of a Prometheus histogram, as the
  * upper bound of its bucket. Returns null if nothing was observed or the service restarted in between.
  */
-export function computeHistogramDeltaQuantile(
+export function computeQuantileBetweenScrapes(
   before: readonly HistogramBucket[],
   now: readonly HistogramBucket[],
   share: number,

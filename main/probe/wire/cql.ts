@@ -1,9 +1,9 @@
 import type { Duplex } from "node:stream";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { CqlCall, CqlLogin } from "../probe";
-import { WireError } from "../wire-error";
+import { ServiceProtocolError } from "../wire-error";
 import { startDeadlineCountdown } from "./call-timer";
-import { isolateStreamErrors, attachStreamListeners } from "./stream-guard";
+import { catchStreamListenerErrors, attachStreamListeners } from "./stream-guard";
 import {
   createCqlFrameReader,
   cqlOpcodes,
@@ -21,7 +21,7 @@ import { withDeadline } from "./deadline";
 import type { ServicePasswordProvider } from "./service-login";
 
 export interface CqlClient {
-  call(access: NodeAccess, call: CqlCall, deadlineMs: number, maxBytes: number): Promise<string>;
+  call(access: HostSshClient, call: CqlCall, deadlineMs: number, maxBytes: number): Promise<string>;
   close(): void;
 }
 
@@ -54,7 +54,7 @@ interface ErrorContext {
 export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
   const sessions = new Map<string, Promise<Session>>();
 
-  function getOrOpenSession(access: NodeAccess, login: CqlLogin, deadlineMs: number): Promise<Session> {
+  function getOrOpenSession(access: HostSshClient, login: CqlLogin, deadlineMs: number): Promise<Session> {
     const key = JSON.stringify([access.node, login]);
     const existing = sessions.get(key);
     if (existing !== undefined) return existing;
@@ -73,7 +73,7 @@ export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
       const about = buildErrorContext(access, login);
       const session = await getOrOpenSession(access, login, deadlineMs);
       if (!session.isUsable())
-        throw new WireError("connection-lost", { ...about, problem: "the connection had just closed" });
+        throw new ServiceProtocolError("connection-lost", { ...about, problem: "the connection had just closed" });
       const rows: string[] = [];
       let readBytes = 0;
       let page: Buffer | null = null;
@@ -84,7 +84,7 @@ export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
           about,
         );
         readBytes += answer.length;
-        if (readBytes > maxBytes) throw new WireError("too-large", { ...about, maxBytes });
+        if (readBytes > maxBytes) throw new ServiceProtocolError("too-large", { ...about, maxBytes });
         const { rows: more, next }: CqlResultPage = parseOrThrow(about, () => parseResultPage(answer));
         rows.push(...more);
         page = next;
@@ -102,12 +102,12 @@ export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
   };
 }
 
-function buildErrorContext(access: NodeAccess, { user }: CqlLogin): ErrorContext {
+function buildErrorContext(access: HostSshClient, { user }: CqlLogin): ErrorContext {
   return { service, node: access.node, user: user === "" ? defaultRole : user };
 }
 
 async function openSession(
-  access: NodeAccess,
+  access: HostSshClient,
   login: CqlLogin,
   deadlineMs: number,
   passwords: ServicePasswordProvider,
@@ -128,7 +128,7 @@ async function openSession(
 
 async function logIn(
   session: Session,
-  access: NodeAccess,
+  access: HostSshClient,
   login: CqlLogin,
   deadlineMs: number,
   passwords: ServicePasswordProvider,
@@ -137,7 +137,7 @@ async function logIn(
   const tried = await passwords.take(access.node, { service, user: about.user, target: login.target });
   let isRight: boolean | null = null;
   try {
-    if (tried.secret === null) throw new WireError("password-missing", { ...about });
+    if (tried.secret === null) throw new ServiceProtocolError("password-missing", { ...about });
     const response = await session.send(
       cqlOpcodes.authResponse,
       buildSaslPlainBody(about.user, tried.secret),
@@ -150,7 +150,10 @@ async function logIn(
       isRight = false;
     unwrapResponse(response, about);
     if (response.opcode !== cqlOpcodes.authSuccess)
-      throw new WireError("login-refused", { ...about, problem: "the server requires more than a password" });
+      throw new ServiceProtocolError("login-refused", {
+        ...about,
+        problem: "the server requires more than a password",
+      });
     isRight = true;
   } finally {
     tried.settle(isRight);
@@ -175,23 +178,23 @@ function unwrapResponse({ opcode, body }: CqlFrame, about: ErrorContext): Buffer
   if (opcode !== cqlOpcodes.error) return body;
   const problem = parseOrThrow(about, () => parseCqlError(body));
   const facts = { ...about, problem: problem.message, code: `0x${problem.code.toString(16).padStart(4, "0")}` };
-  if (isPasswordRejected(problem)) throw new WireError("login-refused", facts);
-  if (problem.code === 0x1002) throw new WireError("starting-up", facts);
-  if (problem.code === 0x2100) throw new WireError("permission-denied", facts);
-  throw new WireError("statement-failed", facts);
+  if (isPasswordRejected(problem)) throw new ServiceProtocolError("login-refused", facts);
+  if (problem.code === 0x1002) throw new ServiceProtocolError("starting-up", facts);
+  if (problem.code === 0x2100) throw new ServiceProtocolError("permission-denied", facts);
+  throw new ServiceProtocolError("statement-failed", facts);
 }
 
 function parseOrThrow<T>(about: ErrorContext, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw new WireError("garbled", { ...about, problem: (error as Error).message }, error);
+    throw new ServiceProtocolError("garbled", { ...about, problem: (error as Error).message }, error);
   }
 }
 
 interface PendingRequest {
   readonly answer: (frame: CqlFrame) => void;
-  readonly lost: (error: WireError) => void;
+  readonly lost: (error: ServiceProtocolError) => void;
 }
 
 const maxUnanswered = 100;
@@ -207,7 +210,7 @@ function createSession(stream: Duplex, about: ErrorContext, onClosed: () => void
   let usable = true;
   let last = 0;
   let receivedCount = 0;
-  const end = (error: WireError): void => {
+  const end = (error: ServiceProtocolError): void => {
     if (!usable) return;
     usable = false;
     onClosed();
@@ -215,7 +218,7 @@ function createSession(stream: Duplex, about: ErrorContext, onClosed: () => void
     for (const one of waiting.values()) one.lost(error);
     waiting.clear();
   };
-  isolateStreamErrors(stream, about);
+  catchStreamListenerErrors(stream, about);
   const read = createCqlFrameReader(maxFrameBytes, (frame) => {
     receivedCount += 1;
     const one = waiting.get(frame.id);
@@ -231,7 +234,9 @@ function createSession(stream: Duplex, about: ErrorContext, onClosed: () => void
       const receivedBefore = receivedCount;
       const answer = new Promise<CqlFrame>((resolve, lost) => {
         if (!usable)
-          return lost(new WireError("connection-lost", { ...about, problem: "the connection had just closed" }));
+          return lost(
+            new ServiceProtocolError("connection-lost", { ...about, problem: "the connection had just closed" }),
+          );
         waiting.set(id, { answer: resolve, lost });
         stream.write(buildCqlRequestFrame(id, opcode, body));
       });
@@ -242,7 +247,7 @@ function createSession(stream: Duplex, about: ErrorContext, onClosed: () => void
         // too many requests have timed out. Otherwise keep it open, so that one slow statement does not fail the
         // others.
         if (receivedCount === receivedBefore || unanswered > maxUnanswered)
-          end(new WireError("silent", { ...about, deadlineMs: Math.round(deadlineMs) }));
+          end(new ServiceProtocolError("silent", { ...about, deadlineMs: Math.round(deadlineMs) }));
       });
     },
     isUsable: () => usable,

@@ -1,4 +1,4 @@
-import { WireError } from "../wire-error";
+import { ServiceProtocolError } from "../wire-error";
 
 /**
  * Applies a timeout to `work`. On timeout, calls `onTimeout` so that the caller can cancel the work, then rejects with
@@ -14,7 +14,7 @@ export function withDeadline<T>(
     const timer = setTimeout(
       () => {
         onTimeout();
-        reject(new WireError("silent", { ...about, deadlineMs: Math.round(deadlineMs) }));
+        reject(new ServiceProtocolError("silent", { ...about, deadlineMs: Math.round(deadlineMs) }));
       },
       Math.max(0, deadlineMs),
     );

@@ -1,4 +1,4 @@
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { ServiceCall } from "../probe";
 import { getServiceAddress, formatDialTarget } from "./service-login";
 
@@ -17,7 +17,7 @@ const idleToleranceMs = 2_000;
 export function watchDisconnects(
   onDisconnect: (node: string) => void,
   monotonicMs: () => number,
-): (access: NodeAccess, call: ServiceCall) => NodeAccess {
+): (access: HostSshClient, call: ServiceCall) => HostSshClient {
   const services = new Map<string, { calledAt: number; lastIdleMs: number }>();
   return (access, call) => {
     const key = `${access.node} ${formatDialTarget(getServiceAddress(call).target)}`;

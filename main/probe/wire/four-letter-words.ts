@@ -1,7 +1,7 @@
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { FourLetterWordCall } from "../probe";
-import { WireError } from "../wire-error";
-import { isolateStreamErrors } from "./stream-guard";
+import { ServiceProtocolError } from "../wire-error";
+import { catchStreamListenerErrors } from "./stream-guard";
 import { withDeadline } from "./deadline";
 
 /**
@@ -9,7 +9,7 @@ import { withDeadline } from "./deadline";
  * for read-only commands.
  */
 export async function sendFourLetterWord(
-  access: NodeAccess,
+  access: HostSshClient,
   call: FourLetterWordCall,
   deadlineMs: number,
   maxBytes: number,
@@ -19,7 +19,7 @@ export async function sendFourLetterWord(
 
 /** Sends one request and returns all data received until the service closes the connection. */
 export async function sendAndReadUntilClose(
-  access: NodeAccess,
+  access: HostSshClient,
   call: Pick<FourLetterWordCall, "service" | "target">,
   request: string | Buffer,
   deadlineMs: number,
@@ -27,7 +27,7 @@ export async function sendAndReadUntilClose(
 ): Promise<Buffer> {
   const stream = await access.dial(call.target, { deadlineMs });
   const about = { service: call.service, node: access.node };
-  isolateStreamErrors(stream, about).await(maxBytes);
+  catchStreamListenerErrors(stream, about).await(maxBytes);
   const chunks: Buffer[] = [];
   let bytes = 0;
   const answered = new Promise<Buffer>((resolve, reject) => {
@@ -37,7 +37,9 @@ export async function sendAndReadUntilClose(
     });
     const lost = (error: Error): void =>
       reject(
-        error instanceof WireError ? error : new WireError("connection-lost", { ...about, problem: error.message }),
+        error instanceof ServiceProtocolError
+          ? error
+          : new ServiceProtocolError("connection-lost", { ...about, problem: error.message }),
       );
     stream.on("error", lost);
     stream.once("end", () => resolve(Buffer.concat(chunks)));
@@ -49,9 +51,9 @@ export async function sendAndReadUntilClose(
   } catch (error) {
     // If some data arrived and the read then timed out (`silent`), a different service is using this port, and the code
     // below reports a protocol error. Rethrow all other errors.
-    if (!(error instanceof WireError) || error.kind !== "silent" || bytes === 0) throw error;
+    if (!(error instanceof ServiceProtocolError) || error.kind !== "silent" || bytes === 0) throw error;
     const received = Buffer.concat(chunks).toString("utf8").slice(0, 100).trim();
-    throw new WireError("garbled", {
+    throw new ServiceProtocolError("garbled", {
       ...about,
       problem: `the server sent ${JSON.stringify(received)} and did not close the connection`,
     });

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import type { Duplex } from "node:stream";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { HadoopCall } from "../probe";
-import { WireError } from "../wire-error";
-import { isolateStreamErrors } from "./stream-guard";
+import { ServiceProtocolError } from "../wire-error";
+import { catchStreamListenerErrors } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import {
   decodeProtobufFields,
@@ -32,7 +32,7 @@ const protobufRpcKind = 2;
  * starting a JVM.
  */
 export async function sendHadoopRpc(
-  access: NodeAccess,
+  access: HostSshClient,
   call: HadoopCall,
   deadlineMs: number,
   maxBytes: number,
@@ -40,13 +40,13 @@ export async function sendHadoopRpc(
 ): Promise<string> {
   const about = { service: call.login.service, node: access.node };
   const stream = await access.dial(call.login.target, { deadlineMs });
-  isolateStreamErrors(stream, about).await(maxBytes);
+  catchStreamListenerErrors(stream, about).await(maxBytes);
   try {
     beforeSend();
     stream.write(buildRequest(call));
     const answered = withDeadline(readResponsePacket(stream, about), deadlineMs, about, () => undefined);
     const packet = await answered.catch((error: unknown) => {
-      throw error instanceof WireError ? new OutcomeUnknownError(error) : error;
+      throw error instanceof ServiceProtocolError ? new OutcomeUnknownError(error) : error;
     });
     return decodeResponse(packet, call, about);
   } finally {
@@ -84,7 +84,9 @@ function readResponsePacket(stream: Duplex, about: ErrorContext): Promise<Buffer
     let got = Buffer.alloc(0);
     const lost = (error: Error): void =>
       reject(
-        error instanceof WireError ? error : new WireError("connection-lost", { ...about, problem: error.message }),
+        error instanceof ServiceProtocolError
+          ? error
+          : new ServiceProtocolError("connection-lost", { ...about, problem: error.message }),
       );
     stream.on("error", lost);
     stream.once("close", () => lost(new Error("the connection closed before the response was complete")));
@@ -111,8 +113,8 @@ function decodeResponse(packet: Buffer, { login }: HadoopCall, about: ErrorConte
   // Keep only the first line, because the rest is a stack trace.
   const problem = `${thrown}: ${readStringField(answered, head.problem).split("\n")[0] ?? ""}`;
   if (thrown === "AccessControlException" || thrown === "AuthorizationException")
-    throw new WireError("permission-denied", { ...about, user: login.user, problem });
-  throw new WireError("statement-failed", { ...about, problem });
+    throw new ServiceProtocolError("permission-denied", { ...about, user: login.user, problem });
+  throw new ServiceProtocolError("statement-failed", { ...about, problem });
 }
 
 function decodeOrThrow<T>(about: ErrorContext, read: () => T): T {
@@ -121,7 +123,7 @@ function decodeOrThrow<T>(about: ErrorContext, read: () => T): T {
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     // The daemon responded, but the response cannot be decoded, so the outcome is unknown.
-    throw new OutcomeUnknownError(new WireError("garbled", { ...about, problem: error.message }, error));
+    throw new OutcomeUnknownError(new ServiceProtocolError("garbled", { ...about, problem: error.message }, error));
   }
 }
 

@@ -1,8 +1,8 @@
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import { parseHttpResponse } from "../parse/http-response";
 import { parseJsonObject } from "../parse/json";
 import type { HttpCall, HttpLogin } from "../probe";
-import { WireError } from "../wire-error";
+import { ServiceProtocolError } from "../wire-error";
 import type { HttpClient } from "./http";
 import { formatDialTarget, type ServicePasswordProvider } from "./service-login";
 
@@ -25,7 +25,7 @@ export function withHttpAuthentication(wire: HttpClient, passwords: ServicePassw
    * throws if it did not.
    */
   async function withPassword<T>(
-    access: NodeAccess,
+    access: HostSshClient,
     login: HttpLogin,
     { user }: Account,
     use: (password: string) => Promise<{ readonly isRight: boolean; readonly answer: T; readonly said: string }>,
@@ -34,10 +34,10 @@ export function withHttpAuthentication(wire: HttpClient, passwords: ServicePassw
     const tried = await passwords.take(access.node, { service: login.service, user, target: login.target });
     let isRight: boolean | null = null;
     try {
-      if (tried.secret === null) throw new WireError("password-missing", about);
+      if (tried.secret === null) throw new ServiceProtocolError("password-missing", about);
       const used = await use(tried.secret);
       isRight = used.isRight;
-      if (!isRight) throw new WireError("login-refused", { ...about, problem: used.said });
+      if (!isRight) throw new ServiceProtocolError("login-refused", { ...about, problem: used.said });
       return used.answer;
     } finally {
       tried.settle(isRight);
@@ -45,7 +45,7 @@ export function withHttpAuthentication(wire: HttpClient, passwords: ServicePassw
   }
 
   const callWithBasicAuth = (
-    access: NodeAccess,
+    access: HostSshClient,
     call: HttpCall,
     account: Account,
     ...limits: Limits
@@ -59,7 +59,7 @@ export function withHttpAuthentication(wire: HttpClient, passwords: ServicePassw
 
   /** Requests an etcd auth token. See https://etcd.io/docs/v3.4/dev-guide/api_grpc_gateway/ */
   const requestEtcdToken = (
-    access: NodeAccess,
+    access: HostSshClient,
     login: HttpLogin,
     account: Account,
     ...limits: Limits
@@ -76,7 +76,7 @@ export function withHttpAuthentication(wire: HttpClient, passwords: ServicePassw
       // An error that mentions CommonName means that the client certificate was refused. etcd's gateway does not accept
       // a certificate with a CommonName together with a user login.
       if (said.includes("CommonName"))
-        throw new WireError("client-certificate-refused", {
+        throw new ServiceProtocolError("client-certificate-refused", {
           ...buildErrorContext(access, login),
           problem: said.trim(),
         });
@@ -86,12 +86,12 @@ export function withHttpAuthentication(wire: HttpClient, passwords: ServicePassw
       // request. For example, an etcd server without a leader cannot verify passwords, and a correct password must not
       // be discarded because of that.
       if (!isAuthDisabled && status !== 401 && !said.includes("authentication failed"))
-        throw new WireError("statement-failed", { ...buildErrorContext(access, login), problem });
+        throw new ServiceProtocolError("statement-failed", { ...buildErrorContext(access, login), problem });
       return { isRight: isAuthDisabled, answer: null, said: problem };
     });
 
   async function callWithToken(
-    access: NodeAccess,
+    access: HostSshClient,
     call: HttpCall,
     account: Account,
     ...limits: Limits
@@ -126,10 +126,10 @@ export function withHttpAuthentication(wire: HttpClient, passwords: ServicePassw
 }
 
 function buildErrorContext(
-  access: NodeAccess,
+  access: HostSshClient,
   { service }: HttpLogin,
 ): { readonly service: string; readonly node: string } {
   return { service, node: access.node };
 }
 
-type Limits = Parameters<HttpClient["call"]> extends [NodeAccess, HttpCall, ...infer L] ? L : never;
+type Limits = Parameters<HttpClient["call"]> extends [HostSshClient, HttpCall, ...infer L] ? L : never;

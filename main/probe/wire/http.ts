@@ -1,10 +1,10 @@
 import { Agent, request, type ClientRequest, type IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import type { HttpCall, HttpLogin } from "../probe";
-import { WireError } from "../wire-error";
-import { isolateStreamErrors } from "./stream-guard";
+import { ServiceProtocolError } from "../wire-error";
+import { catchStreamListenerErrors } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { OutcomeUnknownError } from "./service-login";
 
@@ -12,7 +12,7 @@ import { OutcomeUnknownError } from "./service-login";
 export type HttpCallWithHeaders = HttpCall & { readonly headers?: Readonly<Record<string, string>> };
 
 export interface HttpClient {
-  call(access: NodeAccess, call: HttpCallWithHeaders, deadlineMs: number, maxBytes: number): Promise<string>;
+  call(access: HostSshClient, call: HttpCallWithHeaders, deadlineMs: number, maxBytes: number): Promise<string>;
   close(): void;
 }
 
@@ -23,7 +23,7 @@ export interface HttpClient {
 export function createHttpClient(): HttpClient {
   const agents = new Map<string, DialAgent>();
 
-  function getKeepAliveAgent(access: NodeAccess, login: HttpLogin): DialAgent {
+  function getKeepAliveAgent(access: HostSshClient, login: HttpLogin): DialAgent {
     const key = JSON.stringify([access.node, login]);
     const agent = agents.get(key) ?? new DialAgent({ keepAlive: true, maxSockets: 2 });
     agents.set(key, agent);
@@ -31,7 +31,7 @@ export function createHttpClient(): HttpClient {
   }
 
   async function read(
-    access: NodeAccess,
+    access: HostSshClient,
     call: HttpCallWithHeaders,
     deadlineMs: number,
     maxBytes: number,
@@ -84,7 +84,7 @@ interface ErrorContext {
 }
 
 async function sendRequest(
-  access: NodeAccess,
+  access: HostSshClient,
   call: HttpCallWithHeaders,
   agent: DialAgent,
   deadlineMs: number,
@@ -115,7 +115,8 @@ async function sendRequest(
       outgoing.destroy(),
     );
   } catch (error) {
-    const problem = error instanceof SshError || error instanceof WireError ? error : toWireError(error, about);
+    const problem =
+      error instanceof SshError || error instanceof ServiceProtocolError ? error : toWireError(error, about);
     if (sending.hasBegun) throw new OutcomeUnknownError(problem);
     throw problem;
   }
@@ -124,9 +125,9 @@ async function sendRequest(
 /**
  * Converts an HTTP error to a WireError. Node's parser reports invalid HTTP with codes such as HPE_INVALID_CONSTANT.
  */
-function toWireError(error: unknown, about: ErrorContext): WireError {
+function toWireError(error: unknown, about: ErrorContext): ServiceProtocolError {
   const { message, code } = error as NodeJS.ErrnoException;
-  return new WireError(
+  return new ServiceProtocolError(
     code?.startsWith("HPE_") === true ? "garbled" : "connection-lost",
     { ...about, problem: message },
     error,
@@ -156,7 +157,7 @@ function readResponse(response: IncomingMessage, about: ErrorContext, maxBytes: 
       bytes += chunk.length;
       if (bytes <= maxBytes) return;
       response.destroy();
-      reject(new WireError("too-large", { ...about, maxBytes }));
+      reject(new ServiceProtocolError("too-large", { ...about, maxBytes }));
     });
     response.on("error", reject);
     response.once("end", () => {
@@ -167,12 +168,12 @@ function readResponse(response: IncomingMessage, about: ErrorContext, maxBytes: 
 }
 
 async function openGuardedStream(
-  access: NodeAccess,
+  access: HostSshClient,
   login: HttpLogin,
   about: ErrorContext,
   deadlineMs: number,
 ): Promise<Duplex> {
   const stream = await access.dial(login.target, { deadlineMs });
-  isolateStreamErrors(stream, about);
+  catchStreamListenerErrors(stream, about);
   return stream;
 }

@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { JmxCall } from "../probe";
 import { withDeadline } from "./deadline";
 import {
@@ -36,7 +36,7 @@ const methods = {
 
 /** Reads JMX bean attributes without a local JVM. The connections are closed when the call ends. */
 export async function readJmxBeans(
-  access: NodeAccess,
+  access: HostSshClient,
   call: JmxCall,
   deadlineMs: number,
   maxBytes: number,

@@ -1,10 +1,10 @@
 import type { Duplex } from "node:stream";
 import { Client, DatabaseError } from "pg";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import type { PostgresCall, PostgresLogin } from "../probe";
-import { WireError } from "../wire-error";
-import { isolateStreamErrors, type StreamSizeLimiter } from "./stream-guard";
+import { ServiceProtocolError } from "../wire-error";
+import { catchStreamListenerErrors, type StreamSizeLimiter } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { OutcomeUnknownError, type ServicePasswordProvider } from "./service-login";
 
@@ -13,7 +13,7 @@ type RawRow = Readonly<Record<string, string | null>>;
 
 export interface PostgresClient {
   call(
-    access: NodeAccess,
+    access: HostSshClient,
     call: PostgresCall,
     deadlineMs: number,
     maxBytes: number,
@@ -52,7 +52,7 @@ export function createPostgresClient(passwords: ServicePasswordProvider): Postgr
 
   function getOrOpenSession(
     key: string,
-    access: NodeAccess,
+    access: HostSshClient,
     login: PostgresLogin,
     deadlineMs: number,
   ): Promise<Session> {
@@ -104,7 +104,7 @@ class PasswordRequiredError extends Error {}
  * new connection, because the first connection would time out while the user types.
  */
 async function openSession(
-  access: NodeAccess,
+  access: HostSshClient,
   login: PostgresLogin,
   deadlineMs: number,
   passwords: ServicePasswordProvider,
@@ -118,12 +118,12 @@ async function openSession(
   let isRight: boolean | null = null;
   try {
     if (tried.secret === null)
-      throw new WireError("password-missing", { service, node: access.node, user: login.user });
+      throw new ServiceProtocolError("password-missing", { service, node: access.node, user: login.user });
     const session = await connectWith(access, login, deadlineMs, tried.secret);
     isRight = true;
     return session;
   } catch (error) {
-    if (error instanceof WireError && error.kind === "login-refused") isRight = false;
+    if (error instanceof ServiceProtocolError && error.kind === "login-refused") isRight = false;
     throw error;
   } finally {
     tried.settle(isRight);
@@ -131,13 +131,13 @@ async function openSession(
 }
 
 async function connectWith(
-  access: NodeAccess,
+  access: HostSshClient,
   login: PostgresLogin,
   deadlineMs: number,
   password: string | null,
 ): Promise<Session> {
   const stream = await access.dial(login.target, { deadlineMs });
-  const contained = isolateStreamErrors(stream, { service, node: access.node });
+  const contained = catchStreamListenerErrors(stream, { service, node: access.node });
   contained.await(maxLoginBytes);
   let firstBytes = "";
   stream.on("data", (chunk: Buffer) => (firstBytes = (firstBytes + chunk.toString("latin1")).slice(0, 60)));
@@ -182,9 +182,13 @@ const postgresMessagePattern = /^[A-Za-z]\0/;
  * another service uses the port. Other errors are returned unchanged, because PostgreSQL itself can also stall during
  * login.
  */
-function detectForeignProtocol(problem: WireError | SshError, firstBytes: string, node: string): WireError | SshError {
+function detectForeignProtocol(
+  problem: ServiceProtocolError | SshError,
+  firstBytes: string,
+  node: string,
+): ServiceProtocolError | SshError {
   return problem.kind === "silent" && firstBytes !== "" && !postgresMessagePattern.test(firstBytes)
-    ? new WireError("garbled", { service, node, problem: JSON.stringify(firstBytes) })
+    ? new ServiceProtocolError("garbled", { service, node, problem: JSON.stringify(firstBytes) })
     : problem;
 }
 
@@ -194,11 +198,15 @@ function detectForeignProtocol(problem: WireError | SshError, firstBytes: string
  */
 const unsupportedLogins: Readonly<Record<string, string>> = { "2": "Kerberos", "7": "GSSAPI", "9": "SSPI" };
 
-function detectUnsupportedLogin(problem: WireError | SshError, node: string, user: string): WireError | null {
+function detectUnsupportedLogin(
+  problem: ServiceProtocolError | SshError,
+  node: string,
+  user: string,
+): ServiceProtocolError | null {
   const type = /^Unknown authenticationOk message type (\d+)/.exec(String(problem.facts["problem"]))?.[1];
   if (type === undefined) return null;
   const method = unsupportedLogins[type] ?? `method ${type}`;
-  return new WireError("login-unsupported", { service, node, user, method }, problem);
+  return new ServiceProtocolError("login-unsupported", { service, node, user, method }, problem);
 }
 
 /**
@@ -242,27 +250,27 @@ function destroySession(session: Session): void {
 }
 
 /** Maps an error to a WireError by its SQLSTATE code (PostgreSQL manual, appendix A). */
-function toWireError(error: unknown, node: string, login: PostgresLogin | null): WireError | SshError {
-  if (error instanceof WireError || error instanceof SshError) return error;
+function toWireError(error: unknown, node: string, login: PostgresLogin | null): ServiceProtocolError | SshError {
+  if (error instanceof ServiceProtocolError || error instanceof SshError) return error;
   const problem = error instanceof Error ? error.message : String(error);
   const facts = { service, node, problem, user: login?.user ?? "", database: login?.database ?? "" };
-  if (!(error instanceof DatabaseError)) return new WireError("connection-lost", facts, error);
+  if (!(error instanceof DatabaseError)) return new ServiceProtocolError("connection-lost", facts, error);
   switch (error.code) {
     case "28000":
     case "28P01":
-      return new WireError("login-refused", facts, error);
+      return new ServiceProtocolError("login-refused", facts, error);
     case "3D000":
-      return new WireError("database-missing", facts, error);
+      return new ServiceProtocolError("database-missing", facts, error);
     case "53300":
-      return new WireError("too-many-clients", facts, error);
+      return new ServiceProtocolError("too-many-clients", facts, error);
     case "57P03":
-      return new WireError(/shutting down/.test(problem) ? "shutting-down" : "starting-up", facts, error);
+      return new ServiceProtocolError(/shutting down/.test(problem) ? "shutting-down" : "starting-up", facts, error);
     case "57P01":
     case "57P02":
-      return new WireError("shutting-down", facts, error);
+      return new ServiceProtocolError("shutting-down", facts, error);
     case "42501":
-      return new WireError("permission-denied", facts, error);
+      return new ServiceProtocolError("permission-denied", facts, error);
     default:
-      return new WireError("statement-failed", { ...facts, code: error.code ?? "" }, error);
+      return new ServiceProtocolError("statement-failed", { ...facts, code: error.code ?? "" }, error);
   }
 }

@@ -1,17 +1,17 @@
 import type { Duplex } from "node:stream";
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import { getRedisError, type RedisReply } from "../parse/redis-reply";
 import type { RedisCall, RedisLogin } from "../probe";
-import { WireError } from "../wire-error";
+import { ServiceProtocolError } from "../wire-error";
 import { startDeadlineCountdown } from "./call-timer";
-import { isolateStreamErrors, attachStreamListeners } from "./stream-guard";
+import { catchStreamListenerErrors, attachStreamListeners } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { createRespParser } from "./redis-reply-reader";
 import { OutcomeUnknownError, type ServicePasswordProvider, type ServiceLogin } from "./service-login";
 
 export interface RedisClient {
   call(
-    access: NodeAccess,
+    access: HostSshClient,
     call: RedisCall,
     deadlineMs: number,
     maxBytes: number,
@@ -26,7 +26,7 @@ const maxLoginBytes = 64 << 10;
 interface Pending {
   readonly maxBytes: number;
   readonly answer: (reply: RedisReply) => void;
-  readonly lost: (error: WireError) => void;
+  readonly lost: (error: ServiceProtocolError) => void;
 }
 
 interface Session {
@@ -45,7 +45,7 @@ interface Session {
 export function createRedisClient(passwords: ServicePasswordProvider): RedisClient {
   const sessions = new Map<string, Promise<Session>>();
 
-  function getOrOpenSession(access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<Session> {
+  function getOrOpenSession(access: HostSshClient, login: RedisLogin, deadlineMs: number): Promise<Session> {
     const key = JSON.stringify([access.node, login]);
     const existing = sessions.get(key);
     if (existing !== undefined) return existing;
@@ -71,7 +71,7 @@ export function createRedisClient(passwords: ServicePasswordProvider): RedisClie
           ? openSession(access, login, deadlineMs, passwords, () => undefined)
           : getOrOpenSession(access, login, deadlineMs));
       if (!session.isUsable())
-        throw new WireError("connection-lost", { ...about, problem: "the connection had just closed" });
+        throw new ServiceProtocolError("connection-lost", { ...about, problem: "the connection had just closed" });
       const leftMs = remainingMs();
       beforeSend();
       const sent = withDeadline(session.send(command, maxBytes), leftMs, about, session.silence);
@@ -79,7 +79,7 @@ export function createRedisClient(passwords: ServicePasswordProvider): RedisClie
       // An error reply from Redis is a definite outcome and is not affected.
       const reply = await sent
         .catch((error: unknown) => {
-          throw error instanceof WireError ? new OutcomeUnknownError(error) : error;
+          throw error instanceof ServiceProtocolError ? new OutcomeUnknownError(error) : error;
         })
         .finally(() => isDedicated && session.drop());
       return JSON.stringify(isAnonymous === true ? reply : throwIfAccessDenied(reply, about));
@@ -101,12 +101,12 @@ interface ErrorContext {
   readonly user: string;
 }
 
-function buildErrorContext(access: NodeAccess, login: RedisLogin): ErrorContext {
+function buildErrorContext(access: HostSshClient, login: RedisLogin): ErrorContext {
   return { service: login.service ?? "Redis", node: access.node, user: login.user === "" ? "default" : login.user };
 }
 
 async function openSession(
-  access: NodeAccess,
+  access: HostSshClient,
   login: RedisLogin,
   deadlineMs: number,
   passwords: ServicePasswordProvider,
@@ -121,8 +121,9 @@ async function openSession(
     const refusal = getRedisError(first) ?? "";
     // Redis sends the protected-mode (DENIED) and max-clients errors as soon as a client connects, and then closes the
     // connection.
-    if (refusal.startsWith("DENIED")) throw new WireError("login-refused", { ...about, problem: refusal });
-    if (/max number of clients/i.test(refusal)) throw new WireError("too-many-clients", { ...about, problem: refusal });
+    if (refusal.startsWith("DENIED")) throw new ServiceProtocolError("login-refused", { ...about, problem: refusal });
+    if (/max number of clients/i.test(refusal))
+      throw new ServiceProtocolError("too-many-clients", { ...about, problem: refusal });
     if (refusal.startsWith("NOAUTH") || (await hasUser(session, access, login, deadlineMs)))
       await logIn(session, access, login, deadlineMs, passwords);
     return session;
@@ -136,7 +137,12 @@ async function openSession(
  * Returns true if the configured ACL user exists on a Redis server that allows anonymous access. If the user does not
  * exist, the caller skips the login. Sentinels often lack the user, and there are no ACL users before Redis 6.
  */
-async function hasUser(session: Session, access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<boolean> {
+async function hasUser(
+  session: Session,
+  access: HostSshClient,
+  login: RedisLogin,
+  deadlineMs: number,
+): Promise<boolean> {
   if (login.user === "") return false;
   const request = session.send(["ACL", "GETUSER", login.user], maxLoginBytes);
   const reply = await withDeadline(request, deadlineMs, buildErrorContext(access, login), session.silence);
@@ -145,7 +151,7 @@ async function hasUser(session: Session, access: NodeAccess, login: RedisLogin, 
 
 async function logIn(
   session: Session,
-  access: NodeAccess,
+  access: HostSshClient,
   login: RedisLogin,
   deadlineMs: number,
   passwords: ServicePasswordProvider,
@@ -155,16 +161,16 @@ async function logIn(
   const tried = await passwords.take(access.node, request);
   let isRight: boolean | null = null;
   try {
-    if (tried.secret === null) throw new WireError("password-missing", { ...about });
+    if (tried.secret === null) throw new ServiceProtocolError("password-missing", { ...about });
     const words = login.user === "" ? ["AUTH", tried.secret] : ["AUTH", login.user, tried.secret];
     const reply = await withDeadline(session.send(words, maxLoginBytes), deadlineMs, about, session.silence);
     const problem = getRedisError(reply);
     // Only a wrong-password error counts as a rejected login. Other errors, such as BUSY, do not show whether the
     // password is correct.
     if (problem !== null && !/^WRONGPASS|invalid password/.test(problem))
-      throw new WireError("statement-failed", { ...about, problem });
+      throw new ServiceProtocolError("statement-failed", { ...about, problem });
     isRight = problem === null;
-    if (problem !== null) throw new WireError("login-refused", { ...about, problem });
+    if (problem !== null) throw new ServiceProtocolError("login-refused", { ...about, problem });
   } finally {
     tried.settle(isRight);
   }
@@ -173,7 +179,7 @@ async function logIn(
 function createSession(stream: Duplex, about: ErrorContext, deadlineMs: number, onClosed: () => void): Session {
   const waiting: Pending[] = [];
   let usable = true;
-  const end = (error: WireError): void => {
+  const end = (error: ServiceProtocolError): void => {
     if (!usable) return;
     usable = false;
     onClosed();
@@ -183,9 +189,10 @@ function createSession(stream: Duplex, about: ErrorContext, deadlineMs: number, 
     // True if the error was caused by one garbled or oversized reply. Only the oldest pending command, to which that
     // reply belongs, fails with this error. The other pending commands fail with an `interrupted` error.
     const affectsOnlyFirst = error.kind === "garbled" || error.kind === "too-large";
-    for (const pending of others) pending.lost(affectsOnlyFirst ? new WireError("interrupted", { ...about }) : error);
+    for (const pending of others)
+      pending.lost(affectsOnlyFirst ? new ServiceProtocolError("interrupted", { ...about }) : error);
   };
-  const contained = isolateStreamErrors(stream, about);
+  const contained = catchStreamListenerErrors(stream, about);
   const awaitNext = (): void => contained.await(waiting[0]?.maxBytes ?? maxLoginBytes);
   const read = createRespParser((reply) => {
     const answered = waiting.shift();
@@ -201,7 +208,7 @@ function createSession(stream: Duplex, about: ErrorContext, deadlineMs: number, 
         stream.write(encodeCommand(command));
       }),
     isUsable: () => usable,
-    silence: () => end(new WireError("silent", { ...about, deadlineMs: Math.round(deadlineMs) })),
+    silence: () => end(new ServiceProtocolError("silent", { ...about, deadlineMs: Math.round(deadlineMs) })),
     drop: () => lose("given up"),
   };
 }
@@ -218,7 +225,7 @@ function encodeCommand(command: readonly string[]): string {
 function throwIfAccessDenied(reply: RedisReply, about: ErrorContext): RedisReply {
   const problem = getRedisError(reply);
   if (problem === null) return reply;
-  if (/^(NOAUTH|WRONGPASS)/.test(problem)) throw new WireError("login-refused", { ...about, problem });
-  if (problem.startsWith("NOPERM")) throw new WireError("permission-denied", { ...about, problem });
+  if (/^(NOAUTH|WRONGPASS)/.test(problem)) throw new ServiceProtocolError("login-refused", { ...about, problem });
+  if (problem.startsWith("NOPERM")) throw new ServiceProtocolError("permission-denied", { ...about, problem });
   return reply;
 }

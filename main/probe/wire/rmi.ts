@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Duplex } from "node:stream";
-import type { WireError } from "../wire-error";
-import { isolateStreamErrors, attachStreamListeners, type ServiceErrorContext } from "./stream-guard";
+import type { ServiceProtocolError } from "../wire-error";
+import { catchStreamListenerErrors, attachStreamListeners, type ServiceErrorContext } from "./stream-guard";
 import {
   IncompleteInputError,
   JavaObject,
@@ -56,7 +56,7 @@ export async function openRmiConnection(
   about: ServiceErrorContext,
   maxBytes: number,
 ): Promise<RmiConnection> {
-  isolateStreamErrors(stream, about).await(maxBytes);
+  catchStreamListenerErrors(stream, about).await(maxBytes);
   const exchange = createExchange(stream, about);
   await exchange(handshakeRequest, (reader) => {
     reader.expect([messages.welcome]);
@@ -85,9 +85,10 @@ function createExchange(
   stream: Duplex,
   about: ServiceErrorContext,
 ): <T>(sent: Buffer, read: (reader: JavaSerializationReader) => T) => Promise<T> {
-  let waiting: { readonly hear: (chunk: Buffer) => void; readonly lose: (error: WireError) => void } | null = null;
-  let ended: WireError | null = null;
-  const end = (error: WireError): void => {
+  let waiting: { readonly hear: (chunk: Buffer) => void; readonly lose: (error: ServiceProtocolError) => void } | null =
+    null;
+  let ended: ServiceProtocolError | null = null;
+  const end = (error: ServiceProtocolError): void => {
     ended ??= error;
     waiting?.lose(ended);
   };

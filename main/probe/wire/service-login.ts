@@ -1,7 +1,7 @@
 import type { DialTarget } from "../../ssh/access";
 import type { SshError } from "../../ssh/ssh-error";
 import type { ServiceCall, TlsOptions } from "../probe";
-import type { WireError } from "../wire-error";
+import type { ServiceProtocolError } from "../wire-error";
 
 /** Identifies the service account for which a password is requested. */
 export interface ServiceLogin {
@@ -38,7 +38,7 @@ export interface ServicePasswordProvider {
 
 /** Thrown when a request was sent but it is unknown whether it took effect. */
 export class OutcomeUnknownError extends Error {
-  constructor(readonly problem: WireError | SshError) {
+  constructor(readonly problem: ServiceProtocolError | SshError) {
     super(problem.message);
     this.name = "OutcomeUnknown";
   }

@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream";
-import { WireError } from "../wire-error";
+import { ServiceProtocolError } from "../wire-error";
 
 /** Identifies a service in error messages. */
 export interface ServiceErrorContext {
@@ -17,7 +17,7 @@ export interface StreamSizeLimiter {
  * is too large, only this stream is destroyed, with a WireError. Pass the stream that the protocol decoder reads, and
  * set the size limit through the returned object.
  */
-export function isolateStreamErrors(stream: Duplex, about: ServiceErrorContext): StreamSizeLimiter {
+export function catchStreamListenerErrors(stream: Duplex, about: ServiceErrorContext): StreamSizeLimiter {
   const emit = stream.emit.bind(stream);
   let leftBytes = Infinity;
   let limitBytes = Infinity;
@@ -27,14 +27,14 @@ export function isolateStreamErrors(stream: Duplex, about: ServiceErrorContext):
       // Data that arrives after the stream was destroyed is not passed to the decoder.
       if (stream.destroyed) return true;
       if (leftBytes < 0) {
-        stream.destroy(new WireError("too-large", { ...about, maxBytes: limitBytes }));
+        stream.destroy(new ServiceProtocolError("too-large", { ...about, maxBytes: limitBytes }));
         return true;
       }
     }
     try {
       return emit(event, ...given);
     } catch (error) {
-      stream.destroy(error instanceof WireError ? error : createGarbledError(error, about));
+      stream.destroy(error instanceof ServiceProtocolError ? error : createGarbledError(error, about));
       return true;
     }
   };
@@ -50,23 +50,25 @@ export function isolateStreamErrors(stream: Duplex, about: ServiceErrorContext):
 
 /**
  * Passes incoming data to `read`, and reports any error or close to `end` as a WireError. Returns a function that
- * reports the connection as lost. Call `isolateStreamErrors` on the stream first.
+ * reports the connection as lost. Call `catchStreamListenerErrors` on the stream first.
  */
 export function attachStreamListeners(
   stream: Duplex,
   about: ServiceErrorContext,
   read: (chunk: Buffer) => void,
-  end: (error: WireError) => void,
+  end: (error: ServiceProtocolError) => void,
 ): (problem: string) => void {
-  const reportLost = (problem: string): void => end(new WireError("connection-lost", { ...about, problem }));
+  const reportLost = (problem: string): void => end(new ServiceProtocolError("connection-lost", { ...about, problem }));
   stream.on("data", read);
-  stream.on("error", (error: Error) => (error instanceof WireError ? end(error) : reportLost(error.message)));
+  stream.on("error", (error: Error) =>
+    error instanceof ServiceProtocolError ? end(error) : reportLost(error.message),
+  );
   // Also handle "end", because an SSH channel stays half open after the server closes its side.
   for (const event of ["end", "close"]) stream.on(event, () => reportLost("the server closed the connection"));
   return reportLost;
 }
 
-function createGarbledError(error: unknown, about: ServiceErrorContext): WireError {
+function createGarbledError(error: unknown, about: ServiceErrorContext): ServiceProtocolError {
   const problem = (error instanceof Error ? error.message : String(error)).slice(0, 200);
-  return new WireError("garbled", { ...about, problem }, error);
+  return new ServiceProtocolError("garbled", { ...about, problem }, error);
 }

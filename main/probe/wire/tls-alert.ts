@@ -1,5 +1,5 @@
 import type { MessageCode } from "../../../contract/i18n/message";
-import { WireError } from "../wire-error";
+import { ServiceProtocolError } from "../wire-error";
 
 /** Describes a TLS handshake that the server aborted. */
 export interface TlsHandshakeFailure {
@@ -36,7 +36,7 @@ export function describeTlsAlert(
   { code, problem, isAgreed, hasShownCertificate }: TlsHandshakeFailure,
   about: { readonly service: string; readonly node: string },
   cause: unknown,
-): WireError | null {
+): ServiceProtocolError | null {
   if (!code.includes("ALERT")) return null;
   const findMessageCode = (table: typeof handshakeAlerts): MessageCode | undefined =>
     table.find(([alert]) => alert.test(code))?.[1];
@@ -46,8 +46,12 @@ export function describeTlsAlert(
     findMessageCode(certificateAlerts) ??
     (isAgreed && code.includes("HANDSHAKE_FAILURE") ? "wire/alert.certificate" : undefined);
   if (certificateMessageCode === undefined)
-    return new WireError("tls-refused", { ...about, problem: findMessageCode(handshakeAlerts) ?? problem }, cause);
+    return new ServiceProtocolError(
+      "tls-refused",
+      { ...about, problem: findMessageCode(handshakeAlerts) ?? problem },
+      cause,
+    );
   return hasShownCertificate
-    ? new WireError("client-certificate-refused", { ...about, problem: certificateMessageCode }, cause)
-    : new WireError("client-certificate-missing", { ...about }, cause);
+    ? new ServiceProtocolError("client-certificate-refused", { ...about, problem: certificateMessageCode }, cause)
+    : new ServiceProtocolError("client-certificate-missing", { ...about }, cause);
 }

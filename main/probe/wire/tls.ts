@@ -3,11 +3,11 @@ import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
 import { readFileBytes } from "../../files/regular-file";
 import type { Certificate, ServiceEndpoint } from "../../../contract/model/certificates";
-import type { DialTarget, NodeAccess } from "../../ssh/access";
+import type { DialTarget, HostSshClient } from "../../ssh/access";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { ServiceCall, TlsOptions } from "../probe";
-import { WireError } from "../wire-error";
-import { isolateStreamErrors } from "./stream-guard";
+import { ServiceProtocolError } from "../wire-error";
+import { catchStreamListenerErrors } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { getServiceAddress, formatDialTarget } from "./service-login";
 import { describeTlsAlert } from "./tls-alert";
@@ -37,7 +37,7 @@ const maxFileBytes = 1 << 20;
  * Wraps a host connection so that `dial` uses TLS if the call's login has TLS settings. Otherwise returns `access`
  * unchanged.
  */
-export function withTls(access: NodeAccess, call: ServiceCall, known: PinnedCertificateStore): NodeAccess {
+export function withTls(access: HostSshClient, call: ServiceCall, known: PinnedCertificateStore): HostSshClient {
   const service = getTlsEndpoint(call);
   if (service === null) return access;
   return {
@@ -57,7 +57,7 @@ export function withTls(access: NodeAccess, call: ServiceCall, known: PinnedCert
 
 /** Returns the certificate that a service presents, whether or not it is trusted. Only the TLS handshake is sent. */
 export async function fetchServerCertificate(
-  access: NodeAccess,
+  access: HostSshClient,
   call: ServiceCall,
   deadlineMs: number,
 ): Promise<Certificate> {
@@ -74,12 +74,12 @@ export async function fetchServerCertificate(
  * Returns true if the service supports TLS, even if it demands a client certificate. Used after a plaintext call has
  * failed.
  */
-export async function supportsTls(access: NodeAccess, call: ServiceCall, deadlineMs: number): Promise<boolean> {
+export async function supportsTls(access: HostSshClient, call: ServiceCall, deadlineMs: number): Promise<boolean> {
   try {
     await fetchServerCertificate(access, call, deadlineMs);
     return true;
   } catch (error) {
-    return error instanceof WireError && error.kind === "client-certificate-missing";
+    return error instanceof ServiceProtocolError && error.kind === "client-certificate-missing";
   }
 }
 
@@ -110,12 +110,12 @@ function verifyCertificate(
   vouched: string | null,
 ): void {
   if (tls.caFile !== "") {
-    if (vouched !== null) throw new WireError("tls-refused", { service, node, problem: vouched });
+    if (vouched !== null) throw new ServiceProtocolError("tls-refused", { service, node, problem: vouched });
     return;
   }
   const before = known.check({ node, service, target: formatDialTarget(target) }, shown);
   if (before === null) return;
-  throw new WireError("certificate-changed", {
+  throw new ServiceProtocolError("certificate-changed", {
     service,
     node,
     known: before.fingerprint,
@@ -132,7 +132,7 @@ interface Handshake {
   readonly vouched: string | null;
 }
 
-async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadlineMs: number): Promise<Handshake> {
+async function performHandshake(access: HostSshClient, endpoint: TlsEndpoint, deadlineMs: number): Promise<Handshake> {
   const about = { service: endpoint.service, node: access.node };
   const { serverName, caFile, certFile, keyFile } = endpoint.tls;
   const [ca, cert, key] = await Promise.all(
@@ -141,7 +141,7 @@ async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadl
   const stream = await access.dial(endpoint.target, { deadlineMs });
   // Catch exceptions from the TLS layer's listeners, so that they destroy only this stream and not the shared SSH
   // connection.
-  isolateStreamErrors(stream, about);
+  catchStreamListenerErrors(stream, about);
   const negotiate = async (): Promise<Handshake> => {
     if (endpoint.needsSslRequest) await sendSslRequest(stream, about);
     const secured = connect({
@@ -160,11 +160,11 @@ async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadl
     await new Promise<void>((resolve, reject) => {
       secured.once("secureConnect", resolve);
       secured.on("error", reject);
-      secured.once("close", () => reject(new WireError("tls-refused", { ...about, problem: "it closed" })));
+      secured.once("close", () => reject(new ServiceProtocolError("tls-refused", { ...about, problem: "it closed" })));
     });
     const shown = readPeerCertificate(secured);
     if (shown === null)
-      throw new WireError("tls-refused", { ...about, problem: "the server presented no certificate" });
+      throw new ServiceProtocolError("tls-refused", { ...about, problem: "the server presented no certificate" });
     return { stream: secured, shown, vouched: secured.authorized ? null : String(secured.authorizationError) };
   };
   try {
@@ -186,7 +186,7 @@ function translateTlsErrors(
 ): void {
   const emit = secured.emit.bind(secured);
   secured.emit = (event: string | symbol, ...given: unknown[]): boolean =>
-    event === "error" && !(given[0] instanceof WireError)
+    event === "error" && !(given[0] instanceof ServiceProtocolError)
       ? emit(event, toWireError(given[0] as NodeJS.ErrnoException, about, secured, hasShown))
       : emit(event, ...given);
 }
@@ -196,7 +196,7 @@ function toWireError(
   about: { readonly service: string; readonly node: string },
   secured: TLSSocket,
   hasShownCertificate: boolean,
-): WireError {
+): ServiceProtocolError {
   const problem = error.reason ?? error.message;
   const code = error.code ?? "";
   // Check whether the server had already chosen a cipher. Until then `getCipher` returns no value, although its type
@@ -204,7 +204,12 @@ function toWireError(
   const isAgreed = (secured.getCipher() as unknown) != null;
   const alert = describeTlsAlert({ code, problem, isAgreed, hasShownCertificate }, about, error);
   return (
-    alert ?? new WireError(code.startsWith("ERR_SSL") ? "tls-refused" : "connection-lost", { ...about, problem }, error)
+    alert ??
+    new ServiceProtocolError(
+      code.startsWith("ERR_SSL") ? "tls-refused" : "connection-lost",
+      { ...about, problem },
+      error,
+    )
   );
 }
 
@@ -218,14 +223,15 @@ async function sendSslRequest(
     stream.once("error", reject);
     for (const event of ["end", "close"]) stream.once(event, () => reject(new Error("it closed")));
   }).catch((error: unknown) => {
-    throw new WireError("connection-lost", { ...about, problem: (error as Error).message }, error);
+    throw new ServiceProtocolError("connection-lost", { ...about, problem: (error as Error).message }, error);
   });
   stream.write(Buffer.from([0, 0, 0, 8, 0x04, 0xd2, 0x16, 0x2f]));
   const answer = (await answered).toString("latin1");
   // Pause the stream, because the following bytes belong to the TLS layer.
   stream.pause();
-  if (answer === "N") throw new WireError("tls-missing", { ...about });
-  if (answer !== "S") throw new WireError("garbled", { ...about, problem: JSON.stringify(answer.slice(0, 60)) });
+  if (answer === "N") throw new ServiceProtocolError("tls-missing", { ...about });
+  if (answer !== "S")
+    throw new ServiceProtocolError("garbled", { ...about, problem: JSON.stringify(answer.slice(0, 60)) });
 }
 
 function readPeerCertificate(secured: TLSSocket): Certificate | null {
@@ -249,13 +255,13 @@ const hostPathPrefix = "host:";
  * Reads a certificate or key file from this computer or from the host. Data read from the host is kept only in memory.
  */
 async function readTlsFile(
-  access: NodeAccess,
+  access: HostSshClient,
   path: string,
   about: { readonly service: string; readonly node: string },
 ): Promise<Buffer | null> {
   if (path === "") return null;
-  const createUnreadableError = (problem: string, cause?: unknown): WireError =>
-    new WireError("certificate-unreadable", { ...about, file: path, problem }, cause);
+  const createUnreadableError = (problem: string, cause?: unknown): ServiceProtocolError =>
+    new ServiceProtocolError("certificate-unreadable", { ...about, file: path, problem }, cause);
   if (!path.startsWith(hostPathPrefix))
     return readFileBytes(path, maxFileBytes).catch((error: unknown) => {
       throw createUnreadableError((error as Error).message, error);

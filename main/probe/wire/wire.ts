@@ -1,6 +1,6 @@
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { SshForwardedCall, ServiceCall } from "../probe";
-import { WireError } from "../wire-error";
+import { ServiceProtocolError } from "../wire-error";
 import { withHttpAuthentication } from "./http-auth";
 import { getServiceAddress, OutcomeUnknownError, type ServicePasswordProvider } from "./service-login";
 import { fetchServerCertificate, supportsTls, withTls, type PinnedCertificateStore } from "./tls";
@@ -23,7 +23,7 @@ export interface ServiceClient {
    * `beforeSend` runs just before sending and can throw to cancel the request.
    */
   call(
-    access: NodeAccess,
+    access: HostSshClient,
     call: SshForwardedCall,
     deadlineMs: number,
     maxBytes?: number,
@@ -56,7 +56,7 @@ export function createServiceClient(
   const http = withHttpAuthentication(createHttpClient(), passwords);
 
   function send(
-    access: NodeAccess,
+    access: HostSshClient,
     call: ServiceCall,
     deadlineMs: number,
     maxBytes: number,
@@ -110,7 +110,7 @@ export function createServiceClient(
  * Returns a host connection whose `dial` calls `beforeSend` once connected, and closes the stream if that throws. For
  * an HTTP write, this is the last moment at which the request can be cancelled.
  */
-function withBeforeSendCheck(access: NodeAccess, beforeSend: () => void): NodeAccess {
+function withBeforeSendCheck(access: HostSshClient, beforeSend: () => void): HostSshClient {
   return {
     ...access,
     dial: async (target, limits) => {
@@ -149,15 +149,15 @@ function mayRequireTls(call: ServiceCall): boolean {
  * successful handshake replaces the original, obscure error with a "TLS required" error.
  */
 async function diagnoseTlsRequirement(
-  access: NodeAccess,
+  access: HostSshClient,
   call: ServiceCall,
   deadlineMs: number,
   sent: Promise<string>,
 ): Promise<string> {
   const { service } = getServiceAddress(call);
-  const testForTls = async (): Promise<WireError | null> =>
+  const testForTls = async (): Promise<ServiceProtocolError | null> =>
     (await supportsTls(access, call, Math.min(deadlineMs, tlsTestTimeoutMs)))
-      ? new WireError("takes-tls", { service, node: access.node })
+      ? new ServiceProtocolError("takes-tls", { service, node: access.node })
       : null;
   let answer: string;
   try {
@@ -190,7 +190,7 @@ const lateResponseMs = 1_000;
  * whether the port requires TLS. Four bytes are shorter than a TLS record header, so a TLS-only service waits for more
  * data and appears to hang.
  */
-function testTlsIfLate(sent: Promise<string>, testForTls: () => Promise<WireError | null>): Promise<string> {
+function testTlsIfLate(sent: Promise<string>, testForTls: () => Promise<ServiceProtocolError | null>): Promise<string> {
   return new Promise((resolve, reject) => {
     const late = setTimeout(() => {
       void testForTls().then((instead) => {
@@ -209,7 +209,7 @@ function testTlsIfLate(sent: Promise<string>, testForTls: () => Promise<WireErro
 const unencryptedRefusalPattern = /no encryption|SSL off|没有加密|SSL ?关闭/;
 
 function suggestsTlsRequired({ kind }: ServiceCall, problem: unknown): boolean {
-  if (!(problem instanceof WireError)) return false;
+  if (!(problem instanceof ServiceProtocolError)) return false;
   // For PostgreSQL, only a pg_hba.conf rejection that mentions encryption shows that TLS is required. Unlike other
   // services, PostgreSQL does not signal this by dropping the connection.
   if (kind === "postgres")

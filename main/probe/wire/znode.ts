@@ -1,6 +1,6 @@
-import type { NodeAccess } from "../../ssh/access";
+import type { HostSshClient } from "../../ssh/access";
 import type { ZnodeCall } from "../probe";
-import { WireError } from "../wire-error";
+import { ServiceProtocolError } from "../wire-error";
 import { sendAndReadUntilClose } from "./four-letter-words";
 
 /** ZooKeeper's opcodes. */
@@ -12,7 +12,7 @@ const requestId = 1;
  * used, because they open their own sockets and cannot use an SSH-forwarded stream.
  */
 export async function readZnode(
-  access: NodeAccess,
+  access: HostSshClient,
   call: ZnodeCall,
   deadlineMs: number,
   maxBytes: number,
@@ -28,7 +28,7 @@ export async function readZnode(
   const response = await sendAndReadUntilClose(access, call, request, deadlineMs, maxBytes);
   const about = { service: call.service, node: access.node };
   if (response.length === 0)
-    throw new WireError("connection-lost", {
+    throw new ServiceProtocolError("connection-lost", {
       ...about,
       problem: "the connection closed before the response was complete",
     });
@@ -36,7 +36,7 @@ export async function readZnode(
     return decodeReply(response.subarray(4 + response.readUInt32BE()));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    throw new WireError("garbled", { ...about, problem: error.message }, error);
+    throw new ServiceProtocolError("garbled", { ...about, problem: error.message }, error);
   }
 }
 

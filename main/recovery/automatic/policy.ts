@@ -7,8 +7,8 @@ import {
   type ScheduledRecovery,
 } from "../../../contract/model/automatic";
 import type { Finding } from "../../../contract/model/health";
-import { getLevelWithStaleness } from "../../../contract/logic/level";
-import type { RecoveryOffer, RunRecord } from "../../../contract/model/recovery";
+import { downgradeStaleHealthLevel } from "../../../contract/logic/level";
+import type { RecoveryActionAvailability, RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { findNewRunBlocker } from "../plan/guards";
 import { checkFailoverReadiness, type FailoverReadiness } from "./failover-readiness";
@@ -62,7 +62,7 @@ export function chooseAutoRecovery(
  */
 function choosePowerOff(
   findings: readonly Finding[],
-  offers: readonly RecoveryOffer[],
+  offers: readonly RecoveryActionAvailability[],
 ): Omit<AutoRecoveryRequest, "mode"> | null {
   for (const { action, answers, objections, targets, canPowerOff = [] } of offers) {
     const [powersOff, ...others] = canPowerOff;
@@ -78,7 +78,7 @@ function choosePowerOff(
  * Chooses the server to run a recovery on, or returns null. If the detected problem concerns one server, only that
  * server can be chosen. If the problem concerns the whole cluster, the first eligible target is chosen.
  */
-function chooseTarget({ targets, objections, risk }: RecoveryOffer, { subject }: Finding): string | null {
+function chooseTarget({ targets, objections, risk }: RecoveryActionAvailability, { subject }: Finding): string | null {
   if (objections.length > 0 || risk === "R3") return null;
   const possible = targets.filter((one) => one.objections.length === 0).map(({ target }) => target);
   if (subject.kind === "cluster") return possible[0] ?? null;
@@ -173,7 +173,7 @@ export function listStoppedMembers({ members }: Assessment): readonly string[] {
  */
 function isCorrelatedFailure(row: ClusterSummary, { firstSeenAt }: Finding, nowMs: number): boolean {
   const since = row.worstFinding?.firstSeenAt ?? -Infinity;
-  return getLevelWithStaleness(row, nowMs) === "critical" && Math.abs(firstSeenAt - since) < correlatedFailureMs;
+  return downgradeStaleHealthLevel(row, nowMs) === "critical" && Math.abs(firstSeenAt - since) < correlatedFailureMs;
 }
 
 /** Returns true if another cluster lost a different host at about the same time, which suggests a network failure. */

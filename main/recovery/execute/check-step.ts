@@ -2,9 +2,9 @@ import type { Cluster } from "../../../contract/model/inventory";
 import type { PlanStep } from "../../../contract/model/recovery";
 import { redact } from "../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { observeCluster, type ClusterObservation, type ObservationDeps } from "./observe";
+import { observeCluster, type SnapshotConditionChecker, type ObservationDeps } from "./observe";
 import type { PlanningDeps } from "../plan/planning";
-import type { Lease, StepSendParams } from "../ports";
+import type { Lease, StepExecutionParams } from "../ports";
 import { RecoveryError } from "../recovery-error";
 
 export interface StepCheckDeps extends ObservationDeps, Pick<PlanningDeps, "reachedAs"> {
@@ -20,8 +20,8 @@ interface RouteChange {
   readonly after: string;
 }
 
-export type StepObservation =
-  | { readonly kind: "read"; readonly look: ClusterObservation }
+export type PreStepPollResult =
+  | { readonly kind: "read"; readonly look: SnapshotConditionChecker }
   | { readonly kind: "unread"; readonly reason: Message }
   | { readonly kind: "elsewhere"; readonly way: RouteChange };
 
@@ -30,8 +30,8 @@ export type StepObservation =
  * null if the run still holds its lease (the lock on the cluster), or else the reason that the lease could not be
  * confirmed.
  */
-export interface PreStepCheck {
-  readonly before: StepObservation;
+export interface PollAndLeaseCheckResult {
+  readonly before: PreStepPollResult;
   readonly lost: Message | null;
 }
 
@@ -56,7 +56,7 @@ export interface StepWaitOptions {
   /** True if the step belongs to the automatic rollback that follows a failed step. */
   readonly isRollbackStep: boolean;
   /** Returns true if waiting should stop because rolling back is no longer safe. */
-  readonly isOver: (observation: ClusterObservation) => boolean;
+  readonly isOver: (observation: SnapshotConditionChecker) => boolean;
   readonly isStopAsked: () => boolean;
 }
 
@@ -65,19 +65,19 @@ export interface StepWaitOptions {
  * instance is changing the cluster. If the step must wait for conditions, this repeats until they are met or the wait
  * times out.
  */
-export async function observeAndConfirmLease(
+export async function pollClusterAndConfirmLease(
   deps: StepCheckDeps,
   { cluster, lease }: { readonly cluster: Cluster; readonly lease: Lease },
   step: PlanStep,
   { isRollbackStep, isOver, isStopAsked }: StepWaitOptions,
-): Promise<PreStepCheck> {
+): Promise<PollAndLeaseCheckResult> {
   const waits = isRollbackStep || step.awaited.length > 0;
   const begunMs = deps.clock.monotonicMs();
   let until = begunMs + (waits ? Math.max(conditionWaitMs, step.turnOf === undefined ? 0 : step.deadlineMs) : 0);
   let unsure = 0;
   for (;;) {
     const begunAt = deps.clock.nowMs();
-    const before = await observeClusterForSteps(deps, cluster, [step]);
+    const before = await pollClusterBeforeSteps(deps, cluster, [step]);
     const isEnded = before.kind === "read" && isOver(before.look);
     const lost = await lease.confirm(begunAt, waits);
     if (lost === "again") {
@@ -101,7 +101,7 @@ export async function observeAndConfirmLease(
  * conditions listed in `step.awaited`. A rollback step also waits for its preconditions, because an unreachable host
  * may come back.
  */
-function mayBecomeReady(step: PlanStep, observation: ClusterObservation, isRollbackStep: boolean): boolean {
+function mayBecomeReady(step: PlanStep, observation: SnapshotConditionChecker, isRollbackStep: boolean): boolean {
   const isLacking = observation.missing(step.preconditions) !== null;
   const isAwaited = observation.missing(step.awaited) !== null;
   return (
@@ -115,11 +115,11 @@ function mayBecomeReady(step: PlanStep, observation: ClusterObservation, isRollb
  * Returns `elsewhere` if a step's SSH route has changed since approval, because the data may then come from a different
  * host.
  */
-export async function observeClusterForSteps(
+export async function pollClusterBeforeSteps(
   deps: StepCheckDeps,
   cluster: Cluster,
-  steps: readonly StepSendParams[],
-): Promise<StepObservation> {
+  steps: readonly StepExecutionParams[],
+): Promise<PreStepPollResult> {
   try {
     const look = await observeCluster(deps, cluster).catch((error: unknown) => describeRecoveryError(error));
     for (const { node, reachedAs } of steps) {

@@ -3,11 +3,16 @@ import { redact } from "../../../contract/logic/redact";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../../engine/api/recovery";
-import { getRollbackPreconditions, findRollbackBlocker, mustServerStayDown, listRollbackSteps } from "../plan/guards";
-import { observeClusterForSteps, observeAndConfirmLease, describeRecoveryError } from "./check-step";
+import {
+  getRollbackPreconditions,
+  findRollbackBlocker,
+  mustServerStayDown,
+  listAutomaticRollbackSteps,
+} from "../plan/guards";
+import { pollClusterBeforeSteps, pollClusterAndConfirmLease, describeRecoveryError } from "./check-step";
 import {
   endRunAfterError,
-  updateStep,
+  saveRunStepChange,
   redactMessage,
   endRun,
   endRunAtStep,
@@ -15,21 +20,25 @@ import {
   getRunStep,
   stopRunBetweenSteps,
   reportStepProgress,
-  patchStep,
+  applyChangeToRunStep,
 } from "./live-run";
-import type { ExecutionDeps, LiveRun, RollbackProgress, RunExecutionContext } from "./live-run";
-import type { ClusterObservation } from "./observe";
+import type { ExecutionDeps, ActiveRecoveryRunHandle, RollbackProgress, RunExecutionContext } from "./live-run";
+import type { SnapshotConditionChecker } from "./observe";
 import { isCustomCommand } from "../plan/custom-command";
 import { skipUnsentSteps, initialStepState, wasStepSent } from "../journal/run-state";
 import { waitForStepWithProgress, sendStep } from "./send-step";
-import { verifyRun } from "./verify-run";
+import { verifyRecoveryGoalReached } from "./verify-run";
 import { createStartFailureCheck } from "./watch-start";
 
 /**
  * Executes the steps of a recovery run in order. Each step is sent exactly once, and its effect is verified by polling
  * the cluster. Never throws.
  */
-export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunExecutionContext): Promise<void> {
+export async function executeRun(
+  deps: ExecutionDeps,
+  live: ActiveRecoveryRunHandle,
+  work: RunExecutionContext,
+): Promise<void> {
   const trustedAt = deps.trust.count();
   try {
     if (!work.isUndo) live.record(transitionRun(live.run(), "running"));
@@ -38,7 +47,7 @@ export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunEx
       if (shouldStopAt(live, index)) return stopRunBetweenSteps(deps, live, createMessage("recovery/stopped"));
       if (deps.trust.wasSuspendedSince(trustedAt)) {
         const away = createMessage("recovery/stopped-away");
-        const hasNothingToRollBack = listRollbackSteps(live.run(), index).length === 0;
+        const hasNothingToRollBack = listAutomaticRollbackSteps(live.run(), index).length === 0;
         return hasNothingToRollBack
           ? stopRunBetweenSteps(deps, live, away)
           : void (await failStep(deps, live, work, index, "skipped", away));
@@ -46,7 +55,7 @@ export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunEx
       if (!(await executeStep(deps, live, work, index, effect))) return;
     }
     if (!work.isUndo) live.record(transitionRun(live.run(), "verifying"));
-    await verifyRun(deps, live, work);
+    await verifyRecoveryGoalReached(deps, live, work);
   } catch (error) {
     endRunAfterError(deps, live, describeRecoveryError(error));
   }
@@ -55,14 +64,14 @@ export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunEx
 /** Executes one step. Returns true if it took effect and the next step may start. */
 async function executeStep(
   deps: ExecutionDeps,
-  live: LiveRun,
+  live: ActiveRecoveryRunHandle,
   work: RunExecutionContext,
   index: number,
   effect: RecoveryStepCommand,
 ): Promise<boolean> {
   const { step, undoes } = getRunStep(live.run(), index);
-  updateStep(live, index, { state: "checking", startedAt: deps.clock.nowMs() });
-  const { before, lost } = await observeAndConfirmLease(deps, work, step, {
+  saveRunStepChange(live, index, { state: "checking", startedAt: deps.clock.nowMs() });
+  const { before, lost } = await pollClusterAndConfirmLease(deps, work, step, {
     isRollbackStep: work.wayBack !== null,
     isOver: (observation) => checkRollbackUnsafe(live, observation),
     isStopAsked: () => shouldStopAt(live, index),
@@ -82,7 +91,7 @@ async function executeStep(
     const running = before.look.missing(step.awaited);
     if (work.wayBack !== null && taken?.state === "broken" && running !== null)
       return endRunAtStep(deps, live, work, index, "skipped", taken.reason ?? running, "failed");
-    updateStep(live, index, { state: "already", endedAt: deps.clock.nowMs() });
+    saveRunStepChange(live, index, { state: "already", endedAt: deps.clock.nowMs() });
     return true;
   }
   if (unsafe !== null) return failStep(deps, live, work, index, "skipped", unsafe);
@@ -98,7 +107,7 @@ async function executeStep(
   // End the run if it has lost its lease (the lock on the cluster), because another Evenkeel instance may now be making
   // changes. The target host checks the lease again when it receives a command.
   if (lost !== null) return endRunAtStep(deps, live, work, index, "skipped", lost);
-  updateStep(live, index, { state: "sent", startedAt: deps.clock.nowMs(), wasSo: missing === null });
+  saveRunStepChange(live, index, { state: "sent", startedAt: deps.clock.nowMs(), wasSo: missing === null });
   const performed = await waitForStepWithProgress(
     deps,
     live,
@@ -134,7 +143,7 @@ async function executeStep(
  * Returns true if the operator asked to stop and the run may stop before this step. If a server is down for a rolling
  * restart or a custom command, the run continues until that server is started again.
  */
-function shouldStopAt(live: LiveRun, index: number): boolean {
+function shouldStopAt(live: ActiveRecoveryRunHandle, index: number): boolean {
   if (!live.isStopAsked()) return false;
   const { steps } = live.run();
   const [before, next, undone] = [index - 1, index, steps[index]?.undoes ?? -1].map((at) => steps[at]?.step);
@@ -148,7 +157,10 @@ function shouldStopAt(live: LiveRun, index: number): boolean {
  * command is part of a rollback, or if the rollback would start with the same command.
  */
 function wouldRollbackBeRefused(run: RunRecord, { wayBack }: RunExecutionContext, index: number): boolean {
-  const [first] = listRollbackSteps({ ...run, ...patchStep(run, index, { state: "skipped" }) }, index);
+  const [first] = listAutomaticRollbackSteps(
+    { ...run, ...applyChangeToRunStep(run, index, { state: "skipped" }) },
+    index,
+  );
   return wayBack !== null || first?.undo.shown === getRunStep(run, index).step.shown;
 }
 
@@ -162,7 +174,7 @@ const rollbackRetryLimitMs = 60_000;
  */
 async function failStep(
   deps: ExecutionDeps,
-  live: LiveRun,
+  live: ActiveRecoveryRunHandle,
   work: RunExecutionContext,
   index: number,
   state: "skipped" | "broken",
@@ -170,8 +182,8 @@ async function failStep(
   output: string | null = null,
 ): Promise<false> {
   const reason = redactMessage(problem);
-  const { steps } = patchStep(live.run(), index, { state, endedAt: deps.clock.nowMs(), reason, output });
-  if (listRollbackSteps({ ...live.run(), steps }, index).length === 0)
+  const { steps } = applyChangeToRunStep(live.run(), index, { state, endedAt: deps.clock.nowMs(), reason, output });
+  if (listAutomaticRollbackSteps({ ...live.run(), steps }, index).length === 0)
     return endRunAtStep(deps, live, work, index, state, problem, null, output);
   await rollBackSteps(deps, live, work, steps, { from: index, pausedMs: 0 });
   return false;
@@ -183,14 +195,14 @@ async function failStep(
  */
 async function retryRollback(
   deps: ExecutionDeps,
-  live: LiveRun,
+  live: ActiveRecoveryRunHandle,
   work: RunExecutionContext,
   { from, pausedMs }: RollbackProgress,
   index: number,
   problem: Message,
 ): Promise<false> {
   if (pausedMs > rollbackRetryLimitMs) return endRunAtStep(deps, live, work, index, "skipped", problem);
-  updateStep(live, index, { state: "skipped", endedAt: deps.clock.nowMs(), reason: redactMessage(problem) });
+  saveRunStepChange(live, index, { state: "skipped", endedAt: deps.clock.nowMs(), reason: redactMessage(problem) });
   const pauseMs = Math.max(deps.pollEveryMs, pausedMs);
   await deps.pause(pauseMs);
   await rollBackSteps(deps, live, work, live.run().steps, { from, pausedMs: pausedMs + pauseMs });
@@ -203,7 +215,7 @@ async function retryRollback(
  */
 export async function rollBackInterruptedRun(
   deps: ExecutionDeps,
-  live: LiveRun,
+  live: ActiveRecoveryRunHandle,
   work: Pick<RunExecutionContext, "cluster" | "lease">,
   from: number,
 ): Promise<void> {
@@ -219,13 +231,13 @@ export async function rollBackInterruptedRun(
  */
 async function rollBackSteps(
   deps: ExecutionDeps,
-  live: LiveRun,
+  live: ActiveRecoveryRunHandle,
   { cluster, lease }: Pick<RunExecutionContext, "cluster" | "lease">,
   steps: readonly RunStep[],
   wayBack: RollbackProgress,
 ): Promise<void> {
   const run = { ...live.run(), steps: [...steps] };
-  const taken = listRollbackSteps(run, wayBack.from);
+  const taken = listAutomaticRollbackSteps(run, wayBack.from);
   const undo = { kind: "none", reason: createMessage("recovery/undo-of-undo"), unlessSaid: null } as const;
   const added = taken.map(({ index: undoes, undo: operation }) => ({
     ...initialStepState,
@@ -255,14 +267,14 @@ async function rollBackSteps(
   };
   for (const [offset, effect] of rollbackWork.effects.entries())
     if (!(await executeStep(deps, live, rollbackWork, rollbackWork.from + offset, effect))) return;
-  await verifyRun(deps, live, rollbackWork);
+  await verifyRecoveryGoalReached(deps, live, rollbackWork);
 }
 
 /**
  * Returns true if restarting the stopped server is no longer safe, for example because another server has taken over.
  * The reason is saved in the journal, so later polls and app restarts cannot lose it.
  */
-function checkRollbackUnsafe(live: LiveRun, observation: ClusterObservation): boolean {
+function checkRollbackUnsafe(live: ActiveRecoveryRunHandle, observation: SnapshotConditionChecker): boolean {
   const run = live.run();
   const wayBackEndedBy = run.wayBackEndedBy ?? findRollbackBlocker(run, observation);
   if (wayBackEndedBy !== run.wayBackEndedBy) live.record({ wayBackEndedBy });
@@ -281,7 +293,7 @@ const maxEffectWaitMs = 15 * 60_000;
  */
 async function verifyStep(
   deps: ExecutionDeps,
-  live: LiveRun,
+  live: ActiveRecoveryRunHandle,
   work: RunExecutionContext,
   index: number,
   effect: RecoveryStepCommand,
@@ -302,7 +314,7 @@ async function verifyStep(
   const until = deps.clock.monotonicMs() + effectWaitMs;
   let missing: Message | null = null;
   do {
-    const seen = await observeClusterForSteps(deps, work.cluster, [step]);
+    const seen = await pollClusterBeforeSteps(deps, work.cluster, [step]);
     if (seen.kind === "elsewhere") {
       const unverifiedReason = problem ?? createMessage("recovery/judged-elsewhere", seen.way);
       return endRunAtStep(deps, live, work, index, "unknown", unverifiedReason, null, output);
@@ -310,7 +322,12 @@ async function verifyStep(
     if (seen.kind === "read") checkRollbackUnsafe(live, seen.look);
     const reason = seen.kind === "unread" ? seen.reason : seen.look.missing(step.postconditions);
     if (reason === null) {
-      updateStep(live, index, { state: "kept", endedAt: deps.clock.nowMs(), output, reason: redactMessage(problem) });
+      saveRunStepChange(live, index, {
+        state: "kept",
+        endedAt: deps.clock.nowMs(),
+        output,
+        reason: redactMessage(problem),
+      });
       return true;
     }
     const failed = seen.kind === "read" ? await findFailedStart(isRefusal) : null;
@@ -326,7 +343,7 @@ async function verifyStep(
   } while (deps.clock.monotonicMs() < until);
   // The step's effect did not appear in time, but its command has exited and cannot take effect later. It is therefore
   // safe to roll back, if the plan has rollback steps.
-  if (output !== null && listRollbackSteps(live.run(), index).length > 0)
+  if (output !== null && listAutomaticRollbackSteps(live.run(), index).length > 0)
     return failStep(deps, live, work, index, "broken", problem ?? missing, output);
   if (problem !== null || effectWaitMs === step.deadlineMs)
     return endRunAtStep(deps, live, work, index, "unknown", problem ?? missing, null, output);
@@ -339,6 +356,6 @@ async function verifyStep(
     output,
   } as const;
   const verdict = createMessage("recovery/effect-not-shown", { node: step.node, forMs: effectWaitMs });
-  endRun(deps, live, "in-doubt", verdict, patchStep(live.run(), index, inDoubtStep).steps);
+  endRun(deps, live, "in-doubt", verdict, applyChangeToRunStep(live.run(), index, inDoubtStep).steps);
   return false;
 }

@@ -1,5 +1,5 @@
 import type { Cluster } from "../../../contract/model/inventory";
-import type { OperatorEvent, RunRecord } from "../../../contract/model/recovery";
+import type { OperatorActionOnRun, RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
 import type { ExecutionDeps } from "./live-run";
 import { RecoveryError } from "../recovery-error";
@@ -7,7 +7,7 @@ import type { RunStore } from "../journal/run-store";
 import { isStepInFlight, isRunUnresolved } from "../journal/run-state";
 import { resolveInDoubtRun } from "./resolve-run";
 
-export interface InDoubtResolverDeps extends ExecutionDeps {
+export interface UnknownRunOutcomeResolverDeps extends ExecutionDeps {
   /** Looks up a saved cluster by ID. Returns null if the cluster has been removed. */
   readonly clusterOf: (clusterId: string) => Cluster | null;
 }
@@ -16,8 +16,8 @@ export interface InDoubtResolverDeps extends ExecutionDeps {
  * Determines the outcome of in-doubt recovery runs, which sent a command without confirming its result. This is tried
  * at an operator's request, after the app restarts, and when a host reconnects.
  */
-export interface InDoubtResolver {
-  readonly resolve: (runId: string, acts: readonly OperatorEvent[]) => Promise<RunRecord>;
+export interface UnknownRunOutcomeResolver {
+  readonly resolve: (runId: string, acts: readonly OperatorActionOnRun[]) => Promise<RunRecord>;
   readonly told: (runId: string) => Promise<RunRecord>;
   readonly hostIsBack: (clusterId: string) => Promise<void>;
 }
@@ -28,13 +28,13 @@ export interface InDoubtResolver {
  */
 const resolveRetryDelaysMs = [0, 5_000, 15_000, 60_000];
 
-export function createInDoubtResolver(
-  deps: InDoubtResolverDeps,
+export function createUnknownRunOutcomeResolver(
+  deps: UnknownRunOutcomeResolverDeps,
   { barred, openRun, presented, getRunById, write }: RunStore,
-): InDoubtResolver {
+): UnknownRunOutcomeResolver {
   const resolvingClusters = new Set<string>();
 
-  async function resolve(runId: string, acts: readonly OperatorEvent[]): Promise<RunRecord> {
+  async function resolve(runId: string, acts: readonly OperatorActionOnRun[]): Promise<RunRecord> {
     const run = getRunById(runId);
     if (run.state !== "in-doubt") return presented(run);
     if (barred !== null) throw new RecoveryError("refused", barred);
@@ -76,7 +76,7 @@ export function createInDoubtResolver(
   return { resolve, told, hostIsBack };
 }
 
-export function getRunCluster(deps: InDoubtResolverDeps, run: RunRecord): Cluster {
+export function getRunCluster(deps: UnknownRunOutcomeResolverDeps, run: RunRecord): Cluster {
   const cluster = deps.clusterOf(run.clusterId);
   if (cluster === null)
     throw new RecoveryError("not-found", createMessage("recovery/cluster-gone", { name: run.clusterName }));

@@ -5,16 +5,16 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition, RecoveryStepCommand } from "../../engine/api/recovery";
 import { mustServerStayDown } from "../plan/guards";
 import type { StepCheckDeps } from "./check-step";
-import type { Lease, StepPerformer } from "../ports";
+import type { Lease, RecoveryStepExecutor } from "../ports";
 import { RecoveryError } from "../recovery-error";
-import { getAbandonedRunState, canTransition, skipUnsentSteps, wasStepSent } from "../journal/run-state";
+import { getRunStateAfterInterruption, canTransition, skipUnsentSteps, wasStepSent } from "../journal/run-state";
 
 export interface ExecutionDeps extends StepCheckDeps {
-  readonly performer: StepPerformer;
+  readonly performer: RecoveryStepExecutor;
 }
 
 /** A run in progress. All changes to its record go through this object, so that they cannot overwrite each other. */
-export interface LiveRun {
+export interface ActiveRecoveryRunHandle {
   readonly run: () => RunRecord;
   /**
    * Saves a change to the run in the journal, then notifies listeners. Throws RecoveryError if the write fails; no
@@ -52,7 +52,7 @@ export interface RollbackProgress {
 }
 
 /** Ends a run between steps. The outcome of every step is known, and completed steps are not rolled back. */
-export function stopRunBetweenSteps(deps: ExecutionDeps, live: LiveRun, verdict: Message): void {
+export function stopRunBetweenSteps(deps: ExecutionDeps, live: ActiveRecoveryRunHandle, verdict: Message): void {
   endRun(deps, live, live.run().steps.some(wasStepSent) ? "stopped" : "refused", verdict);
 }
 
@@ -60,15 +60,15 @@ export function stopRunBetweenSteps(deps: ExecutionDeps, live: LiveRun, verdict:
  * Reports to the UI which condition a running step is still waiting for. This progress update is not written to the
  * journal.
  */
-export function reportStepProgress(live: LiveRun, index: number, waitsFor: Message): void {
+export function reportStepProgress(live: ActiveRecoveryRunHandle, index: number, waitsFor: Message): void {
   const run = live.run();
-  live.tell({ ...run, ...patchStep(run, index, { reason: redactMessage(waitsFor) }) });
+  live.tell({ ...run, ...applyChangeToRunStep(run, index, { reason: redactMessage(waitsFor) }) });
 }
 
 /** Ends the run at the given step and marks the remaining steps as skipped. */
 export function endRunAtStep(
   deps: ExecutionDeps,
-  live: LiveRun,
+  live: ActiveRecoveryRunHandle,
   work: RunExecutionContext,
   index: number,
   state: "skipped" | "broken" | "unknown",
@@ -77,7 +77,7 @@ export function endRunAtStep(
   output: string | null = null,
 ): false {
   const reason = redactMessage(problem);
-  const { steps } = patchStep(live.run(), index, { state, endedAt: deps.clock.nowMs(), reason, output });
+  const { steps } = applyChangeToRunStep(live.run(), index, { state, endedAt: deps.clock.nowMs(), reason, output });
   const isOver = state !== "unknown" && mustServerStayDown({ ...live.run(), steps });
   const verdict = isOver ? createMessage("recovery/way-back-ended") : (reason ?? problem);
   endRun(deps, live, ending ?? getFinalRunState(work, state, steps), verdict, steps);
@@ -97,7 +97,7 @@ function getFinalRunState(
 
 export function endRun(
   deps: ExecutionDeps,
-  live: LiveRun,
+  live: ActiveRecoveryRunHandle,
   state: RunState,
   verdict: Message,
   steps: readonly RunStep[] = live.run().steps,
@@ -115,9 +115,9 @@ export function endRun(
  * Ends a recovery run after a journal failure or an internal error. The run gets the same final state as if the app had
  * crashed at this point.
  */
-export function endRunAfterError(deps: ExecutionDeps, live: LiveRun, problem: Message): void {
+export function endRunAfterError(deps: ExecutionDeps, live: ActiveRecoveryRunHandle, problem: Message): void {
   const run = live.run();
-  const state = getAbandonedRunState(run);
+  const state = getRunStateAfterInterruption(run);
   const abandoned = { ...run, state, steps: skipUnsentSteps(run.steps), endedAt: deps.clock.nowMs(), verdict: problem };
   try {
     live.record({ ...abandoned, needsAcknowledgement: run.steps.some(wasStepSent) });
@@ -132,11 +132,15 @@ export function transitionRun(run: RunRecord, state: RunState): Pick<RunRecord, 
   return { state };
 }
 
-export function updateStep(live: LiveRun, index: number, step: Partial<RunStep>): void {
-  live.record(patchStep(live.run(), index, step));
+export function saveRunStepChange(live: ActiveRecoveryRunHandle, index: number, step: Partial<RunStep>): void {
+  live.record(applyChangeToRunStep(live.run(), index, step));
 }
 
-export function patchStep(run: RunRecord, index: number, change: Partial<RunStep>): Pick<RunRecord, "steps"> {
+export function applyChangeToRunStep(
+  run: RunRecord,
+  index: number,
+  change: Partial<RunStep>,
+): Pick<RunRecord, "steps"> {
   return { steps: run.steps.map((step, at) => (at === index ? { ...step, ...change } : step)) };
 }
 

@@ -7,17 +7,17 @@ import type { SettingFields } from "../../engine/api/member";
 import type { Probes } from "../../probe/probe";
 import type { ClusterObserver } from "../ports";
 import { RecoveryError } from "../recovery-error";
-import type { ReadingFreshness } from "./freshness";
+import type { StalePollDataChecker } from "./freshness";
 
 export interface ObservationDeps {
   readonly observer: ClusterObserver;
   readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
   readonly clock: Clock;
-  readonly trust: ReadingFreshness;
+  readonly trust: StalePollDataChecker;
 }
 
 /** The result of a fresh poll of a cluster, used to check the conditions of recovery steps. */
-export interface ClusterObservation {
+export interface SnapshotConditionChecker {
   /** Returns a message that describes the first unmet condition, or null if all conditions are met. */
   missing(conditions: readonly Condition[]): Message | null;
 }
@@ -44,17 +44,17 @@ export async function takeFreshSnapshot<F extends SettingFields, P extends Probe
   throw new RecoveryError("refused", createMessage("recovery/readings-old"));
 }
 
-export function observeCluster(deps: ObservationDeps, cluster: Cluster): Promise<ClusterObservation> {
+export function observeCluster(deps: ObservationDeps, cluster: Cluster): Promise<SnapshotConditionChecker> {
   return deps
     .getEngineForCluster(cluster)
-    .open(async (engine) => createObservation(engine, await takeFreshSnapshot(deps, engine, cluster)));
+    .open(async (engine) => createSnapshotConditionChecker(engine, await takeFreshSnapshot(deps, engine, cluster)));
 }
 
 /** Creates an observation that checks conditions against the given snapshot. */
-export function createObservation<F extends SettingFields, P extends Probes, S>(
+export function createSnapshotConditionChecker<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   snapshot: S,
-): ClusterObservation {
+): SnapshotConditionChecker {
   return {
     missing: (conditions) =>
       conditions.map((condition) => engine.judge(snapshot, condition)).find((reason) => reason !== null) ?? null,

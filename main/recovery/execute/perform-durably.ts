@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { createMessage } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import type { StepOutcome } from "../ports";
-import type { Command, DurableCommandState, LeaseRequest, NodeAccess } from "../../ssh/access";
+import type { Command, DetachedCommandState, LeaseRequest, HostSshClient } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import { describeProbeError } from "../../probe/run-probes";
 
@@ -24,8 +24,8 @@ const maxPollDelayMs = 2_000;
  */
 const staleClaimMs = 5_000;
 
-export interface DurableCommandDeps {
-  readonly access: NodeAccess;
+export interface DetachedCommandDeps {
+  readonly access: HostSshClient;
   readonly clock: Clock;
   /** Retries a broken connection immediately, skipping its backoff. */
   readonly retryNow: () => void;
@@ -34,8 +34,8 @@ export interface DurableCommandDeps {
 }
 
 /** Runs a command on its node at most once, and tracks it across reconnects until the node reports how it ended. */
-export async function runDurableCommand(
-  deps: DurableCommandDeps,
+export async function runCommandAtMostOnce(
+  deps: DetachedCommandDeps,
   id: string,
   command: Command,
   deadlineMs: number,
@@ -56,7 +56,7 @@ export async function runDurableCommand(
  * changes the cluster.
  */
 export async function fetchCommandOutcome(
-  deps: DurableCommandDeps,
+  deps: DetachedCommandDeps,
   id: string,
   withinMs: number,
 ): Promise<StepOutcome> {
@@ -65,9 +65,9 @@ export async function fetchCommandOutcome(
 
 /** Polls the node until it reports the command's outcome. The outcome is unknown if the deadline passes first. */
 async function waitForOutcome(
-  deps: DurableCommandDeps,
+  deps: DetachedCommandDeps,
   id: string,
-  first: DurableCommandState,
+  first: DetachedCommandState,
   until: number,
 ): Promise<StepOutcome> {
   const { node } = deps.access;
@@ -109,7 +109,7 @@ async function waitForOutcome(
 }
 
 /** Converts the node's command state into an outcome, or returns null if the outcome is not known yet. */
-function toCommandOutcome(node: string, state: DurableCommandState): StepOutcome | null {
+function toCommandOutcome(node: string, state: DetachedCommandState): StepOutcome | null {
   switch (state.kind) {
     case "none":
     case "claimed":
@@ -132,7 +132,7 @@ function toCommandOutcome(node: string, state: DurableCommandState): StepOutcome
  * Converts the state of a reboot command into an outcome, or returns null if it is not known yet. Being killed during
  * shutdown is normal, so only an error from the command itself counts as a failure.
  */
-function toRebootOutcome(node: string, state: DurableCommandState): StepOutcome | null {
+function toRebootOutcome(node: string, state: DetachedCommandState): StepOutcome | null {
   if (state.kind !== "dead" && state.kind !== "done") return toCommandOutcome(node, state);
   if (state.isRebooted === true) return { kind: "answered", output: state.output, problem: null };
   const hasFailed =
@@ -140,7 +140,7 @@ function toRebootOutcome(node: string, state: DurableCommandState): StepOutcome 
   return hasFailed ? toCommandOutcome(node, state) : null;
 }
 
-function describeUnknownOutcome(node: string, state: DurableCommandState): ReturnType<typeof createMessage> {
+function describeUnknownOutcome(node: string, state: DetachedCommandState): ReturnType<typeof createMessage> {
   return state.kind === "alive"
     ? createMessage("probe/still-running", { node })
     : createMessage("probe/end-not-seen", { node });
@@ -148,7 +148,7 @@ function describeUnknownOutcome(node: string, state: DurableCommandState): Retur
 
 function describeCommandFailure(
   node: string,
-  { ending, by, output }: DurableCommandState & { kind: "done" },
+  { ending, by, output }: DetachedCommandState & { kind: "done" },
 ): ReturnType<typeof createMessage> | null {
   if (by !== "itself") return createMessage(by === "deadline" ? "probe/ended-late" : "probe/ended-by-cancel", { node });
   switch (ending.kind) {

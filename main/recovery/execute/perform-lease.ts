@@ -1,10 +1,10 @@
-import type { SshAccess, LeaseRequest, LeaseState } from "../../ssh/access";
+import type { SshConnectionPool, LeaseRequest, LeaseState } from "../../ssh/access";
 import { describeProbeError } from "../../probe/run-probes";
 import { leaseTtlMs, type LeaseResponse, type LeaseDeps } from "../lease/lease";
 import type { LeaseHolder } from "../ports";
 
 /** Creates the functions that send lease requests to hosts over SSH and interpret the responses. */
-export function createLeaseTransport(access: SshAccess): Pick<LeaseDeps, "ask" | "awaySince"> {
+export function createSshLeaseClient(access: SshConnectionPool): Pick<LeaseDeps, "ask" | "awaySince"> {
   return {
     awaySince: (node) => {
       const state = access.node(node).state();

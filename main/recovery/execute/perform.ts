@@ -1,17 +1,17 @@
-import type { RecoveryStepCommand, SecretStdinQuery, StepServiceCall } from "../../engine/api/recovery";
+import type { RecoveryStepCommand, SecretLookupQuery, RecoveryStepServiceRequest } from "../../engine/api/recovery";
 import { readStartFailure } from "../../engine/shared/control/start-failure";
 import { verifyPlanCommandsOnHost } from "../../engine/shared/control/verify";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import type { StepOutcome, StepPerformer } from "../ports";
-import type { SshAccess, Command, NodeAccess } from "../../ssh/access";
+import type { StepOutcome, RecoveryStepExecutor } from "../ports";
+import type { SshConnectionPool, Command, HostSshClient } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import { isLeaseValid } from "../lease/lease";
 import { buildLeaseRequest } from "./perform-lease";
-import { runDurableCommand, fetchCommandOutcome, type DurableCommandDeps } from "./perform-durably";
+import { runCommandAtMostOnce, fetchCommandOutcome, type DetachedCommandDeps } from "./perform-durably";
 import { ValueUnavailableError } from "../../probe/probe";
 import { describeProbeError } from "../../probe/run-probes";
-import { WireError } from "../../probe/wire-error";
+import { ServiceProtocolError } from "../../probe/wire-error";
 import { getRedisError, parseRedisReply } from "../../probe/parse/redis-reply";
 import { parseHttpResponse } from "../../probe/parse/http-response";
 import { formatServiceCallAddress, formatServiceCall } from "../../probe/format-query";
@@ -24,12 +24,12 @@ const secretTimeoutMs = 10_000;
  * Creates the object that executes recovery steps. It sends each command or API call to its host at most once, exactly
  * as shown in the plan, and reports the outcome.
  */
-export function createStepPerformer(deps: {
-  readonly access: SshAccess;
+export function createRecoveryStepExecutor(deps: {
+  readonly access: SshConnectionPool;
   readonly wire: ServiceClient;
   readonly clock: Clock;
-}): StepPerformer {
-  const buildDurableDeps = (access: NodeAccess, reboots: true | undefined): DurableCommandDeps => ({
+}): RecoveryStepExecutor {
+  const buildDurableDeps = (access: HostSshClient, reboots: true | undefined): DetachedCommandDeps => ({
     reboots,
     access,
     clock: deps.clock,
@@ -99,7 +99,7 @@ export function createStepPerformer(deps: {
         return { kind: "not-sent", reason: describeProbeError(error, node) };
       }
       return effect.kind === "run"
-        ? runDurableCommand(
+        ? runCommandAtMostOnce(
             buildDurableDeps(access, reboots),
             id,
             prependInput(effect.command, secret),
@@ -112,7 +112,7 @@ export function createStepPerformer(deps: {
       fetchCommandOutcome(buildDurableDeps(deps.access.node(node).by(reachedAs), reboots), id, withinMs),
   };
 
-  async function fetchSecret({ node, call }: SecretStdinQuery): Promise<string> {
+  async function fetchSecret({ node, call }: SecretLookupQuery): Promise<string> {
     const answer = await deps.wire.call(deps.access.node(node), call, secretTimeoutMs);
     // Parse the response directly. The usual parsers throw a ParseError that quotes the response, which would leak the
     // secret.
@@ -130,7 +130,7 @@ export function createStepPerformer(deps: {
    * Renews the run's lease (its lock on the host) before a database API call, because the database does not check
    * leases. Returns a function to call just before sending, which throws if the lease has expired in the meantime.
    */
-  async function renewLeaseForCall(access: NodeAccess, leaseId: string): Promise<() => void> {
+  async function renewLeaseForCall(access: HostSshClient, leaseId: string): Promise<() => void> {
     const requestedAt = { wallMs: deps.clock.nowMs(), monotonicMs: deps.clock.monotonicMs() };
     const state = await access.lease(buildLeaseRequest("keep", leaseId));
     const lost = new SshError("lease-lost", access.node);
@@ -142,7 +142,7 @@ export function createStepPerformer(deps: {
   }
 
   async function sendServiceCalls(
-    access: NodeAccess,
+    access: HostSshClient,
     effect: Exclude<RecoveryStepCommand, { kind: "run" }>,
     deadlineMs: number,
     leaseId: string,
@@ -167,9 +167,10 @@ export function createStepPerformer(deps: {
       return { kind: "answered", output: responses.join("\n"), problem: null };
     } catch (error) {
       if (error instanceof OutcomeUnknownError) return { kind: "unknown", reason: describeProbeError(error, node) };
-      const isAnswer = error instanceof WireError && ["statement-failed", "permission-denied"].includes(error.kind);
+      const isAnswer =
+        error instanceof ServiceProtocolError && ["statement-failed", "permission-denied"].includes(error.kind);
       if (isAnswer) return { kind: "answered", output: error.message, problem: error.sentence };
-      if ((error instanceof WireError || error instanceof SshError) && responses.length === 0)
+      if ((error instanceof ServiceProtocolError || error instanceof SshError) && responses.length === 0)
         return { kind: "not-sent", reason: error.sentence };
       return { kind: "unknown", reason: describeProbeError(error, node) };
     }
@@ -181,7 +182,7 @@ function prependInput(command: Command, text: string): Command {
 }
 
 /** Returns the error reported in a service's response, or null if there is none. */
-function findResponseError(effect: StepServiceCall, node: string, output: string): Message | null {
+function findResponseError(effect: RecoveryStepServiceRequest, node: string, output: string): Message | null {
   switch (effect.kind) {
     // The PostgreSQL and Hadoop clients throw on errors, so their responses never contain one.
     case "postgres":

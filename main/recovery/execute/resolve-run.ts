@@ -3,11 +3,17 @@ import { redact } from "../../../contract/logic/redact";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { findRollbackBlocker, getStateAfterRollback, listStepsToUndo } from "../plan/guards";
-import { observeCluster, type ClusterObservation } from "./observe";
+import { observeCluster, type SnapshotConditionChecker } from "./observe";
 import { redactMessage, transitionRun, type ExecutionDeps } from "./live-run";
 import { isCustomCommand } from "../plan/custom-command";
 import type { StepOutcome } from "../ports";
-import { getAbandonedRunState, isOpenRunState, isUndoing, skipUnsentSteps, wasStepSent } from "../journal/run-state";
+import {
+  getRunStateAfterInterruption,
+  isUnfinishedRunState,
+  isUndoing,
+  skipUnsentSteps,
+  wasStepSent,
+} from "../journal/run-state";
 
 /**
  * Returns updated records for the recovery runs that were unfinished when the app exited. A run with a sent but
@@ -15,10 +21,10 @@ import { getAbandonedRunState, isOpenRunState, isUndoing, skipUnsentSteps, wasSt
  */
 export function closeInterruptedRuns(runs: readonly RunRecord[], nowMs: number): readonly RunRecord[] {
   return runs
-    .filter(({ state }) => isOpenRunState(state) && state !== "in-doubt")
+    .filter(({ state }) => isUnfinishedRunState(state) && state !== "in-doubt")
     .map((run) => {
       const hasSent = run.steps.some(wasStepSent);
-      const state = getAbandonedRunState(run);
+      const state = getRunStateAfterInterruption(run);
       return {
         ...run,
         state,
@@ -166,7 +172,11 @@ interface RunEvaluation {
   readonly missing: Message;
 }
 
-function evaluateRun(run: RunRecord, steps: readonly StepReport[], observation: ClusterObservation): RunEvaluation {
+function evaluateRun(
+  run: RunRecord,
+  steps: readonly StepReport[],
+  observation: SnapshotConditionChecker,
+): RunEvaluation {
   const missing = observation.missing(isUndoing(run) ? run.origin : run.goal);
   const open = steps.filter(({ reportedStep }) => isInDoubt(reportedStep));
   const unmetCondition =

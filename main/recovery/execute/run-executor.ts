@@ -3,12 +3,12 @@ import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { executeRun, rollBackInterruptedRun } from "./execute-run";
 import { findInterruptedStep } from "../plan/guards";
-import type { LiveRun, RunExecutionContext } from "./live-run";
+import type { ActiveRecoveryRunHandle, RunExecutionContext } from "./live-run";
 import type { PlanDraft } from "../plan/planning";
 import type { Lease, LeaseHolder } from "../ports";
 import { RecoveryError } from "../recovery-error";
 import type { openRunStore } from "../journal/run-store";
-import { createOperatorEvent, createRunRecord, type RunApproval } from "../journal/run-record";
+import { createOperatorAuditEntry, createRunRecord, type RunApproval } from "../journal/run-record";
 import { listNodesWithRunningSteps, skipUnsentSteps, wasStepSent } from "../journal/run-state";
 import type { RecoveryRunnerDeps } from "../runner-deps";
 
@@ -92,7 +92,7 @@ export function createRunExecutor(
   async function executeWithLease(
     { runId, clusterId }: RunRecord,
     lease: Lease,
-    work: (live: LiveRun) => Promise<void>,
+    work: (live: ActiveRecoveryRunHandle) => Promise<void>,
   ): Promise<void> {
     const control = { stopAsked: false };
     activeRuns.set(runId, control);
@@ -147,7 +147,7 @@ export function createRunExecutor(
       // Set the stop flag before writing to the journal, so that a failed write cannot prevent the operator from
       // stopping the run.
       control.stopAsked = true;
-      return write({ ...run, acts: [...run.acts, createOperatorEvent(deps, "stop-asked", "")] });
+      return write({ ...run, acts: [...run.acts, createOperatorAuditEntry(deps, "stop-asked", "")] });
     },
   };
 }

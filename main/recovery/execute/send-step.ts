@@ -1,8 +1,14 @@
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../../engine/api/recovery";
-import { describeInternalError, observeClusterForSteps } from "./check-step";
-import { getRunStep, reportStepProgress, type ExecutionDeps, type LiveRun, type RunExecutionContext } from "./live-run";
+import { describeInternalError, pollClusterBeforeSteps } from "./check-step";
+import {
+  getRunStep,
+  reportStepProgress,
+  type ExecutionDeps,
+  type ActiveRecoveryRunHandle,
+  type RunExecutionContext,
+} from "./live-run";
 import type { StepOutcome } from "../ports";
 
 /**
@@ -41,7 +47,7 @@ const typicalRebootMs = 5 * 60_000;
  */
 export async function waitForStepWithProgress(
   deps: ExecutionDeps,
-  live: LiveRun,
+  live: ActiveRecoveryRunHandle,
   { cluster }: RunExecutionContext,
   index: number,
   performing: Promise<StepOutcome>,
@@ -52,7 +58,7 @@ export async function waitForStepWithProgress(
   while (!(await Promise.race([ended, deps.pause(progressIntervalMs).then(() => false)]))) {
     if (step.reboots && live.isStopAsked() && deps.clock.monotonicMs() - begunMs > typicalRebootMs)
       return { kind: "unknown", reason: createMessage("recovery/not-rebooted", { node: step.node }) };
-    const seen = await observeClusterForSteps(deps, cluster, [step]);
+    const seen = await pollClusterBeforeSteps(deps, cluster, [step]);
     const waitsFor = seen.kind === "read" ? seen.look.missing(step.postconditions) : null;
     if (waitsFor !== null) reportStepProgress(live, index, waitsFor);
   }

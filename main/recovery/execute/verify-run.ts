@@ -1,21 +1,25 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { getStateAfterRollback } from "../plan/guards";
-import { observeClusterForSteps } from "./check-step";
-import { endRun, type ExecutionDeps, type LiveRun, type RunExecutionContext } from "./live-run";
+import { pollClusterBeforeSteps } from "./check-step";
+import { endRun, type ExecutionDeps, type ActiveRecoveryRunHandle, type RunExecutionContext } from "./live-run";
 import { wasStepSent } from "../journal/run-state";
 
 /**
  * Verifies that the cluster has reached the recovery's intended end state, in two consecutive polls. If the plan sets a
  * watch period, the state must also hold in every poll during that period.
  */
-export async function verifyRun(deps: ExecutionDeps, live: LiveRun, work: RunExecutionContext): Promise<void> {
+export async function verifyRecoveryGoalReached(
+  deps: ExecutionDeps,
+  live: ActiveRecoveryRunHandle,
+  work: RunExecutionContext,
+): Promise<void> {
   const until = deps.clock.monotonicMs() + work.verifyWithinMs + work.watchMs;
   let consecutivePasses = 0;
   let passingSince = 0;
   let missing: Message = createMessage("recovery/not-verified");
   const sent = live.run().steps.filter(wasStepSent);
   do {
-    const seen = await observeClusterForSteps(
+    const seen = await pollClusterBeforeSteps(
       deps,
       work.cluster,
       sent.map(({ step }) => step),

@@ -1,4 +1,4 @@
-import type { OperatorEvent, RunRecord } from "../../../contract/model/recovery";
+import type { OperatorActionOnRun, RunRecord } from "../../../contract/model/recovery";
 import type { Clock } from "../../clock";
 import { listStepsToUndo } from "../plan/guards";
 import { transitionRun } from "../execute/live-run";
@@ -6,7 +6,7 @@ import type { PlanDraft } from "../plan/planning";
 import type { Lease } from "../ports";
 import { initialStepState } from "./run-state";
 
-export interface OperatorContext {
+export interface OperatorNameAndClock {
   readonly clock: Clock;
   /** The local account name of the operator. */
   readonly operator: string;
@@ -14,17 +14,17 @@ export interface OperatorContext {
 
 export type RunApproval = Pick<RunRecord, "reason" | "isAutomatic">;
 
-export function createOperatorEvent(
-  { clock, operator }: OperatorContext,
-  kind: OperatorEvent["kind"],
+export function createOperatorAuditEntry(
+  { clock, operator }: OperatorNameAndClock,
+  kind: OperatorActionOnRun["kind"],
   note: string,
   fingerprint: string | null = null,
-): OperatorEvent {
+): OperatorActionOnRun {
   return { kind, operator, at: clock.nowMs(), monotonicMs: Math.round(clock.monotonicMs()), fingerprint, note };
 }
 
 export function createRunRecord(
-  context: OperatorContext,
+  context: OperatorNameAndClock,
   { plan, cluster }: Pick<PlanDraft, "plan" | "cluster">,
   runId: string,
   by: RunApproval,
@@ -51,7 +51,7 @@ export function createRunRecord(
     ...(plan.deferredFences !== undefined && { deferredFences: plan.deferredFences }),
     ...(plan.fencesFor !== undefined && { fencesFor: plan.fencesFor }),
     steps: plan.steps.map((step) => ({ ...initialStepState, step, undoes: null })),
-    acts: [createOperatorEvent(context, "approved", by.reason, plan.fingerprint)],
+    acts: [createOperatorAuditEntry(context, "approved", by.reason, plan.fingerprint)],
     verdict: null,
     wayBackEndedBy: null,
     undoObstacle: null,
@@ -62,7 +62,7 @@ export function createRunRecord(
 }
 
 export function appendUndoSteps(
-  context: OperatorContext,
+  context: OperatorNameAndClock,
   run: RunRecord,
   { plan }: PlanDraft,
   { reach, id }: Lease,
@@ -74,7 +74,7 @@ export function appendUndoSteps(
     ...run,
     ...transitionRun(run, "undoing"),
     steps: [...run.steps, ...steps],
-    acts: [...run.acts, createOperatorEvent(context, "undo-approved", reason, plan.fingerprint)],
+    acts: [...run.acts, createOperatorAuditEntry(context, "undo-approved", reason, plan.fingerprint)],
     lease: reach,
     leaseId: id,
     endedAt: null,

@@ -23,7 +23,7 @@ export function canTransition(from: RunState, to: RunState): boolean {
 }
 
 /** Returns true if a run in this state has no final outcome yet. No other run may change its cluster meanwhile. */
-export function isOpenRunState(state: RunState): boolean {
+export function isUnfinishedRunState(state: RunState): boolean {
   return (
     state === "approved" || state === "running" || state === "verifying" || state === "undoing" || state === "in-doubt"
   );
@@ -34,7 +34,7 @@ export function isOpenRunState(state: RunState): boolean {
  * stops blocking once an operator acknowledges it.
  */
 export function isRunUnresolved(run: RunRecord): boolean {
-  return isOpenRunState(run.state) && !(run.state === "in-doubt" && run.acknowledgement !== null);
+  return isUnfinishedRunState(run.state) && !(run.state === "in-doubt" && run.acknowledgement !== null);
 }
 
 /** The initial state of a step that has not started. */
@@ -60,7 +60,7 @@ export function isUndoing(run: RunRecord): boolean {
  * Returns the state to give a run whose execution was cut short. The state is `in-doubt` (outcome unknown) if a step
  * was sent but not verified.
  */
-export function getAbandonedRunState(run: RunRecord): RunState {
+export function getRunStateAfterInterruption(run: RunRecord): RunState {
   if (run.steps.some(({ state }) => state === "sent" || state === "unknown")) return "in-doubt";
   if (run.state === "verifying") return "in-doubt";
   if (run.state === "undoing" && run.steps.every(({ state }) => state !== "waiting" && state !== "checking"))

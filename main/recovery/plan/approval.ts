@@ -1,7 +1,7 @@
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
 import type { Condition } from "../../engine/api/recovery";
 import { describePlanChange, type PlanDraft, type PlanDraftResult } from "./planning";
-import type { StepPerformer } from "../ports";
+import type { RecoveryStepExecutor } from "../ports";
 import { RecoveryError } from "../recovery-error";
 
 /** The input that approves a recovery plan: the fingerprint of the reviewed plan and the typed confirmation text. */
@@ -36,7 +36,10 @@ export function assertPlanConfirmed(
  * Throws RecoveryError if a host in the plan cannot write the files that track each recovery command, because that host
  * would refuse the commands. Checking before the first step avoids stopping halfway.
  */
-export async function assertCommandsRecordable(performer: StepPerformer, { plan }: PlanDraft): Promise<void> {
+export async function assertHostsCanRecordCommands(
+  performer: RecoveryStepExecutor,
+  { plan }: PlanDraft,
+): Promise<void> {
   const recordedSteps = new Map(plan.steps.filter(({ isRemembered }) => isRemembered).map((step) => [step.node, step]));
   const reasons = await Promise.all([...recordedSteps.values()].map((step) => performer.whyNoRecord(step)));
   const reason = reasons.find((one) => one !== null);

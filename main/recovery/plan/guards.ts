@@ -1,7 +1,7 @@
 import type { PlanStepRollback, RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition } from "../../engine/api/recovery";
-import type { ClusterObservation } from "../execute/observe";
+import type { SnapshotConditionChecker } from "../execute/observe";
 import { isCustomCommand } from "./custom-command";
 import { isRunUnresolved, wasStepSent } from "../journal/run-state";
 
@@ -27,7 +27,7 @@ export function findNewRunBlocker(runs: readonly RunRecord[], nowMs: number): Me
  * host was unreachable during the failover. It is blocked only by an unrelated run without a final outcome, not by the
  * cooldown, the failover itself or earlier fencing attempts.
  */
-export function findDeferredFenceBlocker(runs: readonly RunRecord[], failoverRunId: string): Message | null {
+export function checkNoRunBlocksFencing(runs: readonly RunRecord[], failoverRunId: string): Message | null {
   const others = runs.filter(({ runId, fencesFor }) => runId !== failoverRunId && fencesFor !== failoverRunId);
   return others.some(isRunUnresolved) ? createMessage("recovery/another-run") : null;
 }
@@ -36,7 +36,11 @@ export function findDeferredFenceBlocker(runs: readonly RunRecord[], failoverRun
  * Returns the time at which a server was fenced (stopped from accepting writes) by one of the actions in `fences`.
  * Returns null if the server was never fenced, or if a later recovery has completed on it.
  */
-export function findFenceTime(runs: readonly RunRecord[], fences: readonly string[], member: string): number | null {
+export function findWhenMemberWasFenced(
+  runs: readonly RunRecord[],
+  fences: readonly string[],
+  member: string,
+): number | null {
   const last = runs.findLast(
     ({ action, target, state, steps }) =>
       target === member && (fences.includes(action) ? steps.some(wasStepSent) : state === "done"),
@@ -116,7 +120,7 @@ export function getRollbackPreconditions({ atOnce, preconditions }: UndoableStep
  * Lists the steps to roll back immediately if this step fails. The list is empty if the plan approved no rollback here,
  * or if the stopped server must stay down.
  */
-export function listRollbackSteps(run: RunRecord, index: number): readonly UndoableStep[] {
+export function listAutomaticRollbackSteps(run: RunRecord, index: number): readonly UndoableStep[] {
   return run.steps[index]?.step.takesBack === true && !mustServerStayDown(run) ? listStepsToUndo(run) : [];
 }
 
@@ -124,7 +128,7 @@ export function listRollbackSteps(run: RunRecord, index: number): readonly Undoa
  * Returns the observed condition that makes it unsafe to restart the server that the run stopped, such as another
  * server having taken over. Returns null if there is none.
  */
-export function findRollbackBlocker(run: RunRecord, observation: ClusterObservation): Condition | null {
+export function findRollbackBlocker(run: RunRecord, observation: SnapshotConditionChecker): Condition | null {
   const conditions = listStepsToUndo(run, isConfirmedIrreversible).flatMap(({ undo }) => undo.endedBy);
   return conditions.find((condition) => observation.missing([condition]) === null) ?? null;
 }
@@ -181,7 +185,7 @@ export function findInterruptedStep(run: RunRecord): number | null {
   const isMidway =
     run.state === "stopped" || (run.state === "failed" && run.steps.findLast(wasStepSent)?.step.takesBack);
   const isLeft = isMidway === true && run.acknowledgement === null && !isStopRequested;
-  return isLeft && listRollbackSteps(run, at).length > 0 ? at : null;
+  return isLeft && listAutomaticRollbackSteps(run, at).length > 0 ? at : null;
 }
 
 /**

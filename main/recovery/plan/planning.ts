@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
-import { listOptionProblems } from "../../../contract/logic/recovery-options";
+import { listRecoveryOptionErrors } from "../../../contract/logic/recovery-options";
 import type {
   PlanConfirmationMethod,
   RecoveryOptionValues,
@@ -15,14 +15,19 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import { getRollingProgress } from "../../../contract/logic/rolling-progress";
 import type {
   Condition,
-  Operation,
+  CommandWithConditions,
   RecoveryStepCommand,
   PlannedSteps,
   RecoveryAction,
   Step,
 } from "../../engine/api/recovery";
-import { observeCluster, createObservation, takeFreshSnapshot, type ObservationDeps } from "../execute/observe";
-import type { StepPerformer } from "../ports";
+import {
+  observeCluster,
+  createSnapshotConditionChecker,
+  takeFreshSnapshot,
+  type ObservationDeps,
+} from "../execute/observe";
+import type { RecoveryStepExecutor } from "../ports";
 import {
   listCustomCommandWarnings,
   isCustomCommand,
@@ -30,7 +35,13 @@ import {
   supportsCustomCommand,
   insertCustomCommand,
 } from "./custom-command";
-import { getRollbackPreconditions, findFenceTime, listRecentRuns, listStepsToUndo, findUndoBlocker } from "./guards";
+import {
+  getRollbackPreconditions,
+  findWhenMemberWasFenced,
+  listRecentRuns,
+  listStepsToUndo,
+  findUndoBlocker,
+} from "./guards";
 import { wasStepSent } from "../journal/run-state";
 
 /**
@@ -57,10 +68,10 @@ const undoVerifyMs = 60_000;
  * Once an action has run this many times on the same target in 24 hours, another run needs a typed confirmation that
  * includes the run count.
  */
-export const dailyRepeatRunThreshold = 2;
+export const dailyRunCountWarningThreshold = 2;
 
 export interface PlanningDeps extends ObservationDeps {
-  readonly performer: StepPerformer;
+  readonly performer: RecoveryStepExecutor;
   readonly newId: () => string;
   /** Lists the servers on a host across all clusters, each labelled with its cluster name. */
   readonly serversOn: (node: string) => readonly string[];
@@ -103,10 +114,10 @@ export function draftRecoveryPlan(
   return deps.getEngineForCluster(cluster).open(async (engine): Promise<PlanDraftResult> => {
     const recovery = engine.recoveries.find((one) => one.action === action);
     if (recovery === undefined) return { objections: [createMessage("recovery/action-unknown", { action })] };
-    const invalid = listOptionProblems(recovery.options ?? [], options);
+    const invalid = listRecoveryOptionErrors(recovery.options ?? [], options);
     if (invalid.length > 0) return { objections: invalid };
     const snapshot = await takeFreshSnapshot(deps, engine, cluster);
-    const changed = createObservation(engine, snapshot).missing(restsOn);
+    const changed = createSnapshotConditionChecker(engine, snapshot).missing(restsOn);
     if (changed !== null) return { objections: [changed] };
     const deferred = fencesFor === undefined ? undefined : recovery.planDeferredFence?.(snapshot, target);
     const objections = deferred === undefined ? listTargetBlockers(recovery, snapshot, target, options) : [];
@@ -120,7 +131,7 @@ export function draftRecoveryPlan(
     const late = [...(plannedSteps.objections ?? []), ...listRebootBlockers(steps, command, deps.serversOn)];
     if (late.length > 0) return { objections: late };
     if (steps.length === 0) return { objections: [createMessage("recovery/nothing-to-do")] };
-    const unmetAssumption = createObservation(engine, snapshot).missing(assumptions);
+    const unmetAssumption = createSnapshotConditionChecker(engine, snapshot).missing(assumptions);
     if (unmetAssumption !== null) return { objections: [unmetAssumption] };
     const recentRunCount = listRecentRuns(runs, action, target, deps.clock.nowMs()).length;
     return buildPlanDraft(deps, cluster, steps, recovery.verifyWithinMs, {
@@ -129,7 +140,7 @@ export function draftRecoveryPlan(
       risk,
       undoes: null,
       warnings: [
-        ...(recentRunCount >= dailyRepeatRunThreshold
+        ...(recentRunCount >= dailyRunCountWarningThreshold
           ? [createMessage("recovery/often", { count: recentRunCount, target })]
           : []),
         ...(command === "" ? [] : listCustomCommandWarnings(steps)),
@@ -165,7 +176,7 @@ function addFenceWarning<S>(
   member: string,
 ): PlannedSteps {
   const fences = all.filter(({ byItself }) => byItself?.kind === "fence").map(({ action }) => action);
-  const at = recovery.byItself?.kind === "start" ? findFenceTime(runs, fences, member) : null;
+  const at = recovery.byItself?.kind === "start" ? findWhenMemberWasFenced(runs, fences, member) : null;
   return at === null
     ? plannedSteps
     : {
@@ -283,7 +294,7 @@ async function buildPlanDraft(
  */
 async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]): Promise<readonly Message[]> {
   const commands = steps
-    .flatMap((step): readonly Operation[] => (step.undo.kind === "by" ? [step, step.undo] : [step]))
+    .flatMap((step): readonly CommandWithConditions[] => (step.undo.kind === "by" ? [step, step.undo] : [step]))
     .filter(({ effect }) => effect.kind === "run");
   const checks = [...new Set(commands.map(({ node }) => node))].map((node) =>
     performer.verify(
@@ -342,7 +353,7 @@ async function showUndo(deps: PlanningDeps, cluster: Cluster, { undo }: Step): P
 async function showOperation(
   { performer, reachedAs }: PlanningDeps,
   cluster: Cluster,
-  { title, node, effect, deadlineMs, preconditions, awaited = [], postconditions }: Operation,
+  { title, node, effect, deadlineMs, preconditions, awaited = [], postconditions }: CommandWithConditions,
 ): Promise<Omit<PlanStep, "changes" | "undo" | "takesBack" | "withinMs">> {
   const { way, isOpen } = await reachedAs(cluster, node);
   return {
@@ -370,7 +381,7 @@ function buildConfirmation(
   // For the riskiest plans, the operator must type the cluster name, action and target, so that the confirmation cannot
   // become a habit.
   const line = `${name}: ${action.split("/")[1] ?? action} ${target}`;
-  if (recentRunCount >= dailyRepeatRunThreshold)
+  if (recentRunCount >= dailyRunCountWarningThreshold)
     return {
       kind: "type",
       text: risk === "R3" ? `${line}, run ${recentRunCount + 1}` : `${name}: run ${recentRunCount + 1} on ${target}`,

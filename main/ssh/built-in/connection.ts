@@ -11,13 +11,13 @@ import { listAllowedAlgorithms, findTerrapinWeakness, readCryptoCapabilities } f
 import type { Prompter } from "../prompter";
 import { openForwardedStream, openShellChannel } from "./built-in-channels";
 import { enableUserCertificates } from "./certificate-signatures";
-import type { Limiter } from "../../limiter";
+import type { ConcurrencyLimiter } from "../../limiter";
 import { createHandshakeLog, disableSsh2DebugLog, type HandshakeLog } from "./handshake-log";
 import type { HostKeyCheck } from "../host-keys/host-key-check";
 import { createHostVerifier } from "../host-keys/host-verifier";
-import { listenForPackets, getKeepaliveOptions, startFailureDetector } from "./keepalive";
+import { listenForPackets, getKeepaliveOptions, startDeadConnectionDetector } from "./keepalive";
 import { interceptAuthResponses } from "./auth-responses";
-import { createLoginAttempts, type LoginAttempts } from "./login-attempts";
+import { createAuthMethodSequence, type AuthMethodSequence } from "./login-attempts";
 import { createPausableTimeout, type PausableTimeout } from "./pausable-timeout";
 import { isCertificateType } from "../keys/public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
@@ -27,7 +27,7 @@ import { SshError } from "../ssh-error";
 import {
   createConnectionLossNotifier,
   closeOnAbort,
-  inferSystemSshRequirement,
+  inferSystemSshReason,
   type SshConnection,
   type ConnectionLossNotifier,
 } from "../transport";
@@ -38,7 +38,7 @@ export interface ConnectionDeps {
   readonly hostKeys: HostKeyCheck;
   readonly secrets: SessionSecrets;
   /** Returns the limiter that caps concurrent logins to one SSH server, either a jump host or the target. */
-  readonly getLoginLimiter: (hop: ResolvedLogin) => Limiter;
+  readonly getLoginLimiter: (hop: ResolvedLogin) => ConcurrencyLimiter;
   /**
    * The number of hosts that Evenkeel stays connected to. More hosts mean a longer keepalive interval. Defaults to 1.
    */
@@ -116,7 +116,7 @@ function closeWhenUnresponsive(
   { hostCount = 1, clock }: ConnectionDeps,
 ): void {
   const giveUp = (): void => loss.lose(new SshError("silent", host, { stage: "ssh/stage.keepalive" }));
-  const { heard, end } = startFailureDetector(getKeepaliveOptions(hostCount).keepaliveInterval, clock, giveUp);
+  const { heard, end } = startDeadConnectionDetector(getKeepaliveOptions(hostCount).keepaliveInterval, clock, giveUp);
   loss.listen(end);
   listenForPackets(client, heard);
 }
@@ -126,7 +126,7 @@ function closeWhenUnresponsive(
  * the SSH client per target host, not per jump host. The jump host's name is kept in the `hop` parameter.
  */
 function attributeToTarget(error: SshError, target: string): SshError {
-  if (inferSystemSshRequirement(error) === null && error.kind !== "no-common-algorithm") return error;
+  if (inferSystemSshReason(error) === null && error.kind !== "no-common-algorithm") return error;
   return new SshError(error.kind, target, { ...error.facts, hop: error.node }, error);
 }
 
@@ -168,7 +168,7 @@ async function logIn(
     const prompter = cancelPromptsOnLoss(loss, deps.prompter);
     const serverBanner = createBannerBuffer();
     client.on("banner", serverBanner.note);
-    const attempts = createLoginAttempts(hop, {
+    const attempts = createAuthMethodSequence(hop, {
       prompter,
       secrets: deps.secrets,
       timeout,
@@ -293,7 +293,7 @@ function checkHandshakeSafety(
   return algorithm === null ? null : new SshError("handshake-unsafe", hop.host, { algorithm });
 }
 
-function createAuthHandler(attempts: LoginAttempts): NonNullable<ConnectConfig["authHandler"]> {
+function createAuthHandler(attempts: AuthMethodSequence): NonNullable<ConnectConfig["authHandler"]> {
   return (_methodsLeft, _isPartial, next) => {
     // Cast ssh2's `next` callback so that it accepts `false`, which means that no authentication methods are left.
     // ssh2's type definitions omit that value.

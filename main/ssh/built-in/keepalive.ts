@@ -54,7 +54,7 @@ function computePhi(gapsMs: readonly number[], idleMs: number): number {
  * for a steady connection with 5-second keepalives). Silence is counted in timer ticks, so time that this computer
  * spends asleep does not count.
  */
-export function startFailureDetector(
+export function startDeadConnectionDetector(
   intervalMs: number,
   clock: Clock,
   giveUp: () => void,

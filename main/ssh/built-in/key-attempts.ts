@@ -8,13 +8,13 @@ import { findCertificateProblem } from "../keys/user-certificate";
 import {
   type LoginDeps,
   type AuthResult,
-  type AuthAttempts,
+  type AuthAttemptGenerator,
   type LoginErrors,
   runWithTimeoutPaused,
 } from "./login-context";
 
 /** Creates the public key authentication attempts for one SSH login. Each certificate and key is offered once. */
-export function createKeyAttempts(login: ResolvedLogin, deps: LoginDeps, errors: LoginErrors) {
+export function createPublicKeyAuthenticator(login: ResolvedLogin, deps: LoginDeps, errors: LoginErrors) {
   const facts = { user: login.user };
   let certifiedUntilMs = Number.POSITIVE_INFINITY;
   /** The key that has been offered and is awaiting the server's response. */
@@ -42,7 +42,7 @@ export function createKeyAttempts(login: ResolvedLogin, deps: LoginDeps, errors:
   /** Set if a hardware security key was found, which the built-in client cannot use. */
   let deviceKey: SshError | null = null;
 
-  async function* tryKeys(before: AuthResult): AuthAttempts {
+  async function* tryKeys(before: AuthResult): AuthAttemptGenerator {
     if (known === null) {
       const found = await collectSshIdentities(login, (file, text) => unlockPrivateKey(login.host, file, text, deps));
       errors.problem ??= found.problems[0] ?? null;

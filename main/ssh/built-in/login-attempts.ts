@@ -2,10 +2,10 @@ import type { AnyAuthMethod, AuthenticationType } from "ssh2";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { getErrorText, SshError } from "../ssh-error";
 import type { LoginDeps, AuthResult, LoginErrors } from "./login-context";
-import { createKeyAttempts } from "./key-attempts";
-import { createPasswordAttempts } from "./password-attempts";
+import { createPublicKeyAuthenticator } from "./key-attempts";
+import { createPasswordAuthenticator } from "./password-attempts";
 
-export interface LoginAttempts {
+export interface AuthMethodSequence {
   /** Returns the next authentication method to try, or false if none is left. */
   next(): Promise<AnyAuthMethod | false>;
   /**
@@ -31,10 +31,10 @@ export interface LoginAttempts {
 }
 
 /** Tries authentication methods in OpenSSH's order: certificates and keys first, then the interactive methods. */
-export function createLoginAttempts(login: ResolvedLogin, deps: LoginDeps): LoginAttempts {
+export function createAuthMethodSequence(login: ResolvedLogin, deps: LoginDeps): AuthMethodSequence {
   const errors: LoginErrors = { failure: null, problem: null };
-  const keys = createKeyAttempts(login, deps, errors);
-  const passwords = createPasswordAttempts(login, deps, errors);
+  const keys = createPublicKeyAuthenticator(login, deps, errors);
+  const passwords = createPasswordAuthenticator(login, deps, errors);
   let lastResult: AuthResult = { left: null, isPartial: false };
   const steps = generateAttempts();
 

@@ -23,7 +23,7 @@ export interface LoginDeps {
 }
 
 export type AuthResult = { readonly left: readonly AuthenticationType[] | null; readonly isPartial: boolean };
-export type AuthAttempts = AsyncGenerator<AnyAuthMethod, AuthResult, AuthResult>;
+export type AuthAttemptGenerator = AsyncGenerator<AnyAuthMethod, AuthResult, AuthResult>;
 
 /** The errors of one login, shared by all its authentication methods. */
 export interface LoginErrors {

@@ -1,10 +1,10 @@
 import type { ResolvedLogin } from "../config/resolved-login";
-import type { KnownPassword, SessionSecrets } from "../session-secrets";
+import type { UserEnteredPassword, SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
 import {
   type LoginDeps,
   type AuthResult,
-  type AuthAttempts,
+  type AuthAttemptGenerator,
   type LoginErrors,
   runWithTimeoutPaused,
 } from "./login-context";
@@ -23,17 +23,17 @@ const maxPromptsPerRound = 8;
 const passwordPrompt = /^(?:\([^)]*\) )?(?:\S+@\S+'s )?password(?: for \S+)?: ?$/i;
 
 /** Runs password and keyboard-interactive authentication, and records which passwords the server accepted. */
-export function createPasswordAttempts(login: ResolvedLogin, deps: LoginDeps, errors: LoginErrors) {
+export function createPasswordAuthenticator(login: ResolvedLogin, deps: LoginDeps, errors: LoginErrors) {
   const { secrets } = deps;
   const host = `${login.hostName}:${login.port}`;
   const facts = { user: login.user };
   let turn: Awaited<ReturnType<SessionSecrets["turn"]>> | null = null;
   /** The password that has been sent and is awaiting the server's response. */
-  let tried: KnownPassword | null = null;
+  let tried: UserEnteredPassword | null = null;
   let isOver = false;
   let promptFailures = 0;
 
-  async function* tryPasswords(method: "keyboard-interactive" | "password", before: AuthResult): AuthAttempts {
+  async function* tryPasswords(method: "keyboard-interactive" | "password", before: AuthResult): AuthAttemptGenerator {
     let result: AuthResult = { ...before, isPartial: false };
     while (errors.failure === null && result.left?.includes(method) !== false && promptFailures < maxPromptFailures) {
       if (method === "password") {

@@ -1,6 +1,6 @@
 import { matchesWildcardPattern } from "../host-keys/known-hosts";
 import { splitFirstToken } from "./config-line";
-import type { SystemSshKeyword } from "./resolved-login";
+import type { KeywordRequiringSystemSsh } from "./resolved-login";
 import type { SshConfigProblem } from "./setting-problem";
 
 export interface SshMatchCriterion {
@@ -57,8 +57,8 @@ export interface SshMatchContext {
 export function evaluateMatchCriteria(
   criteria: readonly SshMatchCriterion[],
   candidate: SshMatchContext,
-): boolean | SystemSshKeyword {
-  let undecided: SystemSshKeyword | null = null;
+): boolean | KeywordRequiringSystemSsh {
+  let undecided: KeywordRequiringSystemSsh | null = null;
   for (const { name, isNegated, value } of criteria) {
     const isMatch =
       value === null ? name === "all" || candidate.isFinal : evaluateCriterion(name, value.split(","), candidate);

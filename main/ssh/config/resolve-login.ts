@@ -12,7 +12,7 @@ import {
   type LocalEnvironment,
 } from "./local-environment";
 import { evaluateMatchCriteria, matchesPatternList, type SshMatchContext } from "./match-criteria";
-import type { ResolvedLogin, SystemSshKeyword, SystemSshRequirement } from "./resolved-login";
+import type { ResolvedLogin, KeywordRequiringSystemSsh, ReasonToUseSystemSsh } from "./resolved-login";
 import { parseSshTimeToSeconds } from "./setting-problem";
 import {
   createSshConfigError,
@@ -23,7 +23,7 @@ import {
   type SshConfigSetting,
   type SshConfig,
 } from "./ssh-config";
-import { pickSystemSshRequirement } from "../transport";
+import { pickStrongestSystemSshReason } from "../transport";
 
 /**
  * Lists every host alias in the config, excluding wildcard patterns. An alias that ssh could not use includes the
@@ -35,14 +35,14 @@ export function listSshConfigHosts(config: SshConfig): readonly KnownHost[] {
       .flatMap(({ condition }) => (condition.kind === "host" ? condition.patterns : []))
       .filter((name) => !/[*?!]/.test(name)),
   );
-  return [...aliases].map((alias) => resolveKnownHost(config, alias, { host: alias }));
+  return [...aliases].map((alias) => resolveSshConfigAlias(config, alias, { host: alias }));
 }
 
 /**
  * Resolves a host's SSH settings for display. An invalid config line or jump host does not throw; the error is included
  * in the result, so that other hosts are unaffected.
  */
-export function resolveKnownHost(config: SshConfig, alias: string, login: Login): KnownHost {
+export function resolveSshConfigAlias(config: SshConfig, alias: string, login: Login): KnownHost {
   try {
     const { hostName, user, port } = resolveLogin(config, login);
     return { alias, hostName, user, port };
@@ -145,7 +145,7 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
     mayUseTicket: isOn(one("gssapiauthentication")),
     connectTimeoutMs: parseConnectTimeoutMs(one("connecttimeout")),
     jumps,
-    needsSystemSsh: pickSystemSshRequirement([
+    needsSystemSsh: pickStrongestSystemSshReason([
       hasCommand ? buildSystemSshNeed("ProxyCommand", found) : undecided,
       ...listSystemSshNeeds(found),
       ...jumps.map((hop) => hop.needsSystemSsh),
@@ -158,7 +158,7 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
  * `GSSAPIAuthentication yes` alone is not listed, because Debian sets it for every host. `SecurityKeyProvider` is not
  * listed either, because it does not mean that a security key is used.
  */
-function listSystemSshNeeds(found: CollectedSettings["found"]): readonly (SystemSshRequirement | null)[] {
+function listSystemSshNeeds(found: CollectedSettings["found"]): readonly (ReasonToUseSystemSsh | null)[] {
   const one = (keyword: string): string => found.get(keyword)?.[0]?.words[0] ?? "";
   const isGiven = (keyword: string): boolean => !["", "none"].includes(one(keyword).toLowerCase());
   const exchanges = one("kexalgorithms");
@@ -180,10 +180,10 @@ const builtInMethods: readonly string[] = ["publickey", "keyboard-interactive", 
 
 /** Builds the record of a setting that requires the system ssh client, with its file and line. */
 function buildSystemSshNeed(
-  keyword: SystemSshKeyword,
+  keyword: KeywordRequiringSystemSsh,
   found: CollectedSettings["found"],
   hasOtherAuthMethods = false,
-): SystemSshRequirement | null {
+): ReasonToUseSystemSsh | null {
   const at = found.get(keyword.toLowerCase())?.[0]?.at;
   return at === undefined ? null : { kind: "setting", keyword, ...at, hasOtherAuthMethods };
 }
@@ -256,7 +256,7 @@ interface CollectedSettings {
    * An ssh_config setting that Evenkeel cannot evaluate and must leave to the system ssh client, such as `Match exec`.
    * Null if there is none.
    */
-  readonly undecided: SystemSshRequirement | null;
+  readonly undecided: ReasonToUseSystemSsh | null;
 }
 
 /**
@@ -266,7 +266,7 @@ interface CollectedSettings {
  */
 function collectSettings(config: SshConfig, login: Login): CollectedSettings {
   const found = new Map<string, SettingOccurrence[]>();
-  let undecided: SystemSshRequirement | null = null;
+  let undecided: ReasonToUseSystemSsh | null = null;
   const applyBlocks = (blocks: readonly SshConfigBlock[], isFinal: boolean): void => {
     const name = isFinal ? (found.get("hostname")?.[0]?.words[0] ?? login.host) : login.host;
     for (const { condition, at, entries } of selectConfigBlocksForHost(blocks, name)) {
@@ -331,7 +331,7 @@ function flattenBlocks(blocks: readonly SshConfigBlock[]): readonly SshConfigBlo
 function evaluateBlockCondition(
   condition: SshConfigBlockCondition,
   candidate: SshMatchContext,
-): boolean | SystemSshKeyword {
+): boolean | KeywordRequiringSystemSsh {
   switch (condition.kind) {
     case "always":
       return true;

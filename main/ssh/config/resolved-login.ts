@@ -1,5 +1,5 @@
 /** An ssh_config keyword that only the system ssh client supports, spelled as in ssh_config(5). */
-export type SystemSshKeyword =
+export type KeywordRequiringSystemSsh =
   | "ProxyCommand"
   | "CanonicalizeHostname"
   /** A `Match` criterion that only ssh itself can evaluate. */
@@ -13,10 +13,10 @@ export type SystemSshKeyword =
   | "PreferredAuthentications";
 
 /** The reason that a login requires the system ssh client. */
-export type SystemSshRequirement =
+export type ReasonToUseSystemSsh =
   | {
       readonly kind: "setting";
-      readonly keyword: SystemSshKeyword;
+      readonly keyword: KeywordRequiringSystemSsh;
       readonly file: string;
       /** The line number, starting at 1. */
       readonly line: number;
@@ -71,5 +71,5 @@ export interface ResolvedLogin {
    * The reason that this host or one of its jump hosts needs the system ssh client, or null if the built-in ssh2 client
    * can be used.
    */
-  readonly needsSystemSsh: SystemSshRequirement | null;
+  readonly needsSystemSsh: ReasonToUseSystemSsh | null;
 }

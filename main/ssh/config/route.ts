@@ -1,4 +1,4 @@
-import type { NodeAccess } from "../access";
+import type { HostSshClient } from "../access";
 import type { ResolvedLogin } from "./resolved-login";
 
 /**
@@ -15,7 +15,7 @@ export interface SshRoute {
  * Returns a node's route. An open connection takes precedence over the current config, because commands are sent over
  * that connection.
  */
-export async function getNodeRoute(node: NodeAccess, resolve: () => Promise<ResolvedLogin>): Promise<SshRoute> {
+export async function getNodeRoute(node: HostSshClient, resolve: () => Promise<ResolvedLogin>): Promise<SshRoute> {
   const open = node.login();
   return { way: formatSshRoute(open ?? (await resolve())), isOpen: open !== null };
 }

@@ -8,7 +8,7 @@ import type { ResolvedLogin } from "../config/resolved-login";
  * one if its first key in ssh_config is a security key, or if only security keys are available. Other cases are
  * detected during login.
  */
-export async function detectSecurityKeyNeed(login: ResolvedLogin): Promise<ResolvedLogin> {
+export async function requireSystemSshForFido(login: ResolvedLogin): Promise<ResolvedLogin> {
   if (login.needsSystemSsh !== null) return login;
   for (const hop of [...login.jumps, login]) {
     const key = await findRequiredSecurityKey(hop);

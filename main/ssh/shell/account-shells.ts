@@ -8,7 +8,7 @@ import { runWithDeadline } from "../deadline";
 import { buildRunAsShellScript, buildRunAsShellCommand, performShellHandshake } from "./account-channel";
 import { needsSudo } from "./launch";
 import type { SshSessionManager } from "./sessions";
-import { createShellWorker, RequestNotSentError, type ShellWorker } from "./shell-worker";
+import { createPersistentRemoteShell, RequestNotSentError, type PersistentRemoteShell } from "./shell-worker";
 import { buildRelayScript } from "./socket-relay";
 import { createSudoError, type SudoPasswordCache } from "./sudo";
 
@@ -16,7 +16,7 @@ import { createSudoError, type SudoPasswordCache } from "./sudo";
  * Manages the persistent shells and socket relays that run as other accounts on one connection, so that a poll does not
  * run sudo or start any process.
  */
-export interface RunAsShellManager {
+export interface PerAccountShellPool {
   /**
    * Runs a script of shell builtins in the account's persistent shell. If the login is root or that same account, the
    * login's own shell is used.
@@ -28,7 +28,7 @@ export interface RunAsShellManager {
   forgetRefusals(): void;
 }
 
-export interface RunAsShellDeps {
+export interface PerAccountShellPoolDeps {
   readonly node: string;
   readonly clock: Clock;
   readonly newNonce: () => string;
@@ -47,10 +47,10 @@ const refusalRetryMs = 300_000;
  */
 const reservedSessions = 2;
 
-export function createRunAsShellManager(deps: RunAsShellDeps): RunAsShellManager {
+export function createPerAccountShellPool(deps: PerAccountShellPoolDeps): PerAccountShellPool {
   const { node, clock, sessions } = deps;
-  const workers = new Map<string, ShellWorker>();
-  const starting = new Map<string, Promise<ShellWorker>>();
+  const workers = new Map<string, PersistentRemoteShell>();
+  const starting = new Map<string, Promise<PersistentRemoteShell>>();
   const refusals = new Map<string, { readonly error: SshError; readonly untilMs: number }>();
   let heldSessions = 0;
 
@@ -109,17 +109,21 @@ export function createRunAsShellManager(deps: RunAsShellDeps): RunAsShellManager
     return channel;
   }
 
-  async function startWorker(runAs: string): Promise<ShellWorker> {
+  async function startWorker(runAs: string): Promise<PersistentRemoteShell> {
     const channel = await openShellAs(runAs);
     // Pass a no-op `onAbandoned`, so that a hung shell is not killed: the login account cannot signal another account's
     // process. The shell exits on its own once its blocked read returns.
-    const worker = createShellWorker(channel, { ...deps, onIdle: () => undefined, onAbandoned: () => undefined });
+    const worker = createPersistentRemoteShell(channel, {
+      ...deps,
+      onIdle: () => undefined,
+      onAbandoned: () => undefined,
+    });
     channel.resume();
     workers.set(runAs, worker);
     return worker;
   }
 
-  function getWorker(runAs: string): Promise<ShellWorker> {
+  function getWorker(runAs: string): Promise<PersistentRemoteShell> {
     const worker = workers.get(runAs);
     if (worker?.isUsable === true) return Promise.resolve(worker);
     const started = starting.get(runAs) ?? startWorker(runAs).finally(() => starting.delete(runAs));

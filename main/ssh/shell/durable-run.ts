@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import type { Command, DurableCommandState, LeaseRequest, CommandLimits, CommandOutput } from "../access";
-import { durableScript } from "./durable-script";
+import type { Command, DetachedCommandState, LeaseRequest, CommandLimits, CommandOutput } from "../access";
+import { detachedCommandRunnerScript } from "./durable-script";
 import { wrapScriptInMarkers } from "./launch";
 import { createLeaseRefusalError } from "./lease";
 import { parseExitStatus } from "./one-command";
@@ -9,7 +9,7 @@ import { SshError } from "../ssh-error";
 import { buildSudoListArgs, createSudoError } from "./sudo";
 
 /** The SHA-256 of the script that runs recovery commands on hosts. The same hash is published in the documentation. */
-export const durableScriptSha256 = createHash("sha256").update(durableScript).digest("hex");
+export const detachedRunnerScriptSha256 = createHash("sha256").update(detachedCommandRunnerScript).digest("hex");
 
 /**
  * Returns the directory in which a node stores its command records. It survives a reboot and is writable only by the
@@ -20,7 +20,7 @@ export function getCommandRecordDirectory(isRoot: boolean): string {
   return isRoot ? "/var/lib/evenkeel" : '"$HOME/.local/state/evenkeel"';
 }
 
-export interface DurableCommandRequest {
+export interface DetachedCommandRequest {
   readonly id: string;
   readonly command: Command;
   /** The command line that the node's shell evaluates, exactly as shown to the user. */
@@ -37,9 +37,9 @@ export interface DurableCommandRequest {
  * Builds the script that starts a durable command, which runs at most once and survives a lost connection. The script
  * is a single `{ ... }` group, so the shell runs nothing if only part of it arrives.
  */
-export function buildDurableStartScript(request: DurableCommandRequest): string {
+export function buildDetachedCommandStartScript(request: DetachedCommandRequest): string {
   const values = [
-    ["ek_script", durableScript],
+    ["ek_script", detachedCommandRunnerScript],
     ["ek_effect", request.line],
     ["ek_listing", request.viaSudo ? buildSudoListArgs(request.command) : ""],
     ["ek_spec", formatCommandSpec(request)],
@@ -63,7 +63,7 @@ export function buildDurableStartScript(request: DurableCommandRequest): string 
  * Builds the script that queries, withdraws or stops a previously sent command. Withdrawing prevents a command from
  * starting if it has not started yet.
  */
-export function buildDurableQueryScript(
+export function buildDetachedCommandControlScript(
   act: "report" | "withdraw" | "cancel",
   id: string,
   base: string,
@@ -71,7 +71,7 @@ export function buildDurableQueryScript(
 ): string {
   checkId(id);
   return wrapScriptInMarkers(
-    `{\nek_script=${quoteShellArgs([durableScript])}\neval "$ek_script"\nek_${act} ${base} ${quoteShellArgs([id])}\n}\n`,
+    `{\nek_script=${quoteShellArgs([detachedCommandRunnerScript])}\neval "$ek_script"\nek_${act} ${base} ${quoteShellArgs([id])}\n}\n`,
     nonce,
   );
 }
@@ -100,10 +100,10 @@ export function assertSpaceAvailable(node: string, { ending, stdout, tookMs }: C
 /**
  * Formats the `spec` file, which records a command's ID, hashes and timeout for an administrator who inspects the node.
  */
-function formatCommandSpec({ id, line, limits }: DurableCommandRequest): string {
+function formatCommandSpec({ id, line, limits }: DetachedCommandRequest): string {
   checkId(id);
   const sha256 = createHash("sha256").update(line).digest("hex");
-  return `id ${id}\neffect sha256 ${sha256}\nscript sha256 ${durableScriptSha256}\ndeadline ${limits.deadlineMs} ms`;
+  return `id ${id}\neffect sha256 ${sha256}\nscript sha256 ${detachedRunnerScriptSha256}\ndeadline ${limits.deadlineMs} ms`;
 }
 
 function checkId(id: string): void {
@@ -123,12 +123,12 @@ function checkId(id: string): void {
  * <the command's output>
  * ```
  */
-export function parseDurableState(
+export function parseDetachedCommandState(
   node: string,
   output: CommandOutput,
   account: string,
   command: Command | null,
-): DurableCommandState {
+): DetachedCommandState {
   if (output.ending.kind !== "exited") return { kind: "unseen" };
   const at = output.stdout.indexOf("\n");
   const first = at < 0 ? output.stdout : output.stdout.slice(0, at);
@@ -154,7 +154,7 @@ export function parseDurableState(
 function parseDoneState(
   [code = "", how, dropped = "held", since]: readonly string[],
   output: string,
-): DurableCommandState {
+): DetachedCommandState {
   const ending = /^\d+$/.test(code) ? parseExitStatus(Number(code)) : null;
   if (ending === null || !(ending.kind === "exited" || ending.kind === "killed" || ending.kind === "start-failed"))
     return { kind: "unseen" };

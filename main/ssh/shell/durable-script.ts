@@ -18,7 +18,7 @@ import { sudoAuthShellFunction } from "./sudo";
  * disk fills up later. A process opens the pipe after its other redirections, because that open can block and must not
  * hold the node's lock. The script has one statement per line, so that tests can interrupt it before each one.
  */
-export const durableScript = `# Evenkeel: runs one command once. Each state is a file here.
+export const detachedCommandRunnerScript = `# Evenkeel: runs one command once. Each state is a file here.
 ek_line() {
   line=
   IFS= read -r line 2>/dev/null <"$1"

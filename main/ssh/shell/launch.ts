@@ -1,6 +1,6 @@
 import type { Command } from "../access";
 import { quoteShellArgs } from "../quote";
-import { buildShellIdentityScript } from "./shell-process";
+import { buildPrintShellPidScript } from "./shell-process";
 import { sudoAuthShellFunction } from "./sudo";
 
 /**
@@ -37,7 +37,7 @@ export function buildCommandLine(
  */
 export function buildShellSetupScript(mark: string): string {
   return (
-    `${environmentSetupScript}\n${buildShellIdentityScript(mark)}` +
+    `${environmentSetupScript}\n${buildPrintShellPidScript(mark)}` +
     `ek() { printf '\\n%s\\n' "$1+"; "$2" </dev/null 2>/dev/null; printf '\\n%s %s\\n' "$1-" "$?"; }\n`
   );
 }
@@ -59,7 +59,7 @@ export function buildShellFunctionCall(name: string, nonce: string): string {
  * Builds a script that runs a command line in a subshell and wraps its stdout and stderr in markers, to separate them
  * from the output of login scripts. If `sudo` is set, the script authenticates with sudo first.
  */
-export function buildFramedCommand(
+export function wrapCommandWithOutputMarkers(
   line: string,
   stdin: string | undefined,
   nonce: string,

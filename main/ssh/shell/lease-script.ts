@@ -70,7 +70,7 @@ ek_lease() {
  * cannot exit. If so, it appends the process's PID, start time and name to the reply in the shell variable `$said`. It
  * reads only the process's `stat` and `status` files in /proc, which never block.
  */
-export const stuckProcessShellFunction = `ek_stuck() {
+export const findStuckProcessShellFunction = `ek_stuck() {
   case $said in other*) ;; *) return ;; esac
   set -- $(dd if="$one/lease" bs=1001 count=1)
   [ -n "$6" ] || return

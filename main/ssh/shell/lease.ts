@@ -1,9 +1,9 @@
 import type { LeaseRequest, LeaseState, CommandOutput } from "../access";
 import { quoteShellArgs } from "../quote";
 import { SshError } from "../ssh-error";
-import { durableScript } from "./durable-script";
+import { detachedCommandRunnerScript } from "./durable-script";
 import { wrapScriptInMarkers } from "./launch";
-import { stuckProcessShellFunction } from "./lease-script";
+import { findStuckProcessShellFunction } from "./lease-script";
 
 /**
  * Builds the script that acquires, renews or releases a host's lease. The script is a single `{ ... }` group, so the
@@ -12,7 +12,7 @@ import { stuckProcessShellFunction } from "./lease-script";
 export function buildLeaseScript({ act, id, livesMs, who }: LeaseRequest, nonce: string): string {
   const args = quoteShellArgs([act, id, String(Math.ceil(livesMs / 1000)), who]);
   return wrapScriptInMarkers(
-    `{\n${durableScript}\n${stuckProcessShellFunction}\nek_lease ${args} || ek_stuck\nprintf '%s\\n' "$said"\n}\n`,
+    `{\n${detachedCommandRunnerScript}\n${findStuckProcessShellFunction}\nek_lease ${args} || ek_stuck\nprintf '%s\\n' "$said"\n}\n`,
     nonce,
   );
 }

@@ -1,5 +1,5 @@
 import type { Clock } from "../../clock";
-import type { CommandEnding, CommandLimits, CommandOutput } from "../access";
+import type { CommandExitStatus, CommandLimits, CommandOutput } from "../access";
 import { CappedBuffer, FrameReader } from "./frame-reader";
 import { createPausableTimeout } from "../built-in/pausable-timeout";
 import { getSignalName } from "./signals";
@@ -35,7 +35,7 @@ export interface FramedScriptDeps {
  * Runs a script on a new shell channel and collects the output between its start and end markers. Never rejects. The
  * exit code is trusted only if the end marker arrives, because sshd can report 0 for an interrupted command.
  */
-export function runFramedScript(
+export function runScriptWithOutputMarkers(
   channel: ShellChannel,
   script: string,
   limits: CommandLimits,
@@ -49,7 +49,7 @@ export function runFramedScript(
     let settled = false;
     let isLost = false;
     let stopListening = (): void => undefined;
-    const settle = (ending: CommandEnding): void => {
+    const settle = (ending: CommandExitStatus): void => {
       if (settled) return;
       settled = true;
       timeout.stop();
@@ -105,7 +105,7 @@ export function runFramedScript(
  * Interprets a shell exit status. 128 plus a signal number means killed, and 126 or 127 means that the program could
  * not be started.
  */
-export function parseExitStatus(code: number): CommandEnding {
+export function parseExitStatus(code: number): CommandExitStatus {
   if (code === 126 || code === 127) return { kind: "start-failed", code };
   const signal = getSignalName(code - 128);
   return signal === null ? { kind: "exited", code } : { kind: "killed", signal };

@@ -3,10 +3,10 @@ import type { Clock } from "../../clock";
 import type { CommandLimits, CommandOutput } from "../access";
 import type { Backoff } from "../backoff";
 import { wrapScriptInMarkers } from "./launch";
-import { runFramedScript } from "./one-command";
-import { createLimiter } from "../../limiter";
+import { runScriptWithOutputMarkers } from "./one-command";
+import { createConcurrencyLimiter } from "../../limiter";
 import { buildKillScript, type ShellProcess } from "./shell-process";
-import { createShellWorker, RequestNotSentError, type ShellWorker } from "./shell-worker";
+import { createPersistentRemoteShell, RequestNotSentError, type PersistentRemoteShell } from "./shell-worker";
 import { SshError } from "../ssh-error";
 import type { SshConnection, ShellChannel } from "../transport";
 import { runWithDeadline } from "../deadline";
@@ -60,9 +60,9 @@ export function createSshSessionManager(
   },
   places?: number,
 ): SshSessionManager {
-  const limiter = createLimiter(places ?? maxSessions);
-  let worker: ShellWorker | null = null;
-  let startingWorker: Promise<ShellWorker> | null = null;
+  const limiter = createConcurrencyLimiter(places ?? maxSessions);
+  let worker: PersistentRemoteShell | null = null;
+  let startingWorker: Promise<PersistentRemoteShell> | null = null;
 
   /**
    * If sshd allows only one session per connection, closes the idle persistent shell so that a command can use that
@@ -125,13 +125,13 @@ export function createSshSessionManager(
    * Starts the persistent shell. It has its own timeout, because several callers with different deadlines may be
    * waiting for it.
    */
-  async function startWorker(): Promise<ShellWorker> {
+  async function startWorker(): Promise<PersistentRemoteShell> {
     const channel = await open(AbortSignal.timeout(workerStartTimeoutMs)).catch((error: unknown) => {
       throw error instanceof SshError
         ? error
         : new SshError("silent", deps.node, { stage: "ssh/stage.channel" }, error);
     });
-    const newWorker = createShellWorker(channel, {
+    const newWorker = createPersistentRemoteShell(channel, {
       ...deps,
       onIdle: () => {
         if (limiter.queuedCount > 0) closeIdleWorker();
@@ -147,7 +147,7 @@ export function createSshSessionManager(
     return newWorker;
   }
 
-  function getUsableWorker(): Promise<ShellWorker> {
+  function getUsableWorker(): Promise<PersistentRemoteShell> {
     if (worker?.isUsable === true) return Promise.resolve(worker);
     startingWorker ??= startWorker().finally(() => (startingWorker = null));
     return startingWorker;
@@ -178,7 +178,7 @@ export function createSshSessionManager(
         const { clock } = deps;
         const script = wrapScriptInMarkers(buildKillScript(shell), nonce);
         const scriptDeps = { clock, nonce, startedAtMs, onLost: connection.onLost };
-        const { ending } = await runFramedScript(channel, script, killScriptLimits, scriptDeps);
+        const { ending } = await runScriptWithOutputMarkers(channel, script, killScriptLimits, scriptDeps);
         // If the kill failed, leave the shell on the list for the next attempt and go on to the other shells.
         if (ending.kind !== "exited" || ending.code !== 0) {
           deps.endings.failed();

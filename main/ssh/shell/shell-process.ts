@@ -11,7 +11,7 @@ export interface ShellProcess {
  * shell process. It uses only shell builtins. It prints nothing if /proc is missing or belongs to another PID
  * namespace.
  */
-export function buildShellIdentityScript(mark: string): string {
+export function buildPrintShellPidScript(mark: string): string {
   const read =
     'read -r ek_boot </proc/sys/kernel/random/boot_id && read -r ek_self </proc/self/stat && [ "${ek_self%% *}" = $$ ]';
   return `{ ${read}; } 2>/dev/null && printf '\\n%s=%s %s\\n' ${mark} "$ek_boot" "$ek_self"\n`;
@@ -23,7 +23,7 @@ export function buildShellIdentityScript(mark: string): string {
  * 5f0c…=0f1c2d3e-… 4711 (sh) S 4710 4711 4711 0 -1 4194560 118 0 0 0 0 0 0 0 20 0 1 0 8812345 2510848 …
  * ```
  */
-export function parseShellIdentity(text: string, mark: string): ShellProcess | null {
+export function parseShellProcessInfo(text: string, mark: string): ShellProcess | null {
   const at = text.indexOf(`\n${mark}=`);
   const found =
     at < 0 ? null : /^([0-9a-f-]{36}) (\d+) \(.*\) \S (?:\S+ ){18}(\d+) .*\n/.exec(text.slice(at + mark.length + 2));

@@ -3,7 +3,7 @@ import type { CommandLimits, CommandOutput } from "../access";
 import { FrameReader } from "./frame-reader";
 import { buildShellFunctionCall, buildShellFunctionDefinition, buildShellSetupScript } from "./launch";
 import { createShellExitError } from "./shell-exit";
-import { parseShellIdentity, type ShellProcess } from "./shell-process";
+import { parseShellProcessInfo, type ShellProcess } from "./shell-process";
 import { SshError } from "../ssh-error";
 import type { ShellChannel } from "../transport";
 
@@ -23,7 +23,7 @@ export class RequestNotSentError extends Error {}
 const startupOutputTailLength = 1_000;
 
 /** A shell that stays open on a remote host and runs scripts one at a time, without starting a new process for each. */
-export interface ShellWorker {
+export interface PersistentRemoteShell {
   /**
    * Runs a script in the persistent shell. The deadline includes time spent in the queue. Rejects with SshError or
    * RequestNotSentError.
@@ -52,7 +52,7 @@ interface ShellRequest {
 const maxCachedScripts = 64;
 
 /** Creates a worker that runs scripts in a persistent remote shell. `channel` must be a newly opened shell channel. */
-export function createShellWorker(
+export function createPersistentRemoteShell(
   channel: ShellChannel,
   deps: {
     readonly node: string;
@@ -66,7 +66,7 @@ export function createShellWorker(
      */
     readonly onAbandoned: (shell: ShellProcess) => void;
   },
-): ShellWorker {
+): PersistentRemoteShell {
   const queue: ShellRequest[] = [];
   /** Maps each script to the name of the shell function that it was defined as. */
   const functionNames = new Map<string, string>();
@@ -102,7 +102,7 @@ export function createShellWorker(
 
   function recordStartupOutput(text: string): void {
     noise += text;
-    shell ??= parseShellIdentity(noise, mark);
+    shell ??= parseShellProcessInfo(noise, mark);
     // Remove the line in which the shell reported its boot ID and PID, because the remaining startup output may be
     // shown in an error message.
     if (shell !== null) noise = noise.replace(new RegExp(`\\n${mark}=.*\\n`), "");

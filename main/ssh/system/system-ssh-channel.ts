@@ -19,7 +19,7 @@ export class ChannelRefusedError extends Error {}
 class MasterExitedError extends Error {}
 
 /** Opens channels through the control socket of an ssh master process, without starting a local process for each. */
-export interface ProxiedChannels {
+export interface ControlSocketChannelOpener {
   /** Opens a session and starts `command` in it. Rejects with ChannelRefusedError if the server refuses. */
   session(command: string): Promise<ShellChannel>;
   /** Opens a forwarded TCP connection. Rejects with ChannelRefusedError if the server refuses. */
@@ -35,7 +35,10 @@ const windowBytes = 2 * 1024 * 1024;
 const packetBytes = 32 * 1024;
 
 /** Switches an ssh master's control socket to proxy mode. `ended` is called once, when the socket closes. */
-export async function openMuxProxy(socket: Socket, ended: (problem: string) => void): Promise<ProxiedChannels> {
+export async function openMuxProxy(
+  socket: Socket,
+  ended: (problem: string) => void,
+): Promise<ControlSocketChannelOpener> {
   const splitter = new PacketSplitter();
   const channels = new Map<number, ProxiedChannel>();
   let lastId = 0;

@@ -1,6 +1,6 @@
 import type { Prompter } from "../prompter";
 import type { ResolvedLogin } from "../config/resolved-login";
-import type { KnownPassword, SessionSecrets } from "../session-secrets";
+import type { UserEnteredPassword, SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
 import { countAcceptedPasswords } from "./system-ssh-error";
 
@@ -39,7 +39,7 @@ interface PasswordAttempt {
   readonly takenBefore: number;
   readonly done: () => void;
   /** The password that was passed to ssh, or null if none has been yet. */
-  tried: KnownPassword | null;
+  tried: UserEnteredPassword | null;
 }
 
 export function createLoginPasswordSource(

@@ -13,7 +13,7 @@ import { createPausableTimeout, type PausableTimeout } from "../built-in/pausabl
 import type { ResolvedLogin } from "../config/resolved-login";
 import { getErrorText, SshError } from "../ssh-error";
 import { installAskpass, type Askpass } from "./system-ssh-askpass";
-import { ChannelRefusedError, openMuxProxy, type ProxiedChannels } from "./system-ssh-channel";
+import { ChannelRefusedError, openMuxProxy, type ControlSocketChannelOpener } from "./system-ssh-channel";
 import {
   buildControlMasterConfig,
   buildLoginArgs,
@@ -307,7 +307,7 @@ async function connectProxy(
   controlPath: string,
   loss: ConnectionLossNotifier,
   resolved: ResolvedLogin,
-): Promise<ProxiedChannels> {
+): Promise<ControlSocketChannelOpener> {
   const socket = connectSocket(controlPath);
   return openMuxProxy(socket, (problem) => {
     // Delay reporting the lost connection. An exiting ssh master prints a more specific reason just after its socket
@@ -317,7 +317,7 @@ async function connectProxy(
 }
 
 function createConnection(
-  channels: ProxiedChannels,
+  channels: ControlSocketChannelOpener,
   login: ResolvedLogin,
   loss: ConnectionLossNotifier,
 ): SshConnection {
@@ -369,6 +369,6 @@ function createConnection(
   };
 }
 
-function openForwardedChannel(channels: ProxiedChannels, target: DialTarget): Promise<ShellChannel> {
+function openForwardedChannel(channels: ControlSocketChannelOpener, target: DialTarget): Promise<ShellChannel> {
   return target.kind === "tcp" ? channels.tcp(target.host, target.port) : channels.unixSocket(target.path);
 }

@@ -5,7 +5,7 @@ export interface SlotRingArc {
   /** An SVG path on a ring whose centre is 0,0. */
   readonly path: string;
 }
-export interface SlotOwnerArcs {
+export interface HashSlotArcsForNode {
   readonly owner: string;
   readonly slotCount: number;
   /** The index of the colour and hatching used for this node's arcs in the ring chart. */
@@ -13,7 +13,7 @@ export interface SlotOwnerArcs {
   readonly arcs: readonly SlotRingArc[];
 }
 export interface SlotRingGeometry {
-  readonly owners: readonly SlotOwnerArcs[];
+  readonly owners: readonly HashSlotArcsForNode[];
   readonly marks: readonly (SlotRingArc & { readonly state: SlotMap["marks"][number]["state"] })[];
 }
 

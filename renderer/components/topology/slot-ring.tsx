@@ -2,9 +2,9 @@ import { Alert, Anchor, Card, Group, Stack, Table, Text, Title } from "@mantine/
 import { useId, type ReactElement } from "react";
 import type { SlotMap } from "../../../contract/model/consistency";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
-import type { MemberView } from "../../../contract/model/health";
+import type { MemberHealthAndMetrics } from "../../../contract/model/health";
 import { useTranslator } from "../../i18n/translator";
-import { useOpenEvidence } from "../evidence-drawer";
+import { useOpenEvidenceDrawer } from "../evidence-drawer";
 import { MetricValueText } from "../metric-value-text";
 import { fillPatternCount, buildSlotRing } from "./slot-ring-model";
 
@@ -13,13 +13,13 @@ const markColours = { unowned: "red", contested: "red", migrating: "yellow", imp
 
 interface SlotRingProps {
   readonly map: SlotMap;
-  readonly members: readonly Pick<MemberView, "member" | "role">[];
+  readonly members: readonly Pick<MemberHealthAndMetrics, "member" | "role">[];
 }
 
 /** Shows slot ownership as a ring chart, with a table of the same data. */
 export function SlotRing({ map, members }: SlotRingProps): ReactElement {
   const { t, said, language } = useTranslator();
-  const show = useOpenEvidence();
+  const show = useOpenEvidenceDrawer();
   const id = useId();
   const ring = buildSlotRing(map);
   const [evidence] = map.evidence;
@@ -153,7 +153,7 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
   );
 }
 
-function Role({ role }: { readonly role: MemberView["role"] | undefined }): ReactElement {
+function Role({ role }: { readonly role: MemberHealthAndMetrics["role"] | undefined }): ReactElement {
   const { t } = useTranslator();
   return role === undefined ? <span className="dim">{t("ui/missing")}</span> : <MetricValueText figure={role} />;
 }

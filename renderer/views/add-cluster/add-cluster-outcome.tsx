@@ -5,7 +5,7 @@ import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { unwrapOrShowError, useStore } from "../../state/store";
 
-export function useKnownHosts(): readonly KnownHost[] {
+export function useHostSuggestions(): readonly KnownHost[] {
   const [hosts, setHosts] = useState<readonly KnownHost[]>([]);
   useEffect(() => void unwrapOrShowError(request("hosts:list", undefined)).then((list) => setHosts(list ?? [])), []);
   return hosts;

@@ -1,12 +1,18 @@
 import { Alert, Button, Group, Modal, NativeSelect, NumberInput, Stack, Text, TextInput } from "@mantine/core";
 import { useDeferredValue, useState, type SubmitEvent, type ReactElement } from "react";
-import type { AddressToHostMap, Discovery, Login, ServiceAccess, Transport } from "../../../contract/model/inventory";
+import type {
+  AddressToHostMap,
+  Discovery,
+  Login,
+  ServiceLoginCredentials,
+  SshClientType,
+} from "../../../contract/model/inventory";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { ServiceAccessFields } from "../../components/service-access-fields";
+import { ServiceCredentialFields } from "../../components/service-access-fields";
 import { SshClientSelect } from "../../components/transport-select";
 import { unwrapOrShowError, useStore } from "../../state/store";
-import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluster-outcome";
+import { DiscoveryOutcome, DiscoveryProgress, useHostSuggestions } from "./add-cluster-outcome";
 import { DiscoveredClusterList } from "./found-clusters";
 
 /**
@@ -39,12 +45,12 @@ export function AddClusterDialog({
 
 function AddClusterForm({ close }: { readonly close: () => void }): ReactElement {
   const { t, said } = useTranslator();
-  const hosts = useKnownHosts();
+  const hosts = useHostSuggestions();
   const [host, setHost] = useState("");
   const [user, setUser] = useState("");
   const [port, setPort] = useState<number | string>("");
-  const [transport, setTransport] = useState<Transport>("auto");
-  const [service, setService] = useState<ServiceAccess>({ user: "", certFile: "", keyFile: "" });
+  const [transport, setTransport] = useState<SshClientType>("auto");
+  const [service, setService] = useState<ServiceLoginCredentials>({ user: "", certFile: "", keyFile: "" });
   const [answered, setAnswered] = useState<AddressToHostMap>({});
   const [isRunning, setRunning] = useState(false);
   const [found, setFound] = useState<Discovery | null>(null);
@@ -97,7 +103,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
             <NumberInput label={t("ui/port")} value={port} onChange={setPort} min={1} max={65535} />
           </Group>
           <SshClientSelect value={transport} change={setTransport} isFirst={false} />
-          <ServiceAccessFields value={service} change={setService} />
+          <ServiceCredentialFields value={service} change={setService} />
           {found === null && <Text size="xs">{t("discover/ui.scope")}</Text>}
           <Button
             type="submit"

@@ -3,17 +3,17 @@ import { useEffect, useState, type SubmitEvent, type ReactElement } from "react"
 import type {
   AddressToHostMap,
   Login,
-  MemberChange,
+  RediscoveredMemberDiff,
   Rediscovery,
-  ServiceAccess,
+  ServiceLoginCredentials,
 } from "../../../contract/model/inventory";
 import type { Message } from "../../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { ServiceAccessFields } from "../../components/service-access-fields";
+import { ServiceCredentialFields } from "../../components/service-access-fields";
 import { unwrapOrShowError, useStore } from "../../state/store";
-import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluster-outcome";
+import { DiscoveryOutcome, DiscoveryProgress, useHostSuggestions } from "./add-cluster-outcome";
 
 type DiscoveryMode = "again" | "add-server";
 
@@ -36,7 +36,7 @@ interface ActionsProps {
 }
 
 /** The "Discover again" and "Add a server" buttons with an inline form, for use inside an open dialog. */
-export function DiscoveryActions({ clusterId, onSaved }: ActionsProps): ReactElement {
+export function RediscoverOrAddServerButtons({ clusterId, onSaved }: ActionsProps): ReactElement {
   const [chosen, setChosen] = useState<{ readonly mode: DiscoveryMode; readonly key: number } | null>(null);
   return (
     <>
@@ -105,14 +105,14 @@ interface FormProps {
 
 function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
   const { t, said } = useTranslator();
-  const hosts = useKnownHosts();
+  const hosts = useHostSuggestions();
   const [host, setHost] = useState("");
   const [user, setUser] = useState("");
-  const [service, setService] = useState<ServiceAccess>({ user: "", certFile: "", keyFile: "" });
+  const [service, setService] = useState<ServiceLoginCredentials>({ user: "", certFile: "", keyFile: "" });
   const [submitted, setSubmitted] = useState<{
     logins: Login[];
     addressHosts: AddressToHostMap;
-    service?: ServiceAccess;
+    service?: ServiceLoginCredentials;
   } | null>(mode === "again" ? { logins: [], addressHosts: {} } : null);
   const [found, setFound] = useState<Rediscovery | null>(null);
   const [refusal, setRefusal] = useState<Message | null>(null);
@@ -164,7 +164,7 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
               data-autofocus
             />
             <TextInput label={t("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
-            <ServiceAccessFields value={service} change={setService} />
+            <ServiceCredentialFields value={service} change={setService} />
             <Button
               type="submit"
               variant={found ? "default" : "filled"}
@@ -203,7 +203,7 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
   );
 }
 
-function ChangeRow({ change: { member, kind, settings } }: { readonly change: MemberChange }): ReactElement {
+function ChangeRow({ change: { member, kind, settings } }: { readonly change: RediscoveredMemberDiff }): ReactElement {
   const { t } = useTranslator();
   return (
     <div>

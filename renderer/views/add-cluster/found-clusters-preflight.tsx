@@ -10,7 +10,7 @@ const PreflightNotice = lazy(async () => ({ default: (await import("../cluster/p
  */
 const useAddedClusters = create<{ readonly clusterIds: readonly string[] }>(() => ({ clusterIds: [] }));
 
-export function startPreflightNotice(clusterId: string): void {
+export function queueNewClusterPreflightNotice(clusterId: string): void {
   useAddedClusters.setState(({ clusterIds }) => ({ clusterIds: [...clusterIds, clusterId] }));
 }
 

@@ -4,7 +4,7 @@ import type { DiscoveredCluster } from "../../../contract/model/inventory";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { unwrapOrShowError } from "../../state/store";
-import { startPreflightNotice } from "./found-clusters-preflight";
+import { queueNewClusterPreflightNotice } from "./found-clusters-preflight";
 
 interface FoundProps {
   readonly clusters: readonly DiscoveredCluster[];
@@ -28,7 +28,7 @@ export function DiscoveredClusterList({ clusters, close }: FoundProps): ReactEle
     for (const one of selected) {
       const added = await unwrapOrShowError(request("discovery:keep", one));
       if (added === null) return;
-      startPreflightNotice(added.clusterId);
+      queueNewClusterPreflightNotice(added.clusterId);
       setRemaining((now) => now.filter(({ cluster }) => cluster !== one.cluster));
     }
     close();

@@ -16,7 +16,7 @@ import {
   alertLevels,
   alertChannelKinds,
   channelNameSchema,
-  channelSecretRequirements,
+  requiredSecretsByChannelKind,
   type AlertChannel,
   type AlertChannelKind,
   type AlertChannelStatus,
@@ -47,7 +47,7 @@ export function AlertChannelForm({ channel, isNew, onClose }: ChannelFormProps):
   const [problem, setProblem] = useState<Message | null>(null);
   const change = (changed: Partial<AlertChannel>): void => setDraft({ ...draft, ...changed });
   const isEmail = draft.kind === "email";
-  const needs = channelSecretRequirements[draft.kind];
+  const needs = requiredSecretsByChannelKind[draft.kind];
   const isNameValid = channelNameSchema.safeParse(draft.name).success;
   const save = async (): Promise<void> => {
     // Before saving, clear the fields that the selected channel type does not use. They are hidden, but may still hold

@@ -11,7 +11,7 @@ import {
   YAxis,
   type BarShapeProps,
 } from "recharts";
-import type { BalanceLimits } from "../../../contract/logic/balance-limits";
+import type { ImbalanceThresholds } from "../../../contract/logic/balance-limits";
 import type { MetricUnit } from "../../../contract/model/metric";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { chooseAxisTicks, formatCompactValue } from "../../charts/axis-model";
@@ -23,7 +23,7 @@ interface BalanceChartProps {
   readonly label: string;
   readonly unit: MetricUnit;
   readonly bars: readonly BalanceBar[];
-  readonly limits: BalanceLimits | null;
+  readonly limits: ImbalanceThresholds | null;
 }
 
 const height = 270;

@@ -1,8 +1,8 @@
-import type { Balance, BalancePlan, DataMoveProgress } from "../../../contract/model/balance";
+import type { ClusterLoadDistribution, BalancePlan, RunningTransferProgress } from "../../../contract/model/balance";
 import {
-  computeBalanceLimits,
+  computeImbalanceThresholds,
   findImbalancedMembers,
-  predictRebalancedAmounts,
+  predictMemberLoadAfterRebalance,
   getNumericMetricValue,
 } from "../../../contract/logic/balance-limits";
 import type { ObservedMetric } from "../../../contract/model/metric";
@@ -27,10 +27,10 @@ export interface BalanceBar {
 export const maxBalanceBars = 60;
 
 /** Builds the bars of the balance chart: one per server that the metric applies to, sorted by rack. */
-export function buildBalanceBars(balance: Balance): readonly BalanceBar[] {
+export function buildBalanceBars(balance: ClusterLoadDistribution): readonly BalanceBar[] {
   const { above, below } = findImbalancedMembers(balance);
   const outside = new Set([...above, ...below]);
-  const predicted = predictRebalancedAmounts(balance);
+  const predicted = predictMemberLoadAfterRebalance(balance);
   const hasGroups = new Set(balance.shares.flatMap(({ group }) => group ?? [])).size > 1;
   return balance.shares
     .filter(({ amount }) => amount.state !== "none")
@@ -46,8 +46,11 @@ export function buildBalanceBars(balance: Balance): readonly BalanceBar[] {
 }
 
 /** Sorts the bars: servers without data first, then the others by their distance from the mean. */
-export function sortBarsByDeviation(balance: Balance, bars: readonly BalanceBar[]): readonly BalanceBar[] {
-  const mean = computeBalanceLimits(balance)?.mean ?? 0;
+export function sortBarsByDeviation(
+  balance: ClusterLoadDistribution,
+  bars: readonly BalanceBar[],
+): readonly BalanceBar[] {
+  const mean = computeImbalanceThresholds(balance)?.mean ?? 0;
   const distance = ({ value }: BalanceBar): number => (value === null ? Number.MAX_VALUE : Math.abs(value - mean));
   return bars.toSorted((one, other) => distance(other) - distance(one));
 }
@@ -56,7 +59,9 @@ export function sortBarsByDeviation(balance: Balance, bars: readonly BalanceBar[
  * Picks the balance metric that the Balance tab shows first. Prefers the most severely imbalanced metric, then one that
  * has a limit, then any that has values.
  */
-export function pickDefaultBalanceMetric(balances: readonly Balance[]): Balance | undefined {
+export function pickDefaultBalanceMetric(
+  balances: readonly ClusterLoadDistribution[],
+): ClusterLoadDistribution | undefined {
   const skewed = balances.filter(({ verdict }) => verdict === "skewed");
   return (
     skewed.sort((one, other) =>
@@ -101,7 +106,7 @@ export function estimateRebalanceDurationMs({ moves }: BalancePlan, bytesPerSeco
 }
 
 /** Returns the fraction of a data transfer that has completed, from 0 to 1, or null if its progress is unknown. */
-export function computeTransferProgress({ leftBytes, totalBytes, first }: DataMoveProgress): number | null {
+export function computeTransferProgress({ leftBytes, totalBytes, first }: RunningTransferProgress): number | null {
   const wholeBytes = totalBytes ?? first?.leftBytes ?? 0;
   return leftBytes === null || wholeBytes === 0 ? null : Math.max(0, 1 - leftBytes / wholeBytes);
 }
@@ -125,7 +130,7 @@ export function sumBytesToMove({ moves }: BalancePlan): number | null {
  * estimate and some are partial; for example, the Kafka leader metric omits follower replicas. The estimate with the
  * most bytes is returned.
  */
-export function findLargestRebalancePlan(plan: BalancePlan, balances: readonly Balance[]): BalancePlan {
+export function findLargestRebalancePlan(plan: BalancePlan, balances: readonly ClusterLoadDistribution[]): BalancePlan {
   return balances
     .flatMap((one) => (one.plan?.action === plan.action && one.plan.target === plan.target ? [one.plan] : []))
     .reduce(

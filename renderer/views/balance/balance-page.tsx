@@ -1,9 +1,9 @@
 import { lazy, Suspense, useMemo, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Balance, BalancePlan } from "../../../contract/model/balance";
-import { computeBalanceLimits } from "../../../contract/logic/balance-limits";
-import { getOptionValue, listOptionProblems } from "../../../contract/logic/recovery-options";
-import type { RecoveryOptionValues, RecoveryOffer } from "../../../contract/model/recovery";
+import type { ClusterLoadDistribution, BalancePlan } from "../../../contract/model/balance";
+import { computeImbalanceThresholds } from "../../../contract/logic/balance-limits";
+import { getOptionValue, listRecoveryOptionErrors } from "../../../contract/logic/recovery-options";
+import type { RecoveryOptionValues, RecoveryActionAvailability } from "../../../contract/model/recovery";
 import { buildSeriesId } from "../../../contract/model/metric-history";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { evaluateBalance, getBalanceHealthLevel } from "../../../contract/logic/verdicts";
@@ -13,7 +13,7 @@ import { useTranslator } from "../../i18n/translator";
 import { MetricValueText } from "../../components/metric-value-text";
 import { LevelIcon } from "../../components/level-icon";
 import { PlanRecoveryButton } from "../../components/plan-button";
-import { VerdictBanner } from "../../components/verdict-banner";
+import { ClusterStatusBanner } from "../../components/verdict-banner";
 import {
   estimateRebalanceDurationMs,
   findLargestRebalancePlan,
@@ -42,7 +42,7 @@ export function BalancePage({ assessment }: { readonly assessment: Assessment })
   const byDisk = balances.find(({ disks }) => disks !== undefined);
   return (
     <>
-      <VerdictBanner verdict={evaluateBalance(assessment)} assessment={assessment} />
+      <ClusterStatusBanner verdict={evaluateBalance(assessment)} assessment={assessment} />
       <DataTransferProgress assessment={assessment} />
       {shown !== undefined && <MeasurePanel balance={shown} assessment={assessment} choose={setMeasure} />}
       <div className="pair">
@@ -54,7 +54,7 @@ export function BalancePage({ assessment }: { readonly assessment: Assessment })
 }
 
 interface MeasurePanelProps {
-  readonly balance: Balance;
+  readonly balance: ClusterLoadDistribution;
   readonly assessment: Assessment;
   readonly choose: (measure: string) => void;
 }
@@ -62,7 +62,7 @@ interface MeasurePanelProps {
 function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): ReactElement {
   const { t } = useTranslator();
   const bars = useMemo(() => buildBalanceBars(balance), [balance]);
-  const limits = useMemo(() => computeBalanceLimits(balance), [balance]);
+  const limits = useMemo(() => computeImbalanceThresholds(balance), [balance]);
   const renderPlaceholder = (code: string): ReactElement => (
     <p className="chart-empty" style={{ height: 270 }}>
       {t(code)}
@@ -179,7 +179,7 @@ function RebalanceEstimate({
 
 interface DurationNoteProps {
   readonly plan: BalancePlan;
-  readonly offer: RecoveryOffer;
+  readonly offer: RecoveryActionAvailability;
   readonly target: string;
   readonly values: RecoveryOptionValues;
 }
@@ -192,7 +192,7 @@ function DurationNote({
   values,
 }: DurationNoteProps): ReactElement | null {
   const { t } = useTranslator();
-  if (listOptionProblems(options, values).length > 0) return null;
+  if (listRecoveryOptionErrors(options, values).length > 0) return null;
   if (options.some((one) => one.decides !== undefined && getOptionValue(one, values) !== one.default))
     return <p className="dim small">{t("ui/balance.other-threshold")}</p>;
   const throttle = options.find(({ name }) => name === "throttleMiBPerSecond");
@@ -209,7 +209,7 @@ function BalanceTable({
   balance,
   bars,
 }: {
-  readonly balance: Balance;
+  readonly balance: ClusterLoadDistribution;
   readonly bars: readonly BalanceBar[];
 }): ReactElement {
   const { t, language } = useTranslator();

@@ -1,12 +1,12 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Balance } from "../../../contract/model/balance";
+import type { ClusterLoadDistribution } from "../../../contract/model/balance";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { useTranslator } from "../../i18n/translator";
 import { PlanRecoveryButton } from "../../components/plan-button";
 
 interface DiskMapProps {
-  readonly balance: Balance;
+  readonly balance: ClusterLoadDistribution;
   readonly assessment: Assessment;
 }
 

@@ -2,14 +2,14 @@ import { Button, Progress } from "@mantine/core";
 import type { ReactElement } from "react";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { DataMoveProgress } from "../../../contract/model/balance";
+import type { RunningTransferProgress } from "../../../contract/model/balance";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { request } from "../../api";
-import { useIsStale } from "../../components/level-icon";
+import { useIsPollDataStale } from "../../components/level-icon";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
-import { useViewedTime } from "../../state/clock";
-import type { RecoveryChoice } from "../../state/route";
+import { useHistoricalViewTime } from "../../state/clock";
+import type { RecoveryActionAndTarget } from "../../state/route";
 import { navigate, acknowledgeRunAndOpenPlan, storeRun, unwrapOrShowError, useStore } from "../../state/store";
 import { computeTransferProgress, isRebalanceRun } from "./balance-model";
 
@@ -17,8 +17,8 @@ import { computeTransferProgress, isRebalanceRun } from "./balance-model";
 export function DataTransferProgress({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
   const { t } = useTranslator();
   const { clusterId, moves = [] } = assessment;
-  const isNow = useViewedTime().atMs === undefined;
-  const canAct = !useIsStale(assessment) && isNow;
+  const isNow = useHistoricalViewTime().atMs === undefined;
+  const canAct = !useIsPollDataStale(assessment) && isNow;
   const runs = Object.values(useStore((state) => state.runs))
     .filter((one) => one.clusterId === clusterId)
     .sort((one, other) => other.approvedAt - one.approvedAt);
@@ -48,8 +48,8 @@ const removeThrottleAction = "kafka/remove-throttle";
  * Returns the next action for resuming a paused rebalance, or null if none is available. Normally this is the original
  * rebalance action. If a leftover Kafka throttle blocks the rebalance, it is the action that removes the throttle.
  */
-function findResumeStep({ action, target }: RunRecord, { recoveries }: Assessment): RecoveryChoice | null {
-  const isOpen = (wanted: RecoveryChoice): boolean =>
+function findResumeStep({ action, target }: RunRecord, { recoveries }: Assessment): RecoveryActionAndTarget | null {
+  const isOpen = (wanted: RecoveryActionAndTarget): boolean =>
     recoveries.some(
       (offer) =>
         offer.action === wanted.action &&
@@ -114,8 +114,8 @@ function RebalanceRun({ run, newest, assessment, canAct }: RebalanceRunProps): R
 }
 
 interface MoveRowProps {
-  readonly move: DataMoveProgress;
-  readonly pause: RecoveryChoice | null;
+  readonly move: RunningTransferProgress;
+  readonly pause: RecoveryActionAndTarget | null;
   readonly clusterId: string;
   readonly newest: RunRecord | undefined;
 }
@@ -133,7 +133,7 @@ function MoveRow({ move, pause, clusterId, newest }: MoveRowProps): ReactElement
           t("ui/moves.left", { leftBytes }),
           leftMs === null ? t("ui/moves.no-rate") : t("ui/moves.time-left", { leftMs: Math.max(1_000, leftMs) }),
         ];
-  const planPause = (wanted: RecoveryChoice): void => {
+  const planPause = (wanted: RecoveryActionAndTarget): void => {
     if (newest !== undefined)
       void acknowledgeRunAndOpenPlan(newest, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));
     else navigate({ kind: "cluster", clusterId, page: "recovery", wanted });

@@ -8,7 +8,7 @@ import { markStaleStatusUnknown, clusterStatusCategories, unknownStatus } from "
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { AutoRecoveryTag } from "../../components/automatic-tag";
-import { useClock } from "../../state/clock";
+import { useTimeDerivedValue } from "../../state/clock";
 import { ClusterSettings } from "./settings/cluster-settings";
 import { ViewErrorBoundary } from "../../components/view-error-boundary";
 import { EnvironmentTag } from "../../components/environment-tag";
@@ -17,7 +17,7 @@ import { LevelIcon } from "../../components/level-icon";
 import { MuteNotice, MuteMenu } from "../../components/mute-menu";
 import { ReportMenu } from "../../components/report-menu";
 import { DataAge } from "../../components/time";
-import { tabByAspect, clusterTabs, type ClusterTab, type RecoveryChoice } from "../../state/route";
+import { tabByStatusCategory, clusterTabs, type ClusterTab, type RecoveryActionAndTarget } from "../../state/route";
 import { unwrapOrShowError, navigate, loadCluster, useStore } from "../../state/store";
 import { ClusterHealthTab } from "./overview";
 
@@ -39,7 +39,7 @@ const LazyHistoricalCluster = lazy(() =>
 interface ClusterViewProps {
   readonly clusterId: string;
   readonly page: ClusterTab;
-  readonly wanted: RecoveryChoice | null;
+  readonly wanted: RecoveryActionAndTarget | null;
   readonly metric: string | null;
   /** The past time that the user is viewing, or null for live data. */
   readonly atMs: number | null;
@@ -110,9 +110,9 @@ function TabStatusIcon({
   readonly clusterId: string;
   readonly page: ClusterTab;
 }): ReactElement | null {
-  const aspect = clusterStatusCategories.find((one) => tabByAspect[one] === page);
+  const aspect = clusterStatusCategories.find((one) => tabByStatusCategory[one] === page);
   const row = useStore(({ fleet }) => (aspect === undefined ? undefined : fleet?.get(clusterId)));
-  const level = useClock((now) =>
+  const level = useTimeDerivedValue((now) =>
     aspect === undefined || row === undefined
       ? "ok"
       : markStaleStatusUnknown(row.status ?? unknownStatus, row, now)[aspect],
@@ -220,7 +220,7 @@ function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactEl
 
 function LiveTab({ clusterId, ...shown }: ClusterViewProps): ReactElement | null {
   const assessment = useStore(({ assessments }) => assessments[clusterId]);
-  const isOld = useClock((now) => assessment !== undefined && isStale(assessment, now));
+  const isOld = useTimeDerivedValue((now) => assessment !== undefined && isStale(assessment, now));
   if (assessment === undefined) return null;
   return (
     <div className={isOld ? "stack grow old" : "stack grow"}>

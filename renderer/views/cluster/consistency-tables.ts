@@ -1,12 +1,14 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import type { DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
+import type { ConsistencyDetailsTable, CrossServerAgreementCheck } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 
 /**
  * Sorts the consistency checks: first those on which the servers disagree, then those with an unknown result, then
  * those that pass.
  */
-export function sortDisagreementsFirst(tables: readonly MemberValueComparison[]): readonly MemberValueComparison[] {
+export function sortDisagreementsFirst(
+  tables: readonly CrossServerAgreementCheck[],
+): readonly CrossServerAgreementCheck[] {
   const order = ["broken", "unknown", "holds"];
   return tables.toSorted((one, other) => order.indexOf(one.verdict) - order.indexOf(other.verdict));
 }
@@ -14,7 +16,7 @@ export function sortDisagreementsFirst(tables: readonly MemberValueComparison[])
 /** Returns the value that the most members report, or null if no member reported a value. */
 export function findMostCommonValue({
   witnesses,
-}: MemberValueComparison): (ObservedMetric & { state: "known" }) | null {
+}: CrossServerAgreementCheck): (ObservedMetric & { state: "known" }) | null {
   const counts = new Map<string, { figure: ObservedMetric & { state: "known" }; count: number }>();
   for (const { says } of witnesses) {
     if (says.state !== "known") continue;
@@ -28,9 +30,9 @@ export function findMostCommonValue({
  * Splits the consistency tables into those that have rows and those that are empty. The UI shows a line of text in
  * place of an empty table.
  */
-export function partitionEmptyTables(tables: Assessment["consistency"]["tables"]): {
-  readonly full: readonly DetailTableData[];
-  readonly empty: readonly DetailTableData[];
+export function separateEmptyTables(tables: Assessment["consistency"]["tables"]): {
+  readonly full: readonly ConsistencyDetailsTable[];
+  readonly empty: readonly ConsistencyDetailsTable[];
 } {
   return { full: tables.filter(({ rows }) => rows.length > 0), empty: tables.filter(({ rows }) => rows.length === 0) };
 }

@@ -3,7 +3,7 @@ import type { EventHistory } from "../../../contract/model/event-history";
 import type { Message } from "../../../contract/i18n/message";
 import type { LeaderChangeEvent } from "../../../contract/logic/timeline";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
-import { explainTakeover, maxLogDelayMs } from "../../../contract/logic/explain-takeover";
+import { explainTakeover, maxLogWriteDelayMs } from "../../../contract/logic/explain-takeover";
 import { request } from "../../api";
 import { useEventText } from "../../i18n/event-text";
 import { useTranslator } from "../../i18n/translator";
@@ -86,7 +86,7 @@ function useFailoverEvents(clusterId: string, fromMs: number, atMs: number): Fai
   useEffect(() => {
     let isCancelled = false;
     void request("logs:read", { clusterId, mostLines, atMs }).then(async (logs) => {
-      const past = await request("past:read", { clusterId, fromMs, untilMs: atMs + maxLogDelayMs });
+      const past = await request("past:read", { clusterId, fromMs, untilMs: atMs + maxLogWriteDelayMs });
       const unread = logs.ok ? logs.value.sources.flatMap(({ reason }) => reason ?? []) : [logs.sentence];
       if (isCancelled) return;
       setRead(

@@ -8,7 +8,7 @@ import {
 } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import {
-  listCausedFindingsInOrder,
+  listConsequentFindingsChronologically,
   listDownMembers,
   getFindingMessage,
   listRootCauseFindings,
@@ -17,11 +17,11 @@ import { maxEvidencePerFinding, type Finding } from "../../../contract/model/hea
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
-import { useViewedTime } from "../../state/clock";
-import { useOpenEvidence } from "../../components/evidence-drawer";
+import { useHistoricalViewTime } from "../../state/clock";
+import { useOpenEvidenceDrawer } from "../../components/evidence-drawer";
 import { LevelIcon } from "../../components/level-icon";
 import { Timestamp, useElapsedTimeText } from "../../components/time";
-import type { RecoveryChoice } from "../../state/route";
+import type { RecoveryActionAndTarget } from "../../state/route";
 import { navigate, useStore } from "../../state/store";
 import { UnmonitoredMemberActions } from "../add-cluster/discover-again";
 import { useFailoverTargetLagText } from "../recovery/last-lag";
@@ -63,7 +63,7 @@ interface FindingProps {
 
 function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const { said, has, t } = useTranslator();
-  const isNow = useViewedTime().atMs === undefined && !assessment.isOld;
+  const isNow = useHistoricalViewTime().atMs === undefined && !assessment.isOld;
   const shown = selectTopSuggestedActions(finding, assessment.findings, assessment.recoveries);
   // List the servers that are down, so that their names appear under the problem's headline. The headline itself often
   // names only the servers affected by the failure. The list is left empty if the problem concerns a single server.
@@ -79,7 +79,7 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
         </h2>
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
         {down.length > 0 && <p className="strong">{t("ui/servers-down", { members: formatNameList(down) })}</p>}
-        <ConsequenceChain links={listCausedFindingsInOrder(finding, assessment.findings)} />
+        <ConsequenceChain links={listConsequentFindingsChronologically(finding, assessment.findings)} />
         <FindingDetails finding={finding} isRemedyShown={isNow && best === undefined} />
         {isNow && <UnmonitoredMemberActions clusterId={assessment.clusterId} code={finding.code} />}
       </div>
@@ -140,7 +140,7 @@ function FindingDetails({
   readonly isRemedyShown: boolean;
 }): ReactElement {
   const { t, said, has } = useTranslator();
-  const show = useOpenEvidence();
+  const show = useOpenEvidenceDrawer();
   const getFindingText = (part: "meaning" | "remedy"): string => {
     const one = getFindingMessage(finding, has, part);
     return has(one.code) ? said(one) : "";
@@ -224,7 +224,7 @@ function RecoveryCost({
   act,
 }: {
   readonly clusterId: string;
-  readonly act: RecoveryChoice;
+  readonly act: RecoveryActionAndTarget;
 }): ReactElement | null {
   const assessment = useStore((state) => state.assessments[clusterId]);
   return assessment === undefined ? null : <RecoveryCostDetails assessment={assessment} act={act} />;
@@ -235,7 +235,7 @@ function RecoveryCostDetails({
   act,
 }: {
   readonly assessment: Assessment;
-  readonly act: RecoveryChoice;
+  readonly act: RecoveryActionAndTarget;
 }): ReactElement {
   const lag = useFailoverTargetLagText(assessment, act, assessment.takenAt);
   const lastTime = useLastRunDuration(assessment.clusterId, act.action);
@@ -273,7 +273,7 @@ function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
           <span className="dim small nowrap">{age}</span> <IconChevronDown size={12} className="dim" aria-hidden />
         </summary>
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
-        <ConsequenceChain links={listCausedFindingsInOrder(finding, findings)} />
+        <ConsequenceChain links={listConsequentFindingsChronologically(finding, findings)} />
         <FindingDetails finding={finding} isRemedyShown />
         <UnmonitoredMemberActions clusterId={assessment.clusterId} code={finding.code} />
       </details>

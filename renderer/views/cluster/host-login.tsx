@@ -1,6 +1,6 @@
 import { Anchor, Button, Checkbox, Group, Modal, NumberInput, Stack, Text, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
-import type { Login, LoginChange, Node } from "../../../contract/model/inventory";
+import type { Login, SshLoginUpdate, Node } from "../../../contract/model/inventory";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { unwrapOrShowError } from "../../state/store";
@@ -55,7 +55,7 @@ function LoginForm({
   save,
 }: {
   readonly kept: Login;
-  readonly save: (change: LoginChange, isForAll: boolean) => Promise<void>;
+  readonly save: (change: SshLoginUpdate, isForAll: boolean) => Promise<void>;
 }): ReactElement {
   const { t } = useTranslator();
   const [user, setUser] = useState(kept.user ?? "");
@@ -69,7 +69,7 @@ function LoginForm({
   };
   // Send only the login fields that the user changed. If the change is applied to all hosts, each host then keeps its
   // own values for the other fields.
-  const change: LoginChange = {
+  const change: SshLoginUpdate = {
     ...(entered.user !== (kept.user ?? null) && { user: entered.user }),
     ...(entered.port !== (kept.port ?? null) && { port: entered.port }),
     ...(entered.transport !== (kept.transport ?? "auto") && { transport }),

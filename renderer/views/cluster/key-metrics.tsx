@@ -4,7 +4,7 @@ import { listChartMetrics, type ChartMetric } from "../../../contract/logic/char
 import { formatCompactValue } from "../../charts/axis-model";
 import { useMetricLabel } from "../../charts/shared";
 import { useTranslator } from "../../i18n/translator";
-import { useViewedTime } from "../../state/clock";
+import { useHistoricalViewTime } from "../../state/clock";
 import { navigate } from "../../state/store";
 import { pickKeyMetrics, summarizeMetric } from "../metrics/key-metrics";
 
@@ -23,7 +23,7 @@ export function KeyMetricTiles({ assessment }: { readonly assessment: Assessment
 function MetricTile({ metric, clusterId }: { readonly metric: ChartMetric; readonly clusterId: string }): ReactElement {
   const { t, language } = useTranslator();
   const label = useMetricLabel()(metric);
-  const timeFields = useViewedTime();
+  const timeFields = useHistoricalViewTime();
   const { value, isTotal, subject, unreadCount } = summarizeMetric(metric);
   const note =
     value === null || metric.lines.length === 1

@@ -1,12 +1,12 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { buildTopology } from "../../../contract/logic/build-topology";
-import type { BalanceOrConsistencyVerdict } from "../../../contract/logic/verdicts";
+import type { BalanceOrConsistencySummary } from "../../../contract/logic/verdicts";
 import { useTranslator } from "../../i18n/translator";
 import { ViewedTimeContext } from "../../state/clock";
-import { useIsStale } from "../../components/level-icon";
+import { useIsPollDataStale } from "../../components/level-icon";
 import { TopologyDiagram } from "../../components/topology/topology";
-import { VerdictBanner } from "../../components/verdict-banner";
+import { ClusterStatusBanner } from "../../components/verdict-banner";
 import { useStableValue } from "../../state/use-stable-value";
 import { ClusterFindingList } from "./findings";
 import { KeyMetricTiles } from "./key-metrics";
@@ -52,7 +52,7 @@ export function ClusterHealthTab({ assessment, atMs }: OverviewProps): ReactElem
  * Builds the status banner for a cluster with no reported problems. The banner mentions any problems that are hidden
  * because a host is in maintenance.
  */
-function describeHealthy({ level, members, setAside }: Assessment): BalanceOrConsistencyVerdict {
+function describeHealthy({ level, members, setAside }: Assessment): BalanceOrConsistencySummary {
   const detail =
     setAside.length > 0
       ? { code: "ui/healthy.set-aside", facts: { count: setAside.length } }
@@ -63,7 +63,7 @@ function describeHealthy({ level, members, setAside }: Assessment): BalanceOrCon
 function HealthSummary({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { t } = useTranslator();
   const { clusterId, findings, recoveries, tolerances, ifGone } = assessment;
-  const isOld = useIsStale(assessment);
+  const isOld = useIsPollDataStale(assessment);
   const topology = useStableValue(buildTopology(isOld ? { ...assessment, recoveries: noRecoveries } : assessment));
   const members = useStableValue(assessment.members.map(({ member, role, level }) => ({ member, role, level })));
   const hasReplication = topology.groups.some(({ title, links }) => title === null && links.length > 0);
@@ -75,7 +75,7 @@ function HealthSummary({ assessment }: { readonly assessment: Assessment }): Rea
         isOld={isOld}
         recoveries={isOld ? noRecoveries : recoveries}
       />
-      {findings.length === 0 && <VerdictBanner verdict={describeHealthy(assessment)} assessment={assessment} />}
+      {findings.length === 0 && <ClusterStatusBanner verdict={describeHealthy(assessment)} assessment={assessment} />}
       <KeyMetricTiles assessment={assessment} />
       <div className="columns">
         <section className="card pad">

@@ -6,7 +6,7 @@ import {
   countPreflightResults,
   groupPreflightBlockers,
   listTargetsPassingPreflight,
-  type PreflightRecovery,
+  type RecoveryActionPreflightResult,
   type PreflightStatus,
 } from "../../../contract/model/preflight";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
@@ -155,7 +155,7 @@ function PreflightRunning(): ReactElement {
   );
 }
 
-function RecoveryRow({ recovery }: { readonly recovery: PreflightRecovery }): ReactElement {
+function RecoveryRow({ recovery }: { readonly recovery: RecoveryActionPreflightResult }): ReactElement {
   const { t, said } = useTranslator();
   const { action, status, checks, reasons } = recovery;
   const working = listTargetsPassingPreflight(recovery);

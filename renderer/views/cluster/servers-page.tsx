@@ -1,7 +1,7 @@
 import { Anchor } from "@mantine/core";
 import { memo, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { NodeView } from "../../../contract/model/health";
+import type { HostHealthAndMetrics } from "../../../contract/model/health";
 import { useTranslator } from "../../i18n/translator";
 import { ChangeSshLoginLink } from "./host-login";
 import { LevelIcon } from "../../components/level-icon";
@@ -42,7 +42,9 @@ export function ServersPage({ assessment }: { readonly assessment: Assessment })
  * A table row showing whether a host is reachable and which SSH client connects to it. For a disconnected host, it
  * shows the client used in the last attempt.
  */
-const HostRow = memo(function HostRow(props: Omit<NodeView, "figures"> & { readonly clusterId: string }): ReactElement {
+const HostRow = memo(function HostRow(
+  props: Omit<HostHealthAndMetrics, "figures"> & { readonly clusterId: string },
+): ReactElement {
   const { t, said } = useTranslator();
   const { node, level, reachability, transport, address, clusterId } = props;
   const how = transport === null ? "" : said(transport.how);

@@ -1,8 +1,8 @@
 import { IconCheck } from "@tabler/icons-react";
 import { memo, type ReactElement } from "react";
-import type { MemberValueComparison } from "../../../contract/model/consistency";
+import type { CrossServerAgreementCheck } from "../../../contract/model/consistency";
 import { useTranslator } from "../../i18n/translator";
-import { useOpenEvidence } from "../../components/evidence-drawer";
+import { useOpenEvidenceDrawer } from "../../components/evidence-drawer";
 import { MetricValueText } from "../../components/metric-value-text";
 import { sortDisagreementsFirst, findMostCommonValue } from "../cluster/consistency-tables";
 
@@ -17,10 +17,10 @@ const maxExceptions = 12;
  * A table that shows, for each consistency check, whether all servers report the same value. It shows no overall health
  * level, because matching values do not prove that the data is intact.
  */
-export const MemberAgreementTable = memo(function MemberAgreementTable({
+export const ValuesAcrossMembersTable = memo(function ValuesAcrossMembersTable({
   tables,
 }: {
-  readonly tables: readonly MemberValueComparison[];
+  readonly tables: readonly CrossServerAgreementCheck[];
 }): ReactElement {
   const { t } = useTranslator();
   const all = [...new Set(tables.flatMap(({ witnesses }) => witnesses.map(({ member }) => member)))];
@@ -61,7 +61,7 @@ function AgreementRow({
   table,
   members,
 }: {
-  readonly table: MemberValueComparison;
+  readonly table: CrossServerAgreementCheck;
   readonly members: readonly string[];
 }): ReactElement {
   const { t } = useTranslator();
@@ -103,10 +103,10 @@ function AgreementRow({
 function AgreementMark({
   witness,
 }: {
-  readonly witness: MemberValueComparison["witnesses"][number] | undefined;
+  readonly witness: CrossServerAgreementCheck["witnesses"][number] | undefined;
 }): ReactElement | null {
   const { t, said, known } = useTranslator();
-  const showEvidence = useOpenEvidence();
+  const showEvidence = useOpenEvidenceDrawer();
   if (witness === undefined) return null;
   const { member, says, agrees } = witness;
   const { evidence } = says;

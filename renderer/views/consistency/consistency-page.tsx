@@ -1,27 +1,27 @@
 import { memo, useMemo, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { DetailTableData } from "../../../contract/model/consistency";
+import type { ConsistencyDetailsTable } from "../../../contract/model/consistency";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
-import { isReplicaStateTable, evaluateConsistency } from "../../../contract/logic/verdicts";
+import { describesDataReplicaHealth, evaluateConsistency } from "../../../contract/logic/verdicts";
 import { MetricCard } from "../../charts/metric-card";
 import { useTranslator } from "../../i18n/translator";
 import { DataTable, type DataColumn } from "../../components/data-table";
 import { MetricValueText } from "../../components/metric-value-text";
 import { SlotRing } from "../../components/topology/slot-ring";
-import { VerdictBanner } from "../../components/verdict-banner";
+import { ClusterStatusBanner } from "../../components/verdict-banner";
 import { useStableValue } from "../../state/use-stable-value";
-import { partitionEmptyTables } from "../cluster/consistency-tables";
+import { separateEmptyTables } from "../cluster/consistency-tables";
 import { pickLagMetric } from "../metrics/key-metrics";
-import { MemberAgreementTable } from "./agreement";
+import { ValuesAcrossMembersTable } from "./agreement";
 import { PartitionMapPanel } from "./partitions";
-import { DataStateCounts } from "./state-counts";
+import { PartitionOrBlockCountsPanel } from "./state-counts";
 import { TopicTable } from "./topics";
 
 /** The Consistency tab: the state of the data, the agreement between servers, and the engine's detail tables. */
 export function ConsistencyPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { t } = useTranslator();
   const { witnesses, tables, maps, states = [], partitions } = assessment.consistency;
-  const { full, empty } = partitionEmptyTables(tables);
+  const { full, empty } = separateEmptyTables(tables);
   // Pick out the tables about data integrity (lost files, replicas and repairs), which are shown before the other
   // tables.
   const integrityTables = full.filter(({ name }) => /\.(?:lostFiles|replicas|repairs)$/.test(name));
@@ -29,19 +29,19 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
     .filter(
       (table) => !integrityTables.includes(table) && !(partitions !== undefined && table.name.endsWith(".partitions")),
     )
-    .toSorted((one, other) => Number(isReplicaStateTable(other)) - Number(isReplicaStateTable(one)));
+    .toSorted((one, other) => Number(describesDataReplicaHealth(other)) - Number(describesDataReplicaHealth(one)));
   const lag = pickLagMetric(listChartMetrics(assessment));
   const members = useStableValue(assessment.members.map(({ member, role }) => ({ member, role })));
   return (
     <>
-      <VerdictBanner verdict={evaluateConsistency(assessment)} assessment={assessment} />
+      <ClusterStatusBanner verdict={evaluateConsistency(assessment)} assessment={assessment} />
       {states.map((one) =>
         one.of === "partitions" && partitions !== undefined ? (
           <PartitionMapPanel key={one.of} states={one} map={partitions} />
         ) : (
           <section key={one.of} className="card pad stack tight">
             <h2>{t(`report/data.${one.of}`)}</h2>
-            <DataStateCounts states={one} />
+            <PartitionOrBlockCountsPanel states={one} />
           </section>
         ),
       )}
@@ -52,7 +52,7 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
         <DetailTable key={table.name} table={table} />
       ))}
       {lag !== undefined && <MetricCard assessment={assessment} metric={lag} span="hour" />}
-      {witnesses.length > 0 && <MemberAgreementTable tables={witnesses} />}
+      {witnesses.length > 0 && <ValuesAcrossMembersTable tables={witnesses} />}
       {partitions !== undefined && partitions.topics.length > 0 && <TopicTable topics={partitions.topics} />}
       {others.map((table) => (
         <DetailTable key={table.name} table={table} />
@@ -73,9 +73,9 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
   );
 }
 
-type DetailRow = DetailTableData["rows"][number];
+type DetailRow = ConsistencyDetailsTable["rows"][number];
 
-const DetailTable = memo(function DetailTable({ table }: { readonly table: DetailTableData }): ReactElement {
+const DetailTable = memo(function DetailTable({ table }: { readonly table: ConsistencyDetailsTable }): ReactElement {
   const { t, known } = useTranslator();
   const columns = useMemo(
     (): readonly DataColumn<DetailRow>[] => [

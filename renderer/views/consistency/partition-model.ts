@@ -1,7 +1,7 @@
-import { partitionStates, type PartitionMap } from "../../../contract/model/consistency";
+import { kafkaPartitionHealthStates, type KafkaPartitionHealthMap } from "../../../contract/model/consistency";
 import { matchesSearch } from "../fleet/fleet-model";
 
-const inSyncDigit = String(partitionStates.indexOf("in-sync"));
+const inSyncDigit = String(kafkaPartitionHealthStates.indexOf("in-sync"));
 
 /** One line of the partition map. A topic with many partitions spans several lines. */
 export interface PartitionMapLine {
@@ -17,13 +17,16 @@ export interface PartitionMapLine {
  * partitions, and the least healthy topics come first.
  */
 export function buildPartitionMapLines(
-  { topics }: PartitionMap,
+  { topics }: KafkaPartitionHealthMap,
   text: string,
   perLine: number,
 ): readonly PartitionMapLine[] {
   return topics
     .filter(({ topic }) => text === "" || matchesSearch(text, [topic]))
-    .map((one) => ({ ...one, worst: partitionStates.findIndex((_state, at) => one.states.includes(String(at))) }))
+    .map((one) => ({
+      ...one,
+      worst: kafkaPartitionHealthStates.findIndex((_state, at) => one.states.includes(String(at))),
+    }))
     .sort(
       (one, other) =>
         one.worst - other.worst ||
@@ -43,15 +46,18 @@ export function buildPartitionMapLines(
     });
 }
 
-export function readPartitionState(states: string, index: number): (typeof partitionStates)[number] | undefined {
-  return partitionStates[Number(states[index] ?? NaN)];
+export function readPartitionState(
+  states: string,
+  index: number,
+): (typeof kafkaPartitionHealthStates)[number] | undefined {
+  return kafkaPartitionHealthStates[Number(states[index] ?? NaN)];
 }
 
 /** Returns the first partition in the worst state, which is selected by default. */
 export function findWorstPartition(
   lines: readonly PartitionMapLine[],
 ): { readonly topic: string; readonly index: number } | null {
-  for (const state of partitionStates.keys()) {
+  for (const state of kafkaPartitionHealthStates.keys()) {
     const line = lines.find(({ states }) => states.includes(String(state)));
     if (line !== undefined) return { topic: line.topic, index: line.firstIndex + line.states.indexOf(String(state)) };
   }

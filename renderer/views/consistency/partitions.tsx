@@ -1,9 +1,9 @@
 import { useElementSize } from "@mantine/hooks";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { memo, useMemo, useRef, useState, type KeyboardEvent, type ReactElement } from "react";
-import type { PartitionOrBlockStateCounts, PartitionMap } from "../../../contract/model/consistency";
+import type { DataCountsByReplicationState, KafkaPartitionHealthMap } from "../../../contract/model/consistency";
 import { useTranslator } from "../../i18n/translator";
-import { useOpenEvidence } from "../../components/evidence-drawer";
+import { useOpenEvidenceDrawer } from "../../components/evidence-drawer";
 import { LevelIcon } from "../../components/level-icon";
 import { SearchField } from "../../components/search-field";
 import {
@@ -12,7 +12,7 @@ import {
   readPartitionState,
   type PartitionMapLine,
 } from "./partition-model";
-import { DataStateCounts } from "./state-counts";
+import { PartitionOrBlockCountsPanel } from "./state-counts";
 
 interface SelectedPartition {
   readonly topic: string;
@@ -27,8 +27,8 @@ const labelsWidth = 236;
 const stateSymbols = { offline: "×", "below-min-isr": "!", "under-replicated": "–", "in-sync": "" } as const;
 
 interface PartitionsProps {
-  readonly states: PartitionOrBlockStateCounts;
-  readonly map: PartitionMap;
+  readonly states: DataCountsByReplicationState;
+  readonly map: KafkaPartitionHealthMap;
 }
 
 /**
@@ -74,7 +74,7 @@ export const PartitionMapPanel = memo(function PartitionMapPanel({ states, map }
           </h2>
           <SearchField label={t("ui/partitions.filter")} text={text} setText={setText} />
         </div>
-        <DataStateCounts states={states} />
+        <PartitionOrBlockCountsPanel states={states} />
         <div
           ref={scroller}
           className="partition-map"
@@ -152,7 +152,7 @@ function PartitionDetails({
   states,
 }: PartitionsProps & { readonly selected: SelectedPartition }): ReactElement {
   const { t } = useTranslator();
-  const showEvidence = useOpenEvidence();
+  const showEvidence = useOpenEvidenceDrawer();
   const { topic, index } = selected;
   const state = readPartitionState(map.topics.find((one) => one.topic === topic)?.states ?? "", index);
   const level = states.counts.find((one) => one.state === state)?.level ?? "unknown";

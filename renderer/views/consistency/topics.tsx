@@ -1,18 +1,18 @@
 import { memo, useMemo, type ReactElement } from "react";
-import { partitionStates, type PartitionMap } from "../../../contract/model/consistency";
+import { kafkaPartitionHealthStates, type KafkaPartitionHealthMap } from "../../../contract/model/consistency";
 import { useTranslator } from "../../i18n/translator";
 import { DataTable, type DataColumn } from "../../components/data-table";
 
-type Topic = PartitionMap["topics"][number];
+type Topic = KafkaPartitionHealthMap["topics"][number];
 
 /** A table of topics with their partition counts by state. */
-export const TopicTable = memo(function TopicTable({ topics }: Pick<PartitionMap, "topics">): ReactElement {
+export const TopicTable = memo(function TopicTable({ topics }: Pick<KafkaPartitionHealthMap, "topics">): ReactElement {
   const { t } = useTranslator();
   const columns = useMemo(
     (): readonly DataColumn<Topic>[] => [
       { label: t("ui/name"), value: ({ topic }) => topic },
       { label: t("report/data.partitions"), value: ({ states }) => states.length },
-      ...partitionStates.map((state, at): DataColumn<Topic> => ({
+      ...kafkaPartitionHealthStates.map((state, at): DataColumn<Topic> => ({
         label: t(`report/state.${state}`),
         value: ({ states }) => states.split(String(at)).length - 1,
       })),

@@ -5,9 +5,9 @@ import { environments, type Environment } from "../../../contract/model/inventor
 import { markStaleStatusUnknown, unknownStatus } from "../../../contract/model/status";
 import { useTranslator } from "../../i18n/translator";
 import { AutoRecoveryTag } from "../../components/automatic-tag";
-import { useClock, useViewedTime } from "../../state/clock";
+import { useTimeDerivedValue, useHistoricalViewTime } from "../../state/clock";
 import { DailyHealthStrip } from "../../components/day-strip";
-import { LevelIcon, useIsStale, useCurrentHealthLevel } from "../../components/level-icon";
+import { LevelIcon, useIsPollDataStale, useCurrentHealthLevel } from "../../components/level-icon";
 import { MuteIcon } from "../../components/mute-menu";
 import { Timestamp, useElapsedTimeText } from "../../components/time";
 import { useFilterShortcut } from "../../search/shortcuts";
@@ -28,7 +28,7 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
   const { t, said, has } = useTranslator();
   const [environment, setEnvironment] = useState<Environment | null>(null);
   const [text, setText] = useState("");
-  const isNow = useViewedTime().atMs === undefined;
+  const isNow = useHistoricalViewTime().atMs === undefined;
   const filter = useRef<HTMLInputElement>(null);
   useFilterShortcut(filter);
   const all = [...parts.critical, ...parts.needLook, ...parts.unread, ...parts.well];
@@ -123,9 +123,9 @@ const FleetRow = memo(function FleetRow({
 }): ReactElement {
   const { t } = useTranslator();
   const level = useCurrentHealthLevel(cluster);
-  const timeFields = useViewedTime();
+  const timeFields = useHistoricalViewTime();
   const { clusterId, nodes } = cluster;
-  const isOld = useIsStale(cluster);
+  const isOld = useIsPollDataStale(cluster);
   const { tolerates, reachableNodeCount } = isOld ? { tolerates: null, reachableNodeCount: null } : cluster;
   const areAllReachable = reachableNodeCount === nodes.length;
   return (
@@ -177,7 +177,9 @@ function AspectCell(props: {
 }): ReactElement {
   const { cluster, aspect } = props;
   const { t } = useTranslator();
-  const level = useClock((now) => markStaleStatusUnknown(cluster.status ?? unknownStatus, cluster, now)[aspect]);
+  const level = useTimeDerivedValue(
+    (now) => markStaleStatusUnknown(cluster.status ?? unknownStatus, cluster, now)[aspect],
+  );
   const text = t(`ui/${aspect}`) + t("ui/colon") + t(`ui/level.${level}`);
   return (
     <span role="cell" className="aspect" aria-label={text}>
@@ -244,7 +246,7 @@ function NoCandidateNote({ members }: { readonly members: readonly string[] }): 
 
 function LastPollTime({ atMs }: { readonly atMs: number }): ReactElement | null {
   const { t } = useTranslator();
-  return useClock((now) => now - atMs > 60_000) ? (
+  return useTimeDerivedValue((now) => now - atMs > 60_000) ? (
     <span className="dim small">
       {t("ui/last-read")} <Timestamp atMs={atMs} />
     </span>

@@ -3,13 +3,13 @@ import { IconFileImport, IconPlus } from "@tabler/icons-react";
 import { lazy, Suspense, useMemo, useRef, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { HealthLevel } from "../../../contract/model/health";
-import { getLevelWithStaleness } from "../../../contract/logic/level";
+import { downgradeStaleHealthLevel } from "../../../contract/logic/level";
 import { useTranslator } from "../../i18n/translator";
-import { useClock } from "../../state/clock";
+import { useTimeDerivedValue } from "../../state/clock";
 import { ReportMenu } from "../../components/report-menu";
 import { RootCauseAlert } from "../../components/root-cause";
 import { useStore } from "../../state/store";
-import { usePlatforms, useRootCauses } from "../../state/use-platforms";
+import { useRelatedClusterGroups, useRootCauses } from "../../state/use-platforms";
 import { GettingStartedPanel } from "./first-steps";
 import { groupFleetByStatus } from "./fleet-model";
 import { FleetList } from "./fleet-list";
@@ -30,11 +30,13 @@ export function FleetView(): ReactElement {
   const { t } = useTranslator();
   const known = useStore((state) => state.fleet);
   const fleet = useMemo(() => known && [...known.values()], [known]);
-  const levels = useClock((now) => (fleet ?? []).map((one) => getLevelWithStaleness(one, now)).join(" "));
+  const levels = useTimeDerivedValue((now) =>
+    (fleet ?? []).map((one) => downgradeStaleHealthLevel(one, now)).join(" "),
+  );
   const [dialog, setDialog] = useState<"add" | "import" | null>(null);
   const importButton = useRef<HTMLButtonElement>(null);
   const statusGroups = groupFleetByStatus(fleet ?? [], levels.split(" ") as HealthLevel[]);
-  const causes = useRootCauses(usePlatforms());
+  const causes = useRootCauses(useRelatedClusterGroups());
   const isRoot = ({ clusterId }: ClusterSummary): boolean =>
     causes.some((one) => one.kind === "cluster" && one.clusterId === clusterId);
   const cards = statusGroups.critical

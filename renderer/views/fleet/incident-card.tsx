@@ -5,8 +5,8 @@ import { getFindingMessage } from "../../../contract/logic/findings";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { AutoRecoveryTag } from "../../components/automatic-tag";
-import { useViewedTime } from "../../state/clock";
-import { LevelIcon, useIsStale } from "../../components/level-icon";
+import { useHistoricalViewTime } from "../../state/clock";
+import { LevelIcon, useIsPollDataStale } from "../../components/level-icon";
 import { MuteNotice } from "../../components/mute-menu";
 import { Timestamp, DataAge, useElapsedTimeText } from "../../components/time";
 import { EnvironmentTag } from "../../components/environment-tag";
@@ -20,9 +20,9 @@ export const IncidentCard = memo(function IncidentCard({
 }): ReactElement {
   const { t, said, has } = useTranslator();
   const actionLabels = useActionLabels();
-  const timeFields = useViewedTime();
+  const timeFields = useHistoricalViewTime();
   const { clusterId, worstFinding, consequences } = cluster;
-  const isOld = useIsStale(cluster);
+  const isOld = useIsPollDataStale(cluster);
   const act = isOld ? null : cluster.act;
   return (
     <section className="incident" data-level="critical" aria-label={cluster.name}>

@@ -8,7 +8,7 @@ import { useAllDailyHealth, useLoadDailyHealth } from "../../state/daily-health"
 import { useLastVisit } from "../../state/last-visit";
 import { navigate, showClusterAtTime } from "../../state/store";
 import { listProblemsSince } from "./problem-spans";
-import { useExactDailyHealth } from "./use-exact-daily-health";
+import { useDailyHealthFromEvents } from "./use-exact-daily-health";
 
 const maxProblems = 8;
 
@@ -19,7 +19,7 @@ export function ProblemsSinceLastVisit({ fleet }: { readonly fleet: readonly Clu
   const lastVisitMs = useLastVisit(({ atMs }) => atMs);
   useLoadDailyHealth(fleet.map(({ clusterId }) => clusterId));
   const rounded = lastVisitMs === null ? [] : listProblemsSince(fleet, days, lastVisitMs).slice(0, maxProblems);
-  const exact = useExactDailyHealth(
+  const exact = useDailyHealthFromEvents(
     rounded.map(({ cluster }) => cluster.clusterId),
     days,
   );

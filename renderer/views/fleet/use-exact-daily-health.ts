@@ -7,7 +7,7 @@ import type { DailyHealth } from "../../state/daily-health";
  * `days` argument has the same data, but from the metric history, where times are rounded to minutes. A cluster is
  * omitted until its events have loaded.
  */
-export function useExactDailyHealth(
+export function useDailyHealthFromEvents(
   clusterIds: readonly string[],
   days: Readonly<Record<string, DailyHealth>>,
 ): Readonly<Record<string, DailyHealth>> {

@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { getLevelWithStaleness } from "../../../contract/logic/level";
+import { downgradeStaleHealthLevel } from "../../../contract/logic/level";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { ViewedTimeContext } from "../../state/clock";
@@ -32,7 +32,7 @@ export function HistoricalFleetView({ atMs }: { readonly atMs: number }): ReactE
       fleet &&
       groupFleetByStatus(
         fleet,
-        fleet.map((one) => getLevelWithStaleness(one, atMs)),
+        fleet.map((one) => downgradeStaleHealthLevel(one, atMs)),
       ),
     [fleet, atMs],
   );

@@ -2,8 +2,8 @@ import { Button, TextInput } from "@mantine/core";
 import { IconHistory } from "@tabler/icons-react";
 import type { ReactElement } from "react";
 import { useTranslator } from "../../i18n/translator";
-import { useClock } from "../../state/clock";
-import { formatLocalTime, formatInputTime } from "../../charts/time-model";
+import { useTimeDerivedValue } from "../../state/clock";
+import { formatLocalTime, formatDatetimeLocalValue } from "../../charts/time-model";
 import type { Route } from "../../state/route";
 import { navigate, navigateWithoutHistory } from "../../state/store";
 
@@ -19,8 +19,8 @@ interface HistoryTimeBarProps {
  */
 export function HistoryTimeBar({ atMs, look }: HistoryTimeBarProps): ReactElement {
   const { t, language } = useTranslator();
-  const time = useClock((now) => formatLocalTime(atMs, now, language, false));
-  const latest = useClock(formatInputTime);
+  const time = useTimeDerivedValue((now) => formatLocalTime(atMs, now, language, false));
+  const latest = useTimeDerivedValue(formatDatetimeLocalValue);
   const currentRoute = look(atMs);
   const now: Route =
     currentRoute.kind === "cluster"
@@ -42,7 +42,7 @@ export function HistoryTimeBar({ atMs, look }: HistoryTimeBarProps): ReactElemen
           type="datetime-local"
           size="xs"
           aria-label={t("ui/as-of.choose")}
-          value={formatInputTime(atMs)}
+          value={formatDatetimeLocalValue(atMs)}
           max={latest}
           onChange={(event) => {
             const chosen = new Date(event.currentTarget.value).getTime();

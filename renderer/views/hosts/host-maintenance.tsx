@@ -6,7 +6,7 @@ import { listMemberRoleChanges, type MemberRoleChange, type Maintenance } from "
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
-import { useClock } from "../../state/clock";
+import { useTimeDerivedValue } from "../../state/clock";
 import { Timestamp } from "../../components/time";
 import { unwrapOrShowError, navigate, useStore } from "../../state/store";
 
@@ -101,7 +101,7 @@ function ActiveMaintenance({
   readonly assessments: readonly Assessment[];
 }): ReactElement {
   const { t } = useTranslator();
-  const isOver = useClock((now) => known.untilMs <= now);
+  const isOver = useTimeDerivedValue((now) => known.untilMs <= now);
   const changed = listMemberRoleChanges(known, assessments);
   return (
     <>

@@ -1,6 +1,10 @@
 import { Alert, Button } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import { assessHostStop, getHostStopVerdict, type HostShutdownImpact } from "../../../contract/logic/host-stop";
+import {
+  assessHostShutdownImpact,
+  getHostShutdownSafety,
+  type HostShutdownImpact,
+} from "../../../contract/logic/host-stop";
 import { getMostSevereLevel } from "../../../contract/logic/level";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
@@ -76,7 +80,7 @@ function HostStopImpact({ node, buttonOf }: HostStopImpactProps): ReactElement {
   // Wait for all assessments, because a partial result could wrongly report that stopping the host is safe.
   if (clusterIdsKey !== "" && known.includes(undefined)) return <p className="dim">{t("ui/loading")}</p>;
   const assessed = known.filter((one) => one !== undefined);
-  const stops = assessHostStop(assessed, node, now);
+  const stops = assessHostShutdownImpact(assessed, node, now);
   const first = stops.flatMap((stop) => stop.first.map((act) => ({ act, stop })));
   const level = stops.length === 0 ? "unknown" : getMostSevereLevel(stops);
   return (
@@ -86,7 +90,7 @@ function HostStopImpact({ node, buttonOf }: HostStopImpactProps): ReactElement {
         <p aria-live="polite" className="row" style={{ marginTop: 4 }}>
           <LevelIcon level={level} />
           <span className="strong">
-            {t(stops.length === 0 ? "ui/stop-host.nothing" : `assess/may-stop.${getHostStopVerdict(stops)}`)}
+            {t(stops.length === 0 ? "ui/stop-host.nothing" : `assess/may-stop.${getHostShutdownSafety(stops)}`)}
           </span>
         </p>
       </div>

@@ -5,7 +5,7 @@ import type { MetricUnit } from "../../../contract/model/metric";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { compareSeverity, isStale } from "../../../contract/logic/level";
 import { useTranslator } from "../../i18n/translator";
-import { useClock } from "../../state/clock";
+import { useTimeDerivedValue } from "../../state/clock";
 import { DataTable, type DataColumn } from "../../components/data-table";
 import { LevelIcon } from "../../components/level-icon";
 import { Timestamp } from "../../components/time";
@@ -45,7 +45,9 @@ export function HostTable({
   readonly clusters: readonly ClusterSummary[];
   readonly title: string;
 }): ReactElement {
-  const staleIds = useClock((now) => fleet.flatMap((one) => (isStale(one, now) ? [one.clusterId] : [])).join("\n"));
+  const staleIds = useTimeDerivedValue((now) =>
+    fleet.flatMap((one) => (isStale(one, now) ? [one.clusterId] : [])).join("\n"),
+  );
   const rows = useMemo(
     () =>
       buildHostRows(fleet, new Set(staleIds.split("\n"))).toSorted(
@@ -60,7 +62,9 @@ export function HostTable({
 function useColumns(): readonly DataColumn<HostRow>[] {
   const { t, has, language } = useTranslator();
   const maintenance = useStore((state) => state.maintenance);
-  const activeNodes = useClock((now) => maintenance.flatMap((one) => (one.untilMs > now ? [one.node] : [])).join("\n"));
+  const activeNodes = useTimeDerivedValue((now) =>
+    maintenance.flatMap((one) => (one.untilMs > now ? [one.node] : [])).join("\n"),
+  );
   return useMemo(() => {
     const active = new Map(
       maintenance.filter(({ node }) => activeNodes.split("\n").includes(node)).map((one) => [one.node, one]),

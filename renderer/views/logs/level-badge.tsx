@@ -4,7 +4,7 @@ import type { ReactElement } from "react";
 import type { HealthLevel } from "../../../contract/model/health";
 import { useTranslator } from "../../i18n/translator";
 
-export const levelColours: Readonly<Record<HealthLevel, string>> = {
+export const healthLevelColours: Readonly<Record<HealthLevel, string>> = {
   ok: "teal",
   watch: "yellow",
   degraded: "orange",
@@ -31,7 +31,7 @@ export function HealthLevelBadge({
   const Icon = icons[level];
   return (
     <Badge
-      color={levelColours[level]}
+      color={healthLevelColours[level]}
       variant={level === "critical" ? "filled" : "light"}
       size={size}
       miw="max-content"

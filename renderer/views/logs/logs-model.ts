@@ -44,7 +44,7 @@ export function appendLogs(known: Logs, update: Logs): Logs {
 }
 
 /** Lists the members whose loaded logs do not reach back to `atMs`. */
-export function listMembersMissingEarlierLogs(atMs: number, { sources, lines }: Logs): readonly string[] {
+export function listMembersWithoutLogsBefore(atMs: number, { sources, lines }: Logs): readonly string[] {
   const others = new Set(lines.filter(({ at }) => at !== null && at <= atMs).map(({ member }) => member));
   for (const member of listMembersWithoutLogTimestamps(lines)) others.add(member);
   return sources.map(({ member }) => member).filter((member) => !others.has(member));

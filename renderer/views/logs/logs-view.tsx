@@ -8,7 +8,7 @@ import type { LogLine, Logs } from "../../../contract/model/logs";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { useFilterShortcut } from "../../search/shortcuts";
 import { useTranslator } from "../../i18n/translator";
-import { useClock } from "../../state/clock";
+import { useTimeDerivedValue } from "../../state/clock";
 import { HealthLevelBadge } from "./level-badge";
 import { formatLocalTime, formatPreciseTime } from "../../charts/time-model";
 import {
@@ -16,7 +16,7 @@ import {
   filterLogLines,
   countNewLines,
   listMembersWithoutLiveLogs,
-  listMembersMissingEarlierLogs,
+  listMembersWithoutLogsBefore,
   findLogLineIndexAtTime,
   listMembersWithoutLogTimestamps,
   type LogFilter,
@@ -108,8 +108,8 @@ interface LogCoverageNotesProps {
 /** Names the servers whose logs are incomplete, so that missing lines are not mistaken for inactivity. */
 function LogCoverageNotes({ logs, atMs, isLive }: LogCoverageNotesProps): ReactElement {
   const { t, language } = useTranslator();
-  const time = useClock((now) => formatLocalTime(atMs ?? now, now, language, true));
-  const late = atMs === null ? [] : listMembersMissingEarlierLogs(atMs, logs);
+  const time = useTimeDerivedValue((now) => formatLocalTime(atMs ?? now, now, language, true));
+  const late = atMs === null ? [] : listMembersWithoutLogsBefore(atMs, logs);
   const untimed = listMembersWithoutLogTimestamps(logs.lines);
   const unfollowed = isLive ? listMembersWithoutLiveLogs(logs) : [];
   return (
@@ -138,7 +138,7 @@ function LogLineList({ lines: all, atMs }: LogLineListProps): ReactElement {
   const newLineCount = countNewLines(frozenLines?.[0], all);
   const targetIndex = atMs === null ? null : findLogLineIndexAtTime(lines, atMs);
   const oldest = lines.findLast(({ at }) => at !== null)?.at ?? null;
-  const isOfToday = useClock(
+  const isOfToday = useTimeDerivedValue(
     (now) => oldest === null || formatPreciseTime(oldest, now).length <= "00:00:00.000".length,
   );
   const memberWidth = Math.min(22, Math.max(...lines.map(({ member }) => member.length)) + 2);
@@ -197,7 +197,7 @@ function LogLineList({ lines: all, atMs }: LogLineListProps): ReactElement {
 function LogLineRow({ line }: { readonly line: LogLine }): ReactElement {
   const { t, has, language } = useTranslator();
   const at = toValidDate(line.at ?? Number.NaN)?.getTime();
-  const time = useClock((now) => (at === undefined ? "" : formatPreciseTime(at, now)));
+  const time = useTimeDerivedValue((now) => (at === undefined ? "" : formatPreciseTime(at, now)));
   const { explanation } = line;
   return (
     <>

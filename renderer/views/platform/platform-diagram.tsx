@@ -1,6 +1,6 @@
 import { useId, type ReactElement } from "react";
 import { getFindingMessage } from "../../../contract/logic/findings";
-import type { ClusterHosts, RelatedClusterGroup } from "../../../contract/logic/platform";
+import type { ClusterHostsAndDependencies, RelatedClusterGroup } from "../../../contract/logic/platform";
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import { LevelIcon, useCurrentHealthLevel } from "../../components/level-icon";
 import { useTranslator } from "../../i18n/translator";
@@ -11,7 +11,11 @@ const box = { width: 250, height: 76 };
 const step = { x: 340, y: 96 };
 
 /** Draws the clusters of a platform, with an arrow from each to the clusters that it relies on. */
-export function PlatformDiagram({ platform }: { readonly platform: RelatedClusterGroup<ClusterHosts> }): ReactElement {
+export function PlatformDiagram({
+  platform,
+}: {
+  readonly platform: RelatedClusterGroup<ClusterHostsAndDependencies>;
+}): ReactElement {
   const { t } = useTranslator();
   const fleet = useStore((state) => state.fleet);
   const arrowId = useId();

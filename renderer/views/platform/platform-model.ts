@@ -1,4 +1,4 @@
-import type { ClusterHosts, RelatedClusterGroup } from "../../../contract/logic/platform";
+import type { ClusterHostsAndDependencies, RelatedClusterGroup } from "../../../contract/logic/platform";
 
 export interface ClusterGridPosition {
   readonly clusterId: string;
@@ -17,7 +17,7 @@ export interface ClusterGridPosition {
 export function layOutDependencyDiagram({
   clusters,
   dependencies,
-}: RelatedClusterGroup<ClusterHosts>): readonly ClusterGridPosition[] {
+}: RelatedClusterGroup<ClusterHostsAndDependencies>): readonly ClusterGridPosition[] {
   // Returns the length of a cluster's longest dependency chain. The recursion ends because dependencies between engines
   // have no cycles.
   const getDepth = (clusterId: string): number =>

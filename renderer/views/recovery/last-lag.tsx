@@ -5,7 +5,7 @@ import { buildSeriesId } from "../../../contract/model/metric-history";
 import { isLeaderChangeAction } from "../../../contract/logic/build-topology";
 import { useTranslator } from "../../i18n/translator";
 import { formatLocalTime } from "../../charts/time-model";
-import type { RecoveryChoice } from "../../state/route";
+import type { RecoveryActionAndTarget } from "../../state/route";
 import { useMetricHistory } from "../../state/use-metric-history";
 import { selectLagMetrics, findLastKnownLag, getCurrentLag, type ReplicationLag } from "./lag-model";
 
@@ -17,7 +17,7 @@ const lookbackMs = 86_400_000;
  */
 export function useFailoverTargetLagText(
   assessment: Assessment,
-  { action, target: member }: RecoveryChoice,
+  { action, target: member }: RecoveryActionAndTarget,
   untilMs: number,
 ): string | null {
   const { t, language } = useTranslator();

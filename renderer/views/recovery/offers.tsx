@@ -2,8 +2,12 @@ import { useMemo, useState, type ReactElement } from "react";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import { listRootCauseFindings } from "../../../contract/logic/findings";
-import type { RecoveryOptionValues, RecoveryOffer, RecoveryRiskLevel } from "../../../contract/model/recovery";
-import type { RecoveryChoice } from "../../state/route";
+import type {
+  RecoveryOptionValues,
+  RecoveryActionAvailability,
+  RecoveryRiskLevel,
+} from "../../../contract/model/recovery";
+import type { RecoveryActionAndTarget } from "../../state/route";
 import { useTranslator } from "../../i18n/translator";
 import { RecoveryOptionFields } from "../../components/option-fields";
 import { RecoveryTargetPicker } from "../../components/target-picker";
@@ -14,7 +18,7 @@ const maxBlockers = 8;
 interface OffersProps {
   readonly assessment: Assessment;
   readonly isBlocked: boolean;
-  readonly draw: (wanted: RecoveryChoice) => void;
+  readonly draw: (wanted: RecoveryActionAndTarget) => void;
 }
 
 /**
@@ -61,7 +65,7 @@ export function RecoveryActionList({ assessment, isBlocked, draw }: OffersProps)
   );
 }
 
-function isOfferAvailable({ objections, targets }: RecoveryOffer): boolean {
+function isOfferAvailable({ objections, targets }: RecoveryActionAvailability): boolean {
   return objections.length === 0 && targets.some((target) => target.objections.length === 0);
 }
 
@@ -81,7 +85,7 @@ function suggestTargets(
 }
 
 interface OfferProps extends Pick<OffersProps, "isBlocked" | "draw"> {
-  readonly offer: RecoveryOffer;
+  readonly offer: RecoveryActionAvailability;
   readonly suggested: string | undefined;
 }
 
@@ -107,7 +111,7 @@ function RecoveryOfferRow({ offer, suggested, isBlocked, draw }: OfferProps): Re
   );
 }
 
-function Blockers({ targets }: Pick<RecoveryOffer, "targets">): ReactElement {
+function Blockers({ targets }: Pick<RecoveryActionAvailability, "targets">): ReactElement {
   const { t, said } = useTranslator();
   return (
     <>
@@ -158,7 +162,7 @@ function UnblockingOptions({ offer, isBlocked, draw }: Omit<OfferProps, "suggest
 }
 
 interface BlockedOffersProps extends Pick<OffersProps, "isBlocked" | "draw"> {
-  readonly offers: readonly RecoveryOffer[];
+  readonly offers: readonly RecoveryActionAvailability[];
 }
 
 function BlockedOffers({ offers, isBlocked, draw }: BlockedOffersProps): ReactElement {

@@ -1,6 +1,6 @@
 import type { EventHistory } from "../../../contract/model/event-history";
 import {
-  findPlannedOutageRun,
+  findPlannedOperationCausingOutage,
   listIncidents,
   wasRecoveryRunningAt,
   type Incident,
@@ -30,5 +30,7 @@ export function findOutageForRun(
   const outage =
     findOutageAt(past, run.approvedAt) ??
     listIncidents(past, [run]).find(({ fromMs }) => wasRecoveryRunningAt(run, fromMs));
-  return outage === undefined ? null : { ...outage, isPlanned: findPlannedOutageRun(past, outage) !== undefined };
+  return outage === undefined
+    ? null
+    : { ...outage, isPlanned: findPlannedOperationCausingOutage(past, outage) !== undefined };
 }

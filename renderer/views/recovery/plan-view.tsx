@@ -10,14 +10,14 @@ import {
 import { useState, type ReactElement } from "react";
 import { findNewPlanBlockers } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
-import { getOptionValue, listOptionProblems } from "../../../contract/logic/recovery-options";
+import { getOptionValue, listRecoveryOptionErrors } from "../../../contract/logic/recovery-options";
 import type { RecoveryOptionValues, Plan } from "../../../contract/model/recovery";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { RecoveryOptionFields } from "../../components/option-fields";
-import { useClock } from "../../state/clock";
+import { useTimeDerivedValue } from "../../state/clock";
 import { useElapsedTimeText } from "../../components/time";
 import { unwrapOrShowError, storeRun } from "../../state/store";
 import { ApproveButton, TypedConfirmation } from "./confirm";
@@ -44,7 +44,7 @@ interface PlanViewProps {
 export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewProps): ReactElement {
   const { t, said } = useTranslator();
   const { title } = useActionLabels();
-  const isExpired = useClock((now) => now >= plan.expiresAt);
+  const isExpired = useTimeDerivedValue((now) => now >= plan.expiresAt);
   const newBlockers = findNewPlanBlockers(plan, assessment);
   const [typed, setTyped] = useState(plan.command ?? "");
   const [values, setValues] = useState<RecoveryOptionValues>(plan.options ?? {});
@@ -68,7 +68,7 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
               <RecoveryOptionFields options={options} values={values} change={setValues} />
               <Button
                 variant="default"
-                disabled={!hasNewValues || listOptionProblems(options, values).length > 0}
+                disabled={!hasNewValues || listRecoveryOptionErrors(options, values).length > 0}
                 onClick={() => draw({ options: values })}
               >
                 {t("ui/plan-options.apply")}

@@ -20,11 +20,11 @@ import { buildEventTimeline } from "../../../contract/logic/timeline";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useEventText } from "../../i18n/event-text";
 import { useTranslator } from "../../i18n/translator";
-import { useClock } from "../../state/clock";
+import { useTimeDerivedValue } from "../../state/clock";
 import { LevelIcon } from "../../components/level-icon";
 import { formatLocalTime } from "../../charts/time-model";
 import { useEventHistory } from "../../state/use-event-history";
-import type { RecoveryChoice } from "../../state/route";
+import type { RecoveryActionAndTarget } from "../../state/route";
 import { acknowledgeRunAndOpenPlan, saveReport } from "../../state/store";
 import { useFailoverTargetLagText } from "./last-lag";
 import { findOutageForRun } from "./outage-model";
@@ -134,7 +134,7 @@ function useRunTimeline(
   const { title } = useActionLabels();
   // For a run from the last 30 minutes, load one hour of events instead of a day, because the shorter history is
   // refreshed more often.
-  const isRecent = useClock((now) => now - run.approvedAt < hourMs / 2);
+  const isRecent = useTimeDerivedValue((now) => now - run.approvedAt < hourMs / 2);
   const past = useEventHistory(clusterId, isRecent ? hourMs : dayMs);
   const outage = past === null ? null : findOutageForRun(past, run);
   const cause = useOutageCause(past, outage);
@@ -242,7 +242,7 @@ function NextSteps({
   // List the remaining problems only if the cluster has been polled since the recovery's last step. An earlier poll
   // would still show the problem that the recovery fixed.
   const left = isReadSince ? listRootCauseFindings(findings) : [];
-  const planNext = (wanted: RecoveryChoice): Promise<void> =>
+  const planNext = (wanted: RecoveryActionAndTarget): Promise<void> =>
     acknowledgeRunAndOpenPlan(run, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));
   return (
     <section className="card pad">

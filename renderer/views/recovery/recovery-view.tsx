@@ -11,14 +11,14 @@ import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { useNow } from "../../state/clock";
 import { Timestamp } from "../../components/time";
-import type { RecoveryChoice } from "../../state/route";
+import type { RecoveryActionAndTarget } from "../../state/route";
 import { unwrapOrShowError, navigateWithoutHistory, useStore } from "../../state/store";
 import { PreflightCard } from "../cluster/preflight";
 import { AutoRecoveryCard } from "./auto-recovery-card";
 import { RecoveryActionList } from "./offers";
 import { PlanView } from "./plan-view";
 import { RecoveryDrillCard } from "./practise";
-import { AcknowledgePreviousRun, type PlanRollbackOrContinue } from "./run-controls";
+import { AcknowledgePreviousRun, type RollbackOrResumeHandler } from "./run-controls";
 import { RunView } from "./run-view";
 
 interface RecoveryViewProps {
@@ -27,7 +27,7 @@ interface RecoveryViewProps {
    * The recovery action to plan as soon as the tab opens, if the user came from a button on another page. Null
    * otherwise.
    */
-  readonly wanted: RecoveryChoice | null;
+  readonly wanted: RecoveryActionAndTarget | null;
 }
 
 /** The Recoveries tab: available actions, the plan under review, the current run and earlier runs. */
@@ -54,7 +54,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
     if (answer?.state === "planned") setPlan(answer.plan);
     if (answer?.state === "refused") setRefusal(answer.objections);
   }
-  const planAfter: PlanRollbackOrContinue = ({ runId }, what) => draw(request(`recovery:plan-${what}`, { runId }));
+  const planAfter: RollbackOrResumeHandler = ({ runId }, what) => draw(request(`recovery:plan-${what}`, { runId }));
   useRequestedPlan(clusterId, wanted, draw);
 
   if (plan !== null)
@@ -117,7 +117,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
  */
 function useRequestedPlan(
   clusterId: string,
-  wanted: RecoveryChoice | null,
+  wanted: RecoveryActionAndTarget | null,
   draw: (reply: Promise<RequestReply<"recovery:plan">>) => Promise<void>,
 ): void {
   useEffect(() => {
@@ -133,7 +133,7 @@ function useRequestedPlan(
 function PastRun(props: {
   readonly run: RunRecord;
   readonly assessment: Assessment;
-  readonly planAfter: PlanRollbackOrContinue;
+  readonly planAfter: RollbackOrResumeHandler;
 }): ReactElement {
   const { t } = useTranslator();
   const { title } = useActionLabels();

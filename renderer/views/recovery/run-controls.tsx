@@ -14,11 +14,11 @@ const finishedRunStates: readonly RunRecord["state"][] = ["done", "failed", "sto
  * A callback that creates a plan either to roll back a recovery run (`undo`) or to continue it on the remaining servers
  * (`rest`).
  */
-export type PlanRollbackOrContinue = (run: RunRecord, what: "undo" | "rest") => Promise<void>;
+export type RollbackOrResumeHandler = (run: RunRecord, what: "undo" | "rest") => Promise<void>;
 
 interface RunControlsProps {
   readonly run: RunRecord;
-  readonly planAfter: PlanRollbackOrContinue;
+  readonly planAfter: RollbackOrResumeHandler;
 }
 
 /** The controls available for a run in its current state: stop, resolve, continue, roll back and acknowledge. */

@@ -12,7 +12,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { RunStep } from "../../../contract/model/recovery";
 import { useTranslator } from "../../i18n/translator";
-import { useClock } from "../../state/clock";
+import { useTimeDerivedValue } from "../../state/clock";
 import { CommandBlock } from "../../components/command-block";
 import { Timestamp } from "../../components/time";
 import { CommandHostAndAccount } from "./plan-steps";
@@ -93,7 +93,7 @@ function RunStepLine({
 function StepDuration({ step: { startedAt, endedAt, state } }: { readonly step: RunStep }): ReactElement {
   const { language } = useTranslator();
   const isUnderWay = state === "checking" || state === "sent";
-  const text = useClock((now) => {
+  const text = useTimeDerivedValue((now) => {
     const untilMs = endedAt ?? (isUnderWay ? now : null);
     return startedAt === null || untilMs === null
       ? ""
@@ -115,7 +115,7 @@ function NoResponseNotice({
   const { t } = useTranslator();
   const { node } = step.step;
   const isUnreachable = nodes.some((one) => one.node === node && one.reachability.state !== "reachable");
-  const isLate = useClock((now) => step.state === "sent" && now - (step.startedAt ?? now) > slowResponseMs);
+  const isLate = useTimeDerivedValue((now) => step.state === "sent" && now - (step.startedAt ?? now) > slowResponseMs);
   if (step.state !== "sent") return null;
   // If the host still counts as reachable but the step is slow, show a "no result yet" notice. Detecting a lost
   // connection takes twenty seconds or more.

@@ -9,14 +9,14 @@ import { useTranslator } from "../../i18n/translator";
 import { CommandBlock } from "../../components/command-block";
 import { Timestamp } from "../../components/time";
 import { CompletedRunSummary } from "./receipt";
-import { RunControls, activeRunStates, type PlanRollbackOrContinue } from "./run-controls";
+import { RunControls, activeRunStates, type RollbackOrResumeHandler } from "./run-controls";
 import { RunSteps } from "./run-steps";
 import { RecoveryStages } from "./stages";
 
 interface RunViewProps {
   readonly run: RunRecord;
   readonly assessment: Assessment;
-  readonly planAfter: PlanRollbackOrContinue;
+  readonly planAfter: RollbackOrResumeHandler;
 }
 
 /** Shows a recovery run: its steps and their progress, or a summary once it has completed or been rolled back. */

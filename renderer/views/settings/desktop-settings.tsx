@@ -1,6 +1,6 @@
 import { Switch } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import type { DesktopState } from "../../../contract/model/desktop";
+import type { TrayAndAutostartStatus } from "../../../contract/model/desktop";
 import type { Preferences } from "../../../contract/model/preferences";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
@@ -14,7 +14,7 @@ interface DesktopSettingsProps {
 /** The "Keep monitoring in the background" and "Start at login" switches on the Settings page. */
 export function DesktopSettings({ preferences, change }: DesktopSettingsProps): ReactElement {
   const { t } = useTranslator();
-  const [desktop, setDesktop] = useState<DesktopState | null>(null);
+  const [desktop, setDesktop] = useState<TrayAndAutostartStatus | null>(null);
   useEffect(() => void unwrapOrShowError(request("desktop:read", undefined)).then(setDesktop), []);
   const setStartAtLogin = async (isOn: boolean): Promise<void> => {
     const changed = await unwrapOrShowError(request("desktop:start-at-login", { isOn }));

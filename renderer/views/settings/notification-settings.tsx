@@ -4,7 +4,7 @@ import type { Preferences } from "../../../contract/model/preferences";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { playAlertSound } from "../../state/alarm-sound";
-import { useNotificationResult } from "../../state/notification-result";
+import { useLastDesktopNotificationResult } from "../../state/notification-result";
 import { unwrapOrShowError } from "../../state/store";
 
 interface NotificationSettingsProps {
@@ -64,7 +64,7 @@ export function NotificationSettings({ preferences, change }: NotificationSettin
 
 function NotificationTest(): ReactElement {
   const { t } = useTranslator();
-  const { result } = useNotificationResult();
+  const { result } = useLastDesktopNotificationResult();
   return (
     <>
       <Group>

@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { HttpCall, HttpLogin } from "../../../main/probe/probe";
 import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
 import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
-import type { NodeAccess } from "../../../main/ssh/access";
+import type { HostSshClient } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { trustAllCertificates, createFakePasswords } from "../../support/wire-helpers";
 
@@ -52,7 +52,7 @@ describe("HTTP calls and four-letter commands to misbehaving services", () => {
           reject(new SshError("dial-refused", "n1", { target: "", problem: error.message, deadlineMs })),
         );
       }),
-  } as unknown as NodeAccess;
+  } as unknown as HostSshClient;
 
   async function listen(server: Server): Promise<number> {
     uncaught = [];

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { readJmxBeans } from "../../../main/probe/wire/jmx";
-import type { NodeAccess } from "../../../main/ssh/access";
+import type { HostSshClient } from "../../../main/ssh/access";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
 
@@ -14,7 +14,7 @@ describe.skipIf(isSshdMissing || !hasJava)("JMX of a real JVM, behind a real ssh
   const started: ChildProcess[] = [];
   let directory: string;
   let ssh: SshFixture;
-  let node: NodeAccess;
+  let node: HostSshClient;
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-jmx-"));

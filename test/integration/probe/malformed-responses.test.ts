@@ -5,7 +5,7 @@ import type { SshForwardedCall, Probe } from "../../../main/probe/probe";
 import { createProbeRunner } from "../../../main/probe/run-probes";
 import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
 import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
-import type { NodeAccess } from "../../../main/ssh/access";
+import type { HostSshClient } from "../../../main/ssh/access";
 import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
 import { trustAllCertificates, createFakePasswords } from "../../support/wire-helpers";
 
@@ -141,7 +141,7 @@ const malformedCases: readonly (readonly [
 describe.skipIf(isSshdMissing)("services that send malformed responses, behind a real sshd", () => {
   const servers: Server[] = [];
   let ssh: SshFixture;
-  let node: NodeAccess;
+  let node: HostSshClient;
   let wire: ServiceClient;
 
   beforeAll(async () => {

@@ -12,9 +12,9 @@ import { parseRedisInfo } from "../../../main/probe/parse/redis-info";
 import type { RedisCall } from "../../../main/probe/probe";
 import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
 import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
-import type { SshAccess, NodeAccess } from "../../../main/ssh/access";
+import type { SshConnectionPool, HostSshClient } from "../../../main/ssh/access";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createSshAccess } from "../../../main/ssh/pool";
+import { createSshConnectionPool } from "../../../main/ssh/pool";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
@@ -25,8 +25,8 @@ const missing = process.env.CI === "true" ? null : getRedisServerPath() === null
 describe.skipIf(missing === true)("calls to a real redis-server behind a real sshd", () => {
   let directory: string;
   let sshd: SshdProcess;
-  let access: SshAccess;
-  let node: NodeAccess;
+  let access: SshConnectionPool;
+  let node: HostSshClient;
   let open: RedisProcess;
   let locked: RedisProcess;
   let wire: ServiceClient;
@@ -50,7 +50,7 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
       "rightpw",
     ]);
     locked.cli("-a", "rightpw", "ACL", "SETUSER", "reader", "on", ">readerpw", "+info", "+ping", "~*");
-    access = createSshAccess({
+    access = createSshConnectionPool({
       clock: systemClock,
       random: Math.random,
       newNonce: () => "0123456789abcdef0123456789abcdef",

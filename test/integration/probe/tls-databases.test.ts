@@ -12,7 +12,7 @@ import { postgresql } from "../../../main/engine/postgresql";
 import type { SshForwardedCall } from "../../../main/probe/probe";
 import { describeProbeError } from "../../../main/probe/run-probes";
 import type { ServiceClient } from "../../../main/probe/wire/wire";
-import type { NodeAccess } from "../../../main/ssh/access";
+import type { HostSshClient } from "../../../main/ssh/access";
 import { createCertificateAuthority, type CertificateFiles } from "../../../tools/lab/certificates";
 import { findPostgresBinaries } from "../../../tools/lab/embedded/binaries";
 import { findFreePort } from "../../../tools/lab/free-port";
@@ -28,7 +28,7 @@ const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
 describe.skipIf(isSshdMissing)("databases that require TLS, behind a real sshd", () => {
   let ssh: SshFixture;
-  let node: NodeAccess;
+  let node: HostSshClient;
   let issue: ReturnType<typeof createCertificateAuthority>;
   let files: CertificateFiles;
   let wire: ServiceClient;

@@ -12,10 +12,10 @@ import type { DiscoveryContext } from "../../../main/engine/api/discovery";
 import { redisClusterEngine } from "../../../main/engine/redis-cluster";
 import type { RedisCall, TlsOptions } from "../../../main/probe/probe";
 import { parseCertificate } from "../../../main/probe/certificates";
-import { gatherReadings } from "../../../main/monitor/gather";
+import { pollClusterMembers } from "../../../main/monitor/gather";
 import { createProbeRunner, describeProbeError } from "../../../main/probe/run-probes";
 import type { ServiceClient } from "../../../main/probe/wire/wire";
-import type { SshAccess, NodeAccess } from "../../../main/ssh/access";
+import type { SshConnectionPool, HostSshClient } from "../../../main/ssh/access";
 import { createCertificateAuthority, type CertificateFiles } from "../../../tools/lab/certificates";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
@@ -27,7 +27,7 @@ const lacksRedis = getRedisServerPath() === null && process.env.CI !== "true";
 
 describe.skipIf(isSshdMissing || lacksRedis)("servers that require TLS, behind a real sshd", () => {
   let ssh: SshFixture;
-  let node: NodeAccess;
+  let node: HostSshClient;
   let issue: (name: string, days?: number) => CertificateFiles;
   let files: CertificateFiles;
   let servers: RedisProcess[];
@@ -216,10 +216,10 @@ describe.skipIf(isSshdMissing || lacksRedis)("servers that require TLS, behind a
       redisClusterEngine.open(async (engine) => {
         const clock = { ...systemClock, nowMs: () => Date.now() + days * dayMs };
         const parts = {
-          access: { node: () => node } as unknown as SshAccess,
+          access: { node: () => node } as unknown as SshConnectionPool,
           take: createProbeRunner({ clock, wire }),
         };
-        const { members } = await gatherReadings(parts, engine, [{ member: "a", node: "node", settings }], null);
+        const { members } = await pollClusterMembers(parts, engine, [{ member: "a", node: "node", settings }], null);
         return certificateRules.flatMap((rule) => rule.find(members).map(({ level }) => [rule.code, level] as const));
       });
     expect(await after(0)).toEqual([]);

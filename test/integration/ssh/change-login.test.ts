@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster, Node } from "../../../contract/model/inventory";
-import type { NodeView } from "../../../contract/model/health";
+import type { HostHealthAndMetrics } from "../../../contract/model/health";
 import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
 import { openJournal } from "../../../main/recovery/journal/journal";
@@ -56,7 +56,7 @@ Host db1 db2
   const clusters = [cluster("1", ["db1", "db2"]), cluster("2", ["db1"])];
   const kept = (): readonly (readonly Node[])[] =>
     (JSON.parse(readFileSync(join(core.directory, "inventory.json"), "utf8")) as Cluster[]).map(({ nodes }) => nodes);
-  const seen = async (clusterId: string, name: string): Promise<NodeView | undefined> =>
+  const seen = async (clusterId: string, name: string): Promise<HostHealthAndMetrics | undefined> =>
     (await core.read(clusterId)).nodes.find(({ node }) => node === name);
   const evenkeel = async (data: string, ...argv: readonly string[]): Promise<readonly [number, readonly string[]]> => {
     const lines: string[] = [];

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { readStartFailure } from "../../../main/engine/shared/control/start-failure";
 import { verifyPlanCommandsOnHost } from "../../../main/engine/shared/control/verify";
-import { createStartEffect, createStopEffect } from "../../../main/engine/shared/service";
+import { createStartStepCommand, createStopStepCommand } from "../../../main/engine/shared/service";
 import type { ServiceControl } from "../../../main/engine/shared/service-control";
 import type { SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
@@ -74,19 +74,19 @@ describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")(
     it("refuse a stop if sudo would deny the matching start, even if sudo first requires a password", async () => {
       allow("ALL=(root) /usr/bin/true stop");
       const { node, asked } = connect();
-      expect(await verifyPlanCommandsOnHost(node, [createStopEffect(commands, "app", 0)])).toMatchObject([
+      expect(await verifyPlanCommandsOnHost(node, [createStopStepCommand(commands, "app", 0)])).toMatchObject([
         {
           code: "control/sudo-missing",
           facts: { sudoers: `${account.name} ALL=(root) NOPASSWD: /usr/bin/true start` },
         },
       ]);
       allow("ALL=(root) /usr/bin/true stop, /usr/bin/true start");
-      expect(await verifyPlanCommandsOnHost(node, [createStopEffect(commands, "app", 0)])).toEqual([]);
+      expect(await verifyPlanCommandsOnHost(node, [createStopStepCommand(commands, "app", 0)])).toEqual([]);
       expect(asked).toEqual(["sudo-password"]);
     });
 
     it("print both sudoers lines for a login without any sudo rule", async () => {
-      const [objection] = await verifyPlanCommandsOnHost(connect().node, [createStopEffect(commands, "app", 0)]);
+      const [objection] = await verifyPlanCommandsOnHost(connect().node, [createStopStepCommand(commands, "app", 0)]);
       expect(String(objection.facts.sudoers).match(/true \w+$/gm)).toEqual(["true stop", "true start"]);
     });
 
@@ -97,17 +97,17 @@ describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")(
       ["control/start-needs.unwritable", ["sleep"], { outputFile: "/etc/passwd" }],
       ["control/variables-withheld", ["sleep"], { withheld: ["KAFKA_OPTS"], required: ["KAFKA_OPTS"] }],
     ])("detect a missing prerequisite of the start: %s", async (code, argv, rest) => {
-      const effect = createStartEffect(describeServer(argv, rest), account.name);
+      const effect = createStartStepCommand(describeServer(argv, rest), account.name);
       expect(await verifyPlanCommandsOnHost(connect().node, [effect])).toMatchObject([{ code }]);
     });
 
     it("never signal process 0", async () => {
-      const effect = createStopEffect(describeServer(["sleep"]), account.name, 0);
+      const effect = createStopStepCommand(describeServer(["sleep"]), account.name, 0);
       expect(await verifyPlanCommandsOnHost(connect().node, [effect])).toMatchObject([{ code: "control/pid-unknown" }]);
     });
 
     it("a start that fails at once shows its output, and ran in the recorded directory and environment", async () => {
-      const effect = createStartEffect(
+      const effect = createStartStepCommand(
         describeServer(["sh", "-c", 'echo "$PWD $JAVA_HOME ${TZ-unset}" >&2; exit 3']),
         account.name,
       );
@@ -120,7 +120,7 @@ describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")(
     it("a server that exits after its start returned is reported with its first output", async () => {
       const { node } = connect();
       const script = "echo starting; until [ -e go ]; do sleep 0.2; done; echo fatal; exit 1";
-      const effect = createStartEffect(describeServer(["sh", "-c", script]), account.name);
+      const effect = createStartStepCommand(describeServer(["sh", "-c", script]), account.name);
       expect(await node.runDurably(randomUUID(), effect.command, limits)).toMatchObject({ ending: { code: 0 } });
       const whileRunning = await readStartFailure(node, effect, 0);
       writeFileSync(join(account.home, "go"), "");

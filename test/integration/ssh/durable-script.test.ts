@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { durableScriptSha256 } from "../../../main/ssh/shell/durable-run";
-import { durableScript } from "../../../main/ssh/shell/durable-script";
+import { detachedRunnerScriptSha256 } from "../../../main/ssh/shell/durable-run";
+import { detachedCommandRunnerScript } from "../../../main/ssh/shell/durable-script";
 import { quoteShellArgs } from "../../../main/ssh/quote";
 
 /** The shells that may be /bin/sh on a node. */
@@ -25,7 +25,7 @@ describe("the script that runs a command once", () => {
   function ask(
     act: string,
     words: readonly string[],
-    script = durableScript,
+    script = detachedCommandRunnerScript,
     shell: readonly string[] = ["/bin/sh"],
   ): string {
     const set = Object.entries({ ek_script: script, ek_effect: effect, ek_listing: "", ek_spec: "spec", ek_stdin: "" });
@@ -58,7 +58,7 @@ describe("the script that runs a command once", () => {
     });
 
   it("runs the command at most once and reports no false outcome, at whichever line the script is killed", () => {
-    const lines = durableScript.split("\n");
+    const lines = detachedCommandRunnerScript.split("\n");
     const bodies = ["ek_claim() {", "ek_keep() {", "ek_effect() {"];
     let cut = 0;
     let ran = 0;
@@ -147,7 +147,7 @@ describe("the script that runs a command once", () => {
     effect = `echo ran >> ${marks}`;
     const script = join(directory, "claim.sh");
     const set = Object.entries({
-      ek_script: durableScript,
+      ek_script: detachedCommandRunnerScript,
       ek_effect: effect,
       ek_listing: "",
       ek_spec: "s",
@@ -164,8 +164,8 @@ describe("the script that runs a command once", () => {
 
   it("matches the checksum in the documentation, and is short enough to review", () => {
     const page = readFileSync(join(import.meta.dirname, "../../../docs/security.md"), "utf8");
-    expect(page).toContain(durableScriptSha256);
-    expect(Buffer.byteLength(durableScript)).toBeLessThanOrEqual(8 << 10);
+    expect(page).toContain(detachedRunnerScriptSha256);
+    expect(Buffer.byteLength(detachedCommandRunnerScript)).toBeLessThanOrEqual(8 << 10);
   });
 });
 

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { setImmediate as turn, setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { systemClock } from "../../../main/clock";
-import { runDurableCommand, fetchCommandOutcome } from "../../../main/recovery/execute/perform-durably";
-import type { SshAccess, Command } from "../../../main/ssh/access";
-import { durableScriptSha256 } from "../../../main/ssh/shell/durable-run";
+import { runCommandAtMostOnce, fetchCommandOutcome } from "../../../main/recovery/execute/perform-durably";
+import type { SshConnectionPool, Command } from "../../../main/ssh/access";
+import { detachedRunnerScriptSha256 } from "../../../main/ssh/shell/durable-run";
 import { listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
 import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
 import { startRelay } from "./relay";
@@ -64,7 +64,7 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
     const path = join(ssh.directory, name);
     return existsSync(path) ? readFileSync(path, "utf8").split("\n").length - 1 : 0;
   };
-  const parts = (access: SshAccess) => ({
+  const parts = (access: SshConnectionPool) => ({
     access: access.node("node"),
     clock: systemClock,
     retryNow: () => access.retryNow(["node"]),
@@ -96,7 +96,7 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
     expect(await other.reattach(id)).toEqual(first);
     expect(effects("once")).toBe(1);
     expect(readFileSync(join(base, id, "effect"), "utf8")).toBe(`${node.shown(command)}\n`);
-    expect(readFileSync(join(base, id, "spec"), "utf8")).toContain(durableScriptSha256);
+    expect(readFileSync(join(base, id, "spec"), "utf8")).toContain(detachedRunnerScriptSha256);
   });
 
   it("receives its input and hostile arguments byte for byte", async () => {
@@ -164,7 +164,7 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
     await access.node("node").ready();
     let hurries = 0;
     const counted = { ...parts(access), retryNow: () => void ((hurries += 1), access.retryNow(["node"])) };
-    const working = runDurableCommand(counted, newId(), buildMarkerCommand("away", "sleep 1; exit 5"), 20_000);
+    const working = runCommandAtMostOnce(counted, newId(), buildMarkerCommand("away", "sleep 1; exit 5"), 20_000);
     while (effects("away") === 0) await pause(20);
     relay.fail("reset");
     await pause(3_000);
@@ -185,7 +185,7 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
       const relay = await startRelay(sshd.port);
       const { access } = ssh.access(ssh.login(relay.port));
       const startedAt = performance.now();
-      await runDurableCommand(parts(access), newId(), buildMarkerCommand("uncut", "sleep 0.05; exit 5"), 20_000);
+      await runCommandAtMostOnce(parts(access), newId(), buildMarkerCommand("uncut", "sleep 0.05; exit 5"), 20_000);
       const wholeMs = performance.now() - startedAt;
       let busy = 0;
       for (let at = 0; at < cuts + busy; at += 1) {
@@ -193,7 +193,7 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
         await access.node("node").ready();
         const id = newId();
         const state = { isRead: false };
-        const working = runDurableCommand(
+        const working = runCommandAtMostOnce(
           parts(access),
           id,
           buildMarkerCommand(`cut-${at}`, "sleep 0.05; exit 5"),

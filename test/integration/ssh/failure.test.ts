@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { setTimeout as pause } from "node:timers/promises";
 import { readFileSync } from "node:fs";
-import type { SshAccess, Command, NodeAccess } from "../../../main/ssh/access";
+import type { SshConnectionPool, Command, HostSshClient } from "../../../main/ssh/access";
 import { listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
 import { isSshdMissing, getErrorKind, createSshFixture, type SshFixture } from "./real-node";
 import { startRelay, type RelayFault } from "./relay";
@@ -31,14 +31,14 @@ describe.skipIf(isSshdMissing)("a failing connection", () => {
   });
   afterAll(() => ssh.close());
 
-  function accessTo(port: number, behindJump: boolean): SshAccess {
+  function accessTo(port: number, behindJump: boolean): SshConnectionPool {
     const known = { hostKeyAlias: "target" };
     const jumps = behindJump ? [ssh.login(bastion.port, { host: "bastion" })] : [];
     return ssh.access(ssh.login(port, { ...known, jumps })).access;
   }
 
   /** Makes every kind of request at once and returns the outcome of each. */
-  const requestAll = (node: NodeAccess): Promise<readonly string[]> =>
+  const requestAll = (node: HostSshClient): Promise<readonly string[]> =>
     Promise.all([
       getErrorKind(node.read("echo x", limits)),
       node.run({ argv: ["sleep", "40"] }, limits).then(({ ending }) => ending.kind, kindOfError),

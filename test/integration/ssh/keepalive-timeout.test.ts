@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { systemClock } from "../../../main/clock";
-import { startFailureDetector } from "../../../main/ssh/built-in/keepalive";
+import { startDeadConnectionDetector } from "../../../main/ssh/built-in/keepalive";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -8,7 +8,7 @@ afterEach(() => void vi.useRealTimers());
 /** Returns how many seconds a connection may be unresponsive after it has responded with these gaps. */
 function getTimeoutSeconds(gapsSeconds: readonly number[], intervalMs = 5_000): number {
   const giveUp = vi.fn<() => void>();
-  const { heard, end } = startFailureDetector(intervalMs, systemClock, giveUp);
+  const { heard, end } = startDeadConnectionDetector(intervalMs, systemClock, giveUp);
   for (const gap of gapsSeconds) {
     vi.advanceTimersByTime(gap * 1_000);
     heard();

@@ -14,8 +14,8 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { quoteShellArgs } from "../../../main/ssh/quote";
-import { durableScript } from "../../../main/ssh/shell/durable-script";
-import { stuckProcessShellFunction } from "../../../main/ssh/shell/lease-script";
+import { detachedCommandRunnerScript } from "../../../main/ssh/shell/durable-script";
+import { findStuckProcessShellFunction } from "../../../main/ssh/shell/lease-script";
 
 const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"], ["/bin/mksh"]] as const;
 const isRoot = process.getuid?.() === 0;
@@ -38,11 +38,11 @@ describe("a host's lease", () => {
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  const scriptAt = (): string => durableScript.replaceAll("/var/tmp", place);
+  const scriptAt = (): string => detachedCommandRunnerScript.replaceAll("/var/tmp", place);
   function inputOf(call: string, effect: string): string {
     const set = { ek_script: scriptAt(), ek_effect: effect, ek_listing: "", ek_spec: "spec", ek_stdin: "" };
     const values = Object.entries(set).map(([name, value]) => `${name}=${quoteShellArgs([value])}\n`);
-    return `{\n${values.join("")}eval "$ek_script"\n${stuckProcessShellFunction}\n${call}\n}\n`;
+    return `{\n${values.join("")}eval "$ek_script"\n${findStuckProcessShellFunction}\n${call}\n}\n`;
   }
   interface By {
     readonly uid?: number;

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { NodeAccess } from "../../../main/ssh/access";
+import type { HostSshClient } from "../../../main/ssh/access";
 import { wrapScriptInMarkers } from "../../../main/ssh/shell/launch";
 import { quoteShellArgs } from "../../../main/ssh/quote";
 import { connectWithLogin } from "./fake-user";
@@ -65,7 +65,7 @@ describe.skipIf((isSshdMissing || !canMakeAccounts || present.length < shells.le
       if (account === undefined) throw new Error(`no account has ${name}`);
       return account;
     };
-    const nodeOf = (name: string): NodeAccess => ssh.node(ssh.login(sshd.port, { user: accountOf(name).name }));
+    const nodeOf = (name: string): HostSshClient => ssh.node(ssh.login(sshd.port, { user: accountOf(name).name }));
 
     /** Returns the first arguments that came back changed. */
     function listMismatches(sent: readonly string[], got: string): readonly unknown[] {

@@ -8,12 +8,12 @@ import ssh2 from "ssh2";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { PromptResponse } from "../../../contract/model/inventory";
 import { systemClock } from "../../../main/clock";
-import type { PossiblyUnconfirmedProblem } from "../../../main/engine/api/rules";
+import type { ProblemWithOptionalUncertainty } from "../../../main/engine/api/rules";
 import { hostEngine } from "../../../main/engine/registry";
-import { gatherReadings } from "../../../main/monitor/gather";
+import { pollClusterMembers } from "../../../main/monitor/gather";
 import { createProbeRunner } from "../../../main/probe/run-probes";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createSshAccess } from "../../../main/ssh/pool";
+import { createSshConnectionPool } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess, type SshdOptions } from "../../../tools/lab/sshd";
@@ -294,8 +294,8 @@ async function startAgent(socket: string): Promise<{ process: ChildProcess; sock
 }
 
 /** Returns the findings about a login's certificate, by reading the host through that login as a poll does. */
-async function readCertificateFindings(resolved: ResolvedLogin): Promise<readonly PossiblyUnconfirmedProblem[]> {
-  const access = createSshAccess({
+async function readCertificateFindings(resolved: ResolvedLogin): Promise<readonly ProblemWithOptionalUncertainty[]> {
+  const access = createSshConnectionPool({
     clock: systemClock,
     random: Math.random,
     newNonce: randomUUID,
@@ -308,7 +308,7 @@ async function readCertificateFindings(resolved: ResolvedLogin): Promise<readonl
     await access.node("node").ready();
     const take = createProbeRunner({ clock: systemClock, wire: {} as never });
     return await hostEngine.open(async (engine) => {
-      const { members } = await gatherReadings(
+      const { members } = await pollClusterMembers(
         { access, take },
         engine,
         [{ member: "node", node: "node", settings: {} }],

@@ -6,10 +6,10 @@ import { randomUUID } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { PromptResponse } from "../../../contract/model/inventory";
 import { systemClock } from "../../../main/clock";
-import type { SshAccess } from "../../../main/ssh/access";
+import type { SshConnectionPool } from "../../../main/ssh/access";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
 import { createHostVerifier } from "../../../main/ssh/host-keys/host-verifier";
-import { createSshAccess } from "../../../main/ssh/pool";
+import { createSshConnectionPool } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { userInfo } from "node:os";
@@ -24,7 +24,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
   let key: string;
   let sshd: SshdProcess;
   let noisy: SshdProcess;
-  const opened: SshAccess[] = [];
+  const opened: SshConnectionPool[] = [];
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "evenkeel-ssh-"));
@@ -88,9 +88,9 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
   function reach(
     login: ResolvedLogin,
     answer: PromptResponse = { kind: "refuse" },
-  ): { node: ReturnType<SshAccess["node"]>; asked: string[] } {
+  ): { node: ReturnType<SshConnectionPool["node"]>; asked: string[] } {
     const asked: string[] = [];
-    const access = createSshAccess({
+    const access = createSshConnectionPool({
       clock: systemClock,
       random: () => 0.5,
       newNonce: randomUUID,
@@ -125,7 +125,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
   });
 
   it("explains a connection failure in the user's language if a translation exists", async () => {
-    const access = createSshAccess({
+    const access = createSshConnectionPool({
       clock: systemClock,
       random: () => 0.5,
       newNonce: randomUUID,

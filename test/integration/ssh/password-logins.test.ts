@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { systemClock } from "../../../main/clock";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
-import { createShellWorker } from "../../../main/ssh/shell/shell-worker";
+import { createPersistentRemoteShell } from "../../../main/ssh/shell/shell-worker";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
@@ -194,7 +194,7 @@ describe.skipIf(!isRoot && process.env.CI !== "true")("password logins to a real
       onIdle: () => undefined,
       onAbandoned: () => undefined,
     };
-    const worker = createShellWorker(await connection.openShell(), parts);
+    const worker = createPersistentRemoteShell(await connection.openShell(), parts);
     const error: unknown = await worker.read(":", { deadlineMs: 5_000, maxBytes: 1_000 }).catch((one: unknown) => one);
     connection.close();
     return error instanceof SshError ? error.kind : "it answered";

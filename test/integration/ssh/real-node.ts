@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../../../main/clock";
-import type { SshAccess, NodeAccess } from "../../../main/ssh/access";
+import type { SshConnectionPool, HostSshClient } from "../../../main/ssh/access";
 import type { PrompterResult } from "../../../main/ssh/prompter";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createSshAccess } from "../../../main/ssh/pool";
+import { createSshConnectionPool } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { findFreePort } from "../../../tools/lab/free-port";
@@ -26,8 +26,8 @@ export interface SshFixture {
     login: ResolvedLogin,
     answer?: PrompterResult,
     nodes?: readonly string[],
-  ): { access: SshAccess; asked: string[] };
-  node(login: ResolvedLogin, answer?: PrompterResult): NodeAccess;
+  ): { access: SshConnectionPool; asked: string[] };
+  node(login: ResolvedLogin, answer?: PrompterResult): HostSshClient;
   close(): Promise<void>;
 }
 
@@ -36,7 +36,7 @@ export function createSshFixture(): SshFixture {
   const key = join(directory, "id");
   execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", key]);
   const servers: SshdProcess[] = [];
-  const opened: SshAccess[] = [];
+  const opened: SshConnectionPool[] = [];
 
   const login: SshFixture["login"] = (port, change = {}) => ({
     host: "node",
@@ -62,7 +62,7 @@ export function createSshFixture(): SshFixture {
   });
   const access: SshFixture["access"] = (resolved, answer = { kind: "refuse" }, nodes = ["node"]) => {
     const asked: string[] = [];
-    const made = createSshAccess({
+    const made = createSshConnectionPool({
       clock: systemClock,
       random: Math.random,
       newNonce: randomUUID,

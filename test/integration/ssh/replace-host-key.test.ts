@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { hostKeyRecordSchema, type HostKeyRecord } from "../../../contract/model/host-keys";
+import { hostKeyAuditEntrySchema, type HostKeyAuditEntry } from "../../../contract/model/host-keys";
 import { systemClock } from "../../../main/clock";
 import { RequestError } from "../../../main/core/ipc/dispatch";
 import {
@@ -26,7 +26,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("replacing 
   let stranger: string;
   let login: ResolvedLogin;
   let handlers: HostKeyService;
-  let log: AuditLog<HostKeyRecord>;
+  let log: AuditLog<HostKeyAuditEntry>;
   let person: FakeUser;
 
   beforeAll(async () => {
@@ -59,7 +59,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("replacing 
       userKnownHostsFiles: [known],
       strictHostKeyChecking: "yes",
     });
-    log = openAuditLog(join(home, "host-keys.log"), hostKeyRecordSchema);
+    log = openAuditLog(join(home, "host-keys.log"), hostKeyAuditEntrySchema);
     person = createFakeUser();
     const parts = { clock: systemClock, prompter: person, secrets: createSessionSecrets(), operator: "admin" };
     handlers = createHostKeyService({ ...parts, log, resolve: () => Promise.resolve(login) });
@@ -130,8 +130,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("replacing 
 
   it("truncates an audit log line that a crash left incomplete", () => {
     const path = join(known, "..", "torn.log");
-    const torn = openAuditLog(path, hostKeyRecordSchema);
-    const record: HostKeyRecord = {
+    const torn = openAuditLog(path, hostKeyAuditEntrySchema);
+    const record: HostKeyAuditEntry = {
       ...{ state: "begun", at: 1, operator: "admin", name: "db-1", file: known },
       ...{ oldFingerprint: "a", newFingerprint: "b", reason: "c" },
     };

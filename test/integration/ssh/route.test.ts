@@ -6,13 +6,13 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { createMessage } from "../../../contract/i18n/message";
 import { systemClock } from "../../../main/clock";
 import type { RecoveryStepCommand } from "../../../main/engine/api/recovery";
-import { createStepPerformer } from "../../../main/recovery/execute/perform";
+import { createRecoveryStepExecutor } from "../../../main/recovery/execute/perform";
 import { buildLeaseRequest } from "../../../main/recovery/execute/perform-lease";
 import type { ServiceClient } from "../../../main/probe/wire/wire";
-import type { StepPerformer } from "../../../main/recovery/ports";
-import type { SshAccess } from "../../../main/ssh/access";
+import type { RecoveryStepExecutor } from "../../../main/recovery/ports";
+import type { SshConnectionPool } from "../../../main/ssh/access";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createSshAccess } from "../../../main/ssh/pool";
+import { createSshConnectionPool } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { getNodeRoute, formatSshRoute } from "../../../main/ssh/config/route";
 import { getCommandRecordDirectory } from "../../../main/ssh/shell/durable-run";
@@ -30,7 +30,7 @@ describe.skipIf(isSshdMissing)("the route to a node", () => {
     const at = (port: number): ResolvedLogin => ssh.login(port, { jumps: [ssh.login(second.port, { user: "root" })] });
     let configured = at(first.port);
     const resolve = (): Promise<ResolvedLogin> => Promise.resolve(configured);
-    const access = createSshAccess({
+    const access = createSshConnectionPool({
       clock: systemClock,
       random: Math.random,
       newNonce: () => "0123456789abcdef0123456789abcdef",
@@ -60,7 +60,7 @@ describe.skipIf(isSshdMissing)("the route to a node", () => {
   describe("changed in the config while a step is running", () => {
     let first: SshdProcess;
     let second: SshdProcess;
-    let access: SshAccess;
+    let access: SshConnectionPool;
     let configured: ResolvedLogin;
     let lease: string;
     let routes: readonly [string, string];
@@ -70,7 +70,7 @@ describe.skipIf(isSshdMissing)("the route to a node", () => {
       [first, second] = [await ssh.sshd(), await ssh.sshd()];
       configured = ssh.login(first.port);
       routes = [formatSshRoute(configured), formatSshRoute(ssh.login(second.port))];
-      access = createSshAccess({
+      access = createSshConnectionPool({
         clock: systemClock,
         random: Math.random,
         newNonce: randomUUID,
@@ -113,9 +113,13 @@ describe.skipIf(isSshdMissing)("the route to a node", () => {
     };
     const performer = (
       wire: ServiceClient["call"] = () => Promise.reject(new Error("nothing is called")),
-    ): StepPerformer =>
-      createStepPerformer({ access, clock: systemClock, wire: { call: wire, close: () => undefined } });
-    const send = (by: StepPerformer, id: string, effect: RecoveryStepCommand): ReturnType<StepPerformer["perform"]> =>
+    ): RecoveryStepExecutor =>
+      createRecoveryStepExecutor({ access, clock: systemClock, wire: { call: wire, close: () => undefined } });
+    const send = (
+      by: RecoveryStepExecutor,
+      id: string,
+      effect: RecoveryStepCommand,
+    ): ReturnType<RecoveryStepExecutor["perform"]> =>
       by.perform(
         id,
         { node: "node", reachedAs: routes[0], shown: by.show("node", effect), deadlineMs: 20_000 },

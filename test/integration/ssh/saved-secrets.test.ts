@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { Cluster, UserPrompt, Transport } from "../../../contract/model/inventory";
+import type { Cluster, UserPrompt, SshClientType } from "../../../contract/model/inventory";
 import type { SecretName } from "../../../contract/model/secrets";
 import { createCore } from "../../../main/core/core";
 import { createSecretVault } from "../../../main/store/secrets";
@@ -123,7 +123,7 @@ describe.skipIf(cannotRun).each(["built-in", "system"] as const)("saving secrets
   }
 
   /** Builds a cluster from the hosts whose names start with `db-`. */
-  function buildCluster(hosts: readonly string[], by: Transport): Cluster {
+  function buildCluster(hosts: readonly string[], by: SshClientType): Cluster {
     const names = hosts.flatMap((text) => /^Host (db-\S+)/.exec(text)?.[1] ?? []);
     const nodes = names.map((node) => ({ node, login: { host: node, transport: by } }));
     const settings = { host: "127.0.0.1", port: redis.port };

@@ -1,7 +1,11 @@
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { expect, it } from "vitest";
-import { buildKillScript, parseShellIdentity, buildShellIdentityScript } from "../../../main/ssh/shell/shell-process";
+import {
+  buildKillScript,
+  parseShellProcessInfo,
+  buildPrintShellPidScript,
+} from "../../../main/ssh/shell/shell-process";
 
 const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"], ["/bin/mksh"]] as const;
 const ask = (shell: readonly string[], script: string): string => {
@@ -17,7 +21,7 @@ const startBlockedShell = async (): Promise<{
 }> => {
   const child = spawn("/bin/sh", ["-s"], { stdio: ["pipe", "pipe", "inherit"] });
   const ended = new Promise((resolve) => child.once("exit", (_code, signal) => resolve(signal)));
-  child.stdin.write(buildShellIdentityScript("0123"));
+  child.stdin.write(buildPrintShellPidScript("0123"));
   const said = await new Promise<string>((resolve) =>
     child.stdout.once("data", (text: Buffer) => resolve(String(text))),
   );
@@ -28,10 +32,10 @@ for (const shell of shells)
   it.skipIf(!existsSync(shell[0]) && process.env.CI !== "true")(
     `${shell.join(" ")} reports its process identity and kills only the matching process`,
     async () => {
-      const own = parseShellIdentity(`noise${ask(shell, `${buildShellIdentityScript("0123")}echo $$\n`)}`, "0123");
+      const own = parseShellProcessInfo(`noise${ask(shell, `${buildPrintShellPidScript("0123")}echo $$\n`)}`, "0123");
       expect(own).not.toBeNull();
       const [one, other] = [await startBlockedShell(), await startBlockedShell()];
-      const [its, others] = [parseShellIdentity(one.said, "0123"), parseShellIdentity(other.said, "0123")];
+      const [its, others] = [parseShellProcessInfo(one.said, "0123"), parseShellProcessInfo(other.said, "0123")];
       if (its === null || others === null) throw new Error(`${one.said} ${other.said}`);
       expect([its.pid, others.pid]).toEqual([one.pid, other.pid]);
       expect(ask(shell, buildKillScript({ ...its, startTicks: its.startTicks - 1 }))).toBe("gone\n");
@@ -47,11 +51,11 @@ for (const shell of shells)
 it("is identified only by a complete identity line after its own marker", () => {
   const stat = `4711 (a ) b) S 4710 4711 4711 0 -1 4194560 ${"0 ".repeat(12)}8812345 2510848 0`;
   const boot = "0f1c2d3e-0000-4000-8000-000000000000";
-  expect(parseShellIdentity(`Welcome\n0123=${boot} ${stat}\n`, "0123")).toEqual({
+  expect(parseShellProcessInfo(`Welcome\n0123=${boot} ${stat}\n`, "0123")).toEqual({
     bootId: boot,
     pid: 4711,
     startTicks: 8_812_345,
   });
   for (const text of [`\n0123=${boot} ${stat}`, `0123=${boot} ${stat}\n`, `\n4567=${boot} ${stat}\n`, "\n0123= \n", ""])
-    expect(parseShellIdentity(text, "0123")).toBeNull();
+    expect(parseShellProcessInfo(text, "0123")).toBeNull();
 });

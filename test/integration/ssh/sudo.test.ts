@@ -3,7 +3,7 @@ import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import type { SshAccess, Command, DurableCommandState } from "../../../main/ssh/access";
+import type { SshConnectionPool, Command, DetachedCommandState } from "../../../main/ssh/access";
 import type { PrompterResult } from "../../../main/ssh/prompter";
 import { buildSudoersRules } from "../../../main/ssh/shell/sudo";
 import type { SshdProcess } from "../../../tools/lab/sshd";
@@ -46,12 +46,16 @@ describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")("sudo 
     execFileSync("install", ["-m", "440", draft, rules]);
   }
 
-  function reach(answer?: PrompterResult): { access: SshAccess; asked: string[]; node: ReturnType<SshAccess["node"]> } {
+  function reach(answer?: PrompterResult): {
+    access: SshConnectionPool;
+    asked: string[];
+    node: ReturnType<SshConnectionPool["node"]>;
+  } {
     const reached = ssh.access(ssh.login(sshd.port, { user: account.name }), answer);
     return { ...reached, node: reached.access.node("node") };
   }
 
-  const durably = (node: ReturnType<SshAccess["node"]>, command = whoAmI): Promise<DurableCommandState> =>
+  const durably = (node: ReturnType<SshConnectionPool["node"]>, command = whoAmI): Promise<DetachedCommandState> =>
     node.runDurably(`test-${randomUUID()}`, command, limits);
 
   it("does not prompt if a NOPASSWD rule matches the exact command", async () => {
@@ -114,7 +118,10 @@ describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")("sudo 
     allow(`${account.name} ALL=(ALL) ALL`);
     const verdicts: boolean[] = [];
     const judged = (isRight: boolean): void => void verdicts.push(isRight);
-    for (const act of [durably, async (node: ReturnType<SshAccess["node"]>) => node.run(whoAmI, limits)] as const) {
+    for (const act of [
+      durably,
+      async (node: ReturnType<SshConnectionPool["node"]>) => node.run(whoAmI, limits),
+    ] as const) {
       await act(reach({ ...given, judged }).node);
       expect(verdicts.splice(0)).toEqual([true]);
       await act(reach({ kind: "secret", secret: "wrong", keep: false, judged }).node);

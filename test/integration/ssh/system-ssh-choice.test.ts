@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
-import { detectSecurityKeyNeed } from "../../../main/ssh/keys/security-keys";
+import { requireSystemSshForFido } from "../../../main/ssh/keys/security-keys";
 import { readSshConfig } from "../../../main/ssh/config/ssh-config";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { findFreePort } from "../../../tools/lab/free-port";
@@ -38,7 +38,7 @@ describe("configs that require the system ssh", () => {
     const path = join(home, "config");
     writeFileSync(path, text);
     const desktop = { homeDirectory: home, user: "ops", environment: {} };
-    const login = await detectSecurityKeyNeed(resolveLogin(await readSshConfig(path, desktop), { host: "db1" }));
+    const login = await requireSystemSshForFido(resolveLogin(await readSshConfig(path, desktop), { host: "db1" }));
     const need = login.needsSystemSsh;
     return need === null ? null : need.kind === "setting" ? need.keyword : need.kind;
   };

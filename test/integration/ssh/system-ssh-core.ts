@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { homedir, userInfo } from "node:os";
 import { systemClock } from "../../../main/clock";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
-import { createSshAccess } from "../../../main/ssh/pool";
+import { createSshConnectionPool } from "../../../main/ssh/pool";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../../main/ssh/config/ssh-config";
 import { createSystemSsh } from "../../../main/ssh/system/system-ssh";
@@ -13,7 +13,7 @@ import { createSystemSsh } from "../../../main/ssh/system/system-ssh";
  */
 const [configPath = "", runtimeDirectory = "", ...aliases] = process.argv.slice(2);
 const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
-const access = createSshAccess({
+const access = createSshConnectionPool({
   clock: systemClock,
   random: Math.random,
   newNonce: randomUUID,

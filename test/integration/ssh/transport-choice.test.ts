@@ -6,7 +6,7 @@ import type { Cluster } from "../../../contract/model/inventory";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { runCommand } from "../../../main/cli/command";
-import type { SystemSshRequirement } from "../../../main/ssh/config/resolved-login";
+import type { ReasonToUseSystemSsh } from "../../../main/ssh/config/resolved-login";
 import { describeSshClientChoice } from "../../../main/ssh/transport";
 import { getSshdPath } from "../../../tools/lab/sshd";
 import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-fixture";
@@ -48,7 +48,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
 
   it("is described in a single clause for every reason to use the system ssh", () => {
     const problem = { problem: "ssh/system-ssh.missing" };
-    const needs: readonly SystemSshRequirement[] = [
+    const needs: readonly ReasonToUseSystemSsh[] = [
       { kind: "ticket" },
       { kind: "certificates" },
       { kind: "security-key", key: "~/.ssh/id_sk" },

@@ -6,14 +6,14 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import type { PromptResponse, Login } from "../../../contract/model/inventory";
 import { systemClock } from "../../../main/clock";
-import type { SshAccess, NodeAccess } from "../../../main/ssh/access";
+import type { SshConnectionPool, HostSshClient } from "../../../main/ssh/access";
 import type { Prompter } from "../../../main/ssh/prompter";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
 import { hasKerberosTicket } from "../../../main/ssh/keys/kerberos-ticket";
-import { createSshAccess } from "../../../main/ssh/pool";
+import { createSshConnectionPool } from "../../../main/ssh/pool";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
 import { readSshConfig } from "../../../main/ssh/config/ssh-config";
-import { detectSecurityKeyNeed } from "../../../main/ssh/keys/security-keys";
+import { requireSystemSshForFido } from "../../../main/ssh/keys/security-keys";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { createSystemSsh } from "../../../main/ssh/system/system-ssh";
 import { findFreePort } from "../../../tools/lab/free-port";
@@ -23,8 +23,8 @@ export type Transport = "built-in" | "system" | "auto";
 type PromptRequest = Parameters<Prompter["ask"]>[0];
 
 export interface TestConnection {
-  readonly node: NodeAccess;
-  readonly access: SshAccess;
+  readonly node: HostSshClient;
+  readonly access: SshConnectionPool;
   readonly asked: PromptRequest[];
 }
 
@@ -90,7 +90,7 @@ export async function createTransportFixture(): Promise<TransportFixture> {
   const echo = await startEcho(join(directory, "echo.sock"));
   const gate = join(directory, "gate");
   execFileSync("mkfifo", [gate]);
-  const opened: SshAccess[] = [];
+  const opened: SshConnectionPool[] = [];
   let lastScratch = 0;
 
   const closeAll = async (): Promise<void> => void (await Promise.all(opened.map((access) => access.close())));
@@ -125,13 +125,14 @@ export async function createTransportFixture(): Promise<TransportFixture> {
       const desktop = { homeDirectory: directory, user: userInfo().username, environment };
       const asked: PromptRequest[] = [];
       const answer = options.answer ?? ((): PromptResponse => ({ kind: "refuse" }));
-      const access = createSshAccess({
+      const access = createSshConnectionPool({
         clock: systemClock,
         random: () => 0.5,
         newNonce: randomUUID,
         prompter: { ask: options.ask ?? ((question) => (asked.push(question), Promise.resolve(answer(question)))) },
         hostKeys: hostKeyCheck,
-        resolve: async (login) => detectSecurityKeyNeed(resolveLogin(await readSshConfig(configPath, desktop), login)),
+        resolve: async (login) =>
+          requireSystemSshForFido(resolveLogin(await readSshConfig(configPath, desktop), login)),
         hasTicket: () => hasKerberosTicket(environment),
         systemSsh: createSystemSsh({
           configFiles: [configPath],

@@ -7,7 +7,7 @@ import type { Duplex } from "node:stream";
 import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "vitest";
 import type { PromptResponse } from "../../../contract/model/inventory";
-import type { Command, NodeAccess, CommandOutput } from "../../../main/ssh/access";
+import type { Command, HostSshClient, CommandOutput } from "../../../main/ssh/access";
 import { listDescendantPids } from "../../../tools/lab/sshd";
 import { startRelay } from "./relay";
 import {
@@ -78,7 +78,11 @@ async function everything(stream: Duplex): Promise<Buffer> {
   return Buffer.concat(pieces);
 }
 
-async function echoed(node: NodeAccess, target: Parameters<NodeAccess["dial"]>[0], bytes: Buffer): Promise<boolean> {
+async function echoed(
+  node: HostSshClient,
+  target: Parameters<HostSshClient["dial"]>[0],
+  bytes: Buffer,
+): Promise<boolean> {
   const stream = await node.dial(target, limits);
   const back = everything(stream);
   stream.end(bytes);
@@ -209,7 +213,7 @@ const commands: readonly ConformanceCase[] = [
 ];
 
 /** Identifies the shell process that serves reads. */
-async function getReadShellPid(node: NodeAccess): Promise<string> {
+async function getReadShellPid(node: HostSshClient): Promise<string> {
   return (await node.read('read -r line </proc/self/stat; echo "${line%% *}"', limits)).stdout.trim();
 }
 
@@ -825,7 +829,7 @@ const jumps: readonly ConformanceCase[] = [
 /** Starts a command and waits for its marker file, which proves that the command is running. */
 async function startMarkedCommand(
   world: TransportFixture,
-  node: NodeAccess,
+  node: HostSshClient,
 ): Promise<{ readonly output: Promise<CommandOutput> }> {
   const mark = join(world.scratch(), "begun");
   const output = node.run({ argv: ["sh", "-c", `: >"$1"; exec sleep 5`, "sh", mark] }, limits);

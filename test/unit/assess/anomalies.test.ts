@@ -10,13 +10,13 @@ import {
   detectAnomalies,
   anomalyRules,
   type AnomalyHistory,
-  type AnomalyDetections,
+  type ServerAndClusterWideAnomalies,
 } from "../../../main/assess/anomalies";
 import { computeBaseline } from "../../../main/assess/baseline";
 import {
   listAnomalyCheckedMetrics,
   appendMetricSamples,
-  type PolledMetrics,
+  type ClusterMetricsWithEvidence,
   type RecentMetricSamples,
 } from "../../../main/assess/watched-metrics";
 import { catalogues } from "../../../main/core/catalogue";
@@ -44,7 +44,7 @@ const waiting = "zookeeper/figure.waiting";
 type Values = Readonly<Record<string, number | null>>;
 
 /** Builds the metrics of six servers at one point in time. The first server is the leader unless another is given. */
-function shown(atMs: number, valuesOf: (node: string) => Values, leader = "r1"): PolledMetrics {
+function shown(atMs: number, valuesOf: (node: string) => Values, leader = "r1"): ClusterMetricsWithEvidence {
   const rises: Readonly<Record<string, number>> = { [latency]: 20, [waiting]: 10 };
   return {
     nodes: [],
@@ -128,7 +128,7 @@ function rounds(
   count: number,
   valuesOf: (node: string, atMs: number) => Values,
   options: { readonly usual?: AnomalyHistory["usual"]; readonly leader?: string; readonly everyMs?: number } = {},
-): readonly AnomalyDetections[] {
+): readonly ServerAndClusterWideAnomalies[] {
   let last: RecentMetricSamples = new Map();
   let usual = options.usual ?? usualFrom(fromMs);
   return Array.from({ length: count }, (_, round) => {
@@ -142,7 +142,7 @@ function rounds(
 }
 
 /** Builds the assessment that the window, the report and the command line receive. */
-function assessed(now: PolledMetrics, before: AnomalyHistory): Assessment {
+function assessed(now: ClusterMetricsWithEvidence, before: AnomalyHistory): Assessment {
   return createFakeEngine([]).open((engine) =>
     buildAssessment({
       cluster: fakeCluster,
@@ -162,7 +162,7 @@ function assessed(now: PolledMetrics, before: AnomalyHistory): Assessment {
   );
 }
 
-const titles = (found: AnomalyDetections): readonly string[] =>
+const titles = (found: ServerAndClusterWideAnomalies): readonly string[] =>
   anomalyRules.flatMap(({ code, find }) =>
     find(found).map(({ facts }) => formatMessage(catalogues.en, "en", { code, facts: { ...facts } })),
   );
@@ -265,7 +265,7 @@ describe("an anomaly", () => {
     expect(detectAnomalies(all, before, new Set(["r3"])).alone).toEqual([]);
     const risen = { usual: usual(2, 3), last };
     const slow = shown(start, still({}, 41));
-    const of = (ailing: readonly string[]): AnomalyDetections =>
+    const of = (ailing: readonly string[]): ServerAndClusterWideAnomalies =>
       detectAnomalies(
         slow,
         { ...risen, last: new Map([...last].map(([key, all]) => [key, all.map((one) => ({ ...one, value: 41 }))])) },

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import type { DataMoveProgress } from "../../../contract/model/balance";
-import { trackDataMoveProgress } from "../../../main/assess/move-progress";
+import type { RunningTransferProgress } from "../../../contract/model/balance";
+import { trackDataTransferProgress } from "../../../main/assess/move-progress";
 
 /** Returns the seconds left after each poll, with one poll a second. */
 function listSecondsLeft(...readings: (number | null)[]) {
-  let moves: DataMoveProgress[] = [];
+  let moves: RunningTransferProgress[] = [];
   return readings.map((leftBytes, at) => {
-    moves = trackDataMoveProgress(
+    moves = trackDataTransferProgress(
       [{ id: "one", title: { code: "", facts: {} }, leftBytes, pause: null }],
       moves,
       at * 1_000,

@@ -5,7 +5,7 @@ import { findThroughputDrops } from "../../../main/assess/throughput-drops";
 import {
   listThroughputMetrics,
   appendMetricSamples,
-  type PolledMetrics,
+  type ClusterMetricsWithEvidence,
   type RecentMetricSamples,
 } from "../../../main/assess/watched-metrics";
 import { catalogues } from "../../../main/core/catalogue";
@@ -13,7 +13,7 @@ import { catalogues } from "../../../main/core/catalogue";
 const brokers = ["k1", "k2"];
 type Rates = (second: number, broker: string) => number | null;
 
-function poll(second: number, rates: Rates): PolledMetrics {
+function poll(second: number, rates: Rates): ClusterMetricsWithEvidence {
   const figure = (broker: string): ObservedMetric => {
     const value = rates(second, broker);
     return value === null

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
-import { clusterChangeSchema } from "../../../contract/model/settings";
+import { clusterChangeAuditEntrySchema } from "../../../contract/model/settings";
 import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
 import { catalogues } from "../../../main/core/catalogue";
@@ -35,7 +35,7 @@ async function evenkeel(...argv: readonly string[]): Promise<readonly [number, r
 }
 const kept = (): Cluster[] => JSON.parse(readFileSync(join(data, "inventory.json"), "utf8")) as Cluster[];
 const changes = () =>
-  openAuditLog(join(data, "changes.log"), clusterChangeSchema)
+  openAuditLog(join(data, "changes.log"), clusterChangeAuditEntrySchema)
     .records()
     .map(({ cluster: name, subject, changes: of }) => [name, subject, ...of.map((one) => Object.values(one))]);
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import {
-  listCausedFindingsInOrder,
+  listConsequentFindingsChronologically,
   listFindingsCausedBy,
-  shouldPollAgain,
+  shouldRepollToConfirmFindings,
   listRootCauseFindings,
 } from "../../../contract/logic/findings";
 import type { Finding, FindingCode } from "../../../contract/model/health";
@@ -48,16 +48,16 @@ it("polls again immediately after a finding becomes critical or a member first s
     { ...finding("x/NotRead", null), level: "unknown", reason: { code, facts: {} } },
   ];
   const silent = because("x/silent.once");
-  expect(shouldPollAgain(because("assess/seen-once.reason"), [])).toBe(true);
-  expect(shouldPollAgain(silent, [])).toBe(true);
-  expect(shouldPollAgain(silent, silent)).toBe(false);
-  expect(shouldPollAgain([finding("x/Stopped", null)], [])).toBe(false);
+  expect(shouldRepollToConfirmFindings(because("assess/seen-once.reason"), [])).toBe(true);
+  expect(shouldRepollToConfirmFindings(silent, [])).toBe(true);
+  expect(shouldRepollToConfirmFindings(silent, silent)).toBe(false);
+  expect(shouldRepollToConfirmFindings([finding("x/Stopped", null)], [])).toBe(false);
 });
 
 it("starts a cause chain with the stopped server, unless another finding was seen earlier", () => {
   const { findings } = kafka.open((opened) => assessCase(opened, "last-copy-killed"));
   const first = (all: readonly Finding[]): string | undefined =>
-    listCausedFindingsInOrder(listRootCauseFindings(all)[0]!, all)[0]?.code;
+    listConsequentFindingsChronologically(listRootCauseFindings(all)[0]!, all)[0]?.code;
   expect(first(findings)).toBe("kafka/ServerStopped");
   const lacking = "kafka/PartitionsLackReplicas";
   expect(first(findings.map((one) => (one.code === lacking ? { ...one, firstSeenAt: -1 } : one)))).toBe(lacking);

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { formatValueWithUnit, messageFormats } from "../../../contract/i18n/format";
+import { formatValueWithUnit, placeholderFormatters } from "../../../contract/i18n/format";
 import { metricUnitSchema } from "../../../contract/model/metric";
 
 it.each([
@@ -42,7 +42,7 @@ it("formats every possible number as short text", () => {
     fc.property(number, fc.constantFrom("en" as const, "zh-CN" as const), (value, language) => {
       const said = [
         ...metricUnitSchema.options.map((unit) => formatValueWithUnit(value, unit, language)),
-        ...Object.values(messageFormats).map((format) => format(value, language)),
+        ...Object.values(placeholderFormatters).map((format) => format(value, language)),
       ];
       for (const one of said) expect(one).toMatch(/^.{1,50}$/);
     }),

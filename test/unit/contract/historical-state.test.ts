@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
-import { getHistoricalState } from "../../../contract/logic/historical-state";
-import type { EventInterval, HistoryEvent } from "../../../contract/model/event-history";
+import { getClusterStateAtTime } from "../../../contract/logic/historical-state";
+import type { EventActivePeriod, HistoryEvent } from "../../../contract/model/event-history";
 
 const finding: Finding = {
   code: "postgresql/NoPrimary",
@@ -13,7 +13,12 @@ const finding: Finding = {
   firstSeenAt: 100,
 };
 const role = (member: string, name: string): HistoryEvent => ({ kind: "role", member, role: name });
-const episode = (fromMs: number, untilMs: number, end: EventInterval["end"], told: HistoryEvent): EventInterval => ({
+const episode = (
+  fromMs: number,
+  untilMs: number,
+  end: EventActivePeriod["end"],
+  told: HistoryEvent,
+): EventActivePeriod => ({
   fromMs,
   untilMs,
   end,
@@ -51,7 +56,7 @@ it.each([
   // This time is after the latest reading.
   [501, "watch", 0, {}],
 ])("at %i the cluster was %s with %i findings", (atMs, level, findings, roles) => {
-  const moment = getHistoricalState(past, atMs);
+  const moment = getClusterStateAtTime(past, atMs);
   expect([moment.level, moment.findings.length]).toEqual([level, findings]);
   expect(Object.fromEntries(moment.roles)).toEqual(roles);
 });

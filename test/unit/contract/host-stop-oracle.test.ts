@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { assessHostStop } from "../../../contract/logic/host-stop";
+import { assessHostShutdownImpact } from "../../../contract/logic/host-stop";
 import type { HealthLevel } from "../../../contract/model/health";
 import { engines } from "../../../main/engine/registry";
 import { replayCase } from "../../../tools/record/case";
@@ -55,7 +55,7 @@ it("the impact of stopping each host of a generated fleet matches a count of the
               (...names) => members.filter(({ member, node }) => node !== host && names.includes(member)).length,
             ),
           ]);
-        const told = assessHostStop(fleet, host, 1_000).map(({ engine, level }) => [engine, level]);
+        const told = assessHostShutdownImpact(fleet, host, 1_000).map(({ engine, level }) => [engine, level]);
         expect(Object.fromEntries(told)).toEqual(Object.fromEntries(counted));
       }
     }),

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { assessHostStop } from "../../../contract/logic/host-stop";
+import { assessHostShutdownImpact } from "../../../contract/logic/host-stop";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { engines } from "../../../main/engine/registry";
@@ -10,7 +10,7 @@ function describeHostStop(engineId: string, name: string, node: string, nowMs = 
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
   const assessment = { ...engine.open((opened) => assessCase(opened, name)), staleAfterMs: 10_000 };
-  return assessHostStop([assessment], node, nowMs).flatMap(({ level, members, first }) => [
+  return assessHostShutdownImpact([assessment], node, nowMs).flatMap(({ level, members, first }) => [
     level,
     ...members.map((one) => `${one.member}: ${one.level}: ${formatMessage(catalogues.en, "en", one.outcome)}`),
     ...first.map(({ action, target }) => `first ${action} ${target}`),

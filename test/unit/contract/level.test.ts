@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { HealthLevel } from "../../../contract/model/health";
-import { getLevelWithStaleness, getMostSevereLevel } from "../../../contract/logic/level";
+import { downgradeStaleHealthLevel, getMostSevereLevel } from "../../../contract/logic/level";
 
 it.each<[HealthLevel, ...HealthLevel[]]>([
   ["ok"],
@@ -21,12 +21,12 @@ it.each<[HealthLevel, HealthLevel]>([
   ["critical", "critical"],
 ])("the level %s becomes %s when its reading is stale", (level, now) => {
   const seen = { level, takenAt: 1_000, staleAfterMs: 500 };
-  expect([getLevelWithStaleness(seen, 1_500), getLevelWithStaleness(seen, 1_501)]).toEqual([level, now]);
+  expect([downgradeStaleHealthLevel(seen, 1_500), downgradeStaleHealthLevel(seen, 1_501)]).toEqual([level, now]);
   // After this computer was suspended, all earlier readings are stale.
-  expect(getLevelWithStaleness({ ...seen, staleAfterMs: 0 }, 1_000)).toBe(now);
-  expect(getLevelWithStaleness({ ...seen, takenAt: null }, 1_000)).toBe(now);
+  expect(downgradeStaleHealthLevel({ ...seen, staleAfterMs: 0 }, 1_000)).toBe(now);
+  expect(downgradeStaleHealthLevel({ ...seen, takenAt: null }, 1_000)).toBe(now);
   expect([
-    getLevelWithStaleness(seen, seen.takenAt - 2_000),
-    getLevelWithStaleness(seen, seen.takenAt - 2_001),
+    downgradeStaleHealthLevel(seen, seen.takenAt - 2_000),
+    downgradeStaleHealthLevel(seen, seen.takenAt - 2_001),
   ]).toEqual([level, now]);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
-import type { EventInterval } from "../../../contract/model/event-history";
+import type { EventActivePeriod } from "../../../contract/model/event-history";
 import { listFindingSpans, buildEventTimeline, listLeaderChanges } from "../../../contract/logic/timeline";
 import { explainTakeover } from "../../../contract/logic/explain-takeover";
 
@@ -10,10 +10,10 @@ function finding(code: Finding["code"], level: Finding["level"], explainedBy: Fi
   return { code, level, subject: { kind: "cluster" }, facts: {}, evidence: [], firstSeenAt: 0, explainedBy };
 }
 /** Builds a finding episode. `from` and `until` are in minutes. */
-function found(from: number, until: number, one: Finding): EventInterval {
+function found(from: number, until: number, one: Finding): EventActivePeriod {
   return { fromMs: from * minuteMs, untilMs: until * minuteMs, end: "over", told: { kind: "finding", finding: one } };
 }
-function role(from: number, member: string, name: string): EventInterval {
+function role(from: number, member: string, name: string): EventActivePeriod {
   const told = { kind: "role", member, role: `postgresql/role.${name}` } as const;
   return { fromMs: from * minuteMs, untilMs: 100 * minuteMs, end: "lasts", told };
 }
@@ -46,7 +46,7 @@ it.each([
   ["kafka/role.combined", "kafka/role.combined-leader"],
   ["redis-cluster/role.replica", "redis-cluster/role.master"],
 ])("detects a takeover when the role changes from %s to %s", (before, after) => {
-  const told = (fromMs: number, one: string): EventInterval => ({
+  const told = (fromMs: number, one: string): EventActivePeriod => ({
     fromMs,
     untilMs: fromMs + 1,
     end: "over",
@@ -58,7 +58,7 @@ it.each([
 });
 
 it("reports the previous leader and the gap before a takeover, unless the previous leader is ambiguous", () => {
-  const led = (member: string, until: number): EventInterval => ({
+  const led = (member: string, until: number): EventActivePeriod => ({
     ...role(0, member, "primary"),
     untilMs: until * minuteMs,
     end: "over",
@@ -94,7 +94,7 @@ it("lists takeovers, but omits secondary findings and unconfirmed findings that 
   ).toEqual(["postgresql/NoPrimary", "p2"]);
 });
 
-function logged(at: number, member: string, code: string): EventInterval {
+function logged(at: number, member: string, code: string): EventActivePeriod {
   const atMs = at * minuteMs;
   return {
     fromMs: atMs,
@@ -113,7 +113,7 @@ function logged(at: number, member: string, code: string): EventInterval {
 }
 
 it("reports the previous leader, the detecting member and the findings for each of two consecutive failovers", () => {
-  const led = (from: number, until: number, member: string): EventInterval => ({
+  const led = (from: number, until: number, member: string): EventActivePeriod => ({
     ...role(from, member, "primary"),
     untilMs: until * minuteMs,
     end: "over",
@@ -138,7 +138,7 @@ it("reports the previous leader, the detecting member and the findings for each 
 });
 
 it("does not treat a link that broke minutes earlier as the first sign of a failover", () => {
-  const episodes: EventInterval[] = [
+  const episodes: EventActivePeriod[] = [
     { ...role(0, "p1", "primary"), untilMs: 5 * minuteMs, end: "over" },
     role(0, "p2", "standby"),
     logged(2, "p3", "postgresql/log.link-lost"),
@@ -154,7 +154,7 @@ it("lists a repeating log line once, at its first occurrence", () => {
 });
 
 it("searches the entire monitoring gap for the cause of an unobserved failover", () => {
-  const asleep: EventInterval = { ...role(0, "p2", "standby"), untilMs: 10 * minuteMs, end: "unwatched" };
+  const asleep: EventActivePeriod = { ...role(0, "p2", "standby"), untilMs: 10 * minuteMs, end: "unwatched" };
   const episodes = [asleep, logged(180, "p2", "postgresql/log.link-lost"), role(480, "p2", "primary")];
   const [takeover] = listLeaderChanges({ episodes });
   expect(takeover?.unwatchedFromMs).toBe(10 * minuteMs);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { assessmentSchema } from "../../../contract/model/assessment";
-import { findImbalancedMembers, predictRebalancedAmounts } from "../../../contract/logic/balance-limits";
+import { findImbalancedMembers, predictMemberLoadAfterRebalance } from "../../../contract/logic/balance-limits";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import {
@@ -75,7 +75,7 @@ describe("an uneven cluster", () => {
     const { above, below } = findImbalancedMembers(used);
     expect(above.length + below.length).toBeGreaterThan(0);
     expect(evaluateBalance(uneven)).toMatchObject({ level: "degraded", action: { action: "hdfs/start-balancer" } });
-    const predicted = [...predictRebalancedAmounts(used).values()];
+    const predicted = [...predictMemberLoadAfterRebalance(used).values()];
     expect(predicted).toHaveLength(used.shares.length);
     expect(Math.max(...predicted)).toBeLessThanOrEqual(used.limits!.high! + 1e-6);
   });

@@ -3,7 +3,11 @@ import type { Cluster } from "../../../contract/model/inventory";
 import type { Mute } from "../../../contract/model/mutes";
 import { defaultPreferences } from "../../../contract/model/preferences";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildAlarmNotification, createAlarms, isQuietNow } from "../../../main/core/alerts/alarms";
+import {
+  buildAlarmNotification,
+  createClusterAlarmEvaluator,
+  areNotificationsSilenced,
+} from "../../../main/core/alerts/alarms";
 import { buildTrayStatusSummary } from "../../../main/core/alerts/attention";
 import { catalogues } from "../../../main/core/catalogue";
 import { findActiveMute, replaceMute } from "../../../main/core/handlers/mutes";
@@ -16,7 +20,7 @@ const cluster: Cluster = { clusterId: "one", name: "db", engine: "postgresql", n
 const never = (): boolean => false;
 
 it("notifies once when a cluster becomes critical and once when it recovers, but never for an unconfirmed finding", () => {
-  const alarms = createAlarms(never, never);
+  const alarms = createClusterAlarmEvaluator(never, never);
   const levels = [
     null,
     "unknown",
@@ -34,7 +38,7 @@ it("notifies once when a cluster becomes critical and once when it recovers, but
 });
 
 it("does not notify for a single poll, or for readings taken before the computer slept", () => {
-  const alarms = createAlarms(never, never);
+  const alarms = createClusterAlarmEvaluator(never, never);
   const seen = buildFindingAssessment(0, "critical");
   const once = seen.findings.map((one) => ({ ...one, reason: createMessage("assess/seen-once.reason") }));
   expect(alarms({ ...seen, findings: once })).toBeNull();
@@ -43,7 +47,7 @@ it("does not notify for a single poll, or for readings taken before the computer
 });
 
 it("notifies of each new kind of critical finding once, however soon after the last notification", () => {
-  const alarms = createAlarms(never, never);
+  const alarms = createClusterAlarmEvaluator(never, never);
   const bodies = ["primary-killed", "two-primaries", "primary-killed", "two-primaries"].flatMap((name, at) => {
     const alarm = alarms({ ...buildCaseAssessment(`postgresql/${name}`, 0), clusterId: "one", takenAt: at * 5_000 });
     return alarm === null ? [] : [alarm.newCodes];
@@ -53,7 +57,7 @@ it("notifies of each new kind of critical finding once, however soon after the l
 
 /** Returns the notifications sent while the recorded cases are replayed in order, each for one minute. */
 function callsOver(...cases: readonly string[]): readonly string[] {
-  const alarms = createAlarms(never, never);
+  const alarms = createClusterAlarmEvaluator(never, never);
   return cases.flatMap((name, at) => {
     const seen = buildCaseAssessment(`postgresql/${name}`, 0);
     const findings = seen.findings.map((one) => ({ ...one, firstSeenAt: at * 60_000 }));
@@ -85,7 +89,7 @@ it("notifies of a second outage even if a host stayed unreachable after the firs
 });
 
 it("does not report a problem as resolved just because the affected host became unreachable", () => {
-  const alarms = createAlarms(never, never);
+  const alarms = createClusterAlarmEvaluator(never, never);
   alarms(buildFindingAssessment(0, "critical"));
   expect([5_000, 10_000].map((atMs) => alarms(buildFindingAssessment(atMs, "degraded", { nodes: [] })))).toEqual([
     null,
@@ -95,7 +99,7 @@ it("does not report a problem as resolved just because the affected host became 
 
 it("notifies after quiet hours of a problem that started during them and persists", () => {
   let isQuiet = true;
-  const alarms = createAlarms(() => isQuiet, never);
+  const alarms = createClusterAlarmEvaluator(() => isQuiet, never);
   expect(alarms(buildFindingAssessment(0, "critical"))).toBeNull();
   isQuiet = false;
   const alarm = alarms(buildFindingAssessment(5_000, "critical"));
@@ -107,7 +111,7 @@ it("notifies after quiet hours of a problem that started during them and persist
 
 it("notifies again when a mute ends and the problem persists", () => {
   let isMuted = false;
-  const alarms = createAlarms(never, () => isMuted);
+  const alarms = createClusterAlarmEvaluator(never, () => isMuted);
   expect(alarms(buildFindingAssessment(0, "critical"))?.kind).toBe("critical");
   isMuted = true;
   expect(alarms(buildFindingAssessment(5_000, "critical"))).toBeNull();
@@ -141,7 +145,7 @@ it.each([
   ["after midnight", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 419, true],
   ["in the morning", { quietHours: { fromMinute: 1_320, untilMinute: 420 } }, 420, false],
 ])("quiet hours %s: %j at minute %i is quiet: %s", (_when, given, minute, isQuiet) => {
-  expect(isQuietNow({ ...defaultPreferences, ...given }, minute)).toBe(isQuiet);
+  expect(areNotificationsSilenced({ ...defaultPreferences, ...given }, minute)).toBe(isQuiet);
 });
 
 it.each([

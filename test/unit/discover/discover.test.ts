@@ -3,7 +3,7 @@ import type { SettingValue } from "../../../contract/model/inventory";
 import { discoverClusters, type DiscoveryDeps } from "../../../main/discover/discover";
 import type { AnyEngine } from "../../../main/engine/api/engine";
 import type { HostDiscoveryResult } from "../../../main/engine/api/discovery";
-import type { NodeAccess } from "../../../main/ssh/access";
+import type { HostSshClient } from "../../../main/ssh/access";
 
 type Settings = Readonly<Record<string, SettingValue>>;
 
@@ -23,7 +23,7 @@ function seen(
   hosts: Readonly<Record<string, FakeHost>> = {},
   visited: string[] = [],
 ): ReturnType<typeof discoverClusters> {
-  const look = (access: NodeAccess): Promise<HostDiscoveryResult> =>
+  const look = (access: HostSshClient): Promise<HostDiscoveryResult> =>
     Promise.resolve({
       members: sightings.map((settings) => ({
         clusterKeys: ["shop"],
@@ -38,7 +38,7 @@ function seen(
     visited.push(node);
     const run = () => Promise.resolve({ stdout: hosts[node]?.says ?? "", stderr: "", exitCode: 0 });
     return Promise.resolve({
-      access: { node, ready: () => Promise.resolve(), run } as unknown as NodeAccess,
+      access: { node, ready: () => Promise.resolve(), run } as unknown as HostSshClient,
       address: node,
     });
   };

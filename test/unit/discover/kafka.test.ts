@@ -7,7 +7,7 @@ import type { DiscoveryContext, HostProcess } from "../../../main/engine/api/dis
 import { kafkaDiscovery } from "../../../main/engine/kafka/discovery";
 import { createKafkaProbes } from "../../../main/engine/kafka/probes";
 import type { KafkaMemberConfig } from "../../../main/engine/kafka/settings";
-import type { Command, NodeAccess } from "../../../main/ssh/access";
+import type { Command, HostSshClient } from "../../../main/ssh/access";
 import { readResponse } from "../../../tools/record/case";
 
 let folder = "";
@@ -60,7 +60,7 @@ async function discovered(): Promise<{
       said += stdout;
       return Promise.resolve({ stdout });
     },
-  } as unknown as NodeAccess;
+  } as unknown as HostSshClient;
   const ask = {
     given: { user: "", certFile: "", keyFile: "" },
     processes: () => Promise.resolve([process]),

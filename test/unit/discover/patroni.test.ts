@@ -4,7 +4,7 @@ import type { AnyEngine } from "../../../main/engine/api/engine";
 import type { DiscoveryContext, HostProcess } from "../../../main/engine/api/discovery";
 import { patroni } from "../../../main/engine/patroni";
 import { ValueUnavailableError, type HttpCall } from "../../../main/probe/probe";
-import type { NodeAccess } from "../../../main/ssh/access";
+import type { HostSshClient } from "../../../main/ssh/access";
 import { findResponse, readCase, type RecordedCase } from "../../../tools/record/case";
 
 /** A recorded cluster and the parts of its configuration that the SSH user can read. */
@@ -102,7 +102,7 @@ async function found(
 function discovered(clusters: readonly RecordedCluster[], from: string): ReturnType<typeof discoverClusters> {
   const on = (node: string) =>
     clusters.flatMap((cluster) => membersOn(cluster, node).map((member) => ({ cluster, member })));
-  const accessTo = (node: string): NodeAccess =>
+  const accessTo = (node: string): HostSshClient =>
     ({
       node,
       ready: () => Promise.resolve(),
@@ -113,7 +113,7 @@ function discovered(clusters: readonly RecordedCluster[], from: string): ReturnT
           asked === undefined || asked.cluster.isClosed ? "closed" : configurationOf(asked.cluster, asked.member);
         return Promise.resolve({ stdout: text, stderr: "", exitCode: 0 });
       },
-    }) as unknown as NodeAccess;
+    }) as unknown as HostSshClient;
   const asks = (node: string): DiscoveryContext => ({
     address: addressOf(clusters, node),
     addresses: [],

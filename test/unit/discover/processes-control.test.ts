@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { parseProcesses } from "../../../main/discover/processes";
 import { toHostReachableAddress, mapPathToHost } from "../../../main/engine/shared/control/container";
-import { findControlBlockers } from "../../../main/engine/shared/control/blockers";
+import { listUnsupportedStopStartReasons } from "../../../main/engine/shared/control/blockers";
 import { listSystemdUnitBlockers } from "../../../main/engine/shared/control/unit-check";
 import { parseProcessTable } from "../../../main/engine/shared/control/process-table";
 import {
-  applyOperatorCommands,
+  applyCustomStopStartCommands,
   parseServiceControl,
-  serializeControl,
+  serializeServiceControl,
 } from "../../../main/engine/shared/service-control";
 
 /** Builds process table rows for one unit. Each row is given as `pid parent name [worker]`. */
@@ -61,7 +61,7 @@ describe("a systemd unit is treated as the server's own", () => {
     const { service } = describeServer("/user.slice/user-1000.slice/user@1000.service/app.slice/kv.service", [
       "20 9 etcd",
     ]);
-    expect(parseServiceControl(serializeControl(service))).toEqual({
+    expect(parseServiceControl(serializeServiceControl(service))).toEqual({
       kind: "systemd",
       unit: "kv.service",
       user: { account: "app", uid: 1000 },
@@ -80,12 +80,14 @@ it.each([
   ["Ambari", "/user.slice/session-c4.scope", ["agent ambari", "arg -Dhadoop.home.dir=/usr/hdp/3.1.4.0-315/hadoop"]],
 ])("a server under %s (%s) is not stopped or started until commands are entered", (manager, cgroup, lines) => {
   const { service } = describeServer(cgroup, ["20 1 java"], ...lines);
-  expect(findControlBlockers(service, "n1")).toEqual([{ code: "control/managed", facts: { node: "n1", manager } }]);
+  expect(listUnsupportedStopStartReasons(service, "n1")).toEqual([
+    { code: "control/managed", facts: { node: "n1", manager } },
+  ]);
   const entered = parseServiceControl(
-    applyOperatorCommands(serializeControl(service), { stopCommand: "a stop", startCommand: "a start" }),
+    applyCustomStopStartCommands(serializeServiceControl(service), { stopCommand: "a stop", startCommand: "a start" }),
   );
   expect(entered).toMatchObject({ kind: "commands", stop: "a stop", start: "a start", found: { manager } });
-  expect(findControlBlockers(entered!, "n1")).toEqual([]);
+  expect(listUnsupportedStopStartReasons(entered!, "n1")).toEqual([]);
 });
 
 it("secrets in arguments or the environment are not stored, and arguments that contained them are not run", () => {
@@ -96,9 +98,9 @@ it("secrets in arguments or the environment are not stored, and arguments that c
     "variable KAFKA_OPTS=-Dapi_key=hunter4",
   ];
   const { service } = describeServer("/", ["20 1 java"], ...lines);
-  expect(serializeControl(service)).not.toContain("hunter");
+  expect(serializeServiceControl(service)).not.toContain("hunter");
   expect(service).toMatchObject({ required: ["KAFKA_OPTS"] });
-  expect(findControlBlockers(service, "n1")).toMatchObject([{ code: "control/arguments-withheld" }]);
+  expect(listUnsupportedStopStartReasons(service, "n1")).toMatchObject([{ code: "control/arguments-withheld" }]);
 });
 
 describe("a stored process control string", () => {
@@ -108,7 +110,7 @@ describe("a stored process control string", () => {
     "runit:/etc/sv/etcd",
     'plain:["/usr/bin/etcd","a] {"] /var/lib/my etcd',
   ])("from an earlier release is read unchanged: %s", (text) =>
-    expect(serializeControl(parseServiceControl(text)!)).toBe(text),
+    expect(serializeServiceControl(parseServiceControl(text)!)).toBe(text),
   );
 
   it.each(["", "pg_ctl", "plain:[] /", "plain:[1] /", "container:{}", "script:null", "systemd:{", "docker:etcd"])(
@@ -118,7 +120,7 @@ describe("a stored process control string", () => {
 
   it("is refused for a Hadoop daemon without its class path", () => {
     const control = parseServiceControl('plain:["/usr/bin/java","-Dproc_datanode","org.apache.hadoop.DataNode"] /')!;
-    expect(findControlBlockers(control, "n1")).toMatchObject([{ code: "control/environment-not-stored" }]);
+    expect(listUnsupportedStopStartReasons(control, "n1")).toMatchObject([{ code: "control/environment-not-stored" }]);
   });
 });
 

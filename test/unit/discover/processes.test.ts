@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseProcesses } from "../../../main/discover/processes";
-import { parseServiceControl, serializeControl } from "../../../main/engine/shared/service-control";
+import { parseServiceControl, serializeServiceControl } from "../../../main/engine/shared/service-control";
 
 /** Redis 7.0.15 under supervisor 4.2.5 on Debian 12. Redis has overwritten its environment with its process title. */
 const underSupervisor = (supervised: string): string => `process 214 190 redis-server
@@ -15,7 +15,7 @@ arg /usr/bin/redis-server 0.0.0.0:6379 [cluster]
 it("supervisor's own systemd unit is never used to control one of its programs", () => {
   const controls = ["redis", "shop:redis", ""].map((name) => {
     const [process] = parseProcesses(underSupervisor(name));
-    return process && parseServiceControl(serializeControl(process.service));
+    return process && parseServiceControl(serializeServiceControl(process.service));
   });
   expect(controls).toEqual([
     { kind: "supervisor", program: "redis" },

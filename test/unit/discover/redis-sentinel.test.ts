@@ -3,7 +3,7 @@ import { discoverClusters, type DiscoveryDeps } from "../../../main/discover/dis
 import type { DiscoveryContext, HostProcess } from "../../../main/engine/api/discovery";
 import { redisSentinelEngine } from "../../../main/engine/redis-sentinel";
 import { ValueUnavailableError, type RedisCall } from "../../../main/probe/probe";
-import type { NodeAccess } from "../../../main/ssh/access";
+import type { HostSshClient } from "../../../main/ssh/access";
 import { findResponse, readCase, type RecordedCase } from "../../../tools/record/case";
 
 /** A recorded set of sentinels and servers. `change` can turn the recording into a different set. */
@@ -88,12 +88,12 @@ function asksOf(sets: readonly RecordedSet[], node: string): DiscoveryContext {
 
 /** Returns the members discovered from `s1`, by cluster. The hosts are fakes that replay the recorded responses. */
 async function found(...sets: readonly RecordedSet[]): Promise<readonly (readonly string[])[]> {
-  const accessTo = (node: string): NodeAccess =>
+  const accessTo = (node: string): HostSshClient =>
     ({
       node,
       ready: () => Promise.resolve(),
       run: () => Promise.resolve({ stdout: "", stderr: "", exitCode: 0 }),
-    }) as unknown as NodeAccess;
+    }) as unknown as HostSshClient;
   const parts: DiscoveryDeps = {
     engines: [redisSentinelEngine],
     reach: ({ node }) => Promise.resolve({ access: accessTo(node), address: addresses.get(node) ?? "" }),

@@ -3,9 +3,9 @@ import { createMessage } from "../../../contract/i18n/message";
 import { planMemberFencing, type MemberToFence } from "../../../main/engine/shared/fencing";
 import { parseServiceManagerState, type ServiceManagerState } from "../../../main/engine/shared/service-manager";
 import {
-  listControlBlockers,
+  listMemberStopStartBlockers,
   classifyUnresponsiveMember,
-  type LivenessEvidence,
+  type ProcessLivenessSignals,
 } from "../../../main/engine/shared/member-process";
 import type { ProcessActivityStats } from "../../../main/engine/shared/process-activity";
 import type { Reading } from "../../../main/probe/probe";
@@ -21,13 +21,13 @@ const ran = (ranMicroseconds: number, takenAt: number): Reading<ProcessActivityS
 const silence = createMessage("wire/silent", { service: "etcd", node: "a" });
 
 describe("a member that does not respond", () => {
-  const still: LivenessEvidence = {
+  const still: ProcessLivenessSignals = {
     liveness: running,
     activity: ran(90, 2_000),
     activityBefore: ran(90, 1_000),
     receivers: [],
   };
-  const standing = (changed: Partial<LivenessEvidence>, reason = silence): readonly unknown[] => {
+  const standing = (changed: Partial<ProcessLivenessSignals>, reason = silence): readonly unknown[] => {
     const seen = classifyUnresponsiveMember("etcd", "e1", reason, { ...still, ...changed });
     return [seen.kind, "reason" in seen ? seen.reason.code : null];
   };
@@ -68,7 +68,7 @@ describe("a replaced member", () => {
         "systemd",
         `Restart=no\nRestartUSec=100ms\nActiveState=active\nSubState=running\nUnitFileState=${state}\nmay=yes\n`,
       );
-    const against = (state: string): unknown => listControlBlockers("etcd", keptBy(told(state)));
+    const against = (state: string): unknown => listMemberStopStartBlockers("etcd", keptBy(told(state)));
     expect([against("enabled"), against("disabled")]).toEqual([[], []]);
     const back = "systemctl unmask etcd.service";
     for (const state of ["masked", "masked-runtime"])

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { choosePreflightTestCases } from "../../../main/core/handlers/preflight-checks";
+import { chooseRecoveryDryRunScenarios } from "../../../main/core/handlers/preflight-checks";
 import type { AnyEngine } from "../../../main/engine/api/engine";
 import { engines } from "../../../main/engine/registry";
-import { createObservation } from "../../../main/recovery/execute/observe";
+import { createSnapshotConditionChecker } from "../../../main/recovery/execute/observe";
 import { replayCase, type ResponseModifier } from "../../../tools/record/case";
 
 /**
@@ -16,7 +16,7 @@ function planTrials(
 ): Record<string, readonly (readonly string[])[]> {
   return engine.open((opened) =>
     Object.fromEntries(
-      choosePreflightTestCases(opened, replayCase(opened, name, alter)).map(({ action, trials, blockers }) => {
+      chooseRecoveryDryRunScenarios(opened, replayCase(opened, name, alter)).map(({ action, trials, blockers }) => {
         const recovery = opened.recoveries.find((one) => one.action === action);
         const results = trials.map(({ target, snapshot }) => {
           const own = recovery?.targets(snapshot).find((one) => one.target === target);
@@ -24,7 +24,7 @@ function planTrials(
           const objections = [...recovery.objections(snapshot), ...own.objections];
           if (objections.length > 0) return objections.map(({ code }) => code);
           const plan = recovery.plan(snapshot, target);
-          const unfounded = createObservation(opened, snapshot).missing(plan.assumptions);
+          const unfounded = createSnapshotConditionChecker(opened, snapshot).missing(plan.assumptions);
           const late = [...(plan.objections ?? []), ...(unfounded === null ? [] : [unfounded])];
           return plan.steps.length === 0 ? ["no steps"] : late.map(({ code }) => code);
         });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
 import type { Engine } from "../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../main/engine/api/member";
 import { redisClusterHealthRules } from "../../../main/engine/redis-cluster/health";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
@@ -9,7 +9,7 @@ import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/sn
 import { assessAltered } from "../../support/altered";
 import { replayCase } from "../../../tools/record/case";
 
-type Member = MemberReadings<typeof redisClusterSettings, RedisClusterProbes>;
+type Member = MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>;
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 /** r1 has one good replica and requires two. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../main/engine/api/member";
 import type { PlannedSteps } from "../../../main/engine/api/recovery";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../main/engine/postgresql/probes";
-import { failoverAction, attestedFailoverAction } from "../../../main/engine/postgresql/recovery/failover";
+import { failoverAction, operatorAttestedFailoverAction } from "../../../main/engine/postgresql/recovery/failover";
 import { postgresqlSettings } from "../../../main/engine/postgresql/settings";
 import { buildPostgresClusterSnapshot } from "../../../main/engine/postgresql/snapshot";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
@@ -25,7 +25,7 @@ const told = ({ warnings, risk }: PlannedSteps): unknown => [
 describe("a failover plan warns that a stopped replica may have acknowledged writes that the new primary lacks", () => {
   it("for a PostgreSQL standby that crashed with its primary", () => {
     const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
-    const recorded = (name: string): readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] =>
+    const recorded = (name: string): readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[] =>
       replayCase(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
     const killed = recorded("primary-killed");
     const crashed = recorded("standby-stopped").find(({ memberConfig }) => memberConfig.member === "pg-3");
@@ -33,14 +33,14 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
       killed.map((one) => (one.memberConfig.member === "pg-3" ? (crashed ?? one) : one)),
     );
     expect(failoverAction.objections(both)).toEqual([]);
-    for (const recovery of [failoverAction, attestedFailoverAction])
+    for (const recovery of [failoverAction, operatorAttestedFailoverAction])
       expect(told(recovery.plan(both, "pg-2"))).toEqual([{ member: "pg-2", members: "pg-3" }, "R3"]);
     expect(told(failoverAction.plan(buildPostgresClusterSnapshot(killed), "pg-2"))).toEqual([undefined, undefined]);
   });
 
   it("for a Redis replica that failed with its master, but not for one that failed long before", () => {
     const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
-    const killed: readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[] = replayCase(
+    const killed: readonly MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>[] = replayCase(
       parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
       "master-killed",
     );
@@ -67,7 +67,7 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
 
   it("for a replica that no sentinel can promote", () => {
     const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
-    const killed: readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] = replayCase(
+    const killed: readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[] = replayCase(
       parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
       "no-quorum-master-killed",
     );

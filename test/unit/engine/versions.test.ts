@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
-import { compareVersion, isProductVersionInRange } from "../../../main/engine/shared/versions";
+import { compareVersionToBound, isProductVersionInRange } from "../../../main/engine/shared/versions";
 import { assessCase } from "../../../tools/record/evaluate-case";
 
 function assessAs(id: string, name: string, version: string) {
@@ -30,7 +30,7 @@ describe("version ranges", () => {
   });
 
   it("compares numbers, not text", () => {
-    expect([compareVersion("9.6.24", "10"), compareVersion("18beta1", "18")]).toEqual([-1, 0]);
+    expect([compareVersionToBound("9.6.24", "10"), compareVersionToBound("18beta1", "18")]).toEqual([-1, 0]);
   });
 });
 

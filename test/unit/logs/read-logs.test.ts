@@ -11,7 +11,7 @@ import { zookeeper } from "../../../main/engine/zookeeper";
 import { parseLogTimestamp, parseHostTimeZone, buildTimeZoneCommand } from "../../../main/logs/host-zone";
 import { readLogs } from "../../../main/logs/read-logs";
 import { buildMemberConfig } from "../../../main/monitor/gather";
-import type { SshAccess, CommandEnding, NodeAccess } from "../../../main/ssh/access";
+import type { SshConnectionPool, CommandExitStatus, HostSshClient } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { createFakeClock } from "../../support/fake-clock";
 
@@ -34,7 +34,7 @@ function fakeJournal(messages: readonly string[], argv: readonly string[]): stri
 function fakeHost(nowMs: () => number) {
   const journal: string[] = [];
   const host = { journal, commands: 0, isHung: false, isDown: false, mayOnlyTail: false, since: 1 };
-  const node: Pick<NodeAccess, "state" | "shown" | "run"> = {
+  const node: Pick<HostSshClient, "state" | "shown" | "run"> = {
     state: () =>
       host.isDown
         ? { state: "broken", since: host.since, error: new Error("down") }
@@ -49,12 +49,14 @@ function fakeHost(nowMs: () => number) {
       }
       const isRefused = host.mayOnlyTail && program !== "tail" && stdin === "";
       const done = host.isHung || isRefused ? null : spawnSync(program, argv, { input: stdin, encoding: "utf8" });
-      const ending: CommandEnding = host.isHung ? { kind: "timed-out" } : { kind: "exited", code: done?.status ?? 1 };
+      const ending: CommandExitStatus = host.isHung
+        ? { kind: "timed-out" }
+        : { kind: "exited", code: done?.status ?? 1 };
       const told = { stdout: done?.stdout ?? "", stderr: done?.stderr ?? "", droppedBytes: 0 };
       return Promise.resolve({ ...told, ending, takenAt: nowMs(), tookMs: 1 });
     },
   };
-  return { host, access: { node: () => node } as unknown as SshAccess };
+  return { host, access: { node: () => node } as unknown as SshConnectionPool };
 }
 
 describe("reading member logs", () => {

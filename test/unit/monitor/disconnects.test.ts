@@ -2,12 +2,12 @@ import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
 import type { RedisCall } from "../../../main/probe/probe";
 import { watchDisconnects } from "../../../main/probe/wire/disconnects";
-import type { NodeAccess } from "../../../main/ssh/access";
+import type { HostSshClient } from "../../../main/ssh/access";
 
 it("a service's idle timeout triggers only one poll, and a disconnect at a different time triggers another", async () => {
   const target = { kind: "tcp", host: "127.0.0.1", port: 6379 } as const;
   const call: RedisCall = { kind: "redis", login: { target, user: "" }, command: ["PING"] };
-  const fakeNode = { node: "a", dial: () => Promise.resolve(new PassThrough()) } as unknown as NodeAccess;
+  const fakeNode = { node: "a", dial: () => Promise.resolve(new PassThrough()) } as unknown as HostSshClient;
   let nowMs = 0;
   const told: number[] = [];
   const heard = watchDisconnects(

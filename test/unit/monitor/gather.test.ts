@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
 import type { SettingFields } from "../../../main/engine/api/member";
-import { gatherReadings, type GatheredReadings } from "../../../main/monitor/gather";
+import { pollClusterMembers, type ClusterPollResults } from "../../../main/monitor/gather";
 import { createMessage } from "../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe } from "../../../main/probe/probe";
 import { createProbeRunner } from "../../../main/probe/run-probes";
-import type { SshAccess } from "../../../main/ssh/access";
+import type { SshConnectionPool } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { createFakeClock } from "../../support/fake-clock";
 
 const count: Probe<string> = { ask: { kind: "read", script: "count" }, everyMs: 30_000, parse: (text) => text };
 const probes = { count, pulse: { ...count, everyMs: 0 } };
-type Counts = GatheredReadings<SettingFields, typeof probes>;
+type Counts = ClusterPollResults<SettingFields, typeof probes>;
 
 describe("the previous reading used for comparison", () => {
   it("is the last successful reading, also in cycles that reuse a cached reading", async () => {
@@ -22,7 +22,7 @@ describe("the previous reading used for comparison", () => {
         ? Promise.reject(new Error("no answer"))
         : Promise.resolve({ stdout: String((asked += 1)), stderr: "", tookMs: 1 });
     const node = { node: "n1", read, state: () => ({ state: "idle" }) };
-    const access = { node: () => node } as unknown as SshAccess;
+    const access = { node: () => node } as unknown as SshConnectionPool;
     const take = createProbeRunner({ clock, wire: {} as never });
     const engine = { settings: {}, probes: () => probes };
     const seen: (readonly unknown[])[] = [];
@@ -30,7 +30,7 @@ describe("the previous reading used for comparison", () => {
     for (const passMs of [0, 31_000, 10_000, 31_000, 31_000, 31_000]) {
       clock.pass(passMs);
       fails = seen.length === 4;
-      const now: Counts = await gatherReadings(
+      const now: Counts = await pollClusterMembers(
         { access, take },
         engine,
         [{ member: "m", node: "n1", settings: {} }],
@@ -59,13 +59,13 @@ describe("the previous reading used for comparison", () => {
       read: () => Promise.resolve({ stdout: `${name} ${round}`, stderr: "", tookMs: 1 }),
       state: () => ({ state: "idle" }),
     });
-    const access = { node } as unknown as SshAccess;
+    const access = { node } as unknown as SshConnectionPool;
     const take = createProbeRunner({ clock, wire: {} as never });
     const engine = { settings: {}, probes: () => probes };
     const members = ["n1", "n2", "n3"].map((name) => ({ member: "host", node: name, settings: {} }));
-    const first: Counts = await gatherReadings({ access, take }, engine, members, null);
+    const first: Counts = await pollClusterMembers({ access, take }, engine, members, null);
     round += 1;
-    const second: Counts = await gatherReadings({ access, take }, engine, members, first);
+    const second: Counts = await pollClusterMembers({ access, take }, engine, members, first);
     expect(second.members.map(({ previous }) => valueOf(previous?.pulse))).toEqual(["n1 0", "n2 0", "n3 0"]);
   });
 
@@ -77,20 +77,20 @@ describe("the previous reading used for comparison", () => {
       read: () => Promise.resolve({ stdout: String((asked += 1)), stderr: "", tookMs: 1 }),
       state: () => ({ state: "idle" }),
     };
-    const access = { node: () => node } as unknown as SshAccess;
+    const access = { node: () => node } as unknown as SshConnectionPool;
     const take = createProbeRunner({ clock, wire: {} as never });
     const engine = { settings: {}, probes: () => ({ count }) };
     const members = [{ member: "m", node: "n1", settings: {} }];
-    const before = await gatherReadings({ access, take }, engine, members, null);
+    const before = await pollClusterMembers({ access, take }, engine, members, null);
     clock.set(-7_200_000);
     clock.pass(2_000);
-    const after = await gatherReadings({ access, take }, engine, members, before);
+    const after = await pollClusterMembers({ access, take }, engine, members, before);
     expect([before, after].map((one) => valueOf(one.members[0]?.readings.count))).toEqual(["1", "2"]);
   });
 });
 
 describe("a reading without a value", () => {
-  type Counted = GatheredReadings<SettingFields, { readonly count: Probe<string> }>;
+  type Counted = ClusterPollResults<SettingFields, { readonly count: Probe<string> }>;
 
   /** Each new query gets the next number. */
   async function asked(
@@ -108,7 +108,7 @@ describe("a reading without a value", () => {
       },
       state: () => ({ state: "idle" }),
     };
-    const access = { node: () => node } as unknown as SshAccess;
+    const access = { node: () => node } as unknown as SshConnectionPool;
     const take = createProbeRunner({ clock, wire: {} as never });
     const parse = (text: string): string => {
       if (text.startsWith("none")) throw new ValueUnavailableError(createMessage("probe/not-told"));
@@ -121,7 +121,7 @@ describe("a reading without a value", () => {
     let before: Counted | null = null;
     for (const passMs of passes) {
       clock.pass(passMs);
-      const now: Counted = await gatherReadings(
+      const now: Counted = await pollClusterMembers(
         { access, take },
         engine,
         [{ member: "m", node: "n1", settings: {} }],

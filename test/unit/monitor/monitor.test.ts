@@ -4,7 +4,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { defineEngine, type AnyEngine } from "../../../main/engine/api/engine";
 import { createMonitor, type Monitor } from "../../../main/monitor/monitor";
-import type { SshAccess } from "../../../main/ssh/access";
+import type { SshConnectionPool } from "../../../main/ssh/access";
 import { createFakeClock } from "../../support/fake-clock";
 import { fakeCluster, createFakeEngine } from "../../support/fake-service";
 
@@ -29,7 +29,7 @@ function createTestMonitor(options: {
   const node = { node: "n1", state: () => ({ state: "idle" }), transport: () => null };
   const monitor = createMonitor({
     clock,
-    access: { node: () => node } as unknown as SshAccess,
+    access: { node: () => node } as unknown as SshConnectionPool,
     take: () =>
       new Promise((resolve, reject) => {
         begun += 1;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { runDurableCommand } from "../../../main/recovery/execute/perform-durably";
-import type { DurableCommandState, NodeAccess } from "../../../main/ssh/access";
+import { runCommandAtMostOnce } from "../../../main/recovery/execute/perform-durably";
+import type { DetachedCommandState, HostSshClient } from "../../../main/ssh/access";
 import { createFakeClock } from "../../support/fake-clock";
 
 it("a Java tool's error is quoted with its message but without the stack trace", async () => {
@@ -15,8 +15,8 @@ java.lang.UnsupportedOperationException: Node /198.18.1.133:7000 is alive and ow
     node: "cs1",
     runDurably: () =>
       Promise.resolve({ kind: "done", ending: { kind: "exited", code: 2 }, by: "itself", output, droppedBytes: 0 }),
-  } as Partial<NodeAccess> as NodeAccess;
-  const ended = await runDurableCommand(
+  } as Partial<HostSshClient> as HostSshClient;
+  const ended = await runCommandAtMostOnce(
     { access, clock: createFakeClock(), retryNow: () => undefined },
     "r.0",
     { argv: ["x"] },
@@ -31,16 +31,16 @@ java.lang.UnsupportedOperationException: Node /198.18.1.133:7000 is alive and ow
   });
 });
 
-const exited = (code: number): DurableCommandState & { kind: "done" } => ({
+const exited = (code: number): DetachedCommandState & { kind: "done" } => ({
   kind: "done",
   ending: { kind: "exited", code },
   by: "itself",
   output: "",
   droppedBytes: 0,
 });
-const dead = (isRebooted: boolean): DurableCommandState => ({ kind: "dead", isRebooted, output: "" });
+const dead = (isRebooted: boolean): DetachedCommandState => ({ kind: "dead", isRebooted, output: "" });
 
-it.each<[string, DurableCommandState[], object]>([
+it.each<[string, DetachedCommandState[], object]>([
   [
     "is over when its host tells of another boot",
     [exited(0), { kind: "unseen" }, { ...exited(0), isRebooted: true }],
@@ -54,9 +54,9 @@ it.each<[string, DurableCommandState[], object]>([
     { kind: "unknown", reason: { code: "recovery/not-rebooted" } },
   ],
 ])("a reboot %s", async (_, states, wanted) => {
-  const next = (): Promise<DurableCommandState> => Promise.resolve(states.shift() ?? { kind: "unseen" });
-  const fakeAccess = { node: "e1", runDurably: next, reattach: next } as Partial<NodeAccess> as NodeAccess;
+  const next = (): Promise<DetachedCommandState> => Promise.resolve(states.shift() ?? { kind: "unseen" });
+  const fakeAccess = { node: "e1", runDurably: next, reattach: next } as Partial<HostSshClient> as HostSshClient;
   const clock = { ...createFakeClock(), monotonicMs: () => (states.length > 0 ? 0 : Infinity) };
   const parts = { access: fakeAccess, clock, retryNow: () => undefined, reboots: true } as const;
-  expect([await runDurableCommand(parts, "r.0", { argv: ["reboot"] }, 1), states]).toMatchObject([wanted, []]);
+  expect([await runCommandAtMostOnce(parts, "r.0", { argv: ["reboot"] }, 1), states]).toMatchObject([wanted, []]);
 });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createFenceWatcher } from "../../../main/core/automatic/fence-watcher";
+import { createPendingFencingWatcher } from "../../../main/core/automatic/fence-watcher";
 import { openLastLeaderStore } from "../../../main/core/automatic/leader-memory";
 import { buildClusterSummary } from "../../../main/core/summary";
 import { engines } from "../../../main/engine/registry";
@@ -122,7 +122,7 @@ describe("a deferred fence", () => {
   async function watch(answers, { records = [], isOff = false, state = "done" } = {}) {
     const clock = createFakeClock();
     const [runs, urgent, pauses] = [[failover], [], []];
-    const watcher = createFenceWatcher({
+    const watcher = createPendingFencingWatcher({
       clock,
       log: { records: () => records, append: (record) => records.push(record) },
       clusterOf: () => ({ ...fakeCluster, members: [{ member, node, settings: {} }] }),

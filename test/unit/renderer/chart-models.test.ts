@@ -6,7 +6,7 @@ import { chooseAxisTicks } from "../../../renderer/charts/axis-model";
 import {
   buildChartRows,
   findMonitoringGaps,
-  createBaselineLookup,
+  createUsualRangeLookup,
   listCsvRows,
   buildChartSpec,
 } from "../../../renderer/charts/series-model";
@@ -48,7 +48,7 @@ describe("a time chart", () => {
   it("has a baseline range after three days, which one bad day does not widen", () => {
     const day = 86_400_000;
     const usualAfter = (means: number[]) =>
-      createBaselineLookup(means.map((mean, at) => point(at * day, mean)))(means.length * day);
+      createUsualRangeLookup(means.map((mean, at) => point(at * day, mean)))(means.length * day);
     expect(usualAfter([10, 12])).toBeNull();
     expect(usualAfter([10, 12, 11])).toEqual([10, 12]);
     expect(usualAfter([10, 12, 900, 11, 9, 10])).toEqual([10, 12]);

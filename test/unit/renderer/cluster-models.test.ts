@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { EventInterval } from "../../../contract/model/event-history";
+import type { EventActivePeriod } from "../../../contract/model/event-history";
 import { engines } from "../../../main/engine/registry";
-import { formatBriefAge, formatLocalTime } from "../../../renderer/charts/time-model";
+import { formatDurationInLargestUnit, formatLocalTime } from "../../../renderer/charts/time-model";
 import {
   listServerTableColumns,
   findMetricLimit,
@@ -85,8 +85,8 @@ describe("outage duration", () => {
     level: "ok" | "critical",
     fromMs: number,
     untilMs: number,
-    end: EventInterval["end"] = "over",
-  ): EventInterval => ({
+    end: EventActivePeriod["end"] = "over",
+  ): EventActivePeriod => ({
     fromMs,
     untilMs,
     end,
@@ -117,11 +117,11 @@ describe("outage duration", () => {
 
 describe("times", () => {
   it("are shown in their largest unit", () => {
-    expect([formatBriefAge(252_000, "en"), formatBriefAge(7_300_000, "zh-CN"), formatBriefAge(-5, "en")]).toEqual([
-      "4 min",
-      "2小时",
-      "0 sec",
-    ]);
+    expect([
+      formatDurationInLargestUnit(252_000, "en"),
+      formatDurationInLargestUnit(7_300_000, "zh-CN"),
+      formatDurationInLargestUnit(-5, "en"),
+    ]).toEqual(["4 min", "2小时", "0 sec"]);
   });
 
   it("include the date if it is not today", () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { HealthLevel } from "../../../contract/model/health";
-import { getLevelWithStaleness } from "../../../contract/logic/level";
+import { downgradeStaleHealthLevel } from "../../../contract/logic/level";
 import { serializeClusterStates, applySavedClusterStates } from "../../../renderer/state/last-known";
-import { reuseUnchangedParts, reuseUnchangedRows } from "../../../renderer/state/structural-sharing";
+import { applyStructuralSharing, reuseUnchangedRows } from "../../../renderer/state/structural-sharing";
 import { groupByEnvironment, matchesSearch, groupFleetByStatus } from "../../../renderer/views/fleet/fleet-model";
 import { listProblemsSince } from "../../../renderer/views/fleet/problem-spans";
 
@@ -43,7 +43,7 @@ describe("the fleet", () => {
     const rows = applySavedClusterStates([...unread, cluster("read", "ok")], kept);
     const parts = groupFleetByStatus(
       rows,
-      rows.map((one) => getLevelWithStaleness(one, 1_001)),
+      rows.map((one) => downgradeStaleHealthLevel(one, 1_001)),
     );
     expect([parts.critical, parts.needLook, parts.unread, parts.well].map(names)).toEqual([
       ["down"],
@@ -97,18 +97,18 @@ describe("the fleet", () => {
   it("reuses exactly the unchanged parts of the previous state", () => {
     const before = { members: [{ name: "a", lag: 1 }, { name: "b" }], level: "ok", gone: undefined };
     const now = { members: [{ name: "a", lag: 2 }, { name: "b" }], level: "ok" };
-    const next = reuseUnchangedParts(before, now);
+    const next = applyStructuralSharing(before, now);
     expect(next).toEqual(now);
     expect([next === now, next.members[0] === before.members[0], next.members[1] === before.members[1]]).toEqual([
       false,
       false,
       true,
     ]);
-    expect(reuseUnchangedParts(before, structuredClone(before))).toBe(before);
-    expect(reuseUnchangedParts([1, 2], [1])).toEqual([1]);
+    expect(applyStructuralSharing(before, structuredClone(before))).toBe(before);
+    expect(applyStructuralSharing([1, 2], [1])).toEqual([1]);
     const odd = { lag: Number.NaN };
-    expect(reuseUnchangedParts(odd, { lag: Number.NaN })).toBe(odd);
-    expect(reuseUnchangedParts({ 0: 1 }, [1])).toEqual([1]);
+    expect(applyStructuralSharing(odd, { lag: Number.NaN })).toBe(odd);
+    expect(applyStructuralSharing({ 0: 1 }, [1])).toEqual([1]);
   });
 
   it("lists incidents above the watch level since a given time, newest first, and whether each has ended", () => {

@@ -3,7 +3,7 @@ import type { LogLine, Logs } from "../../../contract/model/logs";
 import {
   filterLogLines,
   countNewLines,
-  listMembersMissingEarlierLogs,
+  listMembersWithoutLogsBefore,
   listMembersWithoutLogTimestamps,
 } from "../../../renderer/views/logs/logs-model";
 
@@ -27,8 +27,8 @@ describe("logs at an earlier time", () => {
   const logs: Logs = { takenAt: 50, lines, sources: ["untimed", "old", "young", "silent"].map(source) };
 
   it("lists each member whose log was not read that far back", () => {
-    expect(listMembersMissingEarlierLogs(20, logs)).toEqual(["young", "silent"]);
-    expect(listMembersMissingEarlierLogs(5, logs)).toEqual(["old", "young", "silent"]);
+    expect(listMembersWithoutLogsBefore(20, logs)).toEqual(["young", "silent"]);
+    expect(listMembersWithoutLogsBefore(5, logs)).toEqual(["old", "young", "silent"]);
   });
 
   it("separately lists members whose lines have no timestamps", () => {

@@ -1,7 +1,7 @@
 import { parse } from "csv-parse/sync";
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
-import type { EventInterval } from "../../../contract/model/event-history";
+import type { EventActivePeriod } from "../../../contract/model/event-history";
 import type { PlanStep, RunRecord } from "../../../contract/model/recovery";
 import type { Report } from "../../../contract/model/report";
 import { formatMessage } from "../../../contract/i18n/format-message";
@@ -291,10 +291,10 @@ it("does not rule out an outage while the primary's host was lost, and does not 
   const { level, findings } = postgresql.open((opened) => assessCase(opened, "primary-host-gone"));
   const lost = { fromMs: 45 * minuteMs, untilMs: 60 * minuteMs, end: "lasts" } as const;
   const whole = { fromMs: 0, untilMs: lost.untilMs };
-  const episodes: EventInterval[] = [
+  const episodes: EventActivePeriod[] = [
     { fromMs: 0, untilMs: lost.fromMs, end: "over", told: { kind: "level", level: "ok" } },
     { ...lost, told: { kind: "level", level } },
-    ...findings.map((finding): EventInterval => ({ ...lost, told: { kind: "finding", finding } })),
+    ...findings.map((finding): EventActivePeriod => ({ ...lost, told: { kind: "finding", finding } })),
   ];
   const report = buildCaseReport("healthy", {
     past: { ...whole, watched: [whole], episodes, missingBeforeMs: null, problem: null },
@@ -343,7 +343,7 @@ it("recommends no recovery while one is running or if the readings are stale", (
 
 /** A healthy cluster that is critical for 14 s, beginning 2 s after a run was approved. */
 function buildRunReport(run: Partial<RunRecord>, before: "ok" | "degraded" = "ok"): Report {
-  const span = (level: "ok" | "degraded" | "critical", fromMs: number, untilMs: number): EventInterval => ({
+  const span = (level: "ok" | "degraded" | "critical", fromMs: number, untilMs: number): EventActivePeriod => ({
     ...{ fromMs, untilMs, end: "over" },
     told: { kind: "level", level },
   });

@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { createAssessmentHistoryStore, type AssessmentHistoryStore } from "../../../main/store/assessments";
+import { createClusterStatusHistoryStore, type ClusterStatusHistoryStore } from "../../../main/store/assessments";
 import { buildLagAssessment } from "./sample-assessments";
 
 const minuteMs = 60_000;
 let directory: string;
-const openAt = (maxBytes = 2 ** 26): AssessmentHistoryStore =>
-  createAssessmentHistoryStore({ path: join(directory, "known.sqlite"), nowMs: () => 0, maxBytes });
+const openAt = (maxBytes = 2 ** 26): ClusterStatusHistoryStore =>
+  createClusterStatusHistoryStore({ path: join(directory, "known.sqlite"), nowMs: () => 0, maxBytes });
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "evenkeel-then-"));
@@ -51,7 +51,7 @@ it("stays within its size limit and keeps the newest assessments", async () => {
 
 it("reports why an earlier assessment is unavailable if the database path is unusable", async () => {
   writeFileSync(join(directory, "in-the-way"), "");
-  const then = createAssessmentHistoryStore({
+  const then = createClusterStatusHistoryStore({
     path: join(directory, "in-the-way", "known.sqlite"),
     nowMs: () => 0,
     maxBytes: 2 ** 20,

@@ -1,5 +1,5 @@
 import type { HealthRule } from "../../api/rules";
-import { createMemberRuleFactory } from "../../shared/member-rule";
+import { createMemberHealthRuleFactory } from "../../shared/member-rule";
 import { computeGcPauseShare } from "../jvm";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 
@@ -14,7 +14,7 @@ const fullHeapShare = 0.85;
 const gcPauseThresholds = { watch: 0.1, degraded: 0.3 };
 
 type EvidenceReading = "inbound" | "jvm";
-const defineNodeRule = createMemberRuleFactory<
+const defineNodeRule = createMemberHealthRuleFactory<
   EvidenceReading,
   CassandraNode & Pick<CassandraNode["readings"], EvidenceReading>,
   CassandraSnapshot

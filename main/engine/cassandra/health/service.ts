@@ -21,13 +21,13 @@ function lacksAuthReplicas({ local }: CassandraNode): boolean {
 }
 
 /** Returns true if every reachable node rejects the login because the replicas of `system_auth` are down. */
-export function areLoginsUnavailable({ nodes }: CassandraSnapshot): boolean {
+export function areAuthReplicasDown({ nodes }: CassandraSnapshot): boolean {
   const reachableNodes = nodes.filter((node) => !isConfirmedDown(node) && node.memberState.kind !== "unseen");
   return reachableNodes.length > 0 && reachableNodes.every(lacksAuthReplicas);
 }
 
 /** Lists the data centres that appear in a keyspace's replication settings but have no node in the ring. */
-export function listUnknownDataCentres(
+export function listDataCentresWithoutNodes(
   { places }: CassandraSnapshot,
   { replication }: DistributedKeyspace,
 ): readonly string[] {
@@ -43,7 +43,7 @@ export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] =
     level: "critical",
     explains: ["cassandra/NodeNotRead"],
     find: (snapshot) => {
-      if (!areLoginsUnavailable(snapshot)) return [];
+      if (!areAuthReplicasDown(snapshot)) return [];
       const down = snapshot.nodes
         .filter((node) => !lacksAuthReplicas(node))
         .map(({ member }) => member)
@@ -62,7 +62,7 @@ export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] =
     level: "degraded",
     find: (snapshot) =>
       listKeyspacesUsedByClients(snapshot).flatMap((keyspace): readonly DetectedProblem[] => {
-        const unknown = listUnknownDataCentres(snapshot, keyspace);
+        const unknown = listDataCentresWithoutNodes(snapshot, keyspace);
         if (unknown.length === 0) return [];
         const known = [...new Set(snapshot.places.map(({ told }) => told.dataCentre))].sort().join(", ");
         return [

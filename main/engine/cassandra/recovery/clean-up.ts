@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listCurrentRoleConditions } from "../../shared/member-process";
+import { buildRolesUnchangedConditions } from "../../shared/member-process";
 import { listKeyspacesUsedByClients, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";
@@ -44,7 +44,7 @@ export const nodetoolCleanupAction: RecoveryAction<CassandraSnapshot> = {
     return {
       steps,
       warnings: [createMessage("cassandra/warning.clean-up"), ...listSkippedNodeWarnings(snapshot)],
-      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
+      assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       // At the end of the run, verify only the last node's cleanup. Earlier nodes were verified after their own steps,
       // and their logs may have rotated since.
       goal: steps.at(-1)?.postconditions ?? [],

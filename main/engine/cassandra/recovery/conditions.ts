@@ -1,13 +1,13 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
-import { createProcessChecks } from "../../shared/member-process";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
+import { createProcessStateConditionChecks } from "../../shared/member-process";
 import { getReplicasForConsistencyLevel } from "../availability";
 import { listSuccessfulRepairs } from "../repair-status";
 import { isServingClients, findNode, findRingMember, type CassandraSnapshot } from "../snapshot";
 import { formatTokenSpan } from "../subranges";
 import { ringMembershipChecks } from "./ring-checks";
 import {
-  listTolerancesAtConsistency,
+  listFaultTolerancePerKeyspace,
   getConsistencyLevelTolerances,
   formatKeyspaceConsistencyLevels,
   type ConsistencyLevelTolerance,
@@ -30,8 +30,8 @@ export const {
   conditions,
   checks,
   judges: cassandraEvaluators,
-} = defineConditions<CassandraSnapshot>("cassandra")({
-  ...createProcessChecks("cassandra", findNode),
+} = defineRecoveryConditions<CassandraSnapshot>("cassandra")({
+  ...createProcessStateConditionChecks("cassandra", findNode),
   ...ringMembershipChecks,
   othersUp: (now, facts: MemberConditionParams): Message | null =>
     ringMembershipChecks.othersUp(now, facts) ?? checkGossipReadable(now),
@@ -72,7 +72,7 @@ export const {
       ),
     ),
   levelWithout: (now, { member, level }: MemberConditionParams & { readonly level: string }) =>
-    checkLevelsWithout(now, member, listTolerancesAtConsistency(now, level)),
+    checkLevelsWithout(now, member, listFaultTolerancePerKeyspace(now, level)),
   /**
    * Passes if all nodes outside this rack are serving, see each other as up, and can serve every row at the given
    * consistency level.
@@ -85,7 +85,7 @@ export const {
     );
     if (away.length > 0)
       return createMessage("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
-    const levels = listTolerancesAtConsistency(now, level).map((one) => ({
+    const levels = listFaultTolerancePerKeyspace(now, level).map((one) => ({
       ...one,
       refusesWithout: () =>
         getReplicasForConsistencyLevel(now, one.keyspace, one.level).some(

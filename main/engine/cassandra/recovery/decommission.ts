@@ -1,6 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import {
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+} from "../../shared/member-process";
 import {
   ringUnknownMessage,
   findRingMember,
@@ -9,9 +13,9 @@ import {
   type RingMember,
 } from "../snapshot";
 import { checks, conditions, listNodetoolBlockers } from "./conditions";
-import { streamingTimeoutMs, getNodeIdentity, listKeyspacesShortOfNodes, previewNodeRemoval } from "./leaving";
+import { streamingTimeoutMs, getNodeIdentity, listKeyspacesLeftUnderreplicated, previewNodeRemoval } from "./leaving";
 import { buildNodetoolCommand } from "./nodetool";
-import { cassandraProcessSteps } from "./steps";
+import { cassandraStartStopStepBuilders } from "./steps";
 
 /**
  * Decommissions a live node, which streams its data to the other nodes and leaves the ring, and then stops the node.
@@ -32,12 +36,12 @@ export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
 
   plan: (snapshot, target) => {
     const place = findRingMember(snapshot, target);
-    if (place === null || place.node === null) return emptyPlannedSteps;
+    if (place === null || place.node === null) return emptyRecoveryPlan;
     const preview = previewNodeRemoval(snapshot, place);
     return {
       steps: [buildDecommissionStep(place, place.node), buildStopStep(place, place.node)],
       warnings: [...preview.warnings, createMessage("cassandra/warning.clients-know", { member: target })],
-      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
+      assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       goal: [conditions.left(getNodeIdentity(place)), conditions.stopped(target)],
       objections: preview.objections,
     };
@@ -47,14 +51,14 @@ export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
 function listBlockers(snapshot: CassandraSnapshot, place: RingMember, node: CassandraNode): readonly Message[] {
   const { member } = node;
   const notUpReason = checks.allUp(snapshot);
-  const wide = listKeyspacesShortOfNodes(snapshot, place);
+  const wide = listKeyspacesLeftUnderreplicated(snapshot, place);
   return [
     ...(notUpReason === null ? [] : [notUpReason]),
     ...(snapshot.places.length < 2 ? [createMessage("cassandra/is-alone", { member })] : []),
     ...(wide.length === 0
       ? []
       : [createMessage("cassandra/too-few-left", { member, keyspaces: wide.map(({ name }) => name).join(", ") })]),
-    ...listControlBlockers("cassandra", node),
+    ...listMemberStopStartBlockers("cassandra", node),
     ...listNodetoolBlockers(snapshot, [member]),
   ];
 }
@@ -77,6 +81,8 @@ function buildDecommissionStep(place: RingMember, target: CassandraNode): Step {
  * Stops the process, which keeps running after the decommission although it no longer holds data or serves requests.
  */
 function buildStopStep(place: RingMember, node: CassandraNode): Step {
-  const { takesBack: _, ...stop } = cassandraProcessSteps.stop(node, [conditions.left(getNodeIdentity(place))]);
+  const { takesBack: _, ...stop } = cassandraStartStopStepBuilders.stop(node, [
+    conditions.left(getNodeIdentity(place)),
+  ]);
   return { ...stop, undo: { kind: "none", reason: createMessage("cassandra/no-undo.left", { member: node.member }) } };
 }

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/fencing";
-import { getHungPid, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { getHungPid, buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import { findNode, type CassandraSnapshot } from "../snapshot";
 
 /** Kills a hung node and leaves it stopped, so that clients and other nodes stop waiting for it immediately. */
@@ -20,10 +20,10 @@ export const killHungNode: RecoveryAction<CassandraSnapshot> = {
 
   plan: (snapshot, target) => {
     const node = findNode(snapshot, target);
-    if (node === null) return emptyPlannedSteps;
+    if (node === null) return emptyRecoveryPlan;
     return {
       ...planMemberFencing("cassandra", node),
-      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
+      assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
     };
   },
 };

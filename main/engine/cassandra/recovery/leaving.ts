@@ -20,7 +20,7 @@ export const getNodeIdentity = ({ name, told }: RingMember): NodeIdentityParams 
 /**
  * Lists the keyspaces, including system keyspaces, that would have fewer nodes than replicas after this node leaves.
  */
-export function listKeyspacesShortOfNodes(
+export function listKeyspacesLeftUnderreplicated(
   snapshot: CassandraSnapshot,
   { told }: RingMember,
 ): readonly DistributedKeyspace[] {

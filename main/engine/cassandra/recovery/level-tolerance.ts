@@ -2,8 +2,8 @@ import {
   getReplicasForConsistencyLevel,
   listConsistencyLevels,
   formatConsistencyLevel,
-  listQuorumLevels,
-  getPartitionSides,
+  listQuorumConsistencyLevels,
+  getNetworkPartitionSides,
   type ConsistencyLevel,
 } from "../availability";
 import { getReplicationFactor } from "../ring";
@@ -47,7 +47,7 @@ function buildLevelTolerance(
   keyspace: DistributedKeyspace,
   level: ConsistencyLevel,
 ): ConsistencyLevelTolerance {
-  const [side] = getPartitionSides(now);
+  const [side] = getNetworkPartitionSides(now);
   const counted = getReplicasForConsistencyLevel(now, keyspace, level);
   const live = counted.map((nodes) => nodes.filter((at) => side?.reaches[at] === true));
   const isRefused = live.some(({ length }) => length < level.needs);
@@ -55,7 +55,7 @@ function buildLevelTolerance(
   return {
     keyspace,
     level,
-    isMajority: listQuorumLevels(keyspace.replication).some(({ name }) => name === level.name),
+    isMajority: listQuorumConsistencyLevels(keyspace.replication).some(({ name }) => name === level.name),
     maySpare: counted.every(({ length }) => length > level.needs),
     refusesWithout: (member) => isRefused || needed.has(now.places.findIndex(({ node }) => node?.member === member)),
   };
@@ -65,7 +65,7 @@ function buildLevelTolerance(
  * Lists each keyspace's fault tolerance at the consistency level that the operator chose. Skips keyspaces with one
  * replica, which cannot stay available during a restart and are reported in a warning instead.
  */
-export function listTolerancesAtConsistency(
+export function listFaultTolerancePerKeyspace(
   now: CassandraSnapshot,
   chosen: string,
 ): readonly ConsistencyLevelTolerance[] {
@@ -81,7 +81,7 @@ export function formatKeyspaceConsistencyLevels(levels: readonly ConsistencyLeve
 }
 
 /** Returns a comma-separated list of the keyspaces that have too few replicas to keep quorum when one node is down. */
-export function formatKeyspacesWithoutQuorumSpare(now: CassandraSnapshot): string {
+export function formatKeyspacesNeedingAllReplicas(now: CassandraSnapshot): string {
   return formatKeyspaceConsistencyLevels(
     getConsistencyLevelTolerances(now).filter(({ isMajority, maySpare }) => isMajority && !maySpare),
   );

@@ -1,5 +1,5 @@
 import type { Command } from "../../../ssh/access";
-import { buildServerToolCommand } from "../../shared/control/container";
+import { buildHostOrContainerCommand } from "../../shared/control/container";
 import { parseServiceControl } from "../../shared/service-control";
 import type { CassandraNode } from "../snapshot";
 
@@ -34,7 +34,7 @@ export function buildNodetoolScript(
     String(jmxPort),
     ...args,
   ] as const;
-  return buildServerToolCommand(parseServiceControl(control), account, argv, "running");
+  return buildHostOrContainerCommand(parseServiceControl(control), account, argv, "running");
 }
 
 export function buildNodetoolCommand(node: CassandraNode, ...args: readonly string[]): Command {

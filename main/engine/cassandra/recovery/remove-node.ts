@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/fencing";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import {
   isServingClients,
   ringUnknownMessage,
@@ -13,12 +13,12 @@ import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import {
   streamingTimeoutMs,
   getNodeIdentity,
-  listKeyspacesShortOfNodes,
+  listKeyspacesLeftUnderreplicated,
   previewNodeRemoval,
   listDataLossWarnings,
 } from "./leaving";
 import { buildNodetoolScript } from "./nodetool";
-import { buildBlockStartupStep } from "./storage-steps";
+import { buildPreventNodeStartupStep } from "./storage-steps";
 import { findRingMemberByName } from "./ring-checks";
 import { listRingNodes } from "./whole-ring";
 
@@ -38,15 +38,15 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
 
   plan: (snapshot, target) => {
     const [place, by] = [findRingMemberByName(snapshot, target), findNodetoolNode(snapshot)];
-    if (place === null || by === undefined) return emptyPlannedSteps;
+    if (place === null || by === undefined) return emptyRecoveryPlan;
     const { node } = place;
     // True if the node's host shows that the Cassandra process is stopped. Otherwise the operator must confirm that the
     // node is down.
     const isSeen = node?.memberState.kind === "stopped";
-    const lock = isSeen ? buildBlockStartupStep(node) : undefined;
+    const lock = isSeen ? buildPreventNodeStartupStep(node) : undefined;
     const down = isSeen ? planMemberFencing("cassandra", node, lock && { lock }) : null;
     const lost = listDataLossWarnings(snapshot, target);
-    const wide = listKeyspacesShortOfNodes(snapshot, place);
+    const wide = listKeyspacesLeftUnderreplicated(snapshot, place);
     const isRisk = !isSeen || lost.length > 0;
     const preview = previewNodeRemoval(snapshot, place);
     return {
@@ -60,7 +60,7 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
           : [createMessage("cassandra/warning.too-few-nodes", { keyspaces: wide.map(({ name }) => name).join(", ") })]),
         ...(down?.warnings ?? []),
       ],
-      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
+      assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       goal: [
         conditions.left(getNodeIdentity(place)),
         ...(down?.goal ?? []),

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listCurrentRoleConditions } from "../../shared/member-process";
+import { buildRolesUnchangedConditions } from "../../shared/member-process";
 import { listSuccessfulRepairs } from "../repair-status";
 import { getReplicationFactor } from "../ring";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
@@ -76,7 +76,7 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
         ...(done === 0 ? [] : [createMessage("cassandra/warning.repair-goes-on", { keyspace, done, all: all.length })]),
         createMessage("cassandra/warning.repair-load", { keyspace }),
       ],
-      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
+      assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       // At the end of the run, verify only the last repair step. Earlier steps were verified when they finished, and
       // their repair records may have expired since.
       goal: steps.at(-1)?.postconditions ?? [],

@@ -1,8 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/fencing";
-import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
-import { createControlEffect } from "../../shared/service";
+import {
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+} from "../../shared/member-process";
+import { createServiceControlStepCommand } from "../../shared/service";
 import { parseServiceControl } from "../../shared/service-control";
 import { isRemovedFromRing } from "../downtime";
 import { findGossipDataSizeBytes } from "../moves";
@@ -42,7 +46,7 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
   plan: (snapshot, target) => {
     const place = findRingMember(snapshot, target);
     const node = place?.node ?? null;
-    if (place === null || node === null) return emptyPlannedSteps;
+    if (place === null || node === null) return emptyRecoveryPlan;
     const suffix = getNextBackupSuffix(node);
     const aside = buildDataDirectoryBackupSteps(node, suffix);
     const bytes = findGossipDataSizeBytes(snapshot, place);
@@ -61,7 +65,7 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
           : [createMessage("cassandra/warning.kept-aside", { member: target, kept: `*${suffix}` })]),
         createMessage("cassandra/warning.repair-after", { member: target }),
       ],
-      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
+      assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       goal: [...join.postconditions, conditions.serves(target)],
       objections: listStorageBlockers(node, bytes),
       ...(lost.length > 0 && { risk: "R3" as const }),
@@ -86,7 +90,7 @@ function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonl
     checks.copiedElsewhere(snapshot, { member }),
     isUnit ? null : createMessage("cassandra/replace-by-hand", { member, option: buildReplaceOption(node) }),
   ];
-  return [...reasons.filter((reason) => reason !== null), ...listControlBlockers("cassandra", node)];
+  return [...reasons.filter((reason) => reason !== null), ...listMemberStopStartBlockers("cassandra", node)];
 }
 
 /**
@@ -131,7 +135,7 @@ function buildReplacementStartStep(place: RingMember, node: CassandraNode): Step
   return {
     title: createMessage("cassandra/step.replace", { member }),
     node: node.node,
-    effect: createControlEffect(
+    effect: createServiceControlStepCommand(
       { argv: ["/bin/sh", "-c", startScript, "sh", unit, options, port], runAs: "root" },
       "start",
       control ?? { kind: "systemd", unit },

@@ -1,10 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
-import { findDowntimeBeyondGcGrace, hasNodeWithMinUptime, isRemovedFromRing, getOldestHintAgeMs } from "../downtime";
+import {
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+} from "../../shared/member-process";
+import { findDowntimeBeyondGcGrace, isAnyNodeUpFor, isRemovedFromRing, getOldestHintAgeMs } from "../downtime";
 import { findNode, countNodesWithSameSchema, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 import { checks, conditions, checkGossipReadable } from "./conditions";
-import { formatKeyspacesWithoutQuorumSpare } from "./level-tolerance";
+import { formatKeyspacesNeedingAllReplicas } from "./level-tolerance";
 import { buildRestartSteps, startupTimeoutMs } from "./steps";
 import { getTopologyChange } from "./whole-ring";
 
@@ -30,7 +34,7 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
 
   plan: (snapshot, target) => {
     const node = findNode(snapshot, target);
-    if (node === null) return emptyPlannedSteps;
+    if (node === null) return emptyRecoveryPlan;
     const isRunning = node.memberState.kind === "normal";
     const recoveredConditions = [
       checkGossipReadable(snapshot) === null ? conditions.serves(target) : conditions.answers(target),
@@ -38,7 +42,7 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
     return {
       steps: buildRestartSteps(node, isRunning ? [conditions.rowsWithout(target)] : [], recoveredConditions),
       warnings: isRunning ? listStopWarnings(snapshot, target) : listStartWarnings(snapshot, node),
-      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
+      assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       goal: recoveredConditions,
       ...(!isRunning && findDowntimeBeyondGcGrace(snapshot, node) !== null && { risk: "R3" as const }),
     };
@@ -46,7 +50,7 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
 };
 
 function listStopWarnings(snapshot: CassandraSnapshot, member: string): readonly Message[] {
-  const [keyspaces, changing] = [formatKeyspacesWithoutQuorumSpare(snapshot), getTopologyChange(snapshot)];
+  const [keyspaces, changing] = [formatKeyspacesNeedingAllReplicas(snapshot), getTopologyChange(snapshot)];
   return [
     ...(keyspaces === "" ? [] : [createMessage("cassandra/warning.few-copies", { member, keyspaces })]),
     ...(changing === null ? [] : [createMessage("cassandra/warning.ring-changes", { ...changing })]),
@@ -73,7 +77,7 @@ function sortByRarestSchema({ nodes }: CassandraSnapshot): readonly CassandraNod
 
 function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
   const { member, memberState } = node;
-  const always = listControlBlockers("cassandra", node);
+  const always = listMemberStopStartBlockers("cassandra", node);
   switch (memberState.kind) {
     case "unseen":
     case "silent":
@@ -113,7 +117,7 @@ function listStaleDataBlockers(snapshot: CassandraSnapshot, node: CassandraNode)
   // nodes to be up. That is impossible after a long outage of the whole ring, so the operator is then allowed to start
   // the node.
   const mayBeReplaced = checks.othersUp(snapshot, { member }) === null;
-  return mayBeReplaced || hasNodeWithMinUptime(snapshot, tooLong.graceMs)
+  return mayBeReplaced || isAnyNodeUpFor(snapshot, tooLong.graceMs)
     ? [createMessage("cassandra/away-too-long", { ...tooLong })]
     : [];
 }

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { MemberConditionParams } from "../../shared/conditions";
 import { isErrorFromOpenPort } from "../../shared/member-process";
-import { isPossiblyPartitioned, listConsistencyLevels, computeConsistencyFaultTolerance } from "../availability";
+import { isPossiblyPartitioned, listConsistencyLevels, computeFaultToleranceForLevel } from "../availability";
 import { getReplicationFactor } from "../ring";
 import {
   isServingClients,
@@ -107,7 +107,7 @@ export const ringMembershipChecks = {
       const [one] = listConsistencyLevels(keyspace.replication);
       const isCopied =
         getReplicationFactor(keyspace.replication) > 1 && keyspace.replicas.length > 0 && one !== undefined;
-      return isCopied && computeConsistencyFaultTolerance(now, keyspace, one, "node", member).tolerates < 0;
+      return isCopied && computeFaultToleranceForLevel(now, keyspace, one, "node", member).tolerates < 0;
     });
     if (now.ring === null) return createMessage("cassandra/no-ring");
     return lost.length === 0

@@ -1,10 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, listCurrentRoleConditions } from "../../shared/member-process";
-import { groupMembersByRack, toMemberListParams, assignStepsToMember } from "../../shared/rolling-restart";
+import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/member-process";
+import { groupMembersByRack, joinRackMemberNamesParam, tagStepsWithMember } from "../../shared/rolling-restart";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { getConsistencyLevelTolerances, formatKeyspacesWithoutQuorumSpare } from "./level-tolerance";
+import { getConsistencyLevelTolerances, formatKeyspacesNeedingAllReplicas } from "./level-tolerance";
 import { buildRestartSteps, startupTimeoutMs } from "./steps";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
 
@@ -22,7 +22,7 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   objections: (snapshot) => {
     const notUpReason = checks.allUp(snapshot);
     if (notUpReason !== null) return [notUpReason];
-    return listRingNodes(snapshot).flatMap((node) => listControlBlockers("cassandra", node));
+    return listRingNodes(snapshot).flatMap((node) => listMemberStopStartBlockers("cassandra", node));
   },
   targets: (snapshot) => {
     const isSpread = getConsistencyLevelTolerances(snapshot).some(({ level }) => level.name === "LOCAL_QUORUM");
@@ -35,10 +35,10 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   },
 
   plan: (snapshot, level) => {
-    const thin = formatKeyspacesWithoutQuorumSpare(snapshot);
+    const thin = formatKeyspacesNeedingAllReplicas(snapshot);
     return {
       steps: listRingNodes(snapshot).flatMap((node) =>
-        assignStepsToMember(
+        tagStepsWithMember(
           node.member,
           buildRestartSteps(
             node,
@@ -51,7 +51,7 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
         ...(thin === "" ? [] : [createMessage("cassandra/warning.few-copies-each", { keyspaces: thin })]),
         ...listSkippedNodeWarnings(snapshot),
       ],
-      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
+      assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       goal: [conditions.allUp()],
     };
   },
@@ -77,11 +77,11 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
           node === rack.at(-1) || node === racks[0]?.[0]
             ? [...rack.map(({ member }) => conditions.serves(member)), conditions.allUp()]
             : [conditions.runs(node.member)];
-        return assignStepsToMember(
+        return tagStepsWithMember(
           node.member,
           buildRestartSteps(
             node,
-            [conditions.rackSpared({ ...toMemberListParams(rack), level }), ...earlier],
+            [conditions.rackSpared({ ...joinRackMemberNamesParam(rack), level }), ...earlier],
             recoveredConditions,
           ),
         );
@@ -90,7 +90,7 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
     // Check that the ring stays available without each rack. This scans the whole ring per rack, so it runs only at
     // planning time.
     const objections = racks.flatMap(
-      (rack) => checks.rackSpared(snapshot, { ...toMemberListParams(rack), level }) ?? [],
+      (rack) => checks.rackSpared(snapshot, { ...joinRackMemberNamesParam(rack), level }) ?? [],
     );
     return { ...plan, steps, objections, warnings: [createMessage("cassandra/warning.whole-rack"), ...plan.warnings] };
   },

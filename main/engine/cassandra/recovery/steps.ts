@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition, Step } from "../../api/recovery";
-import { getHungPid, createProcessSteps } from "../../shared/member-process";
+import { getHungPid, createStopStartStepBuilders } from "../../shared/member-process";
 import type { CassandraNode } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";
@@ -12,7 +12,7 @@ export const startupTimeoutMs = 900_000;
  * Builders for the steps that stop, start and restart a Cassandra node. The stop timeout is long because draining
  * flushes all memtables to disk.
  */
-export const cassandraProcessSteps = createProcessSteps("cassandra", conditions, {
+export const cassandraStartStopStepBuilders = createStopStartStepBuilders("cassandra", conditions, {
   stopMs: 600_000,
   startMs: startupTimeoutMs,
 });
@@ -27,7 +27,7 @@ while [ "$1" != --then ]; do shift; done; shift; exec "$@"`;
  * running process and is not trusted.
  */
 function buildDrainAndStopStep(node: CassandraNode, preconditions: readonly Condition[]): Step {
-  const stop = cassandraProcessSteps.stop(node, preconditions);
+  const stop = cassandraStartStopStepBuilders.stop(node, preconditions);
   if (node.memberConfig.settings.nodetool === "" || stop.effect.kind !== "run") return stop;
   const { command } = stop.effect;
   const { argv, runAs } = buildNodetoolCommand(node, "drain");
@@ -53,6 +53,6 @@ export function buildRestartSteps(
   postconditions: readonly Condition[],
 ): readonly Step[] {
   if (node.memberState.kind === "stopped" || getHungPid(node) !== null)
-    return cassandraProcessSteps.restart(node, preconditions, postconditions);
-  return [buildDrainAndStopStep(node, preconditions), cassandraProcessSteps.start(node, postconditions)];
+    return cassandraStartStopStepBuilders.restart(node, preconditions, postconditions);
+  return [buildDrainAndStopStep(node, preconditions), cassandraStartStopStepBuilders.start(node, postconditions)];
 }

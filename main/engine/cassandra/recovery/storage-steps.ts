@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryStepCommand, Operation, Step } from "../../api/recovery";
+import type { RecoveryStepCommand, CommandWithConditions, Step } from "../../api/recovery";
 import { buildRewriteFileArgv } from "../../shared/rewrite-file";
 import type { CassandraNode } from "../snapshot";
 import { startupBlockingConfigLine, type NodeStorageState } from "../storage";
@@ -105,7 +105,11 @@ export function addSeedListRemovalSteps(node: CassandraNode, join: readonly Step
   if (seeds === undefined || seeds === null || seeds.lineWithout === null) return join;
   const { member, memberConfig } = node;
   const file = memberConfig.settings.configFile;
-  const write = (code: "step.leave-seeds" | "step.return-seeds", before: string, line: string): Operation => ({
+  const write = (
+    code: "step.leave-seeds" | "step.return-seeds",
+    before: string,
+    line: string,
+  ): CommandWithConditions => ({
     title: createMessage(`cassandra/${code}`, { member, file }),
     node: node.node,
     effect: {
@@ -133,7 +137,7 @@ export function addSeedListRemovalSteps(node: CassandraNode, join: readonly Step
  * Builds the step that prevents a removed node from starting. If a reboot or an operator started it with its old data,
  * it would reclaim its tokens and resurrect deleted rows.
  */
-export function buildBlockStartupStep(node: CassandraNode): Step | undefined {
+export function buildPreventNodeStartupStep(node: CassandraNode): Step | undefined {
   if (getStorage(node) === null) return undefined;
   const { member, memberConfig } = node;
   const file = memberConfig.settings.configFile;

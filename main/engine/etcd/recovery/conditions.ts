@@ -1,5 +1,5 @@
 import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
 import * as memberProcess from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
 import { createQuorumChecks } from "../../shared/voting";
@@ -34,8 +34,8 @@ export const {
   conditions,
   checks,
   judges: etcdConditionChecks,
-} = defineConditions<EtcdSnapshot>("etcd")({
-  ...memberProcess.createProcessChecks("etcd", findEtcdMember),
+} = defineRecoveryConditions<EtcdSnapshot>("etcd")({
+  ...memberProcess.createProcessStateConditionChecks("etcd", findEtcdMember),
   ...createQuorumChecks("etcd", etcdQuorumModel),
   /** Passes if the member is the leader, or is a follower or learner that has caught up with the leader. */
   inSync: (now, { member }: MemberConditionParams) => {
@@ -154,7 +154,7 @@ export const {
   mayRename: (now, { member }: MemberConditionParams) => {
     const own = findEtcdMember(now, member);
     if (own?.rights.kind !== "value") return createMessage("etcd/rights-not-seen", { member });
-    return own.rights.value.mayRename ? null : describeRenameDenied(own);
+    return own.rights.value.mayRename ? null : explainDataDirectoryRenameDenied(own);
   },
 });
 
@@ -164,7 +164,7 @@ interface StableLinksParams extends MemberConditionParams {
   readonly breaks: string;
 }
 
-export function describeRenameDenied({ member, memberConfig }: EtcdMember): Message {
+export function explainDataDirectoryRenameDenied({ member, memberConfig }: EtcdMember): Message {
   const directory = getEtcdDataDirectory(memberConfig);
   const folder = directory.slice(0, directory.lastIndexOf("/")) || "/";
   return createMessage("etcd/may-not-rename", { member, account: memberConfig.settings.account, folder });
@@ -253,12 +253,12 @@ export function listDefragmentWarnings(members: readonly RespondingMember[]): re
     );
 }
 
-export function listEtcdRoleAssumptions({ members }: EtcdSnapshot): readonly Message[] {
-  return memberProcess.listCurrentRoleConditions("etcd", members);
+export function listUnchangedRolePreconditions({ members }: EtcdSnapshot): readonly Message[] {
+  return memberProcess.buildRolesUnchangedConditions("etcd", members);
 }
 
 /** Returns the reasons why a member cannot be stopped or started. */
-export function listEtcdControlBlockers(target: EtcdMember): readonly Message[] {
+export function listEtcdStartStopBlockers(target: EtcdMember): readonly Message[] {
   const { control, configuredBy } = target.memberConfig.settings;
   // Block the restart if the member was configured by environment variables that were not recorded. Without them, it
   // would bootstrap a new cluster.
@@ -267,7 +267,7 @@ export function listEtcdControlBlockers(target: EtcdMember): readonly Message[] 
     found?.kind === "plain" && !Object.keys(found.environment ?? {}).some((name) => name.startsWith("ETCD_"));
   return lacksVariables && configuredBy === "environment"
     ? [createMessage("etcd/environment-lost", { member: target.member })]
-    : memberProcess.listControlBlockers("etcd", target);
+    : memberProcess.listMemberStopStartBlockers("etcd", target);
 }
 
 /** Chooses the most up-to-date eligible follower to take over when the leader is about to stop. */

@@ -1,10 +1,16 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
-import { assignStepsToMember } from "../../shared/rolling-restart";
+import { emptyRecoveryPlan } from "../../shared/member-process";
+import { tagStepsWithMember } from "../../shared/rolling-restart";
 import { findEtcdLeader, type EtcdMember, type EtcdSnapshot } from "../snapshot";
-import { checks, listEtcdControlBlockers, conditions, listEtcdRoleAssumptions, chooseNextLeader } from "./conditions";
-import { etcdProcessSteps, buildMoveLeaderStep } from "./steps";
+import {
+  checks,
+  listEtcdStartStopBlockers,
+  conditions,
+  listUnchangedRolePreconditions,
+  chooseNextLeader,
+} from "./conditions";
+import { etcdStartStopStepBuilders, buildMoveLeaderStep } from "./steps";
 
 /** The target name of the rolling restart, which always covers all etcd members. */
 const allMembersTarget = "all";
@@ -32,35 +38,35 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
     const blockers = risks.filter((one) => one !== null);
     if (blockers.length === 0 && chooseNextLeader(snapshot) === null)
       blockers.push(createMessage("etcd/no-transfer-target", { member: leader.member }));
-    return [...blockers, ...snapshot.members.flatMap(listEtcdControlBlockers)];
+    return [...blockers, ...snapshot.members.flatMap(listEtcdStartStopBlockers)];
   },
   targets: () => [{ target: allMembersTarget, objections: [] }],
 
   plan: (snapshot) => {
     const leader = findEtcdLeader(snapshot);
     const candidate = chooseNextLeader(snapshot);
-    if (leader === null || candidate === null) return emptyPlannedSteps;
+    if (leader === null || candidate === null) return emptyRecoveryPlan;
     const restart = (target: EtcdMember): readonly Step[] => [
-      etcdProcessSteps.stop(target, [
+      etcdStartStopStepBuilders.stop(target, [
         conditions.allInSync(),
         conditions.majorityWithout(target.member),
         // Never stop the current leader. The member may have been elected since the plan was made.
         conditions.anotherLeads(target.member),
       ]),
-      etcdProcessSteps.start(target, [conditions.inSync(target.member), conditions.allInSync()]),
+      etcdStartStopStepBuilders.start(target, [conditions.inSync(target.member), conditions.allInSync()]),
     ];
     return {
       steps: [
         ...snapshot.members
           .filter(({ member }) => member !== leader.member)
-          .flatMap((one) => assignStepsToMember(one.member, restart(one))),
-        ...assignStepsToMember(leader.member, [
+          .flatMap((one) => tagStepsWithMember(one.member, restart(one))),
+        ...tagStepsWithMember(leader.member, [
           buildMoveLeaderStep(leader, candidate, [conditions.allInSync()]),
           ...restart(leader),
         ]),
       ],
       warnings: [createMessage("etcd/warning.each-moves")],
-      assumptions: listEtcdRoleAssumptions(snapshot),
+      assumptions: listUnchangedRolePreconditions(snapshot),
       goal: [conditions.allInSync(), ...snapshot.members.map(({ member }) => conditions.inSync(member))],
     };
   },

@@ -1,7 +1,7 @@
 import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { createHadoopDaemonHealthRules } from "../../shared/hadoop/health";
-import type { NameNodeDataNodeEntry, NameNodeStatus } from "../name-node";
+import type { ReportedDataNodeStatus, NameNodeStatus } from "../name-node";
 import { hdfsDaemonDisplayNames } from "../settings";
 import {
   findActiveNameNode,
@@ -51,7 +51,7 @@ export function createDataNodeHealthRule(
   code: FindingCode,
   level: NonNullable<DetectedProblem["level"]>,
   detect: (
-    node: NameNodeDataNodeEntry,
+    node: ReportedDataNodeStatus,
     isDown: boolean,
     active: NameNode,
     snapshot: HdfsSnapshot,

@@ -8,7 +8,7 @@ import {
 } from "../fencing";
 import { findUnreachableNameNode } from "../lost-name-node";
 import { getNameNodeHealthCheckError } from "../probes";
-import { findStandbyLag, listFailoverReadinessBlockers, type NameNode } from "../snapshot";
+import { findStandbyLag, listNameNodeTakeoverBlockers, type NameNode } from "../snapshot";
 import {
   lacksZooKeeperSession,
   reliesOnSshFence,
@@ -115,7 +115,7 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
       (readiness?.kind === "value" ? readiness.value.notReady : null) ??
       getNameNodeHealthCheckError(health) ??
       safeMode;
-    return said === null || listFailoverReadinessBlockers(snapshot, daemon).length === 0 ? null : { facts: { said } };
+    return said === null || listNameNodeTakeoverBlockers(snapshot, daemon).length === 0 ? null : { facts: { said } };
   }),
   each("hdfs/StandbyBehind", "degraded", (daemon, snapshot) => {
     const lag = daemon.kind === "namenode" ? findStandbyLag(snapshot, daemon) : null;

@@ -1,6 +1,9 @@
 import type { HadoopCall } from "../../../probe/probe";
 import type { RecoveryStepCommand } from "../../api/recovery";
-import { buildHadoopRpcOrCliOperation, createKerberosCheckWrapper } from "../../shared/hadoop/command-line";
+import {
+  buildHadoopRpcOrCliOperation,
+  createKerberosTicketPreconditionDecorator,
+} from "../../shared/hadoop/command-line";
 import { getDaemonKind, buildHdfsRpcLogin, type HdfsMemberConfig } from "../settings";
 import type { HdfsSnapshot } from "../snapshot";
 
@@ -24,7 +27,7 @@ const buildDfsAdminArgs = ({ settings }: HdfsMemberConfig): readonly string[] =>
   `hdfs://${settings.name}`,
 ];
 
-export const addKerberosTicketCheck = createKerberosCheckWrapper<HdfsSnapshot, HdfsMemberConfig>(
+export const addKerberosTicketCheck = createKerberosTicketPreconditionDecorator<HdfsSnapshot, HdfsMemberConfig>(
   "hdfs",
   ({ nameNodes, dataNodes }) => [...nameNodes, ...dataNodes].map(({ memberConfig }) => memberConfig),
   (memberConfig) =>

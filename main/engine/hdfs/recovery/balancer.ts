@@ -3,8 +3,8 @@ import { getOptionValue } from "../../../../contract/logic/recovery-options";
 import type { RecoveryOptionValues, RecoveryOption } from "../../../../contract/model/recovery";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildHadoopCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
-import { mostRounds, startBalancerScript } from "../balancer-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import { maxBalancerIterations, startBalancerScript } from "../balancer-process";
 import { balanceThresholdPercent, listRunningBalancers, estimateBytesToMove } from "../utilization";
 import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";
@@ -52,7 +52,7 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
       bandwidths[target],
       estimateBytesToMove(snapshot, points),
     ];
-    if (active === null || bytesPerSecond === undefined || leftBytes === null) return emptyPlannedSteps;
+    if (active === null || bytesPerSecond === undefined || leftBytes === null) return emptyRecoveryPlan;
     return {
       steps: [
         ...(active.memberConfig.settings.kerberos ? [] : [buildBandwidthStep(active, bytesPerSecond)]),
@@ -60,10 +60,10 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
       ],
       warnings: [
         createMessage("hdfs/warning.balancer", { leftBytes }),
-        createMessage("hdfs/warning.rounds", { mostRounds }),
+        createMessage("hdfs/warning.rounds", { mostRounds: maxBalancerIterations }),
         ...listStaleWarnings(snapshot),
       ],
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: [conditions.balancing({ points })],
     };
   },
@@ -152,7 +152,7 @@ export const stopBalancer: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const found = listRunningBalancers(snapshot).find(({ beside }) => beside.node === target);
-    if (found === undefined) return emptyPlannedSteps;
+    if (found === undefined) return emptyRecoveryPlan;
     const { beside, pid } = found;
     const { member, node, memberConfig } = beside;
     const step: Step = {

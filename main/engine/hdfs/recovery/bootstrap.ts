@@ -4,7 +4,11 @@ import { findContainer } from "../../shared/control/container";
 import { checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import { splitCommaList } from "../../shared/hadoop/configuration";
 import { planMemberFencing } from "../../shared/fencing";
-import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import {
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+} from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
 import {
   findActiveNameNode,
@@ -14,7 +18,7 @@ import {
   type NameNode,
 } from "../snapshot";
 import { conditions } from "./conditions";
-import { hdfsDaemonStepBuilders } from "./restart";
+import { hdfsStartStopStepBuilders } from "./restart";
 
 /**
  * A script that runs `hdfs namenode -bootstrapStandby` and then starts the NameNode; its arguments are the account, the
@@ -53,12 +57,12 @@ export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const [active, nameNode] = [findActiveNameNode(snapshot), findNameNode(snapshot, target)];
-    if (active === null || nameNode === null) return emptyPlannedSteps;
+    if (active === null || nameNode === null) return emptyRecoveryPlan;
     const step = buildBootstrapStep(nameNode, active);
     return {
       steps: [...planMemberFencing("hdfs", nameNode).steps, step],
       warnings: isStoppedWithoutFsImage(nameNode) ? [] : [createMessage("hdfs/warning.has-image", { member: target })],
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
@@ -68,7 +72,7 @@ function listBootstrapBlockers(nameNode: NameNode): readonly Message[] {
   const { member, memberConfig } = nameNode;
   const { nameDirectories, configurationDirectory } = memberConfig.settings;
   return [
-    ...listControlBlockers("hdfs", nameNode),
+    ...listMemberStopStartBlockers("hdfs", nameNode),
     ...checkHadoopCliAvailable("hdfs", memberConfig),
     ...(findContainer(parseServiceControl(memberConfig.settings.control)) === null
       ? []
@@ -82,7 +86,7 @@ function listBootstrapBlockers(nameNode: NameNode): readonly Message[] {
 function buildBootstrapStep(nameNode: NameNode, active: NameNode): Step {
   const { member, memberConfig } = nameNode;
   const { account, configurationDirectory, tool, nameDirectories } = memberConfig.settings;
-  const start = hdfsDaemonStepBuilders.start(nameNode, [conditions.standby(member)]);
+  const start = hdfsStartStopStepBuilders.start(nameNode, [conditions.standby(member)]);
   if (start.effect.kind !== "run") return start;
   const { argv, runAs } = start.effect.command;
   const startArgv = runAs === "root" || runAs === undefined ? argv : ["runuser", "-u", runAs, "--", ...argv];

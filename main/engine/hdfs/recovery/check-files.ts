@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildHadoopCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 
@@ -56,7 +56,7 @@ export const runHdfsFsck: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const active = findActiveNameNode(snapshot);
-    if (active === null) return emptyPlannedSteps;
+    if (active === null) return emptyRecoveryPlan;
     const preconditions = [conditions.runs(active.member)];
     const step: Step = {
       title: createMessage("hdfs/check-files.on", { target }),

@@ -1,15 +1,15 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import {
   createExcludeFileChecks,
-  partitionExcludeEntries,
+  splitExcludeEntriesByHost,
   type ExcludeFileEntries,
-  type ExcludeEntryParams,
+  type ExcludedHostConditionParams,
 } from "../../shared/hadoop/exclude-file";
-import { isUnknownState, createProcessChecks } from "../../shared/member-process";
+import { isMemberStateUnknown, createProcessStateConditionChecks } from "../../shared/member-process";
 import { getOfflineDataNodes } from "../offline-data-nodes";
-import type { NameNodeDataNodeEntry } from "../name-node";
+import type { ReportedDataNodeStatus } from "../name-node";
 import { listUnmonitoredNameNodes } from "../unmonitored";
 import {
   listActiveNameNodes,
@@ -24,7 +24,7 @@ import {
   findNameNode,
   dataNodeHeartbeatWarningMs,
   findNameNodeContactLoss,
-  listFailoverReadinessBlockers,
+  listNameNodeTakeoverBlockers,
   type HdfsSnapshot,
 } from "../snapshot";
 import { lacksZooKeeperSession } from "../takeover";
@@ -40,7 +40,7 @@ function getDataNodeAdminState(now: HdfsSnapshot, member: string, name: string):
 export function listDataNodeExcludeFileNames({
   name,
   address,
-}: Pick<NameNodeDataNodeEntry, "name" | "address">): readonly string[] {
+}: Pick<ReportedDataNodeStatus, "name" | "address">): readonly string[] {
   return [name, address].flatMap((one) => [one, parseAddress(one, 0).host]);
 }
 
@@ -50,10 +50,10 @@ export function listDataNodeExcludeFileNames({
  */
 export function readDataNodeExcludeEntries(
   now: HdfsSnapshot,
-  { member, name }: ExcludeEntryParams,
+  { member, name }: ExcludedHostConditionParams,
 ): ExcludeFileEntries | null {
   const dataNode = getActiveNameNodeStatus(now)?.dataNodes.find((one) => one.name === name) ?? { name, address: name };
-  return partitionExcludeEntries(findNameNode(now, member)?.excluded ?? null, listDataNodeExcludeFileNames(dataNode));
+  return splitExcludeEntriesByHost(findNameNode(now, member)?.excluded ?? null, listDataNodeExcludeFileNames(dataNode));
 }
 
 /**
@@ -61,7 +61,9 @@ export function readDataNodeExcludeEntries(
  * otherwise.
  */
 function checkNameNodesReadable({ nameNodes }: HdfsSnapshot): Message | null {
-  const unreadable = nameNodes.filter(({ memberState }) => isUnknownState(memberState)).map(({ member }) => member);
+  const unreadable = nameNodes
+    .filter(({ memberState }) => isMemberStateUnknown(memberState))
+    .map(({ member }) => member);
   return unreadable.length === 0 ? null : createMessage("hdfs/not-all-seen", { members: unreadable.join(", ") });
 }
 
@@ -81,8 +83,8 @@ export const {
   conditions,
   checks,
   judges: hdfsEvaluators,
-} = defineConditions<HdfsSnapshot>("hdfs")({
-  ...createProcessChecks("hdfs", findDaemon),
+} = defineRecoveryConditions<HdfsSnapshot>("hdfs")({
+  ...createProcessStateConditionChecks("hdfs", findDaemon),
   ...balancerConditionChecks,
   ...nameNodeTakeoverChecks,
   /**
@@ -128,7 +130,7 @@ export const {
       one?.answer.kind === "value" ? one.answer.value.clusterId : null,
     );
     if (own !== theirs && own !== null && theirs !== null) return createMessage("hdfs/of-another-cluster", { member });
-    const [reason] = listFailoverReadinessBlockers(now, nameNode);
+    const [reason] = listNameNodeTakeoverBlockers(now, nameNode);
     if (reason !== undefined || active === null) return reason ?? null;
     // Checks that the hosts of the standby and the active NameNode can reach each other. During a failover, the
     // standby's failover controller must ask the other controller to step down.
@@ -196,11 +198,11 @@ export const {
     readDataNodeExcludeEntries,
   ),
   /** Passes if the NameNode reports the DataNode as decommissioning or decommissioned. */
-  emptying: (now, { member, name }: ExcludeEntryParams): Message | null =>
+  emptying: (now, { member, name }: ExcludedHostConditionParams): Message | null =>
     getDataNodeAdminState(now, member, name)?.startsWith("Decommission") === true
       ? null
       : createMessage("hdfs/not-emptying", { member, name }),
-  inService: (now, { member, name }: ExcludeEntryParams): Message | null =>
+  inService: (now, { member, name }: ExcludedHostConditionParams): Message | null =>
     getDataNodeAdminState(now, member, name) === "In Service"
       ? null
       : createMessage("hdfs/not-in-service", { member, name }),

@@ -2,8 +2,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { buildExcludeEditStep, type ExcludeFileEdit } from "../../shared/hadoop/exclude-file";
 import { checkUnappliedExcludeEdits, type WorkerDecommissionState } from "../../shared/hadoop/refresh";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
-import type { NameNodeDataNodeEntry } from "../name-node";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import type { ReportedDataNodeStatus } from "../name-node";
 import { listUnmonitoredNameNodes } from "../unmonitored";
 import { hdfsDaemonDisplayNames } from "../settings";
 import {
@@ -89,9 +89,9 @@ export const recommissionDataNode: RecoveryAction<HdfsSnapshot> = {
   plan: (snapshot, target) => planExcludeChange(snapshot, target, recommissionChange),
 };
 
-const listDataNodes = (snapshot: HdfsSnapshot): readonly NameNodeDataNodeEntry[] =>
+const listDataNodes = (snapshot: HdfsSnapshot): readonly ReportedDataNodeStatus[] =>
   getActiveNameNodeStatus(snapshot)?.dataNodes ?? [];
-const getTargetName = (snapshot: HdfsSnapshot, one: NameNodeDataNodeEntry): string =>
+const getTargetName = (snapshot: HdfsSnapshot, one: ReportedDataNodeStatus): string =>
   findDataNodeMemberName(snapshot, one) ?? one.name;
 
 export function listDataNodeDecommissionStates(snapshot: HdfsSnapshot): readonly WorkerDecommissionState[] {
@@ -152,7 +152,7 @@ export function listDecommissionCapacityBlockers({
 function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: ExcludeChange): PlannedSteps {
   const { nameNodes } = snapshot;
   const dataNode = listDataNodes(snapshot).find((one) => getTargetName(snapshot, one) === target);
-  if (dataNode === undefined) return emptyPlannedSteps;
+  if (dataNode === undefined) return emptyRecoveryPlan;
   const files = [...new Set(nameNodes.map(({ memberConfig }) => memberConfig.settings.excludeFile))].join(", ");
   const { name } = dataNode;
   const lists = nameNodes.map((master) => {
@@ -180,7 +180,7 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
       listDataNodeDecommissionStates(snapshot),
       name,
     ),
-    assumptions: listCurrentRoleConditions("hdfs", nameNodes),
+    assumptions: buildRolesUnchangedConditions("hdfs", nameNodes),
     // The recovery succeeds if the postconditions of all steps hold. The last step's are listed first, because the
     // first condition in `goal` becomes the headline of the result.
     goal: steps.toReversed().flatMap(({ postconditions }) => postconditions),

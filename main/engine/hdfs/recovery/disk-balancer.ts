@@ -6,7 +6,7 @@ import {
   checkHadoopCliAvailable,
 } from "../../shared/hadoop/command-line";
 import { parseAddress, formatAddress } from "../../shared/hadoop/configuration";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import {
   balanceThresholdPercent,
   sumMovedBytes,
@@ -68,7 +68,7 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
   plan: (snapshot, target) => {
     const dataNode = findDaemon(snapshot, target);
     const before = getDiskBalancerPlan(dataNode);
-    if (dataNode?.kind !== "datanode" || before === null) return emptyPlannedSteps;
+    if (dataNode?.kind !== "datanode" || before === null) return emptyRecoveryPlan;
     const { node, memberConfig } = dataNode;
     const step: Step = {
       title: createMessage("hdfs/start-disk-balancer.on", { target }),
@@ -91,7 +91,7 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
           totalBytes: sumMovedBytes(planHdfsBlockMoves(listVolumeStorageUsage(dataNode), 0)),
         }),
       ],
-      assumptions: listCurrentRoleConditions("hdfs", [dataNode]),
+      assumptions: buildRolesUnchangedConditions("hdfs", [dataNode]),
       goal: step.postconditions,
     };
   },
@@ -111,7 +111,7 @@ export const stopDiskBalancer: RecoveryAction<HdfsSnapshot> = {
   plan: (snapshot, target) => {
     const dataNode = findDaemon(snapshot, target);
     const plan = getDiskBalancerPlan(dataNode);
-    if (dataNode === null || plan === null) return emptyPlannedSteps;
+    if (dataNode === null || plan === null) return emptyRecoveryPlan;
     const { node, memberConfig } = dataNode;
     const step: Step = {
       title: createMessage("hdfs/stop-disk-balancer.on", { target }),
@@ -142,7 +142,7 @@ export const stopDiskBalancer: RecoveryAction<HdfsSnapshot> = {
     return {
       steps: [step],
       warnings: [],
-      assumptions: listCurrentRoleConditions("hdfs", [dataNode]),
+      assumptions: buildRolesUnchangedConditions("hdfs", [dataNode]),
       goal: step.postconditions,
     };
   },

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, RecoveryAction } from "../../api/recovery";
 import { buildHadoopRpcOrCliOperation } from "../../shared/hadoop/command-line";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import { buildHdfsRpcLogin } from "../settings";
 import {
   findActiveNameNode,
@@ -55,10 +55,10 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const [from, to] = [findActiveNameNode(snapshot), findNameNode(snapshot, target)];
-    if (from === null || to === null) return emptyPlannedSteps;
+    if (from === null || to === null) return emptyRecoveryPlan;
     const plan = {
       warnings: [createMessage("hdfs/warning.clients-wait", { member: target })],
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: [conditions.active(to.member), conditions.standby(from.member)],
     };
     if (isAutoFailoverEnabled(snapshot) === false) return { ...plan, steps: buildManualFailoverSteps(from, to) };
@@ -66,7 +66,7 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
       findFailoverController(snapshot, from),
       findFailoverController(snapshot, to),
     ];
-    if (fromController === null || toController === null) return emptyPlannedSteps;
+    if (fromController === null || toController === null) return emptyRecoveryPlan;
     const buildFailover = (by: FailoverController, source: NameNode, candidate: NameNode) => ({
       title: createMessage("hdfs/step.failover", { from: source.member, to: candidate.member }),
       node: by.node,

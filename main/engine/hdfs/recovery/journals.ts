@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import type { JournalStorageInfo } from "../journal-node";
 import { getJournalId, buildHdfsRpcLogin } from "../settings";
 import {
@@ -57,7 +57,7 @@ export const rollEdits: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const active = findActiveNameNode(snapshot);
-    if (active?.answer.kind !== "value") return emptyPlannedSteps;
+    if (active?.answer.kind !== "value") return emptyRecoveryPlan;
     const step: Step = {
       ...buildRollEditsStep(active),
       title: createMessage("hdfs/roll-edits.on", { target }),
@@ -67,7 +67,7 @@ export const rollEdits: RecoveryAction<HdfsSnapshot> = {
     return {
       steps: [step],
       warnings: [],
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
@@ -122,9 +122,9 @@ function planJournalFormat(snapshot: HdfsSnapshot, target: string): PlannedSteps
   const journalNode = snapshot.journalNodes.find(({ member }) => member === target);
   const active = findActiveNameNode(snapshot);
   const mark = findAgreedStorageInfo(snapshot);
-  if (journalNode === undefined || mark === null || active?.answer.kind !== "value") return emptyPlannedSteps;
+  if (journalNode === undefined || mark === null || active?.answer.kind !== "value") return emptyRecoveryPlan;
   const { blockPoolId, version } = active.answer.value;
-  if (version === null) return { ...emptyPlannedSteps, objections: [createMessage("discover/version-unknown")] };
+  if (version === null) return { ...emptyRecoveryPlan, objections: [createMessage("discover/version-unknown")] };
   const formatStep: Step = {
     title: createMessage("hdfs/step.format", { member: target }),
     node: journalNode.node,
@@ -138,7 +138,7 @@ function planJournalFormat(snapshot: HdfsSnapshot, target: string): PlannedSteps
   return {
     steps: [formatStep, buildJournalResyncStep(active, target)],
     warnings: [createMessage("hdfs/warning.history", { member: target })],
-    assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+    assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
     goal: [conditions.formatted(target), conditions.takesWrites(target)],
   };
 }

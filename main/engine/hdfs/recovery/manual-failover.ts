@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryStepCommand, Operation, RecoveryAction, Step } from "../../api/recovery";
+import type { RecoveryStepCommand, CommandWithConditions, RecoveryAction, Step } from "../../api/recovery";
 import { buildHadoopCliOperation } from "../../shared/hadoop/command-line";
 import { planMemberFencing } from "../../shared/fencing";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import { buildHdfsRpcLogin } from "../settings";
 import { listActiveNameNodes, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { isAutoFailoverEnabled } from "../takeover";
@@ -39,7 +39,7 @@ export const makeNameNodeActive: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const nameNode = findNameNode(snapshot, target);
-    if (nameNode === null) return emptyPlannedSteps;
+    if (nameNode === null) return emptyRecoveryPlan;
     const step: Step = {
       ...buildActivateNameNodeOperation(nameNode),
       changes: true,
@@ -48,7 +48,7 @@ export const makeNameNodeActive: RecoveryAction<HdfsSnapshot> = {
     return {
       steps: [step],
       warnings: [],
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
@@ -75,8 +75,8 @@ export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const nameNode = findNameNode(snapshot, target);
-    if (nameNode === null) return emptyPlannedSteps;
-    const forceOperation = (operation: Operation, method: Transition): Operation => ({
+    if (nameNode === null) return emptyRecoveryPlan;
+    const forceOperation = (operation: CommandWithConditions, method: Transition): CommandWithConditions => ({
       ...operation,
       effect: buildTransitionEffect(nameNode, method, true),
       preconditions: [...operation.preconditions, conditions.uncontrolled()],
@@ -94,7 +94,7 @@ export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
     return {
       steps: [...fencePlans.flatMap(({ steps }) => steps), step],
       warnings: [createMessage("hdfs/warning.forced", { member: target })],
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
@@ -115,7 +115,7 @@ export function buildManualFailoverSteps(from: NameNode, to: NameNode): readonly
   ];
 }
 
-export function buildActivateNameNodeOperation(nameNode: NameNode): Operation {
+export function buildActivateNameNodeOperation(nameNode: NameNode): CommandWithConditions {
   const { member, node } = nameNode;
   return {
     title: createMessage("hdfs/step.makeActive", { member }),
@@ -127,7 +127,7 @@ export function buildActivateNameNodeOperation(nameNode: NameNode): Operation {
   };
 }
 
-function buildTransitionToStandby(nameNode: NameNode): Operation {
+function buildTransitionToStandby(nameNode: NameNode): CommandWithConditions {
   const { member, node } = nameNode;
   return {
     title: createMessage("hdfs/step.makeStandby", { member }),

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { formatExcludeList } from "../../shared/hadoop/exclude-file";
 import { previewExcludeFileReload } from "../../shared/hadoop/refresh";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import { findActiveNameNode, getActiveNameNodeStatus, getDefaultReplication, type HdfsSnapshot } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
@@ -31,8 +31,8 @@ export const refreshNodes: RecoveryAction<HdfsSnapshot> = {
 function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
   const { nameNodes } = snapshot;
   const excluded = findActiveNameNode(snapshot)?.excluded ?? null;
-  if (excluded === null) return emptyPlannedSteps;
-  if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
+  if (excluded === null) return emptyRecoveryPlan;
+  if (excluded.kind !== "value") return { ...emptyRecoveryPlan, objections: [excluded.reason] };
   const { leaving, returning, warnings } = previewExcludeFileReload(
     "hdfs",
     excluded.value,
@@ -69,7 +69,7 @@ function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
       ...lists.flatMap((one) => checks.listIs(snapshot, one) ?? []),
       ...listDecommissionBlockers(snapshot, leaving, returning),
     ],
-    assumptions: listCurrentRoleConditions("hdfs", nameNodes),
+    assumptions: buildRolesUnchangedConditions("hdfs", nameNodes),
     goal: [...steps.flatMap(({ postconditions }) => postconditions), ...listsMatch, ...stillRunning],
   };
 }

@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../api/recovery";
 import {
-  listControlBlockers,
+  listMemberStopStartBlockers,
   getHungPid,
-  isUnknownState,
-  listCurrentRoleConditions,
-  emptyPlannedSteps,
-  createProcessSteps,
+  isMemberStateUnknown,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+  createStopStartStepBuilders,
 } from "../../shared/member-process";
 import { findMismatchedClusterId } from "../offline-data-nodes";
 import { findExcessiveEditLogBacklog } from "../health/service";
@@ -28,7 +28,10 @@ import { buildJournalResyncStep, findRollEditsBlocker } from "./journals";
  * The builders of the steps that stop, start and restart an HDFS daemon. The start timeout is ten minutes, because a
  * NameNode loads its entire fsimage before it responds.
  */
-export const hdfsDaemonStepBuilders = createProcessSteps("hdfs", conditions, { stopMs: 100_000, startMs: 600_000 });
+export const hdfsStartStopStepBuilders = createStopStartStepBuilders("hdfs", conditions, {
+  stopMs: 100_000,
+  startMs: 600_000,
+});
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
@@ -67,7 +70,7 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const daemon = findDaemon(snapshot, target);
-    if (daemon === null) return emptyPlannedSteps;
+    if (daemon === null) return emptyRecoveryPlan;
     const isRunning = daemon.memberState.kind !== "stopped" && getHungPid(daemon) === null;
     const active = findActiveNameNode(snapshot);
     const recovered = [
@@ -89,12 +92,16 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
     const peerWarnings = listUnreadablePeerWarnings(snapshot, daemon);
     return {
       steps: [
-        ...hdfsDaemonStepBuilders.restart(daemon, isRunning ? listStopPreconditions(snapshot, daemon) : [], recovered),
+        ...hdfsStartStopStepBuilders.restart(
+          daemon,
+          isRunning ? listStopPreconditions(snapshot, daemon) : [],
+          recovered,
+        ),
         ...segment,
       ],
       warnings: daemon.kind === "namenode" ? listNameNodeRestartWarnings(snapshot, daemon) : peerWarnings,
       ...(peerWarnings.length > 0 && { risk: "R3" }),
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal,
     };
   },
@@ -142,8 +149,8 @@ function listStopPreconditions(
 
 function listRestartBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
   const { member, memberState } = daemon;
-  const controlBlockers = listControlBlockers("hdfs", daemon);
-  if (isUnknownState(memberState)) return [...controlBlockers, createMessage("hdfs/not-read", { member })];
+  const controlBlockers = listMemberStopStartBlockers("hdfs", daemon);
+  if (isMemberStateUnknown(memberState)) return [...controlBlockers, createMessage("hdfs/not-read", { member })];
   if (daemon.kind === "datanode" && findMismatchedClusterId(snapshot, daemon) !== null)
     return [...controlBlockers, createMessage("hdfs/of-another-cluster", { member })];
   const needs = getJournalQuorumSize(snapshot) ?? 0;
@@ -215,7 +222,7 @@ function listUnreadablePeerWarnings(snapshot: HdfsSnapshot, daemon: HdfsDaemon):
     .filter(
       (one) =>
         findFailoverController(snapshot, one) !== daemon &&
-        (isUnknownState(one.memberState) || getHungPid(one) !== null),
+        (isMemberStateUnknown(one.memberState) || getHungPid(one) !== null),
     )
     .map(({ member }) => createMessage("hdfs/warning.may-be-forced", { member }));
 }

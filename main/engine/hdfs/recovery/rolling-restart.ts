@@ -1,12 +1,16 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import {
-  buildRollingLeaderPlan,
-  createRollingRecovery,
-  assignStepsToMember,
-  buildRollingMemberPlans,
-  type RollingMemberPlan,
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+} from "../../shared/member-process";
+import {
+  planLeaderHandoverAndRestart,
+  createRollingRestartAction,
+  tagStepsWithMember,
+  planRollingRestartPerMember,
+  type MemberRollingRestartPlan,
 } from "../../shared/rolling-restart";
 import {
   findActiveNameNode,
@@ -17,7 +21,7 @@ import {
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
-import { hdfsDaemonStepBuilders, restartDaemon, listNameNodeRestartWarnings } from "./restart";
+import { hdfsStartStopStepBuilders, restartDaemon, listNameNodeRestartWarnings } from "./restart";
 
 /** The target name that stands for all DataNodes in the "restart all DataNodes" recovery. */
 const allDataNodesTarget = "all";
@@ -39,15 +43,18 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
       checks.blocksWhole(snapshot),
       ...dataNodes.map(({ member }) => checks.runs(snapshot, { member }) ?? checks.reported(snapshot, { member })),
     ];
-    return [...reasons.filter((one) => one !== null), ...dataNodes.flatMap((one) => listControlBlockers("hdfs", one))];
+    return [
+      ...reasons.filter((one) => one !== null),
+      ...dataNodes.flatMap((one) => listMemberStopStartBlockers("hdfs", one)),
+    ];
   },
   targets: () => [{ target: allDataNodesTarget, objections: [] }],
 
   plan: (snapshot) => {
     const steps = snapshot.dataNodes.flatMap((one) =>
-      assignStepsToMember(
+      tagStepsWithMember(
         one.member,
-        hdfsDaemonStepBuilders.restart(
+        hdfsStartStopStepBuilders.restart(
           one,
           [conditions.blocksWhole()],
           [
@@ -62,7 +69,7 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
     return {
       steps,
       warnings: [createMessage("hdfs/warning.one-replica")],
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: [conditions.blocksWhole(), ...snapshot.dataNodes.map(({ member }) => conditions.reported(member))],
     };
   },
@@ -71,14 +78,14 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
 /**
  * Restarts every daemon. The active NameNode fails over and is restarted last, together with its failover controller.
  */
-export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
+export const rollingRestart = createRollingRestartAction<HdfsSnapshot>({
   action: "hdfs/rolling-restart",
   between: { holds: conditions.allWell, check: checks.allWell },
   turns: (snapshot) => {
     const active = findActiveNameNode(snapshot);
     if (active === null) return [];
     if (hasSingleNameNode(snapshot))
-      return buildRollingMemberPlans(restartDaemon, snapshot, [
+      return planRollingRestartPerMember(restartDaemon, snapshot, [
         ...snapshot.daemons.filter((one) => one !== active),
         active,
       ]);
@@ -86,12 +93,12 @@ export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
     const standbys = others.filter(({ memberState }) => memberState.kind !== "observer");
     const last = buildStandbyTurn(snapshot, active);
     return [
-      ...buildRollingMemberPlans(restartDaemon, snapshot, snapshot.journalNodes),
+      ...planRollingRestartPerMember(restartDaemon, snapshot, snapshot.journalNodes),
       ...others.map((one) => buildStandbyTurn(snapshot, one)),
-      ...buildRollingMemberPlans(restartDaemon, snapshot, snapshot.dataNodes),
-      buildRollingLeaderPlan(
+      ...planRollingRestartPerMember(restartDaemon, snapshot, snapshot.dataNodes),
+      planLeaderHandoverAndRestart(
         active.member,
-        buildRollingMemberPlans(failover, snapshot, standbys),
+        planRollingRestartPerMember(failover, snapshot, standbys),
         last.objections,
         ({ steps }) => [...steps, ...last.plan().steps],
       ),
@@ -103,20 +110,20 @@ export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
  * Builds the rolling restart steps for one standby NameNode and its failover controller. They are restarted together,
  * so that resuming an interrupted restart never has to restart the controller of an active NameNode.
  */
-function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): RollingMemberPlan {
+function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): MemberRollingRestartPlan {
   const { member, memberState } = nameNode;
   const isObserver = memberState.kind === "observer";
   const role = isObserver ? conditions.observer(member) : conditions.standby(member);
   const both = [nameNode, findFailoverController(snapshot, nameNode)].filter((one) => one !== null);
   return {
     member,
-    objections: both.flatMap((one) => listControlBlockers("hdfs", one)),
+    objections: both.flatMap((one) => listMemberStopStartBlockers("hdfs", one)),
     plan: () => ({
-      ...emptyPlannedSteps,
+      ...emptyRecoveryPlan,
       steps: (isObserver ? both.toReversed() : both).flatMap((one) =>
         // If the NameNode is an observer, its failover controller is restarted before it. Both restarts check that the
         // NameNode is still an observer, and by default an observer comes back from a restart as a standby.
-        hdfsDaemonStepBuilders.restart(one, [role], [conditions.runs(one.member)]),
+        hdfsStartStopStepBuilders.restart(one, [role], [conditions.runs(one.member)]),
       ),
       warnings: listNameNodeRestartWarnings(snapshot, nameNode),
     }),

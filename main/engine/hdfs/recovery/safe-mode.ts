@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, RecoveryAction, Step } from "../../api/recovery";
-import { listCurrentRoleConditions } from "../../shared/member-process";
+import { buildRolesUnchangedConditions } from "../../shared/member-process";
 import { getNameNodeHealthCheckError } from "../probes";
 import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";
@@ -42,7 +42,7 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
       warnings: members
         .filter((one) => isInSafeModeFor(one, safeModeReasons.bySomebody))
         .map(({ member }) => createMessage("hdfs/warning.safe-mode", { member })),
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: members.map(({ member }) => conditions.safeModeOff(member)),
     };
   },

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import { findActiveNameNode, findNameNode, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
@@ -31,7 +31,7 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const nameNode = findNameNode(snapshot, target);
-    if (nameNode?.answer.kind !== "value") return emptyPlannedSteps;
+    if (nameNode?.answer.kind !== "value") return emptyRecoveryPlan;
     const saved = conditions.checkpointed({ member: target, after: nameNode.answer.value.checkpointAt });
     const isActive = nameNode.memberState.kind === "active";
     return {
@@ -43,7 +43,7 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
             })
           : createMessage("hdfs/warning.no-takeover", { member: target }),
       ],
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: [saved, conditions.safeModeOff(target)],
       ...(isActive && { risk: "R2" as const }),
     };

@@ -2,10 +2,10 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildHadoopCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import {
-  listControlBlockers,
-  isUnknownState,
-  listCurrentRoleConditions,
-  emptyPlannedSteps,
+  listMemberStopStartBlockers,
+  isMemberStateUnknown,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
 } from "../../shared/member-process";
 import { canFenceWithoutSsh } from "../fencing";
 import { findUnreachableNameNode, type UnreachableNameNode } from "../lost-name-node";
@@ -19,7 +19,7 @@ import {
 } from "../snapshot";
 import { buildActivateNameNodeOperation } from "./manual-failover";
 import { checks, conditions } from "./conditions";
-import { hdfsDaemonStepBuilders } from "./restart";
+import { hdfsStartStopStepBuilders } from "./restart";
 
 /**
  * How long Evenkeel waits for automatic fencing before it allows a manual takeover. If the active NameNode's host loses
@@ -58,7 +58,7 @@ export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const [lost, candidate] = [findUnreachableNameNode(snapshot)?.nameNode, findNameNode(snapshot, target)];
-    if (lost === undefined || candidate?.fencing.kind !== "value") return emptyPlannedSteps;
+    if (lost === undefined || candidate?.fencing.kind !== "value") return emptyRecoveryPlan;
     const goal = [conditions.tookOver(target)];
     const manualStep: Step = {
       ...buildActivateNameNodeOperation(candidate),
@@ -71,7 +71,7 @@ export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
     return {
       steps: isAutomatic ? buildReelectionSteps(snapshot, lost, candidate) : [manualStep],
       warnings: [createMessage("hdfs/warning.unfenced", { member: lost.member, node: lost.node })],
-      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
+      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal,
     };
   },
@@ -93,9 +93,9 @@ function listTakeoverBlockers(
     checks.lockLeft(snapshot, lost.nameNode),
     ...checkHadoopCliAvailable("hdfs", own.memberConfig),
     ...listSurvivingControllers(snapshot, lost.nameNode).flatMap((one) =>
-      isUnknownState(one.memberState)
+      isMemberStateUnknown(one.memberState)
         ? [createMessage("hdfs/not-read", { member: one.member })]
-        : listControlBlockers("hdfs", one),
+        : listMemberStopStartBlockers("hdfs", one),
     ),
   ];
 }
@@ -129,15 +129,17 @@ function buildReelectionSteps(snapshot: HdfsSnapshot, lost: NameNode, candidate:
     undo: { kind: "needless", reason: createMessage("hdfs/no-undo.forgotten") },
   };
   return [
-    ...left.flatMap((one) => hdfsDaemonStepBuilders.restart(one, safetyConditions, []).slice(0, -1)),
+    ...left.flatMap((one) => hdfsStartStopStepBuilders.restart(one, safetyConditions, []).slice(0, -1)),
     formatZkStep,
     // Starts the chosen standby's failover controller before the others, because the first controller to start makes
     // its own NameNode active.
-    hdfsDaemonStepBuilders.start(
+    hdfsStartStopStepBuilders.start(
       own,
       [conditions.runs(own.member), conditions.tookOver(candidate.member)],
       "hdfs/no-undo.taken-over",
     ),
-    ...left.filter((one) => one !== own).map((one) => hdfsDaemonStepBuilders.start(one, [conditions.runs(one.member)])),
+    ...left
+      .filter((one) => one !== own)
+      .map((one) => hdfsStartStopStepBuilders.start(one, [conditions.runs(one.member)])),
   ];
 }

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { buildKafkaRequest } from "../settings";
 import { findServer, findBrokerProbeError, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";
@@ -34,7 +34,7 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
   plan: (snapshot, target) => {
     const hanging = groupHangingTransactions(snapshot.transactions).get(target);
     const leader = findServer(snapshot, hanging?.[0].leader ?? "");
-    if (hanging === undefined || leader === null) return emptyPlannedSteps;
+    if (hanging === undefined || leader === null) return emptyRecoveryPlan;
     return {
       steps: hanging.map((one) => buildAbortStep(leader, one)),
       warnings: hanging.flatMap(({ partition, name, startOffset, heldBack, groups }) => [

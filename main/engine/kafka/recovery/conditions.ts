@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
-import { createProcessChecks } from "../../shared/member-process";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
+import { createProcessStateConditionChecks } from "../../shared/member-process";
 import { createQuorumChecks } from "../../shared/voting";
 import { formatPartitionName, type ReplicationThrottleSetting } from "../parsers";
 import { listFailedLogDirectories } from "../directories";
@@ -16,7 +16,7 @@ import {
   findServer,
   type KafkaSnapshot,
 } from "../snapshot";
-import { checkZooKeeperController } from "./zookeeper-mode";
+import { checkZooKeeperConfirmsController } from "./zookeeper-mode";
 
 /** Condition parameters that give the expected replica brokers of a set of partitions, such as `orders-0:2,3`. */
 interface PlacementParams {
@@ -47,8 +47,8 @@ export const {
   conditions,
   checks,
   judges: kafkaEvaluators,
-} = defineConditions<KafkaSnapshot>("kafka")({
-  ...createProcessChecks("kafka", findServer),
+} = defineRecoveryConditions<KafkaSnapshot>("kafka")({
+  ...createProcessStateConditionChecks("kafka", findServer),
   majorityWithout: (now, { member }: MemberConditionParams): Message | null =>
     listControllers(now).some((one) => one.member === member) ? voting.majorityWithout(now, { member }) : null,
   runs: (now, { member }: MemberConditionParams) =>
@@ -72,7 +72,7 @@ export const {
     const server = findServer(now, member);
     if (server === null || !server.memberConfig.settings.isBroker) return null;
     if (now.layout === null) return createMessage("kafka/partitions-untold");
-    const unconfirmed = checkZooKeeperController(now);
+    const unconfirmed = checkZooKeeperConfirmsController(now);
     if (unconfirmed !== null) return unconfirmed;
     const count = getPartitionCounts(now, server.nodeId).dependent;
     return count === 0 ? null : createMessage("kafka/partitions-depend", { member, count });
@@ -93,13 +93,13 @@ export const {
     }
     if (short > 0) return createMessage("kafka/some-lacking", { count: short });
     return count === 0
-      ? checkZooKeeperController(now)
+      ? checkZooKeeperConfirmsController(now)
       : createMessage("kafka/partitions-depend", { member: members, count });
   },
   noneLacking: (now) => {
     if (now.layout === null) return createMessage("kafka/partitions-untold");
     const count = now.partitions.filter(({ lacking }) => lacking.length > 0).length;
-    return count === 0 ? checkZooKeeperController(now) : createMessage("kafka/some-lacking", { count });
+    return count === 0 ? checkZooKeeperConfirmsController(now) : createMessage("kafka/some-lacking", { count });
   },
   /**
    * Passes if all replicas are in sync, apart from those on the given broker. Used when draining a broker, which may

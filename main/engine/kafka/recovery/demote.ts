@@ -1,11 +1,11 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { listPartitionPlacements, formatReplicaPlacement } from "../placement";
 import { listLiveInSyncReplicas } from "../partitions";
 import { getPartitionCounts, findServer, findBrokerForAdminRequests, type KafkaSnapshot } from "../snapshot";
 import { planBrokerDemotion } from "../rebalance";
-import { summarizePartitions } from "../name-lists";
+import { summarizePartitionCountAndNames } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildReassignmentPlan } from "./moves";
 import { buildPreferredElectionStep } from "./steps";
@@ -31,21 +31,23 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
 
   plan: (snapshot, member) => {
     const [server, adminBroker] = [findServer(snapshot, member), findBrokerForAdminRequests(snapshot)];
-    if (server === null || adminBroker === null || snapshot.layout === null) return emptyPlannedSteps;
+    if (server === null || adminBroker === null || snapshot.layout === null) return emptyRecoveryPlan;
     const alone = snapshot.partitions.filter(
       (one) => one.leader === server.nodeId && listLiveInSyncReplicas(one, snapshot.gone).length <= 1,
     );
     const stays =
-      alone.length === 0 ? [] : [createMessage("kafka/warning.leads-alone", { member, ...summarizePartitions(alone) })];
+      alone.length === 0
+        ? []
+        : [createMessage("kafka/warning.leads-alone", { member, ...summarizePartitionCountAndNames(alone) })];
     const all = planBrokerDemotion(snapshot.partitions, server.nodeId);
-    if (all.length === 0) return { ...emptyPlannedSteps, objections: stays };
+    if (all.length === 0) return { ...emptyRecoveryPlan, objections: stays };
     const moves = all.filter(({ replicas, to }) => replicas[0] !== to[0]);
     const places = snapshot.layout.brokers.map(({ id, rack }) => ({ id, rack, roomBytes: 0 }));
     // If no replica list has to change (`moves` is empty), just run a preferred leader election. That is enough when
     // the broker being demoted is not the preferred leader of any partition that it leads.
     const plan =
       moves.length === 0
-        ? { ...emptyPlannedSteps, steps: [buildPreferredElectionStep(adminBroker, null)] }
+        ? { ...emptyRecoveryPlan, steps: [buildPreferredElectionStep(adminBroker, null)] }
         : buildReassignmentPlan(
             adminBroker,
             moves,

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { listNonPreferredLeaders, findBrokerForAdminRequests, type KafkaSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildPreferredElectionStep } from "./steps";
@@ -26,7 +26,7 @@ export const electPreferredLeaders: RecoveryAction<KafkaSnapshot> = {
 
   plan: (snapshot) => {
     const adminBroker = findBrokerForAdminRequests(snapshot);
-    if (adminBroker === null) return emptyPlannedSteps;
+    if (adminBroker === null) return emptyRecoveryPlan;
     return {
       steps: [buildPreferredElectionStep(adminBroker, listNonPreferredLeaders(snapshot))],
       warnings: [createMessage("kafka/warning.leaders-change")],

@@ -1,10 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import type { OfflinePartition } from "../offline";
 import { formatReplicaPlacement } from "../placement";
 import { getServerName, findServer, findBrokerForAdminRequests, type KafkaSnapshot } from "../snapshot";
-import { summarizePartitions } from "../name-lists";
+import { summarizePartitionCountAndNames } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildElectLeadersRequest, electionTimeoutMs } from "./steps";
 
@@ -40,7 +40,7 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
 
   plan: (snapshot, target) => {
     const adminBroker = findBrokerForAdminRequests(snapshot);
-    if (adminBroker === null) return emptyPlannedSteps;
+    if (adminBroker === null) return emptyRecoveryPlan;
     const elected = filterOfflineByTarget(snapshot, target).filter(hasLiveReplica);
     const left = filterOfflineByTarget(snapshot, target).filter((one) => !hasLiveReplica(one));
     const candidates = elected.map((one) => ({ ...one, replicas: one.copies.slice(0, 1).map(({ id }) => id) }));
@@ -50,7 +50,7 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
     return {
       steps: [
         {
-          title: createMessage("kafka/step.elect-unclean", summarizePartitions(elected)),
+          title: createMessage("kafka/step.elect-unclean", summarizePartitionCountAndNames(elected)),
           node: adminBroker.node,
           effect: buildElectLeadersRequest(adminBroker, elected, "unclean"),
           changes: true,
@@ -69,7 +69,9 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
           ? [createMessage("kafka/warning.internal-topics")]
           : []),
         createMessage("kafka/warning.start-instead", { members: holders.join(", ") }),
-        ...(left.length === 0 ? [] : [createMessage("kafka/warning.stay-offline", summarizePartitions(left))]),
+        ...(left.length === 0
+          ? []
+          : [createMessage("kafka/warning.stay-offline", summarizePartitionCountAndNames(left))]),
       ],
       assumptions,
       goal: [conditions.online(facts)],
@@ -90,7 +92,7 @@ function listBlockers(snapshot: KafkaSnapshot, elected: readonly OfflinePartitio
   if (elected.length === 0) return [createMessage("kafka/no-copy-runs")];
   const unknownEligibility = elected.filter(({ eligible }) => eligible.length === 0);
   if (unknownEligibility.length > 0)
-    return [createMessage("kafka/eligible-untold", summarizePartitions(unknownEligibility))];
+    return [createMessage("kafka/eligible-untold", summarizePartitionCountAndNames(unknownEligibility))];
   return listEligibleBrokerNames(snapshot, elected).flatMap(
     (member) => checks.notComingBack(snapshot, { member }) ?? [],
   );
@@ -109,8 +111,12 @@ function listDataLossWarnings(elected: readonly OfflinePartition[]): readonly Me
   const messages = counted.reduce((sum, one) => sum + countLostMessages(one), 0);
   const shorter = elected.filter(({ copies }) => copies.some(({ end }) => (end ?? 0) > (copies[0]?.end ?? Infinity)));
   return [
-    counted.length === 0 ? null : createMessage("kafka/warning.loses", { messages, ...summarizePartitions(counted) }),
-    uncounted.length === 0 ? null : createMessage("kafka/warning.loses-unknown", summarizePartitions(uncounted)),
-    shorter.length === 0 ? null : createMessage("kafka/warning.shorter-copy", summarizePartitions(shorter)),
+    counted.length === 0
+      ? null
+      : createMessage("kafka/warning.loses", { messages, ...summarizePartitionCountAndNames(counted) }),
+    uncounted.length === 0
+      ? null
+      : createMessage("kafka/warning.loses-unknown", summarizePartitionCountAndNames(uncounted)),
+    shorter.length === 0 ? null : createMessage("kafka/warning.shorter-copy", summarizePartitionCountAndNames(shorter)),
   ].filter((one) => one !== null);
 }

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/fencing";
-import { getHungPid, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { getHungPid, buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import { getPartitionCounts, findServer, type KafkaSnapshot } from "../snapshot";
 import { checks } from "./conditions";
 
@@ -22,7 +22,7 @@ export const killHungServer: RecoveryAction<KafkaSnapshot> = {
 
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
-    if (server === null) return emptyPlannedSteps;
+    if (server === null) return emptyRecoveryPlan;
     const { warnings, ...fencePlan } = planMemberFencing("kafka", server);
     const isNeeded =
       getPartitionCounts(snapshot, server.nodeId).dependent > 0 ||
@@ -31,7 +31,7 @@ export const killHungServer: RecoveryAction<KafkaSnapshot> = {
     return {
       ...fencePlan,
       warnings: [...needed, ...warnings],
-      assumptions: listCurrentRoleConditions("kafka", [server]),
+      assumptions: buildRolesUnchangedConditions("kafka", [server]),
     };
   },
 };

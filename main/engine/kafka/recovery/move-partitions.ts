@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryOptionValues } from "../../../../contract/model/recovery";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { listPartitionPlacements, listBrokerCapacities } from "../placement";
-import { describeReassignToolCost } from "../preview";
+import { describeKafkaReassignToolEstimate } from "../preview";
 import {
   getPartitionCounts,
   findServer,
@@ -16,7 +16,7 @@ import {
   planBrokerDrain,
   planPartitionRebalance,
   isPartitionDistributionUneven,
-  planBrokerOffload,
+  planMovesOffOverloadedBroker,
   type RebalanceResult,
 } from "../rebalance";
 import { checks, conditions } from "./conditions";
@@ -46,7 +46,7 @@ export const drainBroker: RecoveryAction<KafkaSnapshot> = {
 
   plan: (snapshot, target, options) => {
     const server = findServer(snapshot, target);
-    if (server === null) return emptyPlannedSteps;
+    if (server === null) return emptyRecoveryPlan;
     const spread: MovePlanner = (partitions, places) => planBrokerDrain(partitions, places, server.nodeId);
     const plan = buildPlan(snapshot, spread, options, server);
     return { ...plan, warnings: [...plan.warnings, createMessage("kafka/warning.may-get-new", { member: target })] };
@@ -84,8 +84,12 @@ export const moveDataOffBroker: RecoveryAction<KafkaSnapshot> = {
   plan: (snapshot, target, options) => {
     const server = findServer(snapshot, target);
     return server === null
-      ? emptyPlannedSteps
-      : buildPlan(snapshot, (partitions, places) => planBrokerOffload(partitions, places, server.nodeId), options);
+      ? emptyRecoveryPlan
+      : buildPlan(
+          snapshot,
+          (partitions, places) => planMovesOffOverloadedBroker(partitions, places, server.nodeId),
+          options,
+        );
   },
 };
 
@@ -153,19 +157,19 @@ function buildPlan(
 ): PlannedSteps {
   const places = listBrokerCapacities(snapshot);
   const adminBroker = findBrokerForAdminRequests(snapshot);
-  if (adminBroker === null || "code" in places) return emptyPlannedSteps;
+  if (adminBroker === null || "code" in places) return emptyRecoveryPlan;
   const partitions = listPartitionPlacements(snapshot);
   const { moves, stuck } = spread(partitions, places);
   const [first] = stuck;
   if (first !== undefined) {
     const facts = { count: stuck.length, partition: `${first.topic}-${first.index}` };
-    return { ...emptyPlannedSteps, objections: [createMessage("kafka/no-place", facts)] };
+    return { ...emptyRecoveryPlan, objections: [createMessage("kafka/no-place", facts)] };
   }
-  if (moves.length === 0) return emptyPlannedSteps;
+  if (moves.length === 0) return emptyRecoveryPlan;
   const complete = leaving === null ? conditions.noneLacking() : conditions.noneLackingElsewhere(leaving.member);
   const staying = places.map(({ id }) => id).filter((id) => id !== leaving?.nodeId);
   const plan = buildReassignmentPlan(adminBroker, moves, partitions, places, complete, options);
   const more =
     moves.length < maxPartitionMovesPerRun ? [] : [createMessage("kafka/warning.more-moves", { count: moves.length })];
-  return { ...plan, warnings: [...plan.warnings, describeReassignToolCost(partitions, staying), ...more] };
+  return { ...plan, warnings: [...plan.warnings, describeKafkaReassignToolEstimate(partitions, staying), ...more] };
 }

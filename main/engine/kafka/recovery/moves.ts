@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { getOptionValue } from "../../../../contract/logic/recovery-options";
 import type { RecoveryOptionValues, RecoveryOption } from "../../../../contract/model/recovery";
 import type { KafkaCall } from "../../../probe/probe";
-import type { Condition, Operation, PlannedSteps, Step } from "../../api/recovery";
+import type { Condition, CommandWithConditions, PlannedSteps, Step } from "../../api/recovery";
 import { formatReplicaPlacement } from "../placement";
 import { listAddedReplicas, sumBytesToCopy, describePartitionMoves } from "../preview";
 import { buildKafkaRequest } from "../settings";
@@ -197,7 +197,7 @@ function buildThrottleSteps(
     preconditions: [],
     postconditions: [gone],
   };
-  const liftAndElect: Operation = {
+  const liftAndElect: CommandWithConditions = {
     ...end,
     title: createMessage("kafka/step.unthrottle-and-elect"),
     effect: { kind: "calls", calls: [lift, buildElectLeadersRequest(by, null)] },

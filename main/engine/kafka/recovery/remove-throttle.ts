@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import type { ReplicationThrottleSetting } from "../parsers";
 import { findBrokerForAdminRequests, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { groupThrottlesByBroker, listThrottles } from "../throttle";
@@ -36,7 +36,7 @@ export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
   plan: (snapshot) => {
     const throttles = listThrottles(snapshot);
     const adminBroker = findBrokerForAdminRequests(snapshot);
-    if (adminBroker === null || "code" in throttles) return emptyPlannedSteps;
+    if (adminBroker === null || "code" in throttles) return emptyRecoveryPlan;
     return {
       steps: groupThrottlesByBroker(snapshot, throttles, adminBroker).map(([by, own]) => buildRemoveStep(by, own)),
       warnings: [],

@@ -2,14 +2,14 @@ import type { Message } from "../../../../contract/i18n/message";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import {
-  listControlBlockers,
-  isUnknownState,
-  listCurrentRoleConditions,
-  emptyPlannedSteps,
+  listMemberStopStartBlockers,
+  isMemberStateUnknown,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
 } from "../../shared/member-process";
 import { findServer, type KafkaSnapshot, type KafkaServer, isControllerConfirmedByZooKeeper } from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { kafkaProcessSteps } from "./steps";
+import { kafkaStartStopStepBuilders } from "./steps";
 
 /**
  * Restarts a running server if the cluster can tolerate it, starts a stopped server, or kills and restarts a hung
@@ -30,7 +30,7 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
 
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
-    if (server === null) return emptyPlannedSteps;
+    if (server === null) return emptyRecoveryPlan;
     // Without an active controller, a server cannot enter service. In that case the restart counts as successful as
     // soon as the process is running.
     const recoveredCondition =
@@ -39,13 +39,13 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
         : conditions.serves(target);
     const isDown = server.memberState.kind === "stopped" || server.memberState.kind === "hung";
     return {
-      steps: kafkaProcessSteps.restart(
+      steps: kafkaStartStopStepBuilders.restart(
         server,
         isDown ? [] : [conditions.writesWithout(target), conditions.majorityWithout(target)],
         [recoveredCondition],
       ),
       warnings: isDown ? [] : [createMessage("kafka/warning.leaders-move", { member: target })],
-      assumptions: listCurrentRoleConditions("kafka", snapshot.servers),
+      assumptions: buildRolesUnchangedConditions("kafka", snapshot.servers),
       goal: [recoveredCondition],
     };
   },
@@ -61,8 +61,8 @@ function isNeededForQuorum({ quorum }: KafkaSnapshot, { memberConfig }: KafkaSer
 
 function listBlockers(snapshot: KafkaSnapshot, server: KafkaServer): readonly Message[] {
   const { member, memberState } = server;
-  const always = listControlBlockers("kafka", server);
-  if (isUnknownState(memberState)) return [...always, createMessage("kafka/not-read", { member })];
+  const always = listMemberStopStartBlockers("kafka", server);
+  if (isMemberStateUnknown(memberState)) return [...always, createMessage("kafka/not-read", { member })];
   if (memberState.kind === "stopped" || memberState.kind === "hung") return always;
   const risks = [checks.writesWithout(snapshot, { member }), checks.majorityWithout(snapshot, { member })];
   return [...always, ...risks.filter((one) => one !== null)];

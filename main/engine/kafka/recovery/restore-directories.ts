@@ -1,12 +1,16 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import {
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+} from "../../shared/member-process";
 import { listFailedLogDirectories, listLostReplicas } from "../directories";
 import type { LogDirectoryDiskState } from "../on-disk";
 import { findServer, findBrokerProbeError, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";
 import { checks, conditions } from "./conditions";
-import { kafkaProcessSteps } from "./steps";
+import { kafkaStartStopStepBuilders } from "./steps";
 
 const formatTimeoutMs = 30_000;
 
@@ -28,10 +32,10 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
 
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
-    if (server === null) return emptyPlannedSteps;
+    if (server === null) return emptyRecoveryPlan;
     const { member, onDisk, served } = server;
-    if (onDisk.kind !== "value") return { ...emptyPlannedSteps, objections: [onDisk.reason] };
-    if (served.kind !== "value") return { ...emptyPlannedSteps, objections: [served.reason] };
+    if (onDisk.kind !== "value") return { ...emptyRecoveryPlan, objections: [onDisk.reason] };
+    if (served.kind !== "value") return { ...emptyRecoveryPlan, objections: [served.reason] };
     const { clusterId } = served.value;
     const paths = listFailedLogDirectories(server).map(({ path }) => path);
     const unknown = paths.filter((path) => !onDisk.value.some((one) => one.path === path));
@@ -41,7 +45,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
       // starting.
       ...onDisk.value.flatMap((one) => checkDirectoryUsable(server, clusterId, one) ?? []),
     ];
-    if (objections.length > 0) return { ...emptyPlannedSteps, objections };
+    if (objections.length > 0) return { ...emptyRecoveryPlan, objections };
     const lost = listLostReplicas(snapshot, server) ?? [];
     const works = conditions.directoriesWork(member);
     return {
@@ -51,7 +55,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
           .map(({ path, holds: what }) =>
             what === "nothing" ? buildFormatStep(server, path, clusterId) : buildWriteTestStep(server, path),
           ),
-        ...kafkaProcessSteps.restart(
+        ...kafkaStartStopStepBuilders.restart(
           server,
           [conditions.writesWithout(member), conditions.majorityWithout(member)],
           [conditions.serves(member), works],
@@ -69,7 +73,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
             ]),
         createMessage("kafka/warning.leaders-move", { member }),
       ],
-      assumptions: listCurrentRoleConditions("kafka", snapshot.servers),
+      assumptions: buildRolesUnchangedConditions("kafka", snapshot.servers),
       goal: [conditions.serves(member), works],
     };
   },
@@ -78,7 +82,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
 function listBlockers(snapshot: KafkaSnapshot, server: KafkaServer): readonly Message[] {
   const { member } = server;
   const risks = [checks.writesWithout(snapshot, { member }), checks.majorityWithout(snapshot, { member })];
-  return [...listControlBlockers("kafka", server), ...risks.filter((one) => one !== null)];
+  return [...listMemberStopStartBlockers("kafka", server), ...risks.filter((one) => one !== null)];
 }
 
 /**

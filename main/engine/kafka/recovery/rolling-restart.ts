@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import {
-  listControlBlockers,
-  isUnknownState,
-  listCurrentRoleConditions,
-  emptyPlannedSteps,
+  listMemberStopStartBlockers,
+  isMemberStateUnknown,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
 } from "../../shared/member-process";
-import { groupMembersByRack, toMemberListParams, assignStepsToMember } from "../../shared/rolling-restart";
+import { groupMembersByRack, joinRackMemberNamesParam, tagStepsWithMember } from "../../shared/rolling-restart";
 import {
   listControllers,
   findBrokerForAdminRequests,
@@ -17,7 +17,7 @@ import {
 } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";
 import { checks, conditions } from "./conditions";
-import { buildPreferredElectionStep, rollingRestartSteps } from "./steps";
+import { buildPreferredElectionStep, rollingRestartStepBuilders } from "./steps";
 
 /** The target name of the rolling restart, which always covers all brokers and controllers. */
 const allServersTarget = "all";
@@ -38,8 +38,10 @@ export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
     return [
       ...(lacking === null ? [] : [lacking]),
       ...snapshot.servers.flatMap((server) => [
-        ...listControlBlockers("kafka", server),
-        ...(isUnknownState(server.memberState) ? [createMessage("kafka/not-read", { member: server.member })] : []),
+        ...listMemberStopStartBlockers("kafka", server),
+        ...(isMemberStateUnknown(server.memberState)
+          ? [createMessage("kafka/not-read", { member: server.member })]
+          : []),
         ...listStopBlockers(snapshot, server.member),
       ]),
     ];
@@ -69,7 +71,7 @@ export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
     // For each rack, check that all partitions would stay writable while that rack is down. The check scans every
     // partition once per rack, so it runs only when the plan is built.
     const objections = racks.flatMap((rack) =>
-      rack.length > 1 ? (checks.rackSpared(snapshot, toMemberListParams(rack)) ?? []) : [],
+      rack.length > 1 ? (checks.rackSpared(snapshot, joinRackMemberNamesParam(rack)) ?? []) : [],
     );
     const plan = buildPlan(snapshot, racks);
     return { ...plan, objections, warnings: [createMessage("kafka/warning.whole-rack"), ...plan.warnings] };
@@ -78,7 +80,7 @@ export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
 
 function buildPlan(snapshot: KafkaSnapshot, batches: readonly (readonly KafkaServer[])[]): PlannedSteps {
   const adminBroker = findBrokerForAdminRequests(snapshot);
-  if (adminBroker === null) return emptyPlannedSteps;
+  if (adminBroker === null) return emptyRecoveryPlan;
   const unwatched = listUnmonitoredServerNames(snapshot);
   const leftOut =
     unwatched.length === 0
@@ -90,7 +92,7 @@ function buildPlan(snapshot: KafkaSnapshot, batches: readonly (readonly KafkaSer
   return {
     steps: [...batches.flatMap(buildBatchSteps), ...(elects ? [buildPreferredElectionStep(adminBroker, null)] : [])],
     warnings: [...leftOut, createMessage(elects ? "kafka/warning.each-moves" : "kafka/warning.elect-afterwards")],
-    assumptions: listCurrentRoleConditions("kafka", snapshot.servers),
+    assumptions: buildRolesUnchangedConditions("kafka", snapshot.servers),
     goal: [
       conditions.noneLacking(),
       ...snapshot.servers.map(({ member }) => conditions.serves(member)),
@@ -106,7 +108,7 @@ function buildBatchSteps(batch: readonly KafkaServer[], batchAt: number): readon
     const isSafe =
       batch.length > 1
         ? [
-            conditions.rackSpared(toMemberListParams(batch)),
+            conditions.rackSpared(joinRackMemberNamesParam(batch)),
             ...batch.slice(0, at).map((one) => conditions.runs(one.member)),
           ]
         : [conditions.noneLacking(), conditions.majorityWithout(member), conditions.writesWithout(member)];
@@ -114,9 +116,9 @@ function buildBatchSteps(batch: readonly KafkaServer[], batchAt: number): readon
     // (`allBack`) only after the last server of each batch and after the very first server. Waiting for the first one
     // reveals startup problems early.
     const postconditions = server === batch.at(-1) || batchAt + at === 0 ? allBack : [conditions.runs(member)];
-    return assignStepsToMember(member, [
-      rollingRestartSteps.stop(server, isSafe),
-      rollingRestartSteps.start(server, postconditions),
+    return tagStepsWithMember(member, [
+      rollingRestartStepBuilders.stop(server, isSafe),
+      rollingRestartStepBuilders.start(server, postconditions),
     ]);
   });
 }

@@ -1,20 +1,26 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { KafkaCall } from "../../../probe/probe";
 import type { Step } from "../../api/recovery";
-import { createProcessSteps } from "../../shared/member-process";
+import { createStopStartStepBuilders } from "../../shared/member-process";
 import type { Partition } from "../parsers";
 import { buildKafkaRequest } from "../settings";
 import type { KafkaServer } from "../snapshot";
 import { conditions } from "./conditions";
 
 /** The stop and start steps for one server. The start timeout allows for log recovery after an unclean shutdown. */
-export const kafkaProcessSteps = createProcessSteps("kafka", conditions, { stopMs: 150_000, startMs: 180_000 });
+export const kafkaStartStopStepBuilders = createStopStartStepBuilders("kafka", conditions, {
+  stopMs: 150_000,
+  startMs: 180_000,
+});
 
 /**
  * The stop and start steps for rolling restarts. The start timeout is long because the broker must catch up on all its
  * replicas before the next server is stopped.
  */
-export const rollingRestartSteps = createProcessSteps("kafka", conditions, { stopMs: 150_000, startMs: 1_800_000 });
+export const rollingRestartStepBuilders = createStopStartStepBuilders("kafka", conditions, {
+  stopMs: 150_000,
+  startMs: 1_800_000,
+});
 
 export const electionTimeoutMs = 30_000;
 const electionTypes = { preferred: 0, unclean: 1 };

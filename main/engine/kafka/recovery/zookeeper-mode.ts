@@ -15,7 +15,7 @@ const zooKeeperModeActions = [
  * Returns an error message if the partition metadata of a ZooKeeper-mode cluster may be stale. Always returns null for
  * a KRaft cluster.
  */
-export function checkZooKeeperController(now: KafkaSnapshot): Message | null {
+export function checkZooKeeperConfirmsController(now: KafkaSnapshot): Message | null {
   if (!usesZooKeeper(now) || isControllerConfirmedByZooKeeper(now)) return null;
   return createMessage(now.zooKeeperOutage === null ? "kafka/controller-unconfirmed" : "kafka/zookeeper-first");
 }
@@ -28,7 +28,7 @@ export function addZooKeeperModeBlockers(recovery: RecoveryAction<KafkaSnapshot>
     // because there is no controller when all brokers are down. A separate check decides whether a running broker is
     // safe to stop.
     const isZooKeeperUp = now.servers.some(({ zooKeepers }) => zooKeepers.some(({ state }) => state === "serving"));
-    return recovery.action === "kafka/restart-server" && isZooKeeperUp ? null : checkZooKeeperController(now);
+    return recovery.action === "kafka/restart-server" && isZooKeeperUp ? null : checkZooKeeperConfirmsController(now);
   };
   return {
     ...recovery,

@@ -1,15 +1,15 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { listFailoverCandidates, listSynchronousStandbys, listUnverifiedCandidates } from "../candidates";
+import { listFailoverCandidates, listSynchronousStandbys, listUnassessableFailoverCandidates } from "../candidates";
 import {
   createMemberRule,
   listEvidenceIds,
   joinMemberNames,
   createClusterRule,
-  createTentativeClusterRule,
+  createClusterRuleAllowingUncertainty,
   type PatroniHealthRule,
 } from "./rule";
 import { listRespondingMembers, findSoleLeader } from "../snapshot";
-import { isDcsDown, hasValidDcsCheck, assessDcsAvailability } from "../dcs";
+import { isDcsDown, isDcsHealthCheckTrustworthy, assessDcsAvailability } from "../dcs";
 
 const flappingChangesPerDay = 3;
 const dayMs = 24 * 60 * 60_000;
@@ -21,11 +21,11 @@ const clockToleranceMs = 60_000;
 
 /** Health rules for failover readiness and cluster configuration. */
 export const clusterHealthRules: readonly PatroniHealthRule[] = [
-  createTentativeClusterRule("patroni/NoCandidate", "degraded", (snapshot) => {
+  createClusterRuleAllowingUncertainty("patroni/NoCandidate", "degraded", (snapshot) => {
     const leader = findSoleLeader(snapshot);
     const others = snapshot.members.filter(({ member }) => member !== leader?.member);
     if (leader === null || others.length === 0 || listFailoverCandidates(snapshot).length > 0) return null;
-    const possibleCandidates = listUnverifiedCandidates(snapshot).join(", ");
+    const possibleCandidates = listUnassessableFailoverCandidates(snapshot).join(", ");
     return possibleCandidates === ""
       ? { facts: { leader: leader.member, others: joinMemberNames(others) } }
       : {
@@ -73,7 +73,7 @@ export const clusterHealthRules: readonly PatroniHealthRule[] = [
       const { lost, isLost } = assessDcsAvailability(snapshot);
       if (lost === 0 || isLost) return [];
       return snapshot.members
-        .filter((member) => hasValidDcsCheck(member) && isDcsDown(member.store))
+        .filter((member) => isDcsHealthCheckTrustworthy(member) && isDcsDown(member.store))
         .map(({ member, memberConfig, store }) => ({
           subject: { kind: "member", member },
           facts: {

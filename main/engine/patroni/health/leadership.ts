@@ -5,14 +5,14 @@ import {
   listEvidenceIds,
   joinMemberNames,
   createClusterRule,
-  createTentativeClusterRule,
+  createClusterRuleAllowingUncertainty,
   type PatroniHealthRule,
 } from "./rule";
 import {
   listRespondingMembers,
   getLeaderName,
   toInventoryMemberName,
-  listReportedLeaders,
+  listLeaderNamesMembersReport,
   isReceivingWal,
   findStandbyLeader,
   getTimeline,
@@ -48,7 +48,7 @@ export const leadershipHealthRules: readonly PatroniHealthRule[] = [
         facts: {
           kind,
           asked,
-          named: listReportedLeaders(snapshot)
+          named: listLeaderNamesMembersReport(snapshot)
             .filter((name) => name !== null)
             .join(", "),
           writing: joinMemberNames(listWritableMembers(snapshot)),
@@ -74,7 +74,7 @@ export const leadershipHealthRules: readonly PatroniHealthRule[] = [
       );
       const named =
         majorityValue === null || majorityValue === ""
-          ? listReportedLeaders(snapshot).filter((name) => name !== null)
+          ? listLeaderNamesMembersReport(snapshot).filter((name) => name !== null)
           : [majorityValue];
       return {
         facts: {
@@ -95,7 +95,7 @@ export const leadershipHealthRules: readonly PatroniHealthRule[] = [
       "patroni/NotListed",
     ],
   ),
-  createTentativeClusterRule(
+  createClusterRuleAllowingUncertainty(
     "patroni/NoLeader",
     "critical",
     (snapshot) => {
@@ -104,7 +104,7 @@ export const leadershipHealthRules: readonly PatroniHealthRule[] = [
         listRespondingMembers(snapshot).some(({ memberState }) => memberState.kind === "standby-leader")
       )
         return null;
-      const named = listReportedLeaders(snapshot).filter((name) => name !== null);
+      const named = listLeaderNamesMembersReport(snapshot).filter((name) => name !== null);
       const missing = listPossiblyWritableMembers(snapshot);
       const unmonitoredLeaders = named.filter((name) => !snapshot.members.some((member) => member.name === name));
       const facts = { named: named.map((name) => toInventoryMemberName(snapshot, name)).join(", ") };
@@ -123,7 +123,7 @@ export const leadershipHealthRules: readonly PatroniHealthRule[] = [
     },
     leaderLossSymptoms,
   ),
-  createTentativeClusterRule("patroni/StandbyClusterUnfed", "degraded", (snapshot) => {
+  createClusterRuleAllowingUncertainty("patroni/StandbyClusterUnfed", "degraded", (snapshot) => {
     const leader = findStandbyLeader(snapshot);
     const receives = leader === null ? true : isReceivingWal(leader);
     if (leader === null || receives === true) return null;
@@ -155,7 +155,7 @@ export const leadershipHealthRules: readonly PatroniHealthRule[] = [
     ["patroni/PatroniHung", "patroni/PatroniStopped"],
   ),
   createClusterRule("patroni/LeaderViewsDiffer", "degraded", (snapshot) => {
-    if (listReportedLeaders(snapshot).length < 2) return null;
+    if (listLeaderNamesMembersReport(snapshot).length < 2) return null;
     const reported = snapshot.members.flatMap(({ member, cluster: view }) =>
       view.kind === "value" ? [`${member}: ${getLeaderName(view.value) ?? "-"}`] : [],
     );

@@ -1,8 +1,8 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { UnconfirmedProblem } from "../../api/rules";
+import type { ProblemWithMissingEvidence } from "../../api/rules";
 import type { MemberStatus } from "../parsers";
-import { isUnknownState } from "../../shared/member-process";
+import { isMemberStateUnknown } from "../../shared/member-process";
 import { createMemberRule, type PatroniHealthRule } from "./rule";
 import {
   listRespondingMembers,
@@ -19,7 +19,7 @@ import {
 
 const lagDegradedBytes = 1 << 30;
 
-function buildPartialReadFinding(member: string, evidence: EvidenceId, reason: Message): UnconfirmedProblem {
+function buildPartialReadFinding(member: string, evidence: EvidenceId, reason: Message): ProblemWithMissingEvidence {
   return {
     subject: { kind: "object", object: evidence, member },
     facts: { member },
@@ -47,8 +47,8 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
     code: "patroni/MemberNotRead",
     level: "unknown",
     find: ({ members }) =>
-      members.flatMap(({ member, memberState, status }): readonly UnconfirmedProblem[] =>
-        isUnknownState(memberState) && "reason" in memberState
+      members.flatMap(({ member, memberState, status }): readonly ProblemWithMissingEvidence[] =>
+        isMemberStateUnknown(memberState) && "reason" in memberState
           ? [
               {
                 subject: { kind: "member", member },

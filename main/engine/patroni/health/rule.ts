@@ -1,6 +1,11 @@
 import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
-import type { DetectedProblem, UnconfirmedFindingCode, PossiblyUnconfirmedProblem, HealthRule } from "../../api/rules";
-import { createMemberRuleFactory } from "../../shared/member-rule";
+import type {
+  DetectedProblem,
+  FindingCodeAllowingUncertainty,
+  ProblemWithOptionalUncertainty,
+  HealthRule,
+} from "../../api/rules";
+import { createMemberHealthRuleFactory } from "../../shared/member-rule";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";
 
 export type PatroniHealthRule = HealthRule<PatroniSnapshot>;
@@ -19,14 +24,14 @@ export const listEvidenceIds = (
 ): readonly string[] => members.flatMap((member) => of.map((name) => member[name].evidence.id));
 
 /** Creates a health rule that is evaluated for each member. */
-export const createMemberRule = createMemberRuleFactory<keyof MemberReadings, PatroniMember, PatroniSnapshot>(
+export const createMemberRule = createMemberHealthRuleFactory<keyof MemberReadings, PatroniMember, PatroniSnapshot>(
   ({ members }) => members,
   "status",
 );
 
 type ClusterDetection<D> = Omit<D, "subject" | "evidence"> & { readonly evidence?: readonly string[] };
 
-function toClusterDetector<D extends PossiblyUnconfirmedProblem>(
+function toClusterDetector<D extends ProblemWithOptionalUncertainty>(
   detect: (snapshot: PatroniSnapshot) => ClusterDetection<D> | null,
 ): (snapshot: PatroniSnapshot) => readonly (ClusterDetection<D> & Pick<D, "subject" | "evidence">)[] {
   return (snapshot) => {
@@ -51,11 +56,11 @@ export function createClusterRule(
  * Creates a cluster-wide health rule that can mark its result as unconfirmed, for a problem that is suspected but not
  * proven.
  */
-export function createTentativeClusterRule(
-  code: UnconfirmedFindingCode,
+export function createClusterRuleAllowingUncertainty(
+  code: FindingCodeAllowingUncertainty,
   level: Level,
-  detect: (snapshot: PatroniSnapshot) => ClusterDetection<PossiblyUnconfirmedProblem> | null,
+  detect: (snapshot: PatroniSnapshot) => ClusterDetection<ProblemWithOptionalUncertainty> | null,
   explains: readonly FindingCode[] = [],
 ): PatroniHealthRule {
-  return { code, level, explains, find: toClusterDetector<PossiblyUnconfirmedProblem>(detect) };
+  return { code, level, explains, find: toClusterDetector<ProblemWithOptionalUncertainty>(detect) };
 }

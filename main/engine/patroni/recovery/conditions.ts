@@ -1,7 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition } from "../../api/recovery";
-import { defineConditions, type MemberConditionParams, type ProcessConditionParams } from "../../shared/conditions";
-import { listCurrentRoleConditions, createProcessChecks } from "../../shared/member-process";
+import {
+  defineRecoveryConditions,
+  type MemberConditionParams,
+  type ProcessConditionParams,
+} from "../../shared/conditions";
+import { buildRolesUnchangedConditions, createProcessStateConditionChecks } from "../../shared/member-process";
 import { isSynchronousStandby, listSynchronousStandbys, listPromotionBlockers } from "../candidates";
 import { assessDcsAvailability } from "../dcs";
 import {
@@ -12,7 +16,7 @@ import {
   getLeaderName,
   findMember,
   toInventoryMemberName,
-  listReportedLeaders,
+  listLeaderNamesMembersReport,
   getPostmasterPid,
   findSoleLeader,
   isStreaming,
@@ -29,8 +33,8 @@ export const {
   conditions,
   checks,
   judges: patroniConditionChecks,
-} = defineConditions<PatroniSnapshot>("patroni")({
-  ...createProcessChecks("patroni", findMember),
+} = defineRecoveryConditions<PatroniSnapshot>("patroni")({
+  ...createProcessStateConditionChecks("patroni", findMember),
   leads: (now, { member }: MemberConditionParams) => checkIsLeader(now, member),
   timeline: (now, { member, timeline: expected }: MemberConditionParams & { readonly timeline: number }) => {
     const target = findMember(now, member);
@@ -96,13 +100,13 @@ export const {
     findMember(now, member)?.takesWrites === true ? null : createMessage("patroni/does-not-take-writes", { member }),
   takesNoWrites: (now, { member }: MemberConditionParams) =>
     findMember(now, member)?.takesWrites === false ? null : createMessage("patroni/may-take-writes", { member }),
-  anotherTakesWrites: (now, { member }: MemberConditionParams) => checkOtherLeaderWritable(now, member),
+  anotherTakesWrites: (now, { member }: MemberConditionParams) => checkAnotherLeaderAcceptsWrites(now, member),
   writesAs: (now, { member, pid }: ProcessConditionParams) =>
     listWritableMembers(now).some((one) => one.member === member && getPostmasterPid(one) === pid)
       ? null
       : createMessage("patroni/does-not-take-writes", { member }),
   replaced: (now, { member }: MemberConditionParams) =>
-    checkOtherLeaderWritable(now, member) ?? checkWasReplaced(now, member),
+    checkAnotherLeaderAcceptsWrites(now, member) ?? checkWasReplaced(now, member),
   answers: (now, { member }: MemberConditionParams) =>
     findMember(now, member)?.status.kind === "value" ? null : createMessage("patroni/does-not-answer", { member }),
 });
@@ -136,7 +140,7 @@ function checkIsLeader(now: PatroniSnapshot, member: string): Message | null {
 }
 
 function formatReportedLeaders(now: PatroniSnapshot): string {
-  return listReportedLeaders(now)
+  return listLeaderNamesMembersReport(now)
     .map((name) => (name === null ? "-" : toInventoryMemberName(now, name)))
     .join(", ");
 }
@@ -151,7 +155,7 @@ function formatWritableMembers(now: PatroniSnapshot): string {
 export function checkNoLeader(now: PatroniSnapshot): Message | null {
   if (listWritableMembers(now).length > 0)
     return createMessage("patroni/somebody-takes-writes", { members: formatWritableMembers(now) });
-  const named = listReportedLeaders(now).filter((name) => name !== null);
+  const named = listLeaderNamesMembersReport(now).filter((name) => name !== null);
   const isUnlocked =
     listRespondingMembers(now).length > 0 &&
     listRespondingMembers(now).every(({ memberState }) => memberState.status.isUnlocked);
@@ -189,7 +193,7 @@ function checkPauseState(now: PatroniSnapshot, expected: boolean): Message | nul
     : createMessage(expected ? "patroni/is-not-paused" : "patroni/is-paused");
 }
 
-export function checkOtherLeaderWritable(now: PatroniSnapshot, member: string): Message | null {
+export function checkAnotherLeaderAcceptsWrites(now: PatroniSnapshot, member: string): Message | null {
   const others = listWritableMembers(now).filter((writer) => writer.member !== member);
   const [other] = others;
   const isNamed =
@@ -208,7 +212,7 @@ export function checkOtherLeaderWritable(now: PatroniSnapshot, member: string): 
  */
 function checkWasReplaced(now: PatroniSnapshot, member: string): Message | null {
   const reportingCount = now.members.filter(({ cluster }) => cluster.kind === "value").length;
-  const isAgreed = listReportedLeaders(now).length === 1 && reportingCount * 2 > now.members.length - 1;
+  const isAgreed = listLeaderNamesMembersReport(now).length === 1 && reportingCount * 2 > now.members.length - 1;
   const [own, theirs] = [findMember(now, member), listWritableMembers(now).find((one) => one.member !== member)].map(
     (one) => (one == null ? null : getTimeline(one)),
   );
@@ -251,11 +255,11 @@ function getWalProgress(member: PatroniMember): { readonly timeline: number; rea
  * Lists conditions that verify that the cluster has not changed since the recovery was planned. Each member must still
  * have the same role, and the leader must be on the same timeline. Every Patroni recovery checks them when it starts.
  */
-export function listTopologyConditions(snapshot: PatroniSnapshot): readonly Condition[] {
+export function listUnchangedTopologyPreconditions(snapshot: PatroniSnapshot): readonly Condition[] {
   const leader = findSoleLeader(snapshot);
   const timeline = leader === null ? null : getTimeline(leader);
   return [
-    ...listCurrentRoleConditions("patroni", snapshot.members),
+    ...buildRolesUnchangedConditions("patroni", snapshot.members),
     ...(leader === null ? [] : [conditions.leads(leader.member)]),
     ...(leader === null || timeline === null ? [] : [conditions.timeline({ member: leader.member, timeline })]),
   ];
@@ -288,7 +292,7 @@ export function listDcsOutageBlockers(snapshot: PatroniSnapshot): readonly Messa
  * Warns if the target is the only synchronous replica. While it is stopped, commits block in strict mode and are
  * asynchronous otherwise.
  */
-export function listOnlySyncStandbyWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
+export function listLastSyncStandbyWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const isOnlyOne =
     isSynchronousStandby(target) && listSynchronousStandbys(snapshot).every(({ name }) => name === target.name);
   if (snapshot.settings?.isSynchronous !== true || !isOnlyOne) return [];

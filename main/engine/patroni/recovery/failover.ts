@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import {
   findPausedReplayBlocker,
   isSynchronousStandby,
   listSynchronousStandbys,
-  mayMissQuorumCommits,
+  mayLoseQuorumAcknowledgedCommits,
 } from "../candidates";
 import {
   findMember,
@@ -17,7 +17,7 @@ import {
 import {
   listRestApiBlockers,
   conditions,
-  listTopologyConditions,
+  listUnchangedTopologyPreconditions,
   checkMostAdvancedReplica,
   checkNoLeader,
   listPatroniPausedWarnings,
@@ -63,18 +63,18 @@ export const failoverAction: RecoveryAction<PatroniSnapshot> = {
 
   plan: (snapshot, targetName) => {
     const target = findMember(snapshot, targetName);
-    if (target === null) return emptyPlannedSteps;
+    if (target === null) return emptyRecoveryPlan;
     return {
       steps: [buildFailoverStep(target)],
       warnings: [
         createMessage("patroni/warning.unchecked", { member: target.member }),
         ...(snapshot.settings?.isSynchronous === true &&
-        (!isSynchronousStandby(target) || mayMissQuorumCommits(snapshot))
+        (!isSynchronousStandby(target) || mayLoseQuorumAcknowledgedCommits(snapshot))
           ? [createMessage("patroni/warning.commits-lost", { member: target.member })]
           : []),
         ...listPatroniPausedWarnings(snapshot, target.member),
       ],
-      assumptions: listTopologyConditions(snapshot),
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [
         conditions.leads(target.member),
         ...snapshot.members

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listControlBlockers, getHungPid, emptyPlannedSteps } from "../../shared/member-process";
+import { listMemberStopStartBlockers, getHungPid, emptyRecoveryPlan } from "../../shared/member-process";
 import { findContainer } from "../../shared/control/container";
-import { createKillEffect } from "../../shared/service";
+import { createKillStepCommand } from "../../shared/service";
 import { parseServiceControl } from "../../shared/service-control";
 import {
   findMember,
@@ -13,7 +13,7 @@ import {
   type PatroniSnapshot,
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { buildIrreversibleUndo, patroniProcessSteps } from "./steps";
+import { buildCannotUndoNotice, patroniStartStopStepBuilders } from "./steps";
 
 const killTimeoutMs = 30_000;
 
@@ -39,7 +39,7 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
     const target = findMember(snapshot, member);
     const leader = listWritableMembers(snapshot).find((one) => one.member !== member)?.member;
     const pid = target === null ? null : getPostmasterPid(target);
-    if (target === null || leader === undefined || pid === null) return emptyPlannedSteps;
+    if (target === null || leader === undefined || pid === null) return emptyRecoveryPlan;
     const kill = buildKillServerStep(target, pid);
     const risks = listFencingRisks(snapshot, target, leader);
     return {
@@ -57,7 +57,7 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
 function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const unreadBlocker =
     getPostmasterPid(target) === null ? createMessage("patroni/not-read", { member: target.member }) : null;
-  return [...listControlBlockers("patroni", target), checks.replaced(snapshot, target), unreadBlocker].filter(
+  return [...listMemberStopStartBlockers("patroni", target), checks.replaced(snapshot, target), unreadBlocker].filter(
     (one) => one !== null,
   );
 }
@@ -85,7 +85,7 @@ function buildKillServerStep({ member, node, memberConfig, memberState }: Patron
   return {
     title: createMessage("patroni/step.killServer", { member, pid }),
     node,
-    effect: createKillEffect(null, isInContainer ? "root" : memberConfig.settings.account, pid),
+    effect: createKillStepCommand(null, isInContainer ? "root" : memberConfig.settings.account, pid),
     changes: true,
     deadlineMs: killTimeoutMs,
     preconditions: [
@@ -94,7 +94,7 @@ function buildKillServerStep({ member, node, memberConfig, memberState }: Patron
       conditions.replaced(member),
     ],
     postconditions: [conditions.takesNoWrites(member)],
-    undo: buildIrreversibleUndo("patroni/no-undo.fenced", member),
+    undo: buildCannotUndoNotice("patroni/no-undo.fenced", member),
   };
 }
 
@@ -105,6 +105,6 @@ function buildKillServerStep({ member, node, memberConfig, memberState }: Patron
 function buildKillPatroniSteps(target: PatroniMember): readonly Step[] {
   const pid = getHungPid(target);
   if (pid === null) return [];
-  const { takesBack: _, ...end } = patroniProcessSteps.endHung(target, pid);
-  return [{ ...end, undo: buildIrreversibleUndo("patroni/no-undo.fenced", target.member) }];
+  const { takesBack: _, ...end } = patroniStartStopStepBuilders.endHung(target, pid);
+  return [{ ...end, undo: buildCannotUndoNotice("patroni/no-undo.fenced", target.member) }];
 }

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import {
   listRespondingMembers,
   findSoleLeader,
@@ -8,7 +8,12 @@ import {
   type RespondingMember,
   type PatroniSnapshot,
 } from "../snapshot";
-import { listRestApiBlockers, conditions, listTopologyConditions, listDcsOutageBlockers } from "./conditions";
+import {
+  listRestApiBlockers,
+  conditions,
+  listUnchangedTopologyPreconditions,
+  listDcsOutageBlockers,
+} from "./conditions";
 import { buildPauseStep } from "./steps";
 
 /** Puts Patroni in maintenance mode. No member is promoted or demoted until Patroni is resumed. */
@@ -42,12 +47,12 @@ function createPauseAction(action: string, paused: boolean): Omit<RecoveryAction
     },
     plan: (snapshot) => {
       const apiMember = chooseApiMember(snapshot);
-      if (apiMember === null) return emptyPlannedSteps;
+      if (apiMember === null) return emptyRecoveryPlan;
       const after = paused ? conditions.paused() : conditions.notPaused();
       return {
         steps: [buildPauseStep(apiMember, paused)],
         warnings: paused ? [createMessage("patroni/warning.no-failover")] : listResumeWarnings(snapshot),
-        assumptions: listTopologyConditions(snapshot),
+        assumptions: listUnchangedTopologyPreconditions(snapshot),
         goal: [after],
       };
     },

@@ -1,15 +1,15 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { listRespondingMembers, findSoleLeader, type RespondingMember, type PatroniSnapshot } from "../snapshot";
 import { listFailoverCandidates, listCloneSourceBlockers } from "../candidates";
 import {
   listRestApiBlockers,
   listReplicaCreationBlockers,
   conditions,
-  listTopologyConditions,
+  listUnchangedTopologyPreconditions,
   listDcsOutageBlockers,
-  listOnlySyncStandbyWarnings,
+  listLastSyncStandbyWarnings,
 } from "./conditions";
 import { buildReinitializeStep } from "./steps";
 
@@ -37,18 +37,18 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
   plan: (snapshot, targetName) => {
     const leader = findSoleLeader(snapshot);
     const target = listRespondingMembers(snapshot).find(({ member }) => member === targetName);
-    if (leader === null || target === undefined) return emptyPlannedSteps;
+    if (leader === null || target === undefined) return emptyRecoveryPlan;
     const isLastCandidate = listFailoverCandidates(snapshot).filter(({ member }) => member !== targetName).length === 0;
     return {
       steps: [buildReinitializeStep(target, leader)],
       warnings: [
         createMessage("patroni/warning.data-thrown-away", { member: targetName, leader: leader.member }),
-        ...listOnlySyncStandbyWarnings(snapshot, target),
+        ...listLastSyncStandbyWarnings(snapshot, target),
         ...(isLastCandidate
           ? [createMessage("patroni/warning.no-candidate-meanwhile", { leader: leader.member })]
           : []),
       ],
-      assumptions: listTopologyConditions(snapshot),
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [conditions.leads(leader.member), conditions.follows(targetName)],
     };
   },

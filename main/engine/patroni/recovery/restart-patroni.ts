@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, emptyPlannedSteps } from "../../shared/member-process";
+import { listMemberStopStartBlockers, emptyRecoveryPlan } from "../../shared/member-process";
 import {
   isPaused,
   findMember,
@@ -10,14 +10,14 @@ import {
   type PatroniSnapshot,
 } from "../snapshot";
 import {
-  checkOtherLeaderWritable,
+  checkAnotherLeaderAcceptsWrites,
   listReplicaCreationBlockers,
   conditions,
-  listTopologyConditions,
+  listUnchangedTopologyPreconditions,
   listDcsOutageBlockers,
-  listOnlySyncStandbyWarnings,
+  listLastSyncStandbyWarnings,
 } from "./conditions";
-import { patroniProcessSteps } from "./steps";
+import { patroniStartStopStepBuilders } from "./steps";
 
 /** Starts a stopped Patroni, kills and starts a hung one, or restarts Patroni on a replica. */
 export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
@@ -33,7 +33,7 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
 
   plan: (snapshot, targetName) => {
     const target = findMember(snapshot, targetName);
-    if (target === null) return emptyPlannedSteps;
+    if (target === null) return emptyRecoveryPlan;
     const { memberState, member } = target;
     const leader = findSoleLeader(snapshot);
     const isRunning = memberState.kind !== "stopped" && memberState.kind !== "hung";
@@ -47,7 +47,7 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
           ? [conditions.follows(member)]
           : [conditions.answers(member), ...(leader.member === member ? [] : [conditions.takesNoWrites(member)])];
     return {
-      steps: patroniProcessSteps.restart(target, leader === null ? [] : [conditions.leads(leader.member)], [
+      steps: patroniStartStopStepBuilders.restart(target, leader === null ? [] : [conditions.leads(leader.member)], [
         conditions.answers(member),
       ]),
       warnings: [
@@ -55,12 +55,12 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
         ...(isRunning && !isPaused(snapshot)
           ? [
               createMessage("patroni/warning.server-stops-too", { member }),
-              ...listOnlySyncStandbyWarnings(snapshot, target),
+              ...listLastSyncStandbyWarnings(snapshot, target),
             ]
           : []),
         ...(mayHaveDiverged ? [createMessage("patroni/warning.may-not-follow", { member })] : []),
       ],
-      assumptions: listTopologyConditions(snapshot),
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: goalConditions,
     };
   },
@@ -82,30 +82,30 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
     listWritableMembers(snapshot)
       .filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung")
       .map((target) => {
-        const reason = checkOtherLeaderWritable(snapshot, target.member);
+        const reason = checkAnotherLeaderAcceptsWrites(snapshot, target.member);
         return {
           target: target.member,
-          objections: [...listControlBlockers("patroni", target), ...(reason === null ? [] : [reason])],
+          objections: [...listMemberStopStartBlockers("patroni", target), ...(reason === null ? [] : [reason])],
         };
       }),
 
   plan: (snapshot, targetName) => {
     const target = findMember(snapshot, targetName);
     const survivingPrimary = listWritableMembers(snapshot).find(({ member }) => member !== targetName);
-    if (target === null || survivingPrimary === undefined) return emptyPlannedSteps;
+    if (target === null || survivingPrimary === undefined) return emptyRecoveryPlan;
     const { memberState } = target;
     const safe = [conditions.anotherTakesWrites(targetName)];
-    const hung = memberState.kind === "hung" ? [patroniProcessSteps.endHung(target, memberState.pid)] : [];
+    const hung = memberState.kind === "hung" ? [patroniStartStopStepBuilders.endHung(target, memberState.pid)] : [];
     return {
       steps: [
         ...hung.map((end) => ({ ...end, preconditions: [...end.preconditions, ...safe] })),
-        patroniProcessSteps.start(target, [conditions.takesNoWrites(targetName)]),
+        patroniStartStopStepBuilders.start(target, [conditions.takesNoWrites(targetName)]),
       ],
       warnings: [
         createMessage("patroni/warning.second-primary-loses", { member: targetName, leader: survivingPrimary.member }),
         createMessage("patroni/warning.may-not-follow", { member: targetName }),
       ],
-      assumptions: [...listTopologyConditions(snapshot), conditions.takesWrites(targetName), ...safe],
+      assumptions: [...listUnchangedTopologyPreconditions(snapshot), conditions.takesWrites(targetName), ...safe],
       goal: [conditions.leads(survivingPrimary.member), conditions.takesNoWrites(targetName)],
     };
   },
@@ -113,7 +113,7 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
 
 function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const { member, memberState, takesWrites } = target;
-  const controlBlockers = listControlBlockers("patroni", target);
+  const controlBlockers = listMemberStopStartBlockers("patroni", target);
   // Block the restart if this member may be a second primary. Patroni would demote and rewind it, which discards its
   // unreplicated writes.
   const mayBeSecondPrimary = listWritableMembers(snapshot).some((writer) => writer !== target) && takesWrites !== false;

@@ -1,14 +1,14 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { listRespondingMembers, isPaused, findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
 import {
   listRestApiBlockers,
   conditions,
-  listTopologyConditions,
+  listUnchangedTopologyPreconditions,
   listSlowShutdownWarnings,
   listDcsOutageBlockers,
-  listOnlySyncStandbyWarnings,
+  listLastSyncStandbyWarnings,
 } from "./conditions";
 import { buildRestartServerStep } from "./steps";
 
@@ -37,7 +37,7 @@ export const restartPostgresAction: RecoveryAction<PatroniSnapshot> = {
   plan: (snapshot, targetName) => {
     const leader = findSoleLeader(snapshot);
     const target = listRespondingMembers(snapshot).find(({ member }) => member === targetName);
-    if (leader === null || target === undefined) return emptyPlannedSteps;
+    if (leader === null || target === undefined) return emptyRecoveryPlan;
     const isLeader = target.member === leader.member;
     const recoveredConditions = isLeader
       ? [conditions.leads(targetName)]
@@ -54,8 +54,8 @@ export const restartPostgresAction: RecoveryAction<PatroniSnapshot> = {
               ? createMessage("patroni/warning.paused-meanwhile", { member: targetName })
               : createMessage("patroni/warning.restart-may-fail-over"),
           ]
-        : listOnlySyncStandbyWarnings(snapshot, target),
-      assumptions: listTopologyConditions(snapshot),
+        : listLastSyncStandbyWarnings(snapshot, target),
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [...recoveredConditions, conditions.leads(leader.member)],
     };
   },

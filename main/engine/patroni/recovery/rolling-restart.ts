@@ -1,19 +1,23 @@
-import { listControlBlockers } from "../../shared/member-process";
-import { buildRollingLeaderPlan, createRollingRecovery, buildRollingMemberPlans } from "../../shared/rolling-restart";
+import { listMemberStopStartBlockers } from "../../shared/member-process";
+import {
+  planLeaderHandoverAndRestart,
+  createRollingRestartAction,
+  planRollingRestartPerMember,
+} from "../../shared/rolling-restart";
 import { isSynchronousStandby } from "../candidates";
 import { findSoleLeader, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { restartPatroni } from "./restart-patroni";
 import { restartPostgresAction } from "./restart-server";
-import { patroniProcessSteps } from "./steps";
+import { patroniStartStopStepBuilders } from "./steps";
 import { switchoverAction } from "./switchover";
 
 /** Restarts PostgreSQL on each member in turn, with the leader last. */
-export const postgresRollingRestartAction = createRollingRecovery<PatroniSnapshot>({
+export const postgresRollingRestartAction = createRollingRestartAction<PatroniSnapshot>({
   action: "patroni/rolling-restart",
   turns: (snapshot) => {
     const leader = findSoleLeader(snapshot);
-    return buildRollingMemberPlans(restartPostgresAction, snapshot, [
+    return planRollingRestartPerMember(restartPostgresAction, snapshot, [
       ...listReplicasToRestart(snapshot),
       ...(leader === null ? [] : [leader]),
     ]);
@@ -24,7 +28,7 @@ export const postgresRollingRestartAction = createRollingRecovery<PatroniSnapsho
  * Restarts Patroni and PostgreSQL on each member in turn, for example after an upgrade. The leader switches over first
  * and restarts last.
  */
-export const patroniRollingRestart = createRollingRecovery<PatroniSnapshot>({
+export const patroniRollingRestart = createRollingRestartAction<PatroniSnapshot>({
   action: "patroni/rolling-restart-patroni",
   between: { holds: conditions.allFollow, check: checks.allFollow },
   turns: (snapshot) => {
@@ -32,11 +36,11 @@ export const patroniRollingRestart = createRollingRecovery<PatroniSnapshot>({
     if (leader === null) return [];
     const { member } = leader;
     return [
-      ...buildRollingMemberPlans(restartPatroni, snapshot, replicas),
-      buildRollingLeaderPlan(
+      ...planRollingRestartPerMember(restartPatroni, snapshot, replicas),
+      planLeaderHandoverAndRestart(
         member,
-        buildRollingMemberPlans(switchoverAction, snapshot, replicas),
-        listControlBlockers("patroni", leader),
+        planRollingRestartPerMember(switchoverAction, snapshot, replicas),
+        listMemberStopStartBlockers("patroni", leader),
         ({ steps, goal }) => [
           // Wait for the switchover's preconditions instead of checking them once, because a restarted replica needs
           // one Patroni HA loop to become a candidate again.
@@ -46,7 +50,7 @@ export const patroniRollingRestart = createRollingRecovery<PatroniSnapshot>({
             awaited: step.preconditions,
             postconditions: [...step.postconditions, ...goal],
           })),
-          ...patroniProcessSteps.restart(leader, goal, [conditions.follows(member)]),
+          ...patroniStartStopStepBuilders.restart(leader, goal, [conditions.follows(member)]),
         ],
       ),
     ];

@@ -1,6 +1,6 @@
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
-import { createProcessSteps } from "../../shared/member-process";
+import { createStopStartStepBuilders } from "../../shared/member-process";
 import { buildRestRequest } from "../settings";
 import { getTimeline, type RespondingMember, type PatroniMember } from "../snapshot";
 import { conditions } from "./conditions";
@@ -22,13 +22,13 @@ const reinitializeTimeoutMs = 600_000;
  * Steps that start, stop and kill the Patroni process. A clean stop also stops PostgreSQL, unless Patroni is paused. If
  * a hung Patroni is killed, PostgreSQL keeps running until Patroni is back.
  */
-export const patroniProcessSteps = createProcessSteps(
+export const patroniStartStopStepBuilders = createStopStartStepBuilders(
   "patroni",
   { ...conditions, runs: conditions.answers },
   { stopMs: 100_000, startMs: 90_000 },
 );
 
-export function buildIrreversibleUndo(code: MessageCode, member: string): Step["undo"] {
+export function buildCannotUndoNotice(code: MessageCode, member: string): Step["undo"] {
   return { kind: "none", reason: createMessage(code, { member }) };
 }
 
@@ -78,7 +78,7 @@ export function buildFailoverStep(candidate: PatroniMember): Step {
     deadlineMs: leaderChangeTimeoutMs,
     preconditions: [conditions.noLeader(), conditions.mostAdvanced(member)],
     postconditions: [conditions.leads(member)],
-    undo: buildIrreversibleUndo("patroni/no-undo.promoted", member),
+    undo: buildCannotUndoNotice("patroni/no-undo.promoted", member),
   };
 }
 
@@ -156,7 +156,7 @@ export function buildReinitializeStep(target: RespondingMember, leader: PatroniM
       conditions.follows(member),
       ...(startedAt === null ? [] : [conditions.startedAfter({ member, startedAt })]),
     ],
-    undo: buildIrreversibleUndo("patroni/no-undo.reinitialized", member),
+    undo: buildCannotUndoNotice("patroni/no-undo.reinitialized", member),
   };
 }
 

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { listPromotionBlockers } from "../candidates";
 import {
   findMember,
@@ -13,7 +13,7 @@ import {
 import {
   listRestApiBlockers,
   conditions,
-  listTopologyConditions,
+  listUnchangedTopologyPreconditions,
   checkStreamsFromLeader,
   listPatroniPausedWarnings,
   listSlowShutdownWarnings,
@@ -58,7 +58,7 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
   plan: (snapshot, targetName) => {
     const leader = findSoleLeader(snapshot);
     const target = findMember(snapshot, targetName);
-    if (leader === null || target === null) return emptyPlannedSteps;
+    if (leader === null || target === null) return emptyRecoveryPlan;
     const others = snapshot.members.filter(
       (other) => other.member !== targetName && (other === leader || isStreaming(snapshot, other)),
     );
@@ -75,7 +75,7 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
         ...listPatroniPausedWarnings(snapshot, target.member),
         ...listScheduleWarnings(snapshot),
       ],
-      assumptions: listTopologyConditions(snapshot),
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [
         conditions.leads(target.member),
         ...others.map(({ member }) => conditions.follows(member)),

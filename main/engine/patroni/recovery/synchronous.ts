@@ -1,8 +1,13 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, conditions, listTopologyConditions, listDcsOutageBlockers } from "./conditions";
+import {
+  listRestApiBlockers,
+  conditions,
+  listUnchangedTopologyPreconditions,
+  listDcsOutageBlockers,
+} from "./conditions";
 import { buildSynchronousModeStep } from "./steps";
 
 /**
@@ -40,11 +45,11 @@ function createSynchronousModeAction(action: string, shouldEnable: boolean): Rec
     },
     plan: (snapshot) => {
       const leader = findSoleLeader(snapshot);
-      if (leader === null || snapshot.settings === null) return emptyPlannedSteps;
+      if (leader === null || snapshot.settings === null) return emptyRecoveryPlan;
       return {
         steps: [buildSynchronousModeStep(leader, shouldEnable, snapshot.settings.synchronousMode)],
         warnings: [createMessage(shouldEnable ? "patroni/warning.commits-slower" : "patroni/warning.commits-alone")],
-        assumptions: listTopologyConditions(snapshot),
+        assumptions: listUnchangedTopologyPreconditions(snapshot),
         goal: [shouldEnable ? conditions.synchronous() : conditions.asynchronous()],
       };
     },

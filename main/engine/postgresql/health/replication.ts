@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { DetectedProblem, PossiblyUnconfirmedProblem, HealthRule } from "../../api/rules";
-import { countSynchronousStandbys, getSynchronousRequirement } from "../commits";
+import type { DetectedProblem, ProblemWithOptionalUncertainty, HealthRule } from "../../api/rules";
+import { countSynchronousStandbys, getSyncStandbyCommitRequirement } from "../commits";
 import { listStandbysOfClonedPrimary } from "../system-identifiers";
 import {
   isLogShippingStandby,
@@ -153,8 +153,8 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
     code: "postgresql/SynchronousStandbyMissing",
     level: "critical",
     find: (snapshot) =>
-      listPrimaries(snapshot).flatMap((server): readonly PossiblyUnconfirmedProblem[] => {
-        const syncRequirement = getSynchronousRequirement(server.memberState.state);
+      listPrimaries(snapshot).flatMap((server): readonly ProblemWithOptionalUncertainty[] => {
+        const syncRequirement = getSyncStandbyCommitRequirement(server.memberState.state);
         if (syncRequirement === null || server.replication.kind !== "value") return [];
         const has = countSynchronousStandbys(server.replication.value);
         const { needs } = syncRequirement;
@@ -178,7 +178,7 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
  */
 function lacksSynchronousStandbys({ memberState, replication }: PostgresServerSnapshot): boolean {
   if (memberState.kind !== "primary" || replication.kind !== "value") return false;
-  return countSynchronousStandbys(replication.value) < (getSynchronousRequirement(memberState.state)?.needs ?? 0);
+  return countSynchronousStandbys(replication.value) < (getSyncStandbyCommitRequirement(memberState.state)?.needs ?? 0);
 }
 
 /**

@@ -1,8 +1,8 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../../../contract/i18n/message";
-import type { UnconfirmedProblem, HealthRule } from "../../api/rules";
-import { isUnknownState, listMembersInUnknownState } from "../../shared/member-process";
-import { buildStartLockCommands } from "../recovery/start-lock";
+import type { ProblemWithMissingEvidence, HealthRule } from "../../api/rules";
+import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/member-process";
+import { buildPreventStartupCommands } from "../recovery/start-lock";
 import { isOutOfConnections } from "../../shared/postgresql-server/health";
 import {
   isPrimaryAtConnectionLimit,
@@ -13,7 +13,7 @@ import {
   type PostgresClusterSnapshot,
 } from "../snapshot";
 import { findSystemIdMismatches } from "../system-identifiers";
-import { clusterFindingSubject, createPerServerDetector, toMemberSubject } from "./subjects";
+import { clusterFindingSubject, applyCheckToEveryServer, toMemberSubject } from "./subjects";
 
 const joinServerNames = (servers: readonly PostgresServerSnapshot[]): string =>
   servers.map((server) => server.member).join(", ");
@@ -75,7 +75,7 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   {
     code: "postgresql/ServerStopped",
     level: "degraded",
-    find: createPerServerDetector((server) =>
+    find: applyCheckToEveryServer((server) =>
       server.memberState.kind === "stopped"
         ? [
             {
@@ -90,7 +90,7 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   {
     code: "postgresql/ServerHung",
     level: "degraded",
-    find: createPerServerDetector((server) =>
+    find: applyCheckToEveryServer((server) =>
       server.memberState.kind === "hung"
         ? [
             {
@@ -105,18 +105,18 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   {
     code: "postgresql/ServerWillNotStart",
     level: "degraded",
-    find: createPerServerDetector((server) => {
+    find: applyCheckToEveryServer((server) => {
       const { liveness, memberConfig, node } = server;
       const [lock] = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.locks : [];
       if (lock === undefined) return [];
-      const facts = { member: server.member, node, back: buildStartLockCommands(memberConfig, lock).back };
+      const facts = { member: server.member, node, back: buildPreventStartupCommands(memberConfig, lock).back };
       return [{ subject: toMemberSubject(server), facts, evidence: [liveness.evidence.id] }];
     }),
   },
   {
     code: "postgresql/KeepsRestarting",
     level: "degraded",
-    find: createPerServerDetector((server) =>
+    find: applyCheckToEveryServer((server) =>
       server.keepsRestarting
         ? [
             {
@@ -131,8 +131,8 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   {
     code: "postgresql/ServerNotRead",
     level: "unknown",
-    find: createPerServerDetector((server) =>
-      isUnknownState(server.memberState) && "reason" in server.memberState && !isOutOfConnections(server.state)
+    find: applyCheckToEveryServer((server) =>
+      isMemberStateUnknown(server.memberState) && "reason" in server.memberState && !isOutOfConnections(server.state)
         ? [
             {
               subject: toMemberSubject(server),
@@ -149,7 +149,7 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
     level: "unknown",
     // Reports the data that could not be read from a responding server, so that the server is not wrongly shown as
     // healthy. For example, a replication slot that could not be read may be filling the disk.
-    find: createPerServerDetector((server) =>
+    find: applyCheckToEveryServer((server) =>
       server.state.kind !== "value"
         ? []
         : [
@@ -195,7 +195,7 @@ function buildPartialReadFinding(
   server: PostgresServerSnapshot,
   evidence: EvidenceId,
   cannotTell: Message,
-): UnconfirmedProblem {
+): ProblemWithMissingEvidence {
   return {
     subject: { kind: "object", object: evidence, member: server.member },
     facts: { member: server.member },

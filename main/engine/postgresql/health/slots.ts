@@ -1,24 +1,27 @@
 import type { HealthRule } from "../../api/rules";
-import { createPerSlotDetector, createSlotHealthRules as sharedRules } from "../../shared/postgresql-server/health";
-import { isLeftoverSlot, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
-import { toPostgresqlServers } from "./subjects";
+import {
+  createReplicationSlotProblemDetector,
+  createSlotHealthRules as sharedRules,
+} from "../../shared/postgresql-server/health";
+import { isSlotFromFormerPrimary, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
+import { toSharedHealthRuleInput } from "./subjects";
 
 /** Health rules for the WAL that replication slots retain and the disk space that remains. */
 export const replicationSlotHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
-  ...sharedRules("postgresql", toPostgresqlServers),
+  ...sharedRules("postgresql", toSharedHealthRuleInput),
   {
     code: "postgresql/SlotInactive",
     level: "watch",
-    find: createPerSlotDetector(toPostgresqlServers, ({ role }, { isActive, walStatus }) =>
+    find: createReplicationSlotProblemDetector(toSharedHealthRuleInput, ({ role }, { isActive, walStatus }) =>
       role === "primary" && !isActive && walStatus !== null && walStatus !== "lost" ? { facts: {} } : null,
     ),
   },
   {
     code: "postgresql/SlotLeftOver",
     level: "watch",
-    find: createPerSlotDetector(toPostgresqlServers, ({ member }, slot, snapshot) => {
+    find: createReplicationSlotProblemDetector(toSharedHealthRuleInput, ({ member }, slot, snapshot) => {
       const standby = listStandbys(snapshot).find((one) => one.member === member);
-      return standby !== undefined && isLeftoverSlot(snapshot, standby, slot) ? { facts: {} } : null;
+      return standby !== undefined && isSlotFromFormerPrimary(snapshot, standby, slot) ? { facts: {} } : null;
     }),
   },
 ];

@@ -1,5 +1,5 @@
 import type { FindingSubject } from "../../../../contract/model/health";
-import type { PossiblyUnconfirmedProblem } from "../../api/rules";
+import type { ProblemWithOptionalUncertainty } from "../../api/rules";
 import type { PostgresqlServer } from "../../shared/postgresql-server/health";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 
@@ -10,7 +10,7 @@ export const toMemberSubject = (server: PostgresServerSnapshot): FindingSubject 
 });
 
 /** Wraps a per-server health check in a function that runs it on every server in the snapshot. */
-export function createPerServerDetector<D extends PossiblyUnconfirmedProblem>(
+export function applyCheckToEveryServer<D extends ProblemWithOptionalUncertainty>(
   detect: (server: PostgresServerSnapshot, snapshot: PostgresClusterSnapshot) => readonly D[],
 ): (snapshot: PostgresClusterSnapshot) => readonly D[] {
   return (snapshot) => snapshot.servers.flatMap((server) => detect(server, snapshot));
@@ -28,7 +28,7 @@ function getServerRole({ memberState, liveness }: PostgresServerSnapshot): Postg
 }
 
 /** Converts the snapshot to the input of the health rules that are shared with the Patroni engine. */
-export function toPostgresqlServers({ servers }: PostgresClusterSnapshot): readonly PostgresqlServer[] {
+export function toSharedHealthRuleInput({ servers }: PostgresClusterSnapshot): readonly PostgresqlServer[] {
   return servers.map((server) => ({
     ...server,
     role: getServerRole(server),

@@ -36,7 +36,7 @@ export function rankStandbys(snapshot: PostgresClusterSnapshot): ReturnType<type
  * standby cannot replay all WAL, and shuts down if it is promoted. If the primary's settings are unknown, a paused
  * standby is compared with the other standbys.
  */
-export function findStandbySettingTooLow(
+export function findSettingLowerThanPrimary(
   { servers }: PostgresClusterSnapshot,
   server: PostgresServerSnapshot,
 ): Message | null {
@@ -81,7 +81,7 @@ export function listStandbysAheadOfTarget(
  * Returns a blocker if the candidate listens only on loopback, because the other servers would then be configured to
  * connect to themselves.
  */
-export function findLoopbackOnlyBlocker(
+export function checkListensBeyondLoopback(
   { servers }: PostgresClusterSnapshot,
   { memberConfig, member }: PostgresServerSnapshot,
 ): Message | null {

@@ -1,7 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition } from "../../api/recovery";
-import { defineConditions, type MemberConditionParams, type ProcessConditionParams } from "../../shared/conditions";
-import { listCurrentRoleConditions, createProcessChecks } from "../../shared/member-process";
+import {
+  defineRecoveryConditions,
+  type MemberConditionParams,
+  type ProcessConditionParams,
+} from "../../shared/conditions";
+import { buildRolesUnchangedConditions, createProcessStateConditionChecks } from "../../shared/member-process";
 import {
   doesPromotionResumeReplay,
   type PreparedTransaction,
@@ -20,7 +24,7 @@ import {
   type PostgresClusterSnapshot,
   type PostgresqlMemberState,
 } from "../snapshot";
-import { countSynchronousStandbys, getSynchronousRequirement } from "../commits";
+import { countSynchronousStandbys, getSyncStandbyCommitRequirement } from "../commits";
 import { parseConninfo } from "../conninfo";
 import { checkSameSystemId } from "../system-identifiers";
 import { compareTimelines } from "../timelines";
@@ -39,8 +43,8 @@ export const {
   conditions,
   checks,
   judges: postgresqlConditionChecks,
-} = defineConditions<PostgresClusterSnapshot>("postgresql")({
-  ...createProcessChecks("postgresql", findServer),
+} = defineRecoveryConditions<PostgresClusterSnapshot>("postgresql")({
+  ...createProcessStateConditionChecks("postgresql", findServer),
   primary: (now, { member }: MemberConditionParams) => checkIsPrimary(now, member),
   solePrimary: (now, { member }: MemberConditionParams) => {
     const primaries = listPrimaries(now).map(getMemberName);
@@ -132,7 +136,7 @@ export const {
   commitsComplete: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     if (server?.memberState.kind !== "primary") return createMessage("postgresql/is-not-primary", { member });
-    const syncRequirement = getSynchronousRequirement(server.memberState.state);
+    const syncRequirement = getSyncStandbyCommitRequirement(server.memberState.state);
     if (syncRequirement === null) return null;
     if (server.replication.kind !== "value") return server.replication.reason;
     const has = countSynchronousStandbys(server.replication.value);
@@ -229,9 +233,9 @@ export const {
  * server's role, which standbys are streaming, and the primary's timeline and system identifier. Every PostgreSQL
  * recovery checks them when it starts.
  */
-export function listTopologyConditions(snapshot: PostgresClusterSnapshot): readonly Condition[] {
+export function listUnchangedTopologyPreconditions(snapshot: PostgresClusterSnapshot): readonly Condition[] {
   const primary = findSolePrimary(snapshot);
-  const roleConditions = listCurrentRoleConditions("postgresql", snapshot.servers);
+  const roleConditions = buildRolesUnchangedConditions("postgresql", snapshot.servers);
   if (primary === null) return roleConditions;
   const { timeline, systemIdentifier } = primary.memberState.state;
   const streaming = listStandbys(snapshot).filter(({ memberState }) =>
@@ -348,7 +352,7 @@ function checkNoOtherPrimary(
     (server) =>
       server.member !== member &&
       mayBePrimary(server) &&
-      !(attested.includes(server.member) && canBeConfirmedPoweredOff(server)),
+      !(attested.includes(server.member) && mayHostBePoweredOff(server)),
   );
   return undetermined.length === 0
     ? null
@@ -391,7 +395,7 @@ export function mayBePrimary({ memberState }: PostgresServerSnapshot): boolean {
 /**
  * Returns true if the server's host is unreachable. Only then may the operator confirm that the server is powered off.
  */
-export function canBeConfirmedPoweredOff({ memberState, reachability }: PostgresServerSnapshot): boolean {
+export function mayHostBePoweredOff({ memberState, reachability }: PostgresServerSnapshot): boolean {
   return memberState.kind === "unseen" && reachability.state !== "reachable";
 }
 

@@ -1,37 +1,37 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { listPrimaries, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { checkSameSystemId } from "../system-identifiers";
 import { compareTimelines, findTimeline } from "../timelines";
 import { checks, conditions, findServer } from "./conditions";
 import { listFileAccessBlockers } from "./join-context";
 import { wouldStartAsPrimary } from "./lost-primary";
-import { buildLockReplacedPrimaryStep } from "./start-lock";
-import { buildStopStep, buildIrreversibleUndo } from "./steps";
+import { buildDisableReturnedPrimaryStep } from "./start-lock";
+import { buildStopStep, buildCannotUndoNotice } from "./steps";
 
 /**
  * Plans fencing an old primary that was unreachable during a failover and has now come back. The plan prevents the
  * server from starting again and then stops it. The plan requires another server to be on a later timeline, because an
  * operator may have changed the roles manually since the failover.
  */
-export function planDeferredFence(snapshot: PostgresClusterSnapshot, member: string): PlannedSteps {
+export function planFencingOfReturnedPrimary(snapshot: PostgresClusterSnapshot, member: string): PlannedSteps {
   const server = findServer(snapshot, member);
-  if (server === null || server.memberState.kind === "standby") return emptyPlannedSteps;
+  if (server === null || server.memberState.kind === "standby") return emptyRecoveryPlan;
   const unreadable = listFileAccessBlockers(server);
   if (unreadable.length > 0) return buildBlockedPlan(unreadable);
   const isFenced = checks.locked(snapshot, { member }) === null && server.memberState.kind === "stopped";
-  if (isFenced || !(server.memberState.kind === "primary" || wouldStartAsPrimary(server))) return emptyPlannedSteps;
+  if (isFenced || !(server.memberState.kind === "primary" || wouldStartAsPrimary(server))) return emptyRecoveryPlan;
   const successor = snapshot.servers.find((other) => compareTimelines(other, server) > 0);
   if (successor === undefined)
     return isSolePrimaryAgain(snapshot, server)
-      ? emptyPlannedSteps
+      ? emptyRecoveryPlan
       : buildBlockedPlan([createMessage("postgresql/not-proven-replaced", { member })]);
   const { title, node, effect, deadlineMs, postconditions } = buildStopStep(server, []);
-  const undo = buildIrreversibleUndo("postgresql/no-undo.fenced", member);
+  const undo = buildCannotUndoNotice("postgresql/no-undo.fenced", member);
   return {
     steps: [
-      buildLockReplacedPrimaryStep(server, []),
+      buildDisableReturnedPrimaryStep(server, []),
       {
         title,
         node,
@@ -56,5 +56,5 @@ function isSolePrimaryAgain(snapshot: PostgresClusterSnapshot, server: PostgresS
 }
 
 function buildBlockedPlan(objections: readonly Message[]): PlannedSteps {
-  return { ...emptyPlannedSteps, objections };
+  return { ...emptyRecoveryPlan, objections };
 }

@@ -2,16 +2,16 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import type { ReplicationSlot } from "../../shared/postgresql-server/probes";
 import {
-  isLeftoverSlot,
+  isSlotFromFormerPrimary,
   findSolePrimary,
   listStandbys,
   getConfiguredSlot,
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { conditions, listTopologyConditions } from "./conditions";
+import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { buildDropSlotStep, getSlotName, buildDropInactiveSlotStep } from "./steps";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 
 /**
  * Drops an inactive replication slot to free the WAL that it retains. If the slot is on the primary, its consumer must
@@ -43,7 +43,7 @@ export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
     if (leftoverSlot !== undefined) return planLeftoverSlotDrop(snapshot, leftoverSlot);
     const primary = findSolePrimary(snapshot);
     const slot = listInactiveSlots(snapshot).find(({ name }) => name === target);
-    if (primary === null || slot === undefined) return emptyPlannedSteps;
+    if (primary === null || slot === undefined) return emptyRecoveryPlan;
     const { member } = primary;
     const step: Step = buildDropSlotStep(primary, slot.name);
     const undetermined = snapshot.servers
@@ -66,7 +66,7 @@ export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
             ]),
       ],
       assumptions: [
-        ...listTopologyConditions(snapshot),
+        ...listUnchangedTopologyPreconditions(snapshot),
         conditions.slot({ member, slot: slot.name }),
         conditions.slotIdle({ member, slot: slot.name }),
       ],
@@ -90,7 +90,7 @@ function listLeftoverSlots(snapshot: PostgresClusterSnapshot): readonly Leftover
     server.slots.kind !== "value"
       ? []
       : server.slots.value
-          .filter((slot) => isLeftoverSlot(snapshot, server, slot))
+          .filter((slot) => isSlotFromFormerPrimary(snapshot, server, slot))
           .map(({ name }) => ({ target: `${name} (${server.member})`, server, slot: name })),
   );
 }
@@ -105,7 +105,7 @@ function planLeftoverSlotDrop(snapshot: PostgresClusterSnapshot, { server, slot 
     steps: [buildDropInactiveSlotStep(server, slot)],
     warnings: [createMessage("postgresql/warning.drops-slot", { slot, member })],
     assumptions: [
-      ...listTopologyConditions(snapshot),
+      ...listUnchangedTopologyPreconditions(snapshot),
       conditions.slot({ member, slot }),
       conditions.slotIdle({ member, slot }),
     ],

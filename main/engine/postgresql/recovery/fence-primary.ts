@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import {
   listPrimaries,
   listStandbys,
@@ -11,11 +11,11 @@ import {
 import { checkSameSystemId } from "../system-identifiers";
 import { compareTimelines } from "../timelines";
 import { listFileAccessBlockers } from "./join-context";
-import { conditions, listTopologyConditions, findServer } from "./conditions";
-import { planDeferredFence } from "./deferred-fence";
-import { buildLockRunningPrimaryStep } from "./start-lock";
-import { buildIrreversibleUndo, buildStopStep } from "./steps";
-import { planCommitsOnPrimary } from "./synchronous";
+import { conditions, listUnchangedTopologyPreconditions, findServer } from "./conditions";
+import { planFencingOfReturnedPrimary } from "./deferred-fence";
+import { buildPreventPrimaryRestartStep } from "./start-lock";
+import { buildCannotUndoNotice, buildStopStep } from "./steps";
+import { planCommitsStillCompleteCheck } from "./synchronous";
 
 /**
  * Ends a split brain by stopping one of the primaries and preventing it from starting again. Its data is not changed.
@@ -41,11 +41,11 @@ export const fencePrimary: RecoveryAction<PostgresClusterSnapshot> = {
         }));
   },
 
-  planDeferredFence,
+  planDeferredFence: planFencingOfReturnedPrimary,
   plan: (snapshot, targetName) => {
     const target = findServer(snapshot, targetName);
     const survivor = target === null ? undefined : findSurvivingPrimary(snapshot, target);
-    if (target?.memberState.kind !== "primary" || survivor === undefined) return emptyPlannedSteps;
+    if (target?.memberState.kind !== "primary" || survivor === undefined) return emptyRecoveryPlan;
     const { member } = target;
     const facts = { member, primary: survivor.member };
     const survives = [conditions.primary(survivor.member)];
@@ -64,15 +64,15 @@ export const fencePrimary: RecoveryAction<PostgresClusterSnapshot> = {
         : [createMessage("postgresql/warning.fences-followed", { ...facts, members: followers.join(", ") })]),
     ];
     const { title, node, effect, deadlineMs, postconditions } = buildStopStep(target, []);
-    const undo = buildIrreversibleUndo("postgresql/no-undo.fenced", member);
-    const commits = planCommitsOnPrimary(snapshot, survivor);
+    const undo = buildCannotUndoNotice("postgresql/no-undo.fenced", member);
+    const commits = planCommitsStillCompleteCheck(snapshot, survivor);
     return {
       steps: [
-        buildLockRunningPrimaryStep(target, survives),
+        buildPreventPrimaryRestartStep(target, survives),
         { title, node, effect, deadlineMs, postconditions, preconditions: survives, changes: true, undo },
       ],
       warnings: [...risks, createMessage("postgresql/warning.fences", facts), ...commits.warnings],
-      assumptions: listTopologyConditions(snapshot),
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [conditions.stopped(member), conditions.locked(member), ...survives, ...commits.goal],
       ...(risks.length > 0 && { risk: "R3" }),
     };

@@ -2,19 +2,19 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
 import { getConfiguredSlot, type PostgresServerSnapshot } from "../snapshot";
 import { findTimeline } from "../timelines";
-import { isOlderThan } from "../versions";
+import { isMajorVersionBelow } from "../versions";
 import { isPausedOrDelayed } from "./candidates";
 import { conditions } from "./conditions";
 import {
   quoteSqlLiteral,
-  buildIrreversibleUndo,
+  buildCannotUndoNotice,
   getSlotName,
   buildStartStep,
   buildSqlCall,
   buildStopStep,
 } from "./steps";
 import {
-  buildWriteStandbySettingsEffect,
+  buildWriteStandbySettingsCommand,
   buildUpstreamConnection,
   getUpstreamConnection,
   getPrimaryConninfo,
@@ -27,7 +27,7 @@ const joinTimeoutMs = 60_000;
  * Lists the conditions that confirm that a standby replicates from the primary. A delayed or paused standby only has to
  * be running, because streaming starts only after all local WAL has been replayed.
  */
-export function listStandbyJoinedConditions(
+export function listStandbyReplicatingPostconditions(
   standby: PostgresServerSnapshot,
   primary: PostgresServerSnapshot,
 ): readonly Condition[] {
@@ -46,8 +46,11 @@ export function buildRepointSteps(standby: PostgresServerSnapshot, primary: Post
   const upstream = buildUpstreamConnection(primary, standby);
   const { connection } = upstream;
   const isPrimary = [conditions.solePrimary(primary.member)];
-  const joined = [conditions.pointsAt({ member, connection }), ...listStandbyJoinedConditions(standby, primary)];
-  if (isOlderThan(standby, 13))
+  const joined = [
+    conditions.pointsAt({ member, connection }),
+    ...listStandbyReplicatingPostconditions(standby, primary),
+  ];
+  if (isMajorVersionBelow(standby, 13))
     return [
       buildStopStep(standby, [conditions.standby(member), ...isPrimary]),
       buildConfigureStandbyStep(standby, upstream, getConfiguredSlot(standby) ?? ""),
@@ -64,7 +67,7 @@ export function buildRepointSteps(standby: PostgresServerSnapshot, primary: Post
     postconditions: joined,
     undo:
       getPrimaryConninfo(standby) === null
-        ? buildIrreversibleUndo("postgresql/no-undo.connection-unread", member)
+        ? buildCannotUndoNotice("postgresql/no-undo.connection-unread", member)
         : {
             kind: "by",
             title: createMessage("postgresql/step.pointBack", { member }),
@@ -94,7 +97,7 @@ export const appendSettingsScript = '{ echo; settings; } >>"$data/postgresql.aut
 function buildRepointEffect(standby: PostgresServerSnapshot, upstream: UpstreamConnection): RecoveryStepCommand {
   const script = `${appendSettingsScript} && "$bin/pg_ctl" reload -D "$data"`;
   if (upstream.secretsFrom !== null)
-    return buildWriteStandbySettingsEffect(standby, upstream, { script, state: "running" });
+    return buildWriteStandbySettingsCommand(standby, upstream, { script, state: "running" });
   // Use two separate calls, because ALTER SYSTEM cannot share a query string with another statement.
   return {
     kind: "calls",
@@ -113,17 +116,17 @@ export function buildConfigureStandbyStep(
 ): Step {
   // Write a marker into standby.signal, so that a later poll can verify that this step completed. PostgreSQL ignores
   // the file's content.
-  const mark = buildStandbySignalMarker(server, upstream.connection, slot);
+  const mark = buildSettingsSavedMarker(server, upstream.connection, slot);
   return {
     title: createMessage("postgresql/step.makeStandby", { member: server.member }),
     node: server.node,
-    effect: buildWriteStandbySettingsEffect(server, upstream, {
+    effect: buildWriteStandbySettingsCommand(server, upstream, {
       script: `${appendSettingsScript} && printf '%s\\n' "$1" >"$data/standby.signal"`,
       args: [mark],
       otherSettings: { primary_slot_name: slot },
       state: "stopped",
     }),
-    undo: buildIrreversibleUndo("postgresql/no-undo.standby", server.member),
+    undo: buildCannotUndoNotice("postgresql/no-undo.standby", server.member),
     changes: true,
     deadlineMs: 30_000,
     preconditions: [conditions.stopped(server.member)],
@@ -135,7 +138,7 @@ export function buildConfigureStandbyStep(
  * Builds the text that a recovery step writes into standby.signal to prove that it has saved the standby settings. The
  * text always differs from the file's current content, so that a failed step cannot look successful.
  */
-export function buildStandbySignalMarker(
+export function buildSettingsSavedMarker(
   { liveness }: PostgresServerSnapshot,
   connection: string,
   slot: string,
@@ -146,12 +149,12 @@ export function buildStandbySignalMarker(
 }
 
 /** Builds the marker that is written into standby.signal as proof that a rewind or rebuild completed. */
-export function buildResyncSignalMarker(
+export function buildResyncCompletedMarker(
   how: string,
   server: PostgresServerSnapshot,
   primary: PostgresServerSnapshot,
   connection: string,
   slot: string,
 ): string {
-  return buildStandbySignalMarker(server, `${how}/${findTimeline(primary) ?? "?"}/${connection}`, slot);
+  return buildSettingsSavedMarker(server, `${how}/${findTimeline(primary) ?? "?"}/${connection}`, slot);
 }

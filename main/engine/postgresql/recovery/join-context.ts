@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { pgCtlControl } from "../settings";
+import { pgCtlControlMethodName } from "../settings";
 import type { Condition } from "../../api/recovery";
 import {
   isDelayedStandby,
@@ -12,9 +12,9 @@ import {
 } from "../snapshot";
 import { checkMajoritySystemId } from "../system-identifiers";
 import { hasReadableConninfo, findServer, findSlot } from "./conditions";
-import { buildStartLockCommands } from "./start-lock";
+import { buildPreventStartupCommands } from "./start-lock";
 import { chooseStandbyApplicationName } from "../standby-names";
-import { listStandbyJoinedConditions } from "./follow";
+import { listStandbyReplicatingPostconditions } from "./follow";
 import { getSlotName } from "./steps";
 import {
   buildUpstreamConnection,
@@ -24,7 +24,7 @@ import {
 } from "./upstream";
 
 /** The parameters for making a server a standby of the current primary, shared by rejoin, rewind and rebuild. */
-export interface StandbyJoinContext {
+export interface StandbySetupParameters {
   readonly primary: PostgresServerSnapshot;
   readonly target: PostgresServerSnapshot;
   readonly upstream: UpstreamConnection;
@@ -32,14 +32,14 @@ export interface StandbyJoinContext {
   readonly joined: readonly Condition[];
 }
 
-export function buildStandbyJoinContext(
+export function buildStandbySetupParameters(
   snapshot: PostgresClusterSnapshot,
   targetName: string,
-): StandbyJoinContext | null {
+): StandbySetupParameters | null {
   const primary = findSolePrimary(snapshot);
   const target = findServer(snapshot, targetName);
   if (primary === null || target === null) return null;
-  const conninfoSource = findServerToCopyConninfo(snapshot, primary, target);
+  const conninfoSource = choosePrimaryConninfoSource(snapshot, primary, target);
   if (conninfoSource === undefined) return null;
   return {
     primary,
@@ -50,16 +50,16 @@ export function buildStandbyJoinContext(
       chooseStandbyApplicationName(target, primary, snapshot.servers),
     ),
     slot: getSlotName(target),
-    joined: listStandbyJoinedConditions(target, primary),
+    joined: listStandbyReplicatingPostconditions(target, primary),
   };
 }
 
-export function listStandbyJoinBlockers(snapshot: PostgresClusterSnapshot): readonly Message[] {
+export function listStandbySetupBlockers(snapshot: PostgresClusterSnapshot): readonly Message[] {
   const primary = findSolePrimary(snapshot);
   if (primary === null) return [createMessage("postgresql/no-sole-primary")];
   return [
     ...checkMajoritySystemId(snapshot, primary),
-    ...(findServerToCopyConninfo(snapshot, primary) === undefined
+    ...(choosePrimaryConninfoSource(snapshot, primary) === undefined
       ? [createMessage("postgresql/no-connection-to-copy")]
       : []),
   ];
@@ -87,14 +87,18 @@ export function listStartBlockers({
   memberConfig,
 }: PostgresServerSnapshot): readonly Message[] {
   const { control, archiveVariables: names } = memberConfig.settings;
-  const losesVariables = control === pgCtlControl && names !== "";
+  const losesVariables = control === pgCtlControlMethodName && names !== "";
   const environment = losesVariables ? [createMessage("postgresql/start-loses-variables", { member, names })] : [];
   if (liveness.kind !== "value") return environment;
   const locks = liveness.value.locks.filter((lock) => lock !== "own" || liveness.value.kind === "running");
   return [
     ...environment,
     ...locks.map((lock) =>
-      createMessage("postgresql/kept-down", { member, node, back: buildStartLockCommands(memberConfig, lock).back }),
+      createMessage("postgresql/kept-down", {
+        member,
+        node,
+        back: buildPreventStartupCommands(memberConfig, lock).back,
+      }),
     ),
   ];
 }
@@ -158,7 +162,7 @@ function mayUseSlotOnPrimary(
  * the target itself, another standby, then the primary. The target is skipped if its password cannot be read from its
  * files, because it will be stopped when the password is needed.
  */
-export function findServerToCopyConninfo(
+export function choosePrimaryConninfoSource(
   snapshot: PostgresClusterSnapshot,
   primary: PostgresServerSnapshot,
   target?: PostgresServerSnapshot,

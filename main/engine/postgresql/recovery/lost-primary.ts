@@ -7,7 +7,7 @@ import {
   type PostgresClusterSnapshot,
 } from "../snapshot";
 import { findTimeline } from "../timelines";
-import { isOlderThan } from "../versions";
+import { isMajorVersionBelow } from "../versions";
 import { mayBePrimary } from "./conditions";
 
 export function isServerDown({ memberState }: PostgresServerSnapshot): boolean {
@@ -52,7 +52,7 @@ export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresSe
   // streaming. This is treated differently from an address that is visible but unrecognized, which could belong to an
   // unmonitored primary.
   const isAddressHidden = listStandbys(snapshot).every(
-    (one) => isOlderThan(one, 12) && one.memberState.state.receiver === null,
+    (one) => isMajorVersionBelow(one, 12) && one.memberState.state.receiver === null,
   );
   if (downUpstreams.length === 0 && !(isAddressHidden && listStandbys(snapshot).length > 0))
     return findPrimaryAfterVipMove(snapshot);

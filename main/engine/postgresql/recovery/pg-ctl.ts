@@ -1,11 +1,11 @@
 import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { RecoveryStepCommand } from "../../api/recovery";
-import { createControlEffect, createStartEffect, createStopEffect } from "../../shared/service";
+import { createServiceControlStepCommand, createStartStepCommand, createStopStepCommand } from "../../shared/service";
 import { parseServiceControl, type ServiceControl } from "../../shared/service-control";
 import type { PostgresqlMemberConfig } from "../settings";
 import type { PostgresServerSnapshot } from "../snapshot";
-import { buildPostgresAccountCommand, isInContainer } from "../tools";
+import { buildCommandAsPostgresUser, isInContainer } from "../tools";
 
 /**
  * A shell script that starts a server with pg_ctl, reusing the options in postmaster.opts. It reads that file on the
@@ -22,11 +22,7 @@ case $config in ""|"$data/postgresql.conf") ;; *) case $options in *config[_-]fi
 
 export function buildPgCtlCommand(memberConfig: PostgresqlMemberConfig, ...words: readonly string[]): Command {
   const { binDirectory, dataDirectory } = memberConfig.settings;
-  return buildPostgresAccountCommand(
-    memberConfig,
-    [`${binDirectory}/pg_ctl`, ...words, "-D", dataDirectory],
-    "running",
-  );
+  return buildCommandAsPostgresUser(memberConfig, [`${binDirectory}/pg_ctl`, ...words, "-D", dataDirectory], "running");
 }
 
 /**
@@ -47,11 +43,11 @@ function describePgCtlControl({
   };
 }
 
-export function buildStartEffect(memberConfig: PostgresqlMemberConfig, withinMs: number): RecoveryStepCommand {
+export function buildPostgresStartCommand(memberConfig: PostgresqlMemberConfig, withinMs: number): RecoveryStepCommand {
   const { control, logFile, binDirectory, dataDirectory, configFile, account, port, environment } =
     memberConfig.settings;
   const service = parseServiceControl(control);
-  if (service !== null) return createStartEffect(service, account);
+  if (service !== null) return createStartStepCommand(service, account);
   // Make pg_ctl time out before the step does, so that its error message is shown.
   const seconds = String(withinMs / 1000 - 30);
   const log = logFile === "" ? `${dataDirectory}/startup.log` : logFile;
@@ -59,22 +55,22 @@ export function buildStartEffect(memberConfig: PostgresqlMemberConfig, withinMs:
   const variables = environment.split(/\s+/).filter((word) => /^\w+=/.test(word));
   const shell = ["/bin/sh", "-c", startScript, "sh", ...args] as const;
   const command: Command = { argv: variables.length === 0 ? shell : ["env", ...variables, ...shell], runAs: account };
-  return createControlEffect(command, "start", describePgCtlControl(memberConfig), account);
+  return createServiceControlStepCommand(command, "start", describePgCtlControl(memberConfig), account);
 }
 
-export function buildStopEffect({ memberConfig, liveness }: PostgresServerSnapshot): RecoveryStepCommand {
+export function buildPostgresStopCommand({ memberConfig, liveness }: PostgresServerSnapshot): RecoveryStepCommand {
   const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
   const { control, account } = memberConfig.settings;
   const service = parseServiceControl(control);
   if (pid > 0 && (service?.kind === "supervisor" || service?.kind === "runit"))
-    return addSigint(createStopEffect(service, account, pid), pid);
+    return addSigint(createStopStepCommand(service, account, pid), pid);
   // Use the service manager's start and stop commands if the server has a service manager. A server without one
   // (`plain`) is controlled with pg_ctl, because a plain SIGTERM would make PostgreSQL wait for every client to
   // disconnect.
   if (service !== null && service.kind !== "plain")
-    return addFastShutdown(memberConfig, createStopEffect(service, account, pid));
+    return addFastShutdown(memberConfig, createStopStepCommand(service, account, pid));
   const command = buildPgCtlCommand(memberConfig, "stop", "-m", "fast", "-w", "-t", "60");
-  return createControlEffect(command, "stop", service ?? describePgCtlControl(memberConfig), account, pid);
+  return createServiceControlStepCommand(command, "stop", service ?? describePgCtlControl(memberConfig), account, pid);
 }
 
 /**

@@ -2,10 +2,10 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
 import { isDelayedStandby, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { isPausedOrDelayed } from "./candidates";
-import { buildRepointSteps, listStandbyJoinedConditions } from "./follow";
+import { buildRepointSteps, listStandbyReplicatingPostconditions } from "./follow";
 import { hasReadableConninfo, conditions } from "./conditions";
 import { isCascadingStandby } from "./lost-primary";
-import { buildCheckpointStep, planEnsureStandbySlot } from "./steps";
+import { buildCheckpointStep, planStandbySlotCreation } from "./steps";
 
 export interface StandbyRepointPlan extends Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
   /** Standbys that will stream directly from the new primary as soon as the steps are done. */
@@ -37,7 +37,7 @@ export function planStandbyRepoint(
   return {
     steps: [
       buildCheckpointStep(target),
-      ...moved.flatMap((other) => planEnsureStandbySlot(target, other)),
+      ...moved.flatMap((other) => planStandbySlotCreation(target, other)),
       ...moved.flatMap((other) => buildRepointSteps(other, target)),
     ],
     warnings: [
@@ -46,7 +46,7 @@ export function planStandbyRepoint(
     ],
     goal: [
       conditions.solePrimary(target.member),
-      ...[...moved, ...cascading].flatMap((other) => listStandbyJoinedConditions(other, target)),
+      ...[...moved, ...cascading].flatMap((other) => listStandbyReplicatingPostconditions(other, target)),
     ],
     direct: [...moved, ...belowTarget].filter((other) => !isPausedOrDelayed(other)),
   };

@@ -1,19 +1,19 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import type { PostgresClusterSnapshot } from "../snapshot";
-import { conditions, listTopologyConditions } from "./conditions";
+import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import {
-  buildStandbyJoinContext,
+  buildStandbySetupParameters,
   listFileAccessBlockers,
-  listStandbyJoinBlockers,
+  listStandbySetupBlockers,
   listInvalidatedSlotBlockers,
   listStartBlockers,
   listInvalidatedSlotWarnings,
 } from "./join-context";
-import { buildConfigureStandbyStep, buildStandbySignalMarker } from "./follow";
-import { planEnsureReplicationSlot, buildStartStep, planDropLeftoverSlots } from "./steps";
-import { planStartLockRemoval } from "./start-lock";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { buildConfigureStandbyStep, buildSettingsSavedMarker } from "./follow";
+import { planCreateSlotIfNeeded, buildStartStep, planDropLeftoverSlots } from "./steps";
+import { planFencingFileRemoval } from "./start-lock";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 
 /** Starts a stopped server as a standby of the current primary. */
 export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
@@ -23,7 +23,7 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
   verifyWithinMs: 60_000,
   byItself: { kind: "rejoin", answers: ["postgresql/ServerStopped"] },
 
-  objections: listStandbyJoinBlockers,
+  objections: listStandbySetupBlockers,
   targets: (snapshot) =>
     snapshot.servers
       .filter(({ memberState }) => memberState.kind === "stopped")
@@ -37,19 +37,19 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
       })),
 
   plan: (snapshot, targetName) => {
-    const joinContext = buildStandbyJoinContext(snapshot, targetName);
-    if (joinContext === null) return emptyPlannedSteps;
+    const joinContext = buildStandbySetupParameters(snapshot, targetName);
+    if (joinContext === null) return emptyRecoveryPlan;
     const { primary, target, upstream, slot, joined } = joinContext;
     return {
       steps: [
-        ...planEnsureReplicationSlot(primary, slot),
+        ...planCreateSlotIfNeeded(primary, slot),
         buildConfigureStandbyStep(target, upstream, slot),
         // Remove the recovery.conf that Evenkeel wrote to keep the server from starting as a second primary. This is
         // safe, because the server is now configured as a standby.
-        ...planStartLockRemoval(target, [
+        ...planFencingFileRemoval(target, [
           conditions.setAsStandby({
             member: target.member,
-            mark: buildStandbySignalMarker(target, upstream.connection, slot),
+            mark: buildSettingsSavedMarker(target, upstream.connection, slot),
           }),
         ]),
         buildStartStep(target, [conditions.solePrimary(primary.member)], joined),
@@ -59,7 +59,7 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
         createMessage("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
         ...listInvalidatedSlotWarnings(snapshot, target),
       ],
-      assumptions: listTopologyConditions(snapshot),
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [conditions.solePrimary(primary.member), ...joined],
     };
   },

@@ -10,7 +10,7 @@ import {
   type PostgresClusterSnapshot,
 } from "../snapshot";
 import { compareTimelines } from "../timelines";
-import { isOlderThan } from "../versions";
+import { isMajorVersionBelow } from "../versions";
 
 /** A generous upper bound for the size of a checkpoint record, which is a few hundred bytes plus a page header. */
 export const maxCheckpointRecordBytes = 1 << 20;
@@ -19,7 +19,7 @@ export const maxCheckpointRecordBytes = 1 << 20;
  * Returns a message with evidence that another server was promoted after this primary stopped, or null if there is
  * none. If the timeline history files were read, the check also finds a promoted server that has since gone down.
  */
-export function findPrimaryReplacementEvidence(
+export function findEvidenceOfLaterPromotion(
   snapshot: PostgresClusterSnapshot,
   stoppedPrimary: PostgresServerSnapshot,
 ): Message | null {
@@ -44,7 +44,7 @@ export function checkPrimaryNotReplaced(
     ({ kind }) => kind !== "value",
   );
   return (
-    findPrimaryReplacementEvidence(snapshot, stoppedPrimary) ??
+    findEvidenceOfLaterPromotion(snapshot, stoppedPrimary) ??
     (unread !== undefined && unread.kind !== "value" ? unread.reason : null)
   );
 }
@@ -76,7 +76,7 @@ function checkStandbyUpstream(
   // Before PostgreSQL 12, a standby that is not streaming does not show its upstream, so skip the upstream check and
   // only compare the standby with the primary's control file. A promotion is still detected from the timeline history
   // files.
-  if (isOlderThan(standby, 12) && state.receiver === null)
+  if (isMajorVersionBelow(standby, 12) && state.receiver === null)
     return stoppedPrimary.controlFile.kind === "value"
       ? checkStandbyData(standby, stoppedPrimary, stoppedPrimary.controlFile.value)
       : null;

@@ -8,12 +8,12 @@ import {
   type PostgresClusterSnapshot,
 } from "../snapshot";
 import { checkSameSystemId } from "../system-identifiers";
-import { hasReadableConninfo, conditions, listTopologyConditions, findServer } from "./conditions";
+import { hasReadableConninfo, conditions, listUnchangedTopologyPreconditions, findServer } from "./conditions";
 import { listApplyDelayBlockers, listInvalidatedSlotBlockers, listInvalidatedSlotWarnings } from "./join-context";
-import { buildRepointSteps, listStandbyJoinedConditions } from "./follow";
+import { buildRepointSteps, listStandbyReplicatingPostconditions } from "./follow";
 import { listDelayedStandbyWarnings } from "./promotion";
-import { planEnsureStandbySlot } from "./steps";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { planStandbySlotCreation } from "./steps";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 
 /** Points a standby at the current primary if it is not streaming from it, for example because it missed a failover. */
 export const repointStandby: RecoveryAction<PostgresClusterSnapshot> = {
@@ -48,20 +48,20 @@ export const repointStandby: RecoveryAction<PostgresClusterSnapshot> = {
   plan: (snapshot, targetName) => {
     const primary = findSolePrimary(snapshot);
     const target = findServer(snapshot, targetName);
-    if (primary === null || target?.memberState.kind !== "standby") return emptyPlannedSteps;
+    if (primary === null || target?.memberState.kind !== "standby") return emptyRecoveryPlan;
     const before = target.memberState.state.primaryConnection;
     return {
-      steps: [...planEnsureStandbySlot(primary, target), ...buildRepointSteps(target, primary)],
+      steps: [...planStandbySlotCreation(primary, target), ...buildRepointSteps(target, primary)],
       warnings: [
         createMessage("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
         ...listDelayedStandbyWarnings(target, primary),
         ...listInvalidatedSlotWarnings(snapshot, target),
       ],
       assumptions: [
-        ...listTopologyConditions(snapshot),
+        ...listUnchangedTopologyPreconditions(snapshot),
         ...(before === null ? [] : [conditions.pointsAt({ member: target.member, connection: before })]),
       ],
-      goal: [conditions.solePrimary(primary.member), ...listStandbyJoinedConditions(target, primary)],
+      goal: [conditions.solePrimary(primary.member), ...listStandbyReplicatingPostconditions(target, primary)],
     };
   },
 };

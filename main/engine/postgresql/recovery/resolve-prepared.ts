@@ -3,9 +3,9 @@ import type { RecoveryAction, Step } from "../../api/recovery";
 import type { PreparedTransaction } from "../../shared/postgresql-server/probes";
 import { buildPostgresLogin } from "../settings";
 import { findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
-import { conditions, listTopologyConditions } from "./conditions";
+import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { quoteSqlLiteral } from "./steps";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 
 /**
  * The recovery action that commits a prepared transaction manually, for use when its transaction manager is
@@ -52,13 +52,13 @@ function createResolveAction(
     plan: (snapshot, target) => {
       const primary = findSolePrimary(snapshot);
       const transaction = listPreparedTransactions(snapshot).find(({ gid }) => gid === target);
-      if (primary === null || transaction === undefined) return emptyPlannedSteps;
+      if (primary === null || transaction === undefined) return emptyRecoveryPlan;
       const { gid, owner, database, lockedCount } = transaction;
       const stillPrepared = conditions.thisPrepared({ ...identifyTransaction(primary, transaction), database });
       return {
         steps: [buildResolveStep(action, sqlCommand, primary, transaction)],
         warnings: [createMessage(warning, { gid, owner, database, lockedCount })],
-        assumptions: [...listTopologyConditions(snapshot), stillPrepared],
+        assumptions: [...listUnchangedTopologyPreconditions(snapshot), stillPrepared],
         goal: [
           conditions.solePrimary(primary.member),
           conditions.thisNotPrepared(identifyTransaction(primary, transaction)),

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { getSynchronousRequirement } from "../commits";
+import { getSyncStandbyCommitRequirement } from "../commits";
 import {
   isDelayedStandby,
   isStreamingFrom,
@@ -8,11 +8,17 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { checks, conditions, listTopologyConditions, checkNoOtherReachablePrimary, findServer } from "./conditions";
+import {
+  checks,
+  conditions,
+  listUnchangedTopologyPreconditions,
+  checkNoOtherReachablePrimary,
+  findServer,
+} from "./conditions";
 import { listStartBlockers } from "./join-context";
 import { getPrimaryRestartConditions, buildPreStopCheckpointStep, buildStartStep, buildStopStep } from "./steps";
 import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 
 /** Restarts a responding server. A primary stays a primary, and a standby stays a standby. */
 export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
@@ -33,7 +39,7 @@ export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
   plan: (snapshot, targetName) => {
     const server = findServer(snapshot, targetName);
     const primary = findSolePrimary(snapshot);
-    if (server === null || primary === null) return emptyPlannedSteps;
+    if (server === null || primary === null) return emptyRecoveryPlan;
     const { member, memberState } = server;
     const isPrimary = memberState.kind === "primary";
     const streamed =
@@ -52,7 +58,7 @@ export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
     // With synchronous replication, the restart succeeds only once the synchronous standbys have reconnected. Skip this
     // check if commits were already blocked.
     const commits =
-      getSynchronousRequirement(primary.memberState.state) !== null &&
+      getSyncStandbyCommitRequirement(primary.memberState.state) !== null &&
       checks.commitsComplete(snapshot, { member: primary.member }) === null
         ? [conditions.commitsComplete(primary.member)]
         : [];
@@ -77,7 +83,7 @@ export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
             ]
           : []),
       ],
-      assumptions: listTopologyConditions(snapshot),
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [...roleConditions, ...commits],
       ...("risk" in haManagerRisk && { risk: haManagerRisk.risk }),
     };

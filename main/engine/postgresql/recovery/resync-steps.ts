@@ -4,11 +4,11 @@ import { formatConninfo, parseConninfo } from "../conninfo";
 import { hasStandbySignalFile, type PostgresServerSnapshot } from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isInContainer } from "../tools";
-import { isOlderThan } from "../versions";
-import { appendSettingsScript, buildResyncSignalMarker } from "./follow";
-import type { StandbyJoinContext } from "./join-context";
+import { isMajorVersionBelow } from "../versions";
+import { appendSettingsScript, buildResyncCompletedMarker } from "./follow";
+import type { StandbySetupParameters } from "./join-context";
 import { conditions } from "./conditions";
-import { buildWriteStandbySettingsEffect } from "./upstream";
+import { buildWriteStandbySettingsCommand } from "./upstream";
 
 const rewindTimeoutMs = 60 * 60_000;
 const baseBackupTimeoutMs = 12 * 60 * 60_000;
@@ -48,15 +48,15 @@ function buildCrashRecovery(target: PostgresServerSnapshot): string {
   const { memberState, controlFile, memberConfig } = target;
   if (memberState.kind !== "stopped" || hasStandbySignalFile(target)) return "";
   if (controlFile.kind === "value" && controlFile.value.isShutDown) return "";
-  const keepWal = isOlderThan(target, 13) ? "wal_keep_segments=65536" : "wal_keep_size=1TB";
+  const keepWal = isMajorVersionBelow(target, 13) ? "wal_keep_segments=65536" : "wal_keep_size=1TB";
   const removePid = isInContainer(memberConfig) ? 'rm -f "$data/postmaster.pid" && ' : "";
   return `${removePid}"$bin/postgres" --single -D "$data" \${config:+-c "config_file=$config"} -c ${keepWal} template1 </dev/null >/dev/null &&\n`;
 }
 
-export function buildRewindStep(joinContext: StandbyJoinContext): Step {
+export function buildRewindStep(joinContext: StandbySetupParameters): Step {
   const { target, primary, upstream, slot } = joinContext;
   const { dataDirectory, configFile } = target.memberConfig.settings;
-  const mark = buildResyncSignalMarker("rewound", target, primary, upstream.connection, slot);
+  const mark = buildResyncCompletedMarker("rewound", target, primary, upstream.connection, slot);
   const isConfigExternal = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`);
   const login = chooseRewindLogin(joinContext);
   const prepare = `${login.isReplicationUser ? "use_secret; " : ""}${buildCrashRecovery(target)}`;
@@ -94,9 +94,9 @@ fi
  move "$data/pg_wal" "$wal" && rmdir "$data/pg_wal" && ln -s "$wal" "$data/pg_wal"; } || exit 1
 ${finishAsStandbyScript}`;
 
-export function buildBaseBackupStep(joinContext: StandbyJoinContext): Step {
+export function buildBaseBackupStep(joinContext: StandbySetupParameters): Step {
   const { target, primary, upstream, slot } = joinContext;
-  const mark = buildResyncSignalMarker("copied", target, primary, upstream.connection, slot);
+  const mark = buildResyncCompletedMarker("copied", target, primary, upstream.connection, slot);
   return buildResyncStep("postgresql/step.copy", "postgresql/no-undo.copied", joinContext, {
     deadlineMs: baseBackupTimeoutMs,
     mark,
@@ -119,7 +119,7 @@ interface ResyncCommand {
 function buildResyncStep(
   title: MessageCode,
   noUndo: MessageCode,
-  { target, primary, upstream, slot }: StandbyJoinContext,
+  { target, primary, upstream, slot }: StandbySetupParameters,
   { script, args, mark, deadlineMs }: ResyncCommand,
 ): Step {
   const { member, node } = target;
@@ -127,7 +127,7 @@ function buildResyncStep(
   return {
     title: createMessage(title, { member, primary: primary.member }),
     node,
-    effect: buildWriteStandbySettingsEffect(target, upstream, { script, args, otherSettings, state: "stopped" }),
+    effect: buildWriteStandbySettingsCommand(target, upstream, { script, args, otherSettings, state: "stopped" }),
     undo: { kind: "none", reason: createMessage(noUndo, { member }) },
     changes: true,
     deadlineMs,
@@ -150,7 +150,7 @@ function findApplyDelay({ replay, storedSettings }: PostgresServerSnapshot): str
  * because its credentials are known to work. The fallback is Evenkeel's database user, whose password must then be in
  * the passfile of the server's OS account.
  */
-export function chooseRewindLogin({ primary, upstream }: StandbyJoinContext): {
+export function chooseRewindLogin({ primary, upstream }: StandbySetupParameters): {
   readonly connection: string;
   readonly user: string;
   readonly isReplicationUser: boolean;

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseConninfo } from "../conninfo";
 import { pgRewindRequiredFunctions } from "../recovery-probes";
 import type { PostgresServerSnapshot } from "../snapshot";
-import type { StandbyJoinContext } from "./join-context";
+import type { StandbySetupParameters } from "./join-context";
 import { chooseRewindLogin } from "./resync-steps";
 
 export function checkProgramInstalled(
@@ -17,7 +17,7 @@ export function checkProgramInstalled(
 /**
  * Lists the reasons why pg_rewind would certainly fail. A rebuild with pg_basebackup is still possible in these cases.
  */
-export function listRewindBlockers(joinContext: StandbyJoinContext): readonly Message[] {
+export function listRewindBlockers(joinContext: StandbySetupParameters): readonly Message[] {
   const { primary, target } = joinContext;
   const isLockedOut = primary.isLocalOnlyUser.kind === "value" && primary.isLocalOnlyUser.value;
   return [
@@ -28,7 +28,7 @@ export function listRewindBlockers(joinContext: StandbyJoinContext): readonly Me
   ];
 }
 
-export function listRewindLoginWarnings(joinContext: StandbyJoinContext): readonly Message[] {
+export function listRewindLoginWarnings(joinContext: StandbySetupParameters): readonly Message[] {
   return describeRewindLogin(joinContext, "postgresql/warning.rewind-login");
 }
 
@@ -37,7 +37,7 @@ export function listRewindLoginWarnings(joinContext: StandbyJoinContext): readon
  * if the server's configuration files enable wal_log_hints. Otherwise the server's last known state decides, or the
  * primary's state if the server was never queried.
  */
-function lacksHintLogging({ primary, target: { lastState, storedSettings } }: StandbyJoinContext): boolean {
+function lacksHintLogging({ primary, target: { lastState, storedSettings } }: StandbySetupParameters): boolean {
   if (storedSettings.kind === "value" && storedSettings.value.logsHints) return false;
   return (lastState ?? primary.lastState)?.logsHints === false;
 }
@@ -47,7 +47,7 @@ function lacksHintLogging({ primary, target: { lastState, storedSettings } }: St
  * installation, where `postgres` has no password for remote logins.
  */
 function describeRewindLogin(
-  joinContext: StandbyJoinContext,
+  joinContext: StandbySetupParameters,
   code: "postgresql/rewind-cannot-log-in" | "postgresql/warning.rewind-login",
 ): readonly Message[] {
   const { primary, target, upstream } = joinContext;

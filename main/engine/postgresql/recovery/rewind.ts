@@ -8,13 +8,13 @@ import {
   type PostgresClusterSnapshot,
 } from "../snapshot";
 import { checkSameSystemId } from "../system-identifiers";
-import { canBeConfirmedPoweredOff, conditions, listTopologyConditions, mayBePrimary } from "./conditions";
+import { mayHostBePoweredOff, conditions, listUnchangedTopologyPreconditions, mayBePrimary } from "./conditions";
 import {
-  findServerToCopyConninfo,
-  buildStandbyJoinContext,
+  choosePrimaryConninfoSource,
+  buildStandbySetupParameters,
   listApplyDelayBlockers,
   listFileAccessBlockers,
-  listStandbyJoinBlockers,
+  listStandbySetupBlockers,
   listInvalidatedSlotBlockers,
   listStartBlockers,
   listInvalidatedSlotWarnings,
@@ -23,12 +23,12 @@ import { chooseRewindLogin, buildBaseBackupStep, buildRewindStep } from "./resyn
 import { checkProgramInstalled, listRewindBlockers, listRewindLoginWarnings } from "./rewind-checks";
 import {
   buildCheckpointStep,
-  planEnsureReplicationSlot,
+  planCreateSlotIfNeeded,
   buildStartStep,
   buildStopStep,
   planDropLeftoverSlots,
 } from "./steps";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 
 /**
  * The first version (PostgreSQL 15) in which pg_rewind has `--config-file`. Older versions cannot find a configuration
@@ -54,7 +54,7 @@ function createResyncAction(
     answers: ["postgresql/ServerStopped", "postgresql/StandbyNotStreaming", "postgresql/TimelineDiffers"],
     verifyWithinMs: 120_000,
 
-    objections: (snapshot) => [...listStandbyJoinBlockers(snapshot), ...listSourceBlockers(snapshot)],
+    objections: (snapshot) => [...listStandbySetupBlockers(snapshot), ...listSourceBlockers(snapshot)],
     targets: (snapshot) =>
       snapshot.servers
         .filter((server) => mayNeedResync(snapshot, server))
@@ -71,15 +71,15 @@ function createResyncAction(
         })),
 
     plan: (snapshot, targetName) => {
-      const joinContext = buildStandbyJoinContext(snapshot, targetName);
-      if (joinContext === null) return emptyPlannedSteps;
+      const joinContext = buildStandbySetupParameters(snapshot, targetName);
+      if (joinContext === null) return emptyRecoveryPlan;
       const { primary, target, slot, joined } = joinContext;
       const { member } = target;
       const isPrimary = [conditions.solePrimary(primary.member)];
       return {
         steps: [
           ...(target.memberState.kind === "standby" ? [buildStopStep(target, isPrimary, isPrimary)] : []),
-          ...planEnsureReplicationSlot(primary, slot),
+          ...planCreateSlotIfNeeded(primary, slot),
           // Run a checkpoint on the primary before pg_rewind. Without one after a promotion, pg_rewind 13 to 15 sees
           // the old timeline on both servers and wrongly reports that no rewind is required.
           ...(isRewind ? [buildCheckpointStep(primary)] : []),
@@ -98,7 +98,7 @@ function createResyncAction(
             ? [...listRewindLoginWarnings(joinContext), ...listInvalidatedSlotWarnings(snapshot, target)]
             : []),
         ],
-        assumptions: listTopologyConditions(snapshot),
+        assumptions: listUnchangedTopologyPreconditions(snapshot),
         goal: [...isPrimary, ...joined],
       };
     },
@@ -117,8 +117,8 @@ function checkTablespaces(snapshot: PostgresClusterSnapshot, { member }: Postgre
 
 function listConninfoBlockers(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
   const primary = findSolePrimary(snapshot);
-  const isOnlyConninfoSource = primary !== null && findServerToCopyConninfo(snapshot, primary) === server;
-  return isOnlyConninfoSource && findServerToCopyConninfo(snapshot, primary, server) === undefined
+  const isOnlyConninfoSource = primary !== null && choosePrimaryConninfoSource(snapshot, primary) === server;
+  return isOnlyConninfoSource && choosePrimaryConninfoSource(snapshot, primary, server) === undefined
     ? [createMessage("postgresql/no-connection-to-copy")]
     : [];
 }
@@ -129,7 +129,7 @@ function listConninfoBlockers(snapshot: PostgresClusterSnapshot, server: Postgre
  */
 function listSourceBlockers({ servers }: PostgresClusterSnapshot): readonly Message[] {
   const others = servers.filter(
-    (server) => server.memberState.kind !== "primary" && mayBePrimary(server) && !canBeConfirmedPoweredOff(server),
+    (server) => server.memberState.kind !== "primary" && mayBePrimary(server) && !mayHostBePoweredOff(server),
   );
   const members = others.map(({ member }) => member).join(", ");
   return others.length === 0 ? [] : [createMessage("postgresql/may-be-primary", { members })];
@@ -150,7 +150,7 @@ function listRewindTargetBlockers(
   const { member, memberConfig } = server;
   const { configFile, dataDirectory } = memberConfig.settings;
   const primary = findSolePrimary(snapshot);
-  const joinContext = buildStandbyJoinContext(snapshot, member);
+  const joinContext = buildStandbySetupParameters(snapshot, member);
   const cannotFindConfig =
     primary !== null &&
     configFile !== "" &&

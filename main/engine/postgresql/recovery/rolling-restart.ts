@@ -1,19 +1,19 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { createRollingRecovery, buildRollingMemberPlans } from "../../shared/rolling-restart";
-import { getSynchronousRequirement } from "../commits";
+import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/rolling-restart";
+import { getSyncStandbyCommitRequirement } from "../commits";
 import { findSolePrimary, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { restartServerAction } from "./restart";
 
-const baseRollingRestart = createRollingRecovery<PostgresClusterSnapshot>({
+const baseRollingRestart = createRollingRestartAction<PostgresClusterSnapshot>({
   action: "postgresql/rolling-restart",
   between: { holds: conditions.allStream, check: checks.allStream },
   turns: (snapshot) => {
     const primary = findSolePrimary(snapshot);
     return primary === null
       ? []
-      : buildRollingMemberPlans(restartServerAction, snapshot, [...listStandbys(snapshot), primary]);
+      : planRollingRestartPerMember(restartServerAction, snapshot, [...listStandbys(snapshot), primary]);
   },
 });
 
@@ -25,7 +25,7 @@ export const rollingRestart: RecoveryAction<PostgresClusterSnapshot> = {
   ...baseRollingRestart,
   plan: (snapshot, target) => {
     const [plan, primary] = [baseRollingRestart.plan(snapshot, target), findSolePrimary(snapshot)];
-    if (primary === null || getSynchronousRequirement(primary.memberState.state) === null) return plan;
+    if (primary === null || getSyncStandbyCommitRequirement(primary.memberState.state) === null) return plan;
     return { ...plan, warnings: [createMessage("postgresql/warning.commits-may-wait"), ...plan.warnings] };
   },
 };

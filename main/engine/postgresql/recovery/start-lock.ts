@@ -1,13 +1,19 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { quoteShellArgs } from "../../../ssh/quote";
-import type { Condition, RecoveryStepCommand, Operation, Step, RollbackConditions } from "../../api/recovery";
+import type {
+  Condition,
+  RecoveryStepCommand,
+  CommandWithConditions,
+  Step,
+  RollbackConditions,
+} from "../../api/recovery";
 import { parseServiceControl } from "../../shared/service-control";
 import { fencingFileHeader, type StartupBlocker } from "../on-disk";
 import type { PostgresqlMemberConfig } from "../settings";
 import type { PostgresServerSnapshot } from "../snapshot";
 import { getDataDirectoryOsAccount, findHostDataDirectory } from "../tools";
 import { conditions } from "./conditions";
-import { getPrimaryRestartConditions, buildIrreversibleUndo } from "./steps";
+import { getPrimaryRestartConditions, buildCannotUndoNotice } from "./steps";
 
 const lockTimeoutMs = 15_000;
 
@@ -15,7 +21,7 @@ const lockTimeoutMs = 15_000;
  * Returns the commands that an operator can run on the host to prevent a server from starting, even after a reboot, and
  * to allow it again.
  */
-export function buildStartLockCommands(
+export function buildPreventStartupCommands(
   memberConfig: PostgresqlMemberConfig,
   lock: StartupBlocker,
 ): { readonly command: string; readonly back: string } {
@@ -68,7 +74,7 @@ function buildLockStep(
   server: PostgresServerSnapshot,
   running: number | null,
   preconditions: readonly Condition[],
-  rollback: Pick<Operation, "preconditions"> & RollbackConditions,
+  rollback: Pick<CommandWithConditions, "preconditions"> & RollbackConditions,
 ): Step {
   const { member, node } = server;
   return {
@@ -98,7 +104,7 @@ function buildLockStep(
  * Builds the step that prevents a down or unresponsive primary from starting again. The step can be rolled back as long
  * as no other server has been promoted.
  */
-export function buildLockFailedPrimaryStep(lost: PostgresServerSnapshot): Step {
+export function buildDisableFailedPrimaryStep(lost: PostgresServerSnapshot): Step {
   const { member, memberState } = lost;
   const rollback = { preconditions: [conditions.noOtherPrimary(member)] };
   return memberState.kind === "hung" || memberState.kind === "silent"
@@ -112,7 +118,7 @@ export function buildLockFailedPrimaryStep(lost: PostgresServerSnapshot): Step {
 }
 
 /** Builds the step that prevents a primary from starting again after a switchover has stopped it. */
-export function buildLockStoppedPrimaryStep(primary: PostgresServerSnapshot): Step {
+export function buildDisableStoppedPrimaryStep(primary: PostgresServerSnapshot): Step {
   return buildLockStep(
     primary,
     null,
@@ -125,7 +131,7 @@ export function buildLockStoppedPrimaryStep(primary: PostgresServerSnapshot): St
  * Builds the step that blocks any future start of a second primary that is still running. The step does not stop the
  * server.
  */
-export function buildLockRunningPrimaryStep(
+export function buildPreventPrimaryRestartStep(
   primary: PostgresServerSnapshot,
   preconditions: readonly Condition[],
 ): Step {
@@ -145,21 +151,21 @@ sync recovery.conf`;
  * Builds the step that prevents an old primary from starting when its host comes back after a failover. It works
  * whether the server is stopped, starting or running, because the state can change while the host boots.
  */
-export function buildLockReplacedPrimaryStep(
+export function buildDisableReturnedPrimaryStep(
   server: PostgresServerSnapshot,
   preconditions: readonly Condition[],
 ): Step {
   return {
     ...buildLockStep(server, null, preconditions, { preconditions: [] }),
     effect: buildScriptEffect(server, lockAnyStateScript, lockText),
-    undo: buildIrreversibleUndo("postgresql/no-undo.fenced", server.member),
+    undo: buildCannotUndoNotice("postgresql/no-undo.fenced", server.member),
   };
 }
 
 /**
  * Builds the step that lets a stopped server start again by removing the recovery.conf that Evenkeel wrote to fence it.
  */
-export function buildRemoveStartLockStep(server: PostgresServerSnapshot, preconditions: readonly Condition[]): Step {
+export function buildAllowServerStartupStep(server: PostgresServerSnapshot, preconditions: readonly Condition[]): Step {
   const { member, node } = server;
   return {
     title: createMessage("postgresql/step.unlock", { member }),
@@ -169,17 +175,17 @@ export function buildRemoveStartLockStep(server: PostgresServerSnapshot, precond
     deadlineMs: lockTimeoutMs,
     preconditions: [conditions.stopped(member), ...preconditions],
     postconditions: [conditions.unlocked(member)],
-    undo: buildIrreversibleUndo("postgresql/no-undo.unlocked", member),
+    undo: buildCannotUndoNotice("postgresql/no-undo.unlocked", member),
   };
 }
 
 /** Returns the step that removes Evenkeel's recovery.conf fencing file, or no steps if the server does not have one. */
-export function planStartLockRemoval(
+export function planFencingFileRemoval(
   server: PostgresServerSnapshot,
   preconditions: readonly Condition[],
 ): readonly Step[] {
   const { liveness } = server;
   return liveness.kind === "value" && liveness.value.locks.includes("own")
-    ? [buildRemoveStartLockStep(server, preconditions)]
+    ? [buildAllowServerStartupStep(server, preconditions)]
     : [];
 }

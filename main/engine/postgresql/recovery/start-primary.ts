@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import {
   listPrimaries,
   getReceivedWalPosition,
@@ -14,13 +14,13 @@ import {
 import { getStandbyApplicationName } from "../standby-names";
 import { isPausedOrDelayed } from "./candidates";
 import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
-import { listStandbyJoinedConditions } from "./follow";
+import { listStandbyReplicatingPostconditions } from "./follow";
 import { listStartBlockers } from "./join-context";
-import { conditions, listTopologyConditions, findServer } from "./conditions";
+import { conditions, listUnchangedTopologyPreconditions, findServer } from "./conditions";
 import { findFailedPrimary, joinServerNames, listOtherPossiblePrimaries } from "./lost-primary";
 import { assessUnmonitoredSlotRisk } from "./unknown-slots";
-import { findPrimaryReplacementEvidence } from "./replacement-checks";
-import { buildStartLockCommands } from "./start-lock";
+import { findEvidenceOfLaterPromotion } from "./replacement-checks";
+import { buildPreventStartupCommands } from "./start-lock";
 import { buildStartStep } from "./steps";
 import { planSyncReplicationCheck } from "./synchronous";
 
@@ -53,7 +53,7 @@ export const startPrimary: RecoveryAction<PostgresClusterSnapshot> = {
 
   plan: (snapshot, targetName) => {
     const target = findServer(snapshot, targetName);
-    if (target?.memberState.kind !== "stopped") return emptyPlannedSteps;
+    if (target?.memberState.kind !== "stopped") return emptyRecoveryPlan;
     const { member } = target;
     const startPreconditions = [
       conditions.unlocked(member),
@@ -77,10 +77,10 @@ export const startPrimary: RecoveryAction<PostgresClusterSnapshot> = {
         ...commits.warnings,
         ...listUncheckedHaManagerWarnings(snapshot),
       ],
-      assumptions: [...listTopologyConditions(snapshot), ...startPreconditions],
+      assumptions: [...listUnchangedTopologyPreconditions(snapshot), ...startPreconditions],
       goal: [
         conditions.solePrimary(member),
-        ...listRecentStandbys(snapshot, target).flatMap((one) => listStandbyJoinedConditions(one, target)),
+        ...listRecentStandbys(snapshot, target).flatMap((one) => listStandbyReplicatingPostconditions(one, target)),
         ...commits.goal,
       ],
       ...((haManagerRisk.risk ?? slots.risk) !== undefined && { risk: "R3" }),
@@ -114,15 +114,15 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresSer
   const undetermined = listOtherPossiblePrimaries(snapshot, last);
   if (undetermined.length > 0)
     return [createMessage("postgresql/may-be-primary", { members: joinServerNames(undetermined) })];
-  const masked = buildStartLockCommands(memberConfig, "masked");
-  const replaced = findPrimaryReplacementEvidence(snapshot, last);
+  const masked = buildPreventStartupCommands(memberConfig, "masked");
+  const replaced = findEvidenceOfLaterPromotion(snapshot, last);
   return [
     ...(locks.includes("own")
       ? [
           createMessage("postgresql/was-replaced", {
             member,
             node,
-            back: buildStartLockCommands(memberConfig, "own").back,
+            back: buildPreventStartupCommands(memberConfig, "own").back,
           }),
         ]
       : []),

@@ -1,9 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { hasStandbySignalFile, type PostgresClusterSnapshot } from "../snapshot";
 import { listStartBlockers } from "./join-context";
-import { conditions, listTopologyConditions, findServer } from "./conditions";
+import { conditions, listUnchangedTopologyPreconditions, findServer } from "./conditions";
 import { buildStartStep } from "./steps";
 
 /**
@@ -25,12 +25,12 @@ export const startStandby: RecoveryAction<PostgresClusterSnapshot> = {
 
   plan: (snapshot, targetName) => {
     const target = findServer(snapshot, targetName);
-    if (target?.memberState.kind !== "stopped" || !hasStandbySignalFile(target)) return emptyPlannedSteps;
+    if (target?.memberState.kind !== "stopped" || !hasStandbySignalFile(target)) return emptyRecoveryPlan;
     const isStandby = [conditions.standby(target.member)];
     return {
       steps: [buildStartStep(target, [conditions.unlocked(target.member)], isStandby)],
       warnings: [createMessage("postgresql/warning.may-lag", { member: target.member })],
-      assumptions: listTopologyConditions(snapshot),
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: isStandby,
     };
   },

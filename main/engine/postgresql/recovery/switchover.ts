@@ -13,31 +13,31 @@ import {
   hasReadableConninfo,
   checkNoLaterTimeline,
   conditions,
-  listTopologyConditions,
+  listUnchangedTopologyPreconditions,
   checkReceiveLag,
   findServer,
   checkReplayLag,
 } from "./conditions";
 import { listFileAccessBlockers, listStartBlockers } from "./join-context";
 import { chooseStandbyApplicationName, getStandbyApplicationName } from "../standby-names";
-import { findStandbySettingTooLow, findLoopbackOnlyBlocker } from "./candidates";
-import { listStandbyJoinedConditions, buildConfigureStandbyStep, buildStandbySignalMarker } from "./follow";
+import { findSettingLowerThanPrimary, checkListensBeyondLoopback } from "./candidates";
+import { listStandbyReplicatingPostconditions, buildConfigureStandbyStep, buildSettingsSavedMarker } from "./follow";
 import { planStandbyRepoint, listDelayedStandbyWarnings, listUnloggedTableWarnings } from "./promotion";
 import { findSyncStandbyShortage, listAsyncReplicationWarnings } from "./synchronous";
 import { buildUpstreamConnection } from "./upstream";
 import {
   buildPreStopCheckpointStep,
   buildPromoteStep,
-  planEnsureReplicationSlot,
+  planCreateSlotIfNeeded,
   getSlotName,
   buildStartStep,
   buildStopStep,
   planDropLeftoverSlots,
 } from "./steps";
 import { listStandbysOfClonedPrimary } from "../system-identifiers";
-import { buildLockStoppedPrimaryStep, buildRemoveStartLockStep } from "./start-lock";
+import { buildDisableStoppedPrimaryStep, buildAllowServerStartupStep } from "./start-lock";
 import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 
 /**
  * The maximum standby lag when the primary's shutdown starts. The standby receives the remaining WAL during the
@@ -65,8 +65,8 @@ export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
   plan: (snapshot, targetName) => {
     const primary = findSolePrimary(snapshot);
     const target = findServer(snapshot, targetName);
-    if (primary === null || target?.memberState.kind !== "standby") return emptyPlannedSteps;
-    const rejoined = listStandbyJoinedConditions(primary, target);
+    if (primary === null || target?.memberState.kind !== "standby") return emptyRecoveryPlan;
+    const rejoined = listStandbyReplicatingPostconditions(primary, target);
     const slot = getSlotName(primary);
     const haManagerRisk = assessHaManagerRisk(snapshot);
     const upstream = buildUpstreamConnection(
@@ -88,7 +88,7 @@ export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
             .map(({ member }) => conditions.receivesClosely({ member, allowedBytes: maxSwitchoverLagBytes })),
         ]),
         // Prevent the old primary from starting until it has been reconfigured as a standby.
-        buildLockStoppedPrimaryStep(primary),
+        buildDisableStoppedPrimaryStep(primary),
         buildPromoteStep(target, [
           conditions.stopped(primary.member),
           // Check again that there is no other primary. Another operator or an HA manager may have promoted a standby
@@ -99,12 +99,12 @@ export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
           conditions.receivedAll({ member: target.member, primary: primary.member }),
         ]),
         ...repointPlan.steps,
-        ...planEnsureReplicationSlot(target, slot),
+        ...planCreateSlotIfNeeded(target, slot),
         buildConfigureStandbyStep(primary, upstream, slot),
-        buildRemoveStartLockStep(primary, [
+        buildAllowServerStartupStep(primary, [
           conditions.setAsStandby({
             member: primary.member,
-            mark: buildStandbySignalMarker(primary, upstream.connection, slot),
+            mark: buildSettingsSavedMarker(primary, upstream.connection, slot),
           }),
         ]),
         buildStartStep(primary, [conditions.solePrimary(target.member)], rejoined),
@@ -120,7 +120,7 @@ export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
         ...listLogicalSlotWarnings(primary, target),
         ...listUncheckedHaManagerWarnings(snapshot),
       ],
-      assumptions: listTopologyConditions(snapshot),
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [...repointPlan.goal, ...rejoined, conditions.commitsComplete(target.member)],
       ...(haManagerRisk.risk !== undefined && { risk: haManagerRisk.risk }),
     };
@@ -174,8 +174,8 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, server: PostgresS
   ];
   reasons.push(
     ...[
-      findStandbySettingTooLow(snapshot, server),
-      findLoopbackOnlyBlocker(snapshot, server),
+      findSettingLowerThanPrimary(snapshot, server),
+      checkListensBeyondLoopback(snapshot, server),
       findSyncStandbyShortage(server, names),
     ].filter((one) => one !== null),
   );

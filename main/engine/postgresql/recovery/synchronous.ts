@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, Step } from "../../api/recovery";
-import { isListedAsSynchronous, getSynchronousRequirement, parseRequiredStandbyCount } from "../commits";
+import { isListedAsSynchronous, getSyncStandbyCommitRequirement, parseRequiredStandbyCount } from "../commits";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";
@@ -13,7 +13,7 @@ export function findSyncStandbyShortage(
   { state, member }: PostgresServerSnapshot,
   names: readonly string[],
 ): Message | null {
-  const awaited = state.kind === "value" ? getSynchronousRequirement(state.value) : null;
+  const awaited = state.kind === "value" ? getSyncStandbyCommitRequirement(state.value) : null;
   if (awaited === null) return null;
   const has = names.filter((name) => isListedAsSynchronous(awaited.wanted, name)).length;
   return has >= awaited.needs
@@ -26,7 +26,7 @@ export function findSyncStandbyShortage(
  * server has never been queried, the value comes from its configuration files.
  */
 function findSyncStandbyNames({ storedSettings, lastState }: PostgresServerSnapshot): string {
-  if (lastState !== null) return getSynchronousRequirement(lastState)?.wanted ?? "";
+  if (lastState !== null) return getSyncStandbyCommitRequirement(lastState)?.wanted ?? "";
   return storedSettings.kind === "value" ? storedSettings.value.synchronousStandbyNames : "";
 }
 
@@ -52,12 +52,12 @@ export function planSyncReplicationCheck(
  * Plans the synchronous replication check for a recovery that does not change the primary. If commits complete now,
  * they must still complete afterwards. If they are already blocked, the plan only warns.
  */
-export function planCommitsOnPrimary(
+export function planCommitsStillCompleteCheck(
   snapshot: PostgresClusterSnapshot,
   primary: PostgresServerSnapshot,
 ): Pick<PlannedSteps, "warnings" | "goal"> {
   const { member, memberState } = primary;
-  const awaited = memberState.kind === "primary" ? getSynchronousRequirement(memberState.state) : null;
+  const awaited = memberState.kind === "primary" ? getSyncStandbyCommitRequirement(memberState.state) : null;
   if (awaited === null) return { warnings: [], goal: [] };
   return checks.commitsComplete(snapshot, { member }) === null
     ? { warnings: [], goal: [conditions.commitsComplete(member)] }
@@ -76,7 +76,7 @@ export function listAsyncReplicationWarnings(
   target: PostgresServerSnapshot,
 ): readonly Message[] {
   const wanted = findSyncStandbyNames(old);
-  return wanted === "" || target.lastState === null || getSynchronousRequirement(target.lastState) !== null
+  return wanted === "" || target.lastState === null || getSyncStandbyCommitRequirement(target.lastState) !== null
     ? []
     : [
         createMessage("postgresql/warning.becomes-asynchronous", {

@@ -8,7 +8,7 @@ import {
 } from "../conninfo";
 import { buildPostgresLogin } from "../settings";
 import type { PostgresServerSnapshot } from "../snapshot";
-import { buildPostgresAccountCommand } from "../tools";
+import { buildCommandAsPostgresUser } from "../tools";
 
 /** How a server connects to its primary. */
 export interface UpstreamConnection {
@@ -84,7 +84,7 @@ const noSecretsScript = "use_secret() { :; }; settings() { cat; }";
  * password comes from the server's own configuration if possible; otherwise it is fetched from the `secretsFrom` server
  * and passed on standard input.
  */
-export function buildWriteStandbySettingsEffect(
+export function buildWriteStandbySettingsCommand(
   server: PostgresServerSnapshot,
   { connection, secretsFrom }: UpstreamConnection,
   run: {
@@ -104,7 +104,7 @@ export function buildWriteStandbySettingsEffect(
   const stdin = Object.entries({ primary_conninfo: connection, ...run.otherSettings })
     .map(([name, value]) => `${name} = '${value.replace(/['\\]/g, "$&$&")}'\n`)
     .join("");
-  const command = { ...buildPostgresAccountCommand(server.memberConfig, argv, run.state), stdin };
+  const command = { ...buildCommandAsPostgresUser(server.memberConfig, argv, run.state), stdin };
   if (secretsFrom === null || isOwn) return { kind: "run", command };
   const call = {
     kind: "postgres",

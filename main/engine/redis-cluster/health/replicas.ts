@@ -4,7 +4,7 @@ import { getMetricNumber } from "../../shared/metric-values";
 import {
   isFullSyncInProgress,
   buildLinkDownMessageParams,
-  createMemberSubject,
+  createMemberFindingSubject,
 } from "../../shared/redis-server/health";
 import { detectReplicaLag } from "../../shared/redis-server/replica-health";
 import { getReplicationInfo } from "../../shared/redis-server/server";
@@ -34,7 +34,7 @@ export const replicaLinkDownRule: RedisClusterRule = {
         master: node.own?.masterId == null ? "?" : getNodeNameById(snapshot, node.own.masterId),
         ...buildLinkDownMessageParams("redis-cluster", replication),
       };
-      return [{ subject: createMemberSubject(node), facts, evidence: [node.info.evidence.id] }];
+      return [{ subject: createMemberFindingSubject(node), facts, evidence: [node.info.evidence.id] }];
     }),
 };
 
@@ -44,7 +44,9 @@ export const replicaLaggingRule: RedisClusterRule = {
   find: (snapshot) =>
     snapshot.nodes.flatMap((node): readonly DetectedProblem[] => {
       const lag = detectReplicaLag("redis-cluster", node, getMetricNumber(getClusterReplicaLagMetric(snapshot, node)));
-      return lag === null ? [] : [{ subject: createMemberSubject(node), evidence: [node.info.evidence.id], ...lag }];
+      return lag === null
+        ? []
+        : [{ subject: createMemberFindingSubject(node), evidence: [node.info.evidence.id], ...lag }];
     }),
 };
 

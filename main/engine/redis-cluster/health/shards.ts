@@ -1,5 +1,5 @@
 import type { DetectedProblem } from "../../api/rules";
-import { listServerEvidence, isServerDown, isServerStateUnknown } from "../../shared/redis-server/server";
+import { listServerProbeResultIds, isServerDown, isServerStateUnknown } from "../../shared/redis-server/server";
 import {
   listSlotOwningMasters,
   getNodeName,
@@ -82,7 +82,7 @@ export const masterRecoveringRule: RedisClusterRule = {
  * master is flagged as failed by the cluster or reports `cluster_state:fail`. If no node at all is serving, the
  * ClusterDown rule reports the outage instead.
  */
-export const shardNotServedRule: RedisClusterRule = {
+export const shardUnavailableHealthRule: RedisClusterRule = {
   code: "redis-cluster/ShardNotServed",
   level: "critical",
   explains: ["redis-cluster/NodeCutOff", "redis-cluster/PeerFailed"],
@@ -140,7 +140,7 @@ function isReachable(snapshot: ClusterSnapshot, { id }: ClusterNodesEntry): bool
 export function listShardEvidence(snapshot: ClusterSnapshot, { id }: ClusterNodesEntry): readonly string[] {
   const node = findNodeById(snapshot, id);
   return [
-    ...(node === null ? [] : listServerEvidence(node)),
+    ...(node === null ? [] : listServerProbeResultIds(node)),
     ...(snapshot.leading === null ? [] : listClusterStateEvidence(snapshot.leading.node)),
   ];
 }

@@ -1,8 +1,8 @@
 import type { FindingSubject } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
-import { createFailedReadingRule } from "../../shared/member-rule";
-import { createMemberSubject } from "../../shared/redis-server/health";
+import { createProbeFailureRule } from "../../shared/member-rule";
+import { createMemberFindingSubject } from "../../shared/redis-server/health";
 import { isServerStateUnknown, joinMemberNames, isServerDown } from "../../shared/redis-server/server";
 import {
   findSlotConflicts,
@@ -82,7 +82,7 @@ export const nodePartitionedRule: RedisClusterRule = {
       const known = node.nodes.kind === "value" ? node.nodes.value : [];
       const lost = known.filter(({ failure }) => failure !== "none").map((one) => getNodeName(snapshot, one));
       const facts = { member: node.member, lost: lost.join(", ") };
-      return { subject: createMemberSubject(node), facts, evidence: listClusterStateEvidence(node) };
+      return { subject: createMemberFindingSubject(node), facts, evidence: listClusterStateEvidence(node) };
     }),
 };
 
@@ -98,7 +98,7 @@ export const nodeNotInClusterRule: RedisClusterRule = {
     snapshot.nodes
       .filter((node) => isOutsideCluster(snapshot, node))
       .map((node) => ({
-        subject: createMemberSubject(node),
+        subject: createMemberFindingSubject(node),
         facts: { member: node.member },
         evidence: listClusterStateEvidence(node),
       })),
@@ -152,7 +152,7 @@ export const slotMapMismatchRule: RedisClusterRule = {
       };
       return [
         {
-          subject: createMemberSubject(node),
+          subject: createMemberFindingSubject(node),
           facts,
           evidence: [node.nodes.evidence.id, leading.node.nodes.evidence.id],
         },
@@ -232,7 +232,7 @@ export const nodeUnmonitoredRule = markAsUnmonitoredMemberRule<ClusterSnapshot>(
       })),
 });
 
-export const incompleteNodeReadingsRule = createFailedReadingRule<ClusterSnapshot>(
+export const nodeProbeFailedRule = createProbeFailureRule<ClusterSnapshot>(
   "redis-cluster/NodePartlyRead",
   ({ nodes }) =>
     nodes

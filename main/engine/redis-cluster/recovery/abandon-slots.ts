@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { isShardMasterDown } from "../health/shards";
@@ -47,10 +47,10 @@ export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
   plan: (snapshot, target) => {
     const lost = snapshot.shards.filter((shard) => isShardMasterDown(snapshot, shard)).map(({ master }) => master);
     const assignments = distributeLostSlots(snapshot, lost);
-    if (assignments.length === 0) return emptyPlannedSteps;
+    if (assignments.length === 0) return emptyRecoveryPlan;
     const downConditions = lost.flatMap(({ id }) => {
       const node = findNodeById(snapshot, id);
-      return node !== null && isServerDown(node) ? listCurrentRoleConditions("redis-cluster", [node]) : [];
+      return node !== null && isServerDown(node) ? buildRolesUnchangedConditions("redis-cluster", [node]) : [];
     });
     // Build conditions that verify that the surviving masters still own their existing slots after the lost slots have
     // been reassigned.

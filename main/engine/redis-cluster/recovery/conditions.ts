@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition } from "../../api/recovery";
-import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
 import { getMetricNumber } from "../../shared/metric-values";
 import {
   getServerInfo,
@@ -8,7 +8,7 @@ import {
   joinMemberNames,
   getReplicationInfo,
 } from "../../shared/redis-server/server";
-import { listCurrentRoleConditions } from "../../shared/member-process";
+import { buildRolesUnchangedConditions } from "../../shared/member-process";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
 import { isShardMasterDown } from "../health/shards";
 import { getClusterReplicaLagMetric } from "../members";
@@ -47,7 +47,7 @@ export const {
   conditions,
   checks,
   judges: redisClusterEvaluators,
-} = defineConditions<ClusterSnapshot>("redis-cluster")({
+} = defineRecoveryConditions<ClusterSnapshot>("redis-cluster")({
   ...createRedisServerChecks<ClusterSnapshot>("redis-cluster", findClusterNode),
   master: (now, { member }: MemberConditionParams) => checkIsClusterMaster(now, member),
   copies: (now, { member, master }: ReplicaParams) => checkReplicatesFromMaster(now, member, master),
@@ -63,8 +63,9 @@ export const {
     return sent !== null && sent <= fullCopies ? null : createMessage("redis-cluster/copied-whole", { member });
   },
   settled: (now, { member }: MemberConditionParams) => checkFailoverCooldown(now, member),
-  majority: (now) => checkMasterMajority(now),
-  noMajority: (now) => (checkMasterMajority(now) === null ? createMessage("redis-cluster/majority-is-there") : null),
+  majority: (now) => checkMajorityOfMastersServing(now),
+  noMajority: (now) =>
+    checkMajorityOfMastersServing(now) === null ? createMessage("redis-cluster/majority-is-there") : null,
   mostAdvanced: (now, { member }: MemberConditionParams) => checkHasHighestOffset(now, member),
   holdsCopy: (now, { member, copy: wanted }: MemberConditionParams & { readonly copy: string }) => {
     const node = findClusterNode(now, member);
@@ -209,7 +210,7 @@ export function checkFailoverCooldown(now: ClusterSnapshot, member: string): Mes
  * Checks that a majority of the slot-owning masters respond and are serving, as a failover vote requires. Returns null
  * if so, and otherwise the reason.
  */
-export function checkMasterMajority(now: ClusterSnapshot): Message | null {
+export function checkMajorityOfMastersServing(now: ClusterSnapshot): Message | null {
   const all = now.shards.length;
   const needs = Math.floor(all / 2) + 1;
   const serving = now.shards.filter(
@@ -392,8 +393,8 @@ export function checkMemoryHeadroom(now: ClusterSnapshot, member: string, bytes:
  * Returns conditions that verify that a shard's master and replicas still have the same roles as when the recovery was
  * planned. Every recovery plan for the shard checks them.
  */
-export function buildShardRoleConditions(now: ClusterSnapshot, masterId: string): readonly Condition[] {
+export function buildUnchangedShardRolesPreconditions(now: ClusterSnapshot, masterId: string): readonly Condition[] {
   const master = findNodeById(now, masterId);
   const replicas = now.nodes.filter((node) => node.own?.masterId === masterId && isClusterReplica(node));
-  return listCurrentRoleConditions("redis-cluster", [...(master === null ? [] : [master]), ...replicas]);
+  return buildRolesUnchangedConditions("redis-cluster", [...(master === null ? [] : [master]), ...replicas]);
 }

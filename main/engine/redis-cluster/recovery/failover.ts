@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction, Step } from "../../api/recovery";
-import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
+import { assessUnresponsiveReplicaLossRisk } from "../../shared/unreadable-replicas";
 import { planMemberFencing } from "../../shared/fencing";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { getServerInfo, isServerDown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import {
@@ -26,8 +26,8 @@ import {
   checkIsClusterMaster,
   listFailedMasters,
   checkHasHighestOffset,
-  checkMasterMajority,
-  buildShardRoleConditions,
+  checkMajorityOfMastersServing,
+  buildUnchangedShardRolesPreconditions,
   checkClusterReplicaLag,
   checkFailoverCooldown,
 } from "./conditions";
@@ -54,7 +54,7 @@ export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
   answers: ["redis-cluster/VotesOnOneHost"],
   verifyWithinMs: 30_000,
   objections: (snapshot) => {
-    const reason = checkMasterMajority(snapshot);
+    const reason = checkMajorityOfMastersServing(snapshot);
     return reason === null ? [] : [reason];
   },
   targets: (snapshot) =>
@@ -66,7 +66,7 @@ export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
   plan: (snapshot, target) => {
     const replica = findClusterNode(snapshot, target);
     const master = replica?.own?.masterId == null ? null : findNodeById(snapshot, replica.own.masterId);
-    if (replica === null || master?.own == null) return emptyPlannedSteps;
+    if (replica === null || master?.own == null) return emptyRecoveryPlan;
     const taken = buildPromotionConditions(snapshot, replica, master);
     const moved = [
       ...taken,
@@ -102,7 +102,7 @@ export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
         },
       ],
       warnings: [createMessage("redis-cluster/warning.writes-wait", { master: master.member })],
-      assumptions: buildShardRoleConditions(snapshot, master.id),
+      assumptions: buildUnchangedShardRolesPreconditions(snapshot, master.id),
       goal: moved,
     };
   },
@@ -160,7 +160,7 @@ export const forcedFailoverAction: RecoveryAction<ClusterSnapshot> = {
   risk: "R2",
   objections: (snapshot) => {
     if (listShardsWithFailedMaster(snapshot).length === 0) return [createMessage("redis-cluster/no-shard-lost")];
-    const reason = checkMasterMajority(snapshot);
+    const reason = checkMajorityOfMastersServing(snapshot);
     return reason === null ? [] : [reason];
   },
 };
@@ -175,7 +175,7 @@ export const clusterTakeoverAction: RecoveryAction<ClusterSnapshot> = {
   risk: "R3",
   objections: (snapshot) => {
     if (snapshot.leading === null) return [createMessage("redis-cluster/nobody-tells")];
-    if (checkMasterMajority(snapshot) === null) return [createMessage("redis-cluster/majority-is-there")];
+    if (checkMajorityOfMastersServing(snapshot) === null) return [createMessage("redis-cluster/majority-is-there")];
     if (snapshot.nodes.some((node) => node.state.kind === "value" && node.state.value.isOk))
       return [createMessage("redis-cluster/served-somewhere")];
     const hostReachableNodes = snapshot.shards
@@ -229,7 +229,7 @@ function createEmergencyFailover(
         ({ master }) => master.id === replica?.own?.masterId,
       );
       const copy = replica === null ? null : assessReplicaDataFreshness(snapshot, replica);
-      if (replica === null || shard === undefined || copy === null) return emptyPlannedSteps;
+      if (replica === null || shard === undefined || copy === null) return emptyRecoveryPlan;
       const master = findNodeById(snapshot, shard.master.id);
       const isProven = master !== null && isServerDown(master);
       // If the old master is confirmed down (`isProven`), plan the steps that keep it stopped. Should it restart
@@ -239,7 +239,11 @@ function createEmergencyFailover(
         conditions.master(target),
         conditions.owns({ member: target, slots: formatSlotRanges(shard.master.ranges) }),
       ];
-      const leftOut = assessUnreadableReplicas("redis-cluster", target, listUnresponsiveReplicas(snapshot, shard));
+      const leftOut = assessUnresponsiveReplicaLossRisk(
+        "redis-cluster",
+        target,
+        listUnresponsiveReplicas(snapshot, shard),
+      );
       return {
         steps: [
           ...(down?.steps ?? []),
@@ -262,7 +266,7 @@ function createEmergencyFailover(
           ...(failoverMode === "TAKEOVER" ? [createMessage("redis-cluster/warning.no-vote", { member: target })] : []),
           ...(down?.warnings ?? []),
         ],
-        assumptions: buildShardRoleConditions(snapshot, shard.master.id),
+        assumptions: buildUnchangedShardRolesPreconditions(snapshot, shard.master.id),
         goal: [...taken, ...(isProven ? [conditions.replaced(master.member)] : []), ...(down?.goal ?? [])],
         ...(down !== null && { watchMs: down.watchMs }),
         // Raise the risk level to R3 ("may lose data") if the promoted replica's data is stale, another replica could

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { listFailedNodes, getNodeName, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import type { ClusterNodesEntry } from "../topology";
 import { conditions, checkNodeStopped } from "./conditions";
@@ -35,7 +35,7 @@ export const forgetNodeAction: RecoveryAction<ClusterSnapshot> = {
     })),
   plan: (snapshot, target) => {
     const node = listFailedNodes(snapshot).find((one) => getNodeName(snapshot, one) === target);
-    if (node === undefined) return emptyPlannedSteps;
+    if (node === undefined) return emptyRecoveryPlan;
     const members = listNodesThatKnow(snapshot, node);
     return {
       steps: members.map((member) => ({

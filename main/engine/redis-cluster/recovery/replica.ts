@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import {
   canAutoFailOver,
   isOutsideCluster,
@@ -12,7 +12,7 @@ import {
   type ClusterSnapshot,
   type Shard,
 } from "../snapshot";
-import { conditions, checkIsClusterMaster, buildShardRoleConditions } from "./conditions";
+import { conditions, checkIsClusterMaster, buildUnchangedShardRolesPreconditions } from "./conditions";
 
 /**
  * How long to wait for a replica that was moved to another master. The replica discards its data and performs a full
@@ -36,7 +36,7 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
     const replica = findClusterNode(snapshot, target);
     const master = findMasterWithoutReplica(snapshot);
     const before = replica?.own?.masterId == null ? null : findNodeById(snapshot, replica.own.masterId);
-    if (replica === null || master === null || before === null) return emptyPlannedSteps;
+    if (replica === null || master === null || before === null) return emptyRecoveryPlan;
     const replicate = (of: ClusterNode) =>
       ({
         title: createMessage("redis-cluster/step.replicate", { member: target, master: of.member }),
@@ -67,7 +67,7 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
       ],
       warnings: [createMessage("redis-cluster/warning.whole-copy", { member: target, master: master.member })],
       assumptions: [
-        ...buildShardRoleConditions(snapshot, before.id),
+        ...buildUnchangedShardRolesPreconditions(snapshot, before.id),
         conditions.copies({ member: target, master: before.member }),
       ],
       goal: [conditions.copies({ member: target, master: master.member })],

@@ -2,12 +2,12 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../api/recovery";
 import { isServerDown } from "../../shared/redis-server/server";
 import {
-  listControlBlockers,
-  listCurrentRoleConditions,
-  emptyPlannedSteps,
-  createProcessSteps,
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+  createStopStartStepBuilders,
 } from "../../shared/member-process";
-import { mayRestartWithoutData, redisServerTimeouts } from "../../shared/redis-server/steps";
+import { couldLoseDataOnRestart, redisServerTimeouts } from "../../shared/redis-server/steps";
 import {
   canAutoFailOver,
   isClusterReplica,
@@ -20,7 +20,7 @@ import {
 import { countSlots } from "../topology";
 import { conditions, listFailedMasters } from "./conditions";
 
-export const clusterNodeProcessSteps = createProcessSteps(
+export const redisStartStopStepBuilders = createStopStartStepBuilders(
   "redis-cluster",
   { ...conditions, runs: conditions.joined },
   redisServerTimeouts,
@@ -39,13 +39,13 @@ export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
       .map((node) => ({ target: node.member, objections: listRestartBlockers(snapshot, node) })),
   plan: (snapshot, target) => {
     const node = findClusterNode(snapshot, target);
-    if (node === null) return emptyPlannedSteps;
-    const before = listCurrentRoleConditions("redis-cluster", [node]);
+    if (node === null) return emptyRecoveryPlan;
+    const before = buildRolesUnchangedConditions("redis-cluster", [node]);
     const joined = [conditions.joined(target)];
     return {
       // The restart first checks that the node owns no slots. It may have been promoted to master since the plan was
       // made, for example during a rolling restart.
-      steps: clusterNodeProcessSteps.restart(
+      steps: redisStartStopStepBuilders.restart(
         node,
         [...before, conditions.ownsCount({ member: target, count: 0 })],
         joined,
@@ -72,14 +72,14 @@ export const startNodeAction: RecoveryAction<ClusterSnapshot> = {
   targets: (snapshot) =>
     snapshot.nodes
       .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((node) => ({ target: node.member, objections: listControlBlockers("redis-cluster", node) })),
+      .map((node) => ({ target: node.member, objections: listMemberStopStartBlockers("redis-cluster", node) })),
   plan: (snapshot, target) => {
     const node = findClusterNode(snapshot, target);
-    if (node === null) return emptyPlannedSteps;
+    if (node === null) return emptyRecoveryPlan;
     const joined: readonly Condition[] = [conditions.joined(target)];
     const emptied = listEmptyStartWarnings(snapshot, node);
     return {
-      steps: [{ ...clusterNodeProcessSteps.start(node, joined), preconditions: [conditions.stopped(target)] }],
+      steps: [{ ...redisStartStopStepBuilders.start(node, joined), preconditions: [conditions.stopped(target)] }],
       warnings: [
         ...emptied,
         ...(listFailedMasters(snapshot).includes(target)
@@ -106,7 +106,7 @@ function listEmptyStartWarnings(snapshot: ClusterSnapshot, node: ClusterNode): r
  * and its replicas would resync from an empty master.
  */
 function listDataLossWarnings(snapshot: ClusterSnapshot, node: ClusterNode): readonly Message[] {
-  return holdsOnlyCopyOfShard(snapshot, node) && mayRestartWithoutData(node)
+  return holdsOnlyCopyOfShard(snapshot, node) && couldLoseDataOnRestart(node)
     ? [
         createMessage("redis-cluster/warning.memory-only", { member: node.member }),
         ...listEmptyStartWarnings(snapshot, node),
@@ -132,7 +132,7 @@ function holdsOnlyCopyOfShard(snapshot: ClusterSnapshot, node: ClusterNode): boo
 
 /** Lists the replicas that would lose their data if this master started empty. */
 function listReplicasAtRisk(snapshot: ClusterSnapshot, node: ClusterNode): readonly string[] {
-  if (!mayRestartWithoutData(node)) return [];
+  if (!couldLoseDataOnRestart(node)) return [];
   // If the cluster layout is unknown, treat every node that may be running as a replica of this master.
   if (snapshot.leading === null)
     return snapshot.nodes
@@ -157,7 +157,7 @@ function isStopped(snapshot: ClusterSnapshot, id: string): boolean {
 function listRestartBlockers(snapshot: ClusterSnapshot, node: ClusterNode): readonly Message[] {
   const shard = snapshot.shards.find(({ master }) => master.id === node.id);
   const slots = countSlots(shard?.master.ranges ?? node.own?.ranges ?? []);
-  const uncontrolled = listControlBlockers("redis-cluster", node);
+  const uncontrolled = listMemberStopStartBlockers("redis-cluster", node);
   // Block the restart if the node's CLUSTER NODES output could not be read, because the node may own slots.
   if (!isServerDown(node) && node.own === null)
     return [createMessage("redis-cluster/not-told", { member: node.member })];

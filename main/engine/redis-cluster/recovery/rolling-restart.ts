@@ -1,26 +1,26 @@
-import { listControlBlockers } from "../../shared/member-process";
+import { listMemberStopStartBlockers } from "../../shared/member-process";
 import {
-  buildRollingLeaderPlan,
-  createRollingRecovery,
-  buildRollingMemberPlans,
-  type RollingMemberPlan,
+  planLeaderHandoverAndRestart,
+  createRollingRestartAction,
+  planRollingRestartPerMember,
+  type MemberRollingRestartPlan,
 } from "../../shared/rolling-restart";
 import { isClusterReplica, getNodeTimeoutMs, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { clusterFailoverAction } from "./failover";
 import { checks, conditions } from "./conditions";
-import { clusterNodeProcessSteps, restartNodeAction } from "./restart";
+import { redisStartStopStepBuilders, restartNodeAction } from "./restart";
 
 /** Restarts every server: first the replicas, then each master after it has failed over to a replica. */
-export const clusterRollingRestartAction = createRollingRecovery<ClusterSnapshot>({
+export const clusterRollingRestartAction = createRollingRestartAction<ClusterSnapshot>({
   action: "redis-cluster/rolling-restart",
   between: { holds: conditions.allCopy, check: checks.allCopy },
   turns: (snapshot) => {
     const masters = snapshot.nodes.filter(({ own }) => (own?.ranges.length ?? 0) > 0);
     const others = snapshot.nodes.filter((node) => !masters.includes(node));
     const replicas = others.filter(isClusterReplica);
-    const failoverOptions = buildRollingMemberPlans(clusterFailoverAction, snapshot, replicas);
+    const failoverOptions = planRollingRestartPerMember(clusterFailoverAction, snapshot, replicas);
     return [
-      ...buildRollingMemberPlans(restartNodeAction, snapshot, others),
+      ...planRollingRestartPerMember(restartNodeAction, snapshot, others),
       ...masters.map((master) =>
         buildMasterRestartStage(
           snapshot,
@@ -35,22 +35,27 @@ export const clusterRollingRestartAction = createRollingRecovery<ClusterSnapshot
 function buildMasterRestartStage(
   snapshot: ClusterSnapshot,
   master: ClusterNode,
-  failoverOptions: readonly RollingMemberPlan[],
-): RollingMemberPlan {
+  failoverOptions: readonly MemberRollingRestartPlan[],
+): MemberRollingRestartPlan {
   const { member } = master;
-  return buildRollingLeaderPlan(member, failoverOptions, listControlBlockers("redis-cluster", master), ({ steps }) => [
-    // Wait for the failover's preconditions instead of failing at once. Masters refuse to vote for a just-restarted
-    // replica for twice the node timeout.
-    ...steps.map((step) => ({
-      ...step,
-      preconditions: [],
-      awaited: step.preconditions,
-      deadlineMs: step.deadlineMs + 2 * getNodeTimeoutMs(snapshot),
-    })),
-    ...clusterNodeProcessSteps.restart(
-      master,
-      [conditions.allCopy(), conditions.ownsCount({ member, count: 0 })],
-      [conditions.joined(member)],
-    ),
-  ]);
+  return planLeaderHandoverAndRestart(
+    member,
+    failoverOptions,
+    listMemberStopStartBlockers("redis-cluster", master),
+    ({ steps }) => [
+      // Wait for the failover's preconditions instead of failing at once. Masters refuse to vote for a just-restarted
+      // replica for twice the node timeout.
+      ...steps.map((step) => ({
+        ...step,
+        preconditions: [],
+        awaited: step.preconditions,
+        deadlineMs: step.deadlineMs + 2 * getNodeTimeoutMs(snapshot),
+      })),
+      ...redisStartStopStepBuilders.restart(
+        master,
+        [conditions.allCopy(), conditions.ownsCount({ member, count: 0 })],
+        [conditions.joined(member)],
+      ),
+    ],
+  );
 }

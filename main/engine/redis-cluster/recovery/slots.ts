@@ -3,11 +3,11 @@ import type { Condition, RecoveryStepCommand, RecoveryAction, Step } from "../..
 import type { RedisCall } from "../../../probe/probe";
 import { isServerStateUnknown, getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisServiceControl, getRedisLogin } from "../../shared/redis-server/settings";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import {
   planSlotMoves,
-  roundDownSlotCount,
-  rebalanceTargetName,
+  roundDownToCoarseStep,
+  allMastersTargetLabel,
   type SlotBalanceCriterion,
   type SlotMove,
 } from "../balance";
@@ -21,7 +21,7 @@ import {
 } from "../snapshot";
 import { countSlots, formatSlotRanges, type SlotRange } from "../topology";
 import { conditions, checkMemoryHeadroom, checkAllMastersServing, checkNoOpenSlots } from "./conditions";
-import { findContainer, buildServerToolCommand } from "../../shared/control/container";
+import { findContainer, buildHostOrContainerCommand } from "../../shared/control/container";
 
 const commandTimeoutMs = 15_000;
 const fixTimeoutMs = 600_000;
@@ -54,7 +54,7 @@ function buildClusterManagerCommand(
   const control = getRedisServiceControl(node.memberConfig);
   return {
     kind: "run",
-    command: findContainer(control) === null ? { argv } : buildServerToolCommand(control, "", argv, "running"),
+    command: findContainer(control) === null ? { argv } : buildHostOrContainerCommand(control, "", argv, "running"),
   };
 }
 
@@ -101,7 +101,7 @@ export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
   plan: (snapshot, target) => {
     const node = findClusterNode(snapshot, target);
     const ranges = findUnassignedSlots(snapshot);
-    if (node === null || ranges.length === 0) return emptyPlannedSteps;
+    if (node === null || ranges.length === 0) return emptyRecoveryPlan;
     const slots = formatSlotRanges(ranges);
     return {
       steps: [
@@ -153,10 +153,10 @@ export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
       checkNoLoginRequired(snapshot, "fix"),
     ].filter((reason) => reason !== null);
   },
-  targets: () => [{ target: rebalanceTargetName, objections: [] }],
+  targets: () => [{ target: allMastersTargetLabel, objections: [] }],
   plan: (snapshot) => {
     const node = findAnyMaster(snapshot);
-    if (node === null) return emptyPlannedSteps;
+    if (node === null) return emptyRecoveryPlan;
     return {
       steps: [
         {
@@ -225,7 +225,7 @@ function createRebalanceAction(balanceBy: SlotBalanceCriterion): RecoveryAction<
         checkNoLoginRequired(snapshot, "rebalance"),
       ].filter((one) => one !== null);
     },
-    targets: () => [{ target: rebalanceTargetName, objections: [] }],
+    targets: () => [{ target: allMastersTargetLabel, objections: [] }],
     plan: (snapshot) => {
       const chunks = (planSlotMoves(snapshot, balanceBy) ?? []).flatMap(splitIntoChunks);
       const made = chunks.slice(0, maxChunks);
@@ -275,7 +275,7 @@ function splitIntoChunks(move: SlotMove): readonly SlotMove[] {
   const bytesPerSlot = move.bytes === null || move.count === 0 ? 0 : move.bytes / move.count;
   const size = Math.max(
     1,
-    Math.min(chunkSlots, bytesPerSlot === 0 ? chunkSlots : roundDownSlotCount(chunkBytes / bytesPerSlot)),
+    Math.min(chunkSlots, bytesPerSlot === 0 ? chunkSlots : roundDownToCoarseStep(chunkBytes / bytesPerSlot)),
   );
   return Array.from({ length: Math.ceil(move.count / size) }, (_, at) => {
     const count = Math.min(size, move.count - at * size);

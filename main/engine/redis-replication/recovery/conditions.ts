@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
 import { getMetricNumber } from "../../shared/metric-values";
 import { detectPersistenceFailure, detectTooFewReplicas } from "../../shared/redis-server/health";
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
@@ -11,7 +11,7 @@ import {
   hasSameReplicationId,
 } from "../candidates";
 import {
-  findReplicaInfoEntry,
+  findReplicaInSourceInfo,
   findServer,
   findSoleMaster,
   findReplicationSource,
@@ -36,7 +36,7 @@ type WithMaster = MemberConditionParams & { readonly master: string };
  */
 const maxLinkIdleSeconds = 30;
 
-export const { conditions, checks, judges } = defineConditions<Snapshot>("redis-replication")({
+export const { conditions, checks, judges } = defineRecoveryConditions<Snapshot>("redis-replication")({
   ...createRedisServerChecks<Snapshot>("redis-replication", findServer),
   noSentinel: (now) => checkNoSentinel(now),
   noMaster: (now) => (listMasters(now).length === 0 ? null : describeMasters(now)),
@@ -129,7 +129,7 @@ function checkLagWithinLimit(now: Snapshot, member: string, allowedBytes: number
   if (server === null || source === null || bytes === null)
     return createMessage("redis-replication/lag-unknown", { member });
   if (bytes > allowedBytes) return createMessage("redis-replication/too-far-behind", { member, bytes, allowedBytes });
-  const listing = findReplicaInfoEntry(now, source, server);
+  const listing = findReplicaInSourceInfo(now, source, server);
   return listing !== null && listReplicasWithStaleAck(source).includes(listing)
     ? createMessage("redis-replication/replica-silent", { member, silentMs: listing.lagSeconds * 1000 })
     : null;
@@ -197,6 +197,6 @@ function checkAllReplicate(now: Snapshot): Message | null {
     : createMessage("redis-replication/copies-other", { member: broken.member, master: master.member });
 }
 
-export function collectBlockers(...reasons: readonly (Message | null)[]): readonly Message[] {
+export function omitNullBlockers(...reasons: readonly (Message | null)[]): readonly Message[] {
   return reasons.filter((reason) => reason !== null);
 }

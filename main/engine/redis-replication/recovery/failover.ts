@@ -1,14 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
+import { assessUnresponsiveReplicaLossRisk } from "../../shared/unreadable-replicas";
 import { planMemberFencing } from "../../shared/fencing";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import { formatAddress } from "../../shared/redis-server/address";
 import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getReplicaOffsetBytes, hasNeverSynced, rankFailoverCandidates, hasSameReplicationId } from "../candidates";
 import { listUnmonitoredMasters } from "../health";
 import {
-  fencingMasterAddress,
+  unreachableMasterAddressForFencing,
   findServer,
   findReplicationSource,
   getReplicaState,
@@ -18,7 +18,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { checks, collectBlockers, conditions } from "./conditions";
+import { checks, omitNullBlockers, conditions } from "./conditions";
 import { getConfiguredMasterAddress } from "./saved-role";
 import {
   buildPromoteStep,
@@ -26,11 +26,11 @@ import {
   checkMinReplicasToWrite,
   checkReadOnlyAsReplica,
   getAnnouncedAddress,
-  joinPlanFragments,
+  mergePartialRecoveryPlans,
   planReplicateFromMaster,
   resyncTimeoutMs,
   planSaveRoleToConfig,
-  type PlanFragment,
+  type PartialRecoveryPlan,
 } from "./steps";
 
 /** Promotes the most advanced replica when no master is left, after fencing every stopped server that would start as a master. */
@@ -45,7 +45,7 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
     const undecided = snapshot.servers.filter(
       (one) => isServerStateUnknown(one) && one.reachability.state === "reachable",
     );
-    return collectBlockers(
+    return omitNullBlockers(
       checks.noSentinel(snapshot),
       listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
       undecided.length === 0
@@ -57,11 +57,11 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
   targets: (snapshot) =>
     [...new Set([...rankFailoverCandidates(snapshot), ...listReplicas(snapshot)])].map(({ member }) => ({
       target: member,
-      objections: collectBlockers(checks.mostAdvanced(snapshot, { member })),
+      objections: omitNullBlockers(checks.mostAdvanced(snapshot, { member })),
     })),
   plan: (snapshot, target) => {
     const candidate = findServer(snapshot, target);
-    if (candidate === null) return emptyPlannedSteps;
+    if (candidate === null) return emptyRecoveryPlan;
     const down = snapshot.servers.filter(isServerDown);
     const fences = down.filter((server) => mayBeMaster(snapshot, server)).map(planFence);
     const others = listReplicas(snapshot).filter((one) => one !== candidate && needsRepointing(snapshot, one));
@@ -71,14 +71,14 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
       (replica) => findReplicationSource(snapshot, replica) === candidate,
     );
     const fenced = fences.flatMap(({ goal = [] }) => goal);
-    const planned = joinPlanFragments(
+    const planned = mergePartialRecoveryPlans(
       describeLoss(snapshot, candidate),
       ...fences,
       {
         steps: [buildPromoteStep(candidate, [conditions.noLiveSource(), conditions.mostAdvanced(target), ...fenced])],
         goal: [conditions.acceptsWrites(target)],
-        objections: collectBlockers(checkMinReplicasToWrite(candidate, followers.length + existingFollowers.length)),
-        warnings: collectBlockers(...cutOff.values()),
+        objections: omitNullBlockers(checkMinReplicasToWrite(candidate, followers.length + existingFollowers.length)),
+        warnings: omitNullBlockers(...cutOff.values()),
       },
       // Point the replicas at the new master before editing any configuration file, because a failed edit aborts the
       // remaining steps.
@@ -94,12 +94,12 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
       unknown.length === 1 && unknown[0] === source && listUnmonitoredMasters(snapshot).length === 0;
     return {
       ...(source !== null && isOnlySourceUnknown && planned.risk === undefined && { attestedNode: source.node }),
-      assumptions: [conditions.noMaster(), ...listCurrentRoleConditions("redis-replication", snapshot.servers)],
+      assumptions: [conditions.noMaster(), ...buildRolesUnchangedConditions("redis-replication", snapshot.servers)],
       deferredFences: snapshot.servers
         .filter(isServerStateUnknown)
         .map(({ member, node }) => ({ action: "redis-replication/fence", member, node })),
       watchMs: Math.max(0, ...fences.map(({ watchMs }) => watchMs)),
-      ...joinPlanFragments(describeUnfenced(snapshot), planned),
+      ...mergePartialRecoveryPlans(describeUnfenced(snapshot), planned),
     };
   },
 };
@@ -128,14 +128,14 @@ function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): 
  * Plans the steps that keep an old master from accepting writes again: configure it to start as a replica, and stop its
  * service. Stopping alone is not enough, because the service starts again at the next boot.
  */
-function planFence(server: ReplicationServer): PlanFragment & { readonly watchMs: number } {
-  const saved = planSaveRoleToConfig(server, fencingMasterAddress, [
+function planFence(server: ReplicationServer): PartialRecoveryPlan & { readonly watchMs: number } {
+  const saved = planSaveRoleToConfig(server, unreachableMasterAddressForFencing, [
     conditions.noMaster(),
-    ...listCurrentRoleConditions("redis-replication", [server]),
+    ...buildRolesUnchangedConditions("redis-replication", [server]),
   ]);
   const [lock] = saved.steps ?? [];
   const down = planMemberFencing("redis-replication", server, lock === undefined ? {} : { lock });
-  const writable = collectBlockers(checkReadOnlyAsReplica(server));
+  const writable = omitNullBlockers(checkReadOnlyAsReplica(server));
   const isSaved = saved.risk === undefined && writable.length === 0;
   return {
     steps: down.steps,
@@ -150,7 +150,7 @@ function planFence(server: ReplicationServer): PlanFragment & { readonly watchMs
   };
 }
 
-function describeUnfenced(snapshot: ReplicationSnapshot): PlanFragment {
+function describeUnfenced(snapshot: ReplicationSnapshot): PartialRecoveryPlan {
   const unfenced = [
     ...snapshot.servers.filter(isServerStateUnknown).map((server) => server.member),
     ...listUnmonitoredMasters(snapshot),
@@ -160,14 +160,14 @@ function describeUnfenced(snapshot: ReplicationSnapshot): PlanFragment {
     : { warnings: [createMessage("redis-replication/warning.unfenced", { members: unfenced.join(", ") })], risk: "R3" };
 }
 
-function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServer): PlanFragment {
+function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServer): PartialRecoveryPlan {
   const { member } = candidate;
   const source = findReplicationSource(snapshot, candidate);
   const leftOut = snapshot.servers.filter(
     (server) =>
       server !== source &&
       isServerDown(server) &&
-      getConfiguredMasterAddress(server) !== formatAddress(fencingMasterAddress),
+      getConfiguredMasterAddress(server) !== formatAddress(unreachableMasterAddressForFencing),
   );
   const rivals = listReplicas(snapshot).filter(
     (other) =>
@@ -176,7 +176,7 @@ function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServe
       (!hasSameReplicationId(candidate, other) || getReplicaOffsetBytes(other) > getReplicaOffsetBytes(candidate)),
   );
   const risks: readonly Message[] = [
-    ...assessUnreadableReplicas(
+    ...assessUnresponsiveReplicaLossRisk(
       "redis-replication",
       member,
       leftOut.map((server) => server.member),

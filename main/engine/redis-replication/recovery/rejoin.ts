@@ -1,9 +1,13 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import {
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+} from "../../shared/member-process";
 import { getServerInfo, getReplicationInfo } from "../../shared/redis-server/server";
 import {
-  fencingMasterAddress,
+  unreachableMasterAddressForFencing,
   findServer,
   findSoleMaster,
   getReplicaState,
@@ -15,7 +19,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { checks, collectBlockers, conditions } from "./conditions";
+import { checks, omitNullBlockers, conditions } from "./conditions";
 import { getConfiguredMasterAddress } from "./saved-role";
 import { planStartAsReplica } from "./start";
 import {
@@ -23,8 +27,8 @@ import {
   checkCanReplicateFrom,
   checkReadOnlyAsReplica,
   commandTimeoutMs,
-  joinPlanFragments,
-  planPersistentMasterChange,
+  mergePartialRecoveryPlans,
+  planRepointAndSaveConfig,
   resyncTimeoutMs,
   planSaveRoleToConfig,
 } from "./steps";
@@ -42,7 +46,7 @@ export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
   answers: ["redis-replication/SeveralMasters"],
   verifyWithinMs: commandTimeoutMs,
   objections: (snapshot) =>
-    collectBlockers(
+    omitNullBlockers(
       checks.noSentinel(snapshot),
       listMasters(snapshot).length < 2 ? createMessage("redis-replication/no-second-master") : null,
     ),
@@ -58,20 +62,20 @@ export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
 
 function planMasterFence(snapshot: ReplicationSnapshot, member: string): PlannedSteps {
   const server = findServer(snapshot, member);
-  if (server === null) return emptyPlannedSteps;
+  if (server === null) return emptyRecoveryPlan;
   const masters = listMasters(snapshot);
   const assumptions = [conditions.noSentinel(), ...masters.map((master) => conditions.master(master.member))];
   const isClearlyStale =
     countReplicas(server) === 0 && masters.some((other) => other !== server && countReplicas(other) > 0);
   return {
     assumptions,
-    ...joinPlanFragments(
+    ...mergePartialRecoveryPlans(
       {
         steps: [
           {
             title: createMessage("redis-replication/step.fence", { member }),
             node: server.node,
-            effect: buildReplicaOfCall(server, fencingMasterAddress),
+            effect: buildReplicaOfCall(server, unreachableMasterAddressForFencing),
             changes: true,
             deadlineMs: commandTimeoutMs,
             preconditions: assumptions,
@@ -80,11 +84,11 @@ function planMasterFence(snapshot: ReplicationSnapshot, member: string): Planned
           },
         ],
         goal: [conditions.fenced(member)],
-        objections: collectBlockers(checkReadOnlyAsReplica(server)),
+        objections: omitNullBlockers(checkReadOnlyAsReplica(server)),
         warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
         ...(!isClearlyStale && { risk: "R3" }),
       },
-      planSaveRoleToConfig(server, fencingMasterAddress, [conditions.fenced(member)]),
+      planSaveRoleToConfig(server, unreachableMasterAddressForFencing, [conditions.fenced(member)]),
     ),
   };
 }
@@ -96,27 +100,27 @@ function planMasterFence(snapshot: ReplicationSnapshot, member: string): Planned
  */
 function planDeferredFence(snapshot: ReplicationSnapshot, member: string): PlannedSteps {
   const server = findServer(snapshot, member);
-  if (server === null || getReplicaState(server) !== null) return emptyPlannedSteps;
+  if (server === null || getReplicaState(server) !== null) return emptyRecoveryPlan;
   const masters = listMasters(snapshot);
   const isStopped = server.memberState.kind === "stopped";
-  if (isStopped && (getConfiguredMasterAddress(server) ?? "") !== "") return emptyPlannedSteps;
+  if (isStopped && (getConfiguredMasterAddress(server) ?? "") !== "") return emptyRecoveryPlan;
   if (masters.includes(server) && listReplicas(snapshot).length === snapshot.servers.length - 1)
-    return emptyPlannedSteps;
+    return emptyRecoveryPlan;
   const successor = masters.find((other) => other !== server && countReplicas(other) >= countReplicas(server));
   const sentinel = checks.noSentinel(snapshot);
   if (sentinel !== null || successor === undefined || !(isStopped || masters.includes(server)))
     return {
-      ...emptyPlannedSteps,
+      ...emptyRecoveryPlan,
       objections: [sentinel ?? createMessage("redis-replication/not-proven-replaced", { member })],
     };
   if (!isStopped) return planMasterFence(snapshot, member);
   const assumptions = [conditions.master(successor.member)];
-  const saved = planSaveRoleToConfig(server, fencingMasterAddress, assumptions);
+  const saved = planSaveRoleToConfig(server, unreachableMasterAddressForFencing, assumptions);
   // If the stopped server's configuration file cannot be edited, refuse the plan and give the warnings about that file
   // as the reasons (`objections`). Such a server can be made read-only only after it has started.
   return {
     assumptions,
-    ...joinPlanFragments(saved, { objections: saved.risk === undefined ? [] : (saved.warnings ?? []) }),
+    ...mergePartialRecoveryPlans(saved, { objections: saved.risk === undefined ? [] : (saved.warnings ?? []) }),
   };
 }
 
@@ -146,7 +150,7 @@ export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
   byItself: { kind: "rejoin", answers: ["redis-replication/ReplicaAstray"] },
   verifyWithinMs: resyncTimeoutMs,
   objections: (snapshot) =>
-    collectBlockers(
+    omitNullBlockers(
       checks.noSentinel(snapshot),
       findSoleMaster(snapshot) === null ? createMessage("redis-replication/needs-one-master") : null,
     ),
@@ -159,10 +163,10 @@ export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
     const master = findSoleMaster(snapshot);
-    if (server === null || master === null) return emptyPlannedSteps;
+    if (server === null || master === null) return emptyRecoveryPlan;
     const assumptions = [
       conditions.soleMaster(master.member),
-      ...listCurrentRoleConditions("redis-replication", [server]),
+      ...buildRolesUnchangedConditions("redis-replication", [server]),
     ];
     if (server.memberState.kind === "stopped") return { assumptions, ...planStartAsReplica(snapshot, server, master) };
     const keys = getServerInfo(server)?.keyCount ?? 0;
@@ -171,9 +175,9 @@ export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
     const mayLoseData = isFenced(server) || (keys > 0 && !isMasterDescendant(server, master));
     return {
       assumptions,
-      ...joinPlanFragments(planPersistentMasterChange(server, master), {
+      ...mergePartialRecoveryPlans(planRepointAndSaveConfig(server, master), {
         warnings: [createMessage("redis-replication/warning.resync", facts), ...describeRestartPolicy(server)],
-        objections: collectBlockers(checkCanReplicateFrom(server, master)),
+        objections: omitNullBlockers(checkCanReplicateFrom(server, master)),
         ...(mayLoseData && { risk: "R3" }),
       }),
     };
@@ -206,7 +210,7 @@ function listRejoinBlockers(
   server: ReplicationServer,
   master: ReplicationServer | null,
 ): readonly Message[] {
-  if (server.memberState.kind === "stopped") return listControlBlockers("redis-replication", server);
+  if (server.memberState.kind === "stopped") return listMemberStopStartBlockers("redis-replication", server);
   if (master === null || !isReplicatingFrom(snapshot, server, master)) return [];
   const isDirect = listDirectReplicas(snapshot, master).includes(server);
   const facts = { member: server.member, master: master.member };

@@ -1,11 +1,15 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import {
-  buildRollingLeaderPlan,
-  createRollingRecovery,
-  buildRollingMemberPlans,
-  type RollingMemberPlan,
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+} from "../../shared/member-process";
+import {
+  planLeaderHandoverAndRestart,
+  createRollingRestartAction,
+  planRollingRestartPerMember,
+  type MemberRollingRestartPlan,
 } from "../../shared/rolling-restart";
 import { getServerInfo, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import { listSwitchoverCandidates } from "../candidates";
@@ -21,15 +25,15 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { checks, collectBlockers, conditions } from "./conditions";
-import { findConfiguredMaster, planStartAsReplica, planStartWithoutMaster, redisServerProcessSteps } from "./start";
+import { checks, omitNullBlockers, conditions } from "./conditions";
+import { findConfiguredMaster, planStartAsReplica, planStartWithoutMaster, redisStopStartStepBuilders } from "./start";
 import {
   getAnnouncedAddress,
-  joinPlanFragments,
+  mergePartialRecoveryPlans,
   planReplicateFromMaster,
   resyncTimeoutMs,
   planSaveRoleToConfig,
-  type PlanFragment,
+  type PartialRecoveryPlan,
 } from "./steps";
 import { switchoverAction } from "./switchover";
 
@@ -40,17 +44,20 @@ export const startServerAction: RecoveryAction<ReplicationSnapshot> = {
   byItself: { kind: "start", answers: ["redis-replication/NodeStopped"] },
   verifyWithinMs: resyncTimeoutMs,
   objections: (snapshot) =>
-    collectBlockers(
+    omitNullBlockers(
       checks.noSentinel(snapshot),
       listMasters(snapshot).length > 1 ? createMessage("redis-replication/needs-one-master") : null,
     ),
   targets: (snapshot) =>
     snapshot.servers
       .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((server) => ({ target: server.member, objections: listControlBlockers("redis-replication", server) })),
+      .map((server) => ({
+        target: server.member,
+        objections: listMemberStopStartBlockers("redis-replication", server),
+      })),
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
-    if (server === null) return emptyPlannedSteps;
+    if (server === null) return emptyRecoveryPlan;
     const master = findSoleMaster(snapshot);
     return {
       assumptions: [
@@ -68,20 +75,20 @@ export const restartServerAction: RecoveryAction<ReplicationSnapshot> = {
   risk: "R2",
   answers: ["redis-replication/NodeHung", "redis-replication/MemoryFragmented"],
   verifyWithinMs: resyncTimeoutMs,
-  objections: (snapshot) => collectBlockers(checks.noSentinel(snapshot)),
+  objections: (snapshot) => omitNullBlockers(checks.noSentinel(snapshot)),
   targets: (snapshot) =>
     snapshot.servers
       .filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung")
       .map((server) => ({
         target: server.member,
         objections: [
-          ...collectBlockers(checkRestartable(snapshot, server)),
-          ...listControlBlockers("redis-replication", server),
+          ...omitNullBlockers(checkRestartable(snapshot, server)),
+          ...listMemberStopStartBlockers("redis-replication", server),
         ],
       })),
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
-    if (server === null) return emptyPlannedSteps;
+    if (server === null) return emptyRecoveryPlan;
     const master = findSoleMaster(snapshot);
     return master === null || master === server
       ? planSingleRestart(server)
@@ -103,7 +110,7 @@ function checkRestartable(snapshot: ReplicationSnapshot, server: ReplicationServ
 
 function planSingleRestart(server: ReplicationServer): PlannedSteps {
   const { member, saving } = server;
-  const assumptions = listCurrentRoleConditions("redis-replication", [server]);
+  const assumptions = buildRolesUnchangedConditions("redis-replication", [server]);
   const goal = [conditions.acceptsWrites(member)];
   // The data survives a restart only with AOF or with RDB save points, which make Redis save a snapshot on SIGTERM. A
   // hung server is killed, so it saves no snapshot.
@@ -111,7 +118,7 @@ function planSingleRestart(server: ReplicationServer): PlannedSteps {
     getServerInfo(server)?.persistence?.usesAppendOnlyFile === true ||
     (saving?.kind === "value" && !saving.value.isOff);
   return {
-    steps: redisServerProcessSteps.restart(server, [...assumptions, conditions.noSentinel()], goal),
+    steps: redisStopStartStepBuilders.restart(server, [...assumptions, conditions.noSentinel()], goal),
     warnings: [
       createMessage("redis-replication/warning.outage", { member }),
       ...(savesData ? [] : [createMessage("redis-replication/warning.memory-only", { member })]),
@@ -129,17 +136,17 @@ function planReplicaRestart(
 ): PlannedSteps {
   const assumptions = [
     conditions.soleMaster(master.member),
-    ...listCurrentRoleConditions("redis-replication", [server]),
+    ...buildRolesUnchangedConditions("redis-replication", [server]),
   ];
   const source = findReplicationSource(snapshot, server) ?? master;
   const isSaved = findConfiguredMaster(snapshot, server) === source;
   const saved = isSaved ? {} : planSaveRoleToConfig(server, getAnnouncedAddress(source), assumptions);
   return {
     assumptions,
-    ...joinPlanFragments(
+    ...mergePartialRecoveryPlans(
       saved,
       {
-        steps: redisServerProcessSteps.restart(
+        steps: redisStopStartStepBuilders.restart(
           server,
           [...assumptions, conditions.noSentinel()],
           [conditions.serving(server.member)],
@@ -159,34 +166,34 @@ function planReplicaRestart(
 function describeCascadeRisk(
   snapshot: ReplicationSnapshot,
   server: ReplicationServer,
-  saved: PlanFragment,
-): PlanFragment {
+  saved: PartialRecoveryPlan,
+): PartialRecoveryPlan {
   const replicas = joinMemberNames(listDirectReplicas(snapshot, server));
   return saved.risk === undefined || replicas === ""
     ? {}
     : { objections: [createMessage("redis-replication/cascade-unsaved", { member: server.member, replicas })] };
 }
 
-function listRestartStages(snapshot: ReplicationSnapshot): readonly RollingMemberPlan[] {
+function listRestartStages(snapshot: ReplicationSnapshot): readonly MemberRollingRestartPlan[] {
   const master = findSoleMaster(snapshot);
   if (master === null) return [];
   const isReplica = [conditions.replica(master.member)];
   return [
-    ...buildRollingMemberPlans(restartServerAction, snapshot, listReplicas(snapshot)),
-    buildRollingLeaderPlan(
+    ...planRollingRestartPerMember(restartServerAction, snapshot, listReplicas(snapshot)),
+    planLeaderHandoverAndRestart(
       master.member,
-      buildRollingMemberPlans(switchoverAction, snapshot, listSwitchoverCandidates(snapshot)),
-      listControlBlockers("redis-replication", master),
+      planRollingRestartPerMember(switchoverAction, snapshot, listSwitchoverCandidates(snapshot)),
+      listMemberStopStartBlockers("redis-replication", master),
       ({ steps }) => [
         ...steps,
-        { ...redisServerProcessSteps.stop(master, isReplica), awaited: [conditions.allReplicate()] },
-        redisServerProcessSteps.start(master, isReplica),
+        { ...redisStopStartStepBuilders.stop(master, isReplica), awaited: [conditions.allReplicate()] },
+        redisStopStartStepBuilders.start(master, isReplica),
       ],
     ),
   ];
 }
 
-const baseRollingRestart = createRollingRecovery<ReplicationSnapshot>({
+const baseRollingRestart = createRollingRestartAction<ReplicationSnapshot>({
   action: "redis-replication/rolling-restart",
   between: { holds: conditions.allReplicate, check: checks.allReplicate },
   turns: listRestartStages,

@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps } from "../../api/recovery";
-import { createProcessSteps } from "../../shared/member-process";
+import { createStopStartStepBuilders } from "../../shared/member-process";
 import { formatAddress, parseAddress } from "../../shared/redis-server/address";
 import { getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
 import { redisServerTimeouts } from "../../shared/redis-server/steps";
 import {
-  fencingMasterAddress,
+  unreachableMasterAddressForFencing,
   getReplicaState,
   isReplicatingFrom,
   listDirectReplicas,
@@ -13,20 +13,20 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { collectBlockers, conditions } from "./conditions";
+import { omitNullBlockers, conditions } from "./conditions";
 import { getConfiguredMasterAddress } from "./saved-role";
 import {
   checkCanReplicateFrom,
   getAnnouncedAddress,
-  joinPlanFragments,
+  mergePartialRecoveryPlans,
   planReplicateFromMaster,
   planSaveRoleToConfig,
-  type PlanFragment,
+  type PartialRecoveryPlan,
 } from "./steps";
 
 type Plan = Omit<PlannedSteps, "assumptions">;
 
-export const redisServerProcessSteps = createProcessSteps(
+export const redisStopStartStepBuilders = createStopStartStepBuilders(
   "redis-replication",
   { ...conditions, runs: conditions.serving },
   redisServerTimeouts,
@@ -38,9 +38,9 @@ export const redisServerProcessSteps = createProcessSteps(
  */
 const shutdownSlackSeconds = 2;
 
-function planStart(server: ReplicationServer, preconditions: readonly Condition[]): PlanFragment {
+function planStart(server: ReplicationServer, preconditions: readonly Condition[]): PartialRecoveryPlan {
   const goal = [conditions.serving(server.member)];
-  const step = redisServerProcessSteps.start(server, goal);
+  const step = redisStopStartStepBuilders.start(server, goal);
   return { steps: [{ ...step, preconditions: [conditions.stopped(server.member), ...preconditions] }], goal };
 }
 
@@ -65,13 +65,13 @@ export function planStartAsReplica(
   const { member } = server;
   const isSoleMaster = [conditions.soleMaster(master.member), conditions.noSentinel()];
   const facts = { member, master: master.member };
-  const emptying: PlanFragment =
+  const emptying: PartialRecoveryPlan =
     getServerInfo(master)?.keyCount === 0 && hasDataFiles(server) !== false
       ? { warnings: [createMessage("redis-replication/warning.master-empty", facts)], risk: "R3" }
       : {};
   const source = findConfiguredMaster(snapshot, server);
   if (source !== null && (source === master || isReplicatingFrom(snapshot, source, master)))
-    return joinPlanFragments(emptying, planStart(server, isSoleMaster), {
+    return mergePartialRecoveryPlans(emptying, planStart(server, isSoleMaster), {
       goal: [conditions.copies({ member, master: source.member })],
     });
   const saved = planSaveRoleToConfig(server, getAnnouncedAddress(master), [
@@ -80,11 +80,11 @@ export function planStartAsReplica(
   ]);
   const followers = listDirectReplicas(snapshot, server);
   const mayStartAsMaster = saved.risk !== undefined;
-  return joinPlanFragments(
+  return mergePartialRecoveryPlans(
     emptying,
     {
       warnings: [createMessage("redis-replication/warning.discards", facts)],
-      objections: collectBlockers(
+      objections: omitNullBlockers(
         checkCanReplicateFrom(server, master),
         mayStartAsMaster && followers.length > 0
           ? createMessage("redis-replication/rejoin-followers-first", { member, replicas: joinMemberNames(followers) })
@@ -108,17 +108,19 @@ export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: Re
   const { member } = server;
   const start = planStart(server, [conditions.noMaster(), conditions.noSentinel()]);
   const saved = getConfiguredMasterAddress(server);
-  if (saved === formatAddress(fencingMasterAddress))
-    return joinPlanFragments(start, { warnings: [createMessage("redis-replication/warning.fenced", { member })] });
+  if (saved === formatAddress(unreachableMasterAddressForFencing))
+    return mergePartialRecoveryPlans(start, {
+      warnings: [createMessage("redis-replication/warning.fenced", { member })],
+    });
   const followers = listDirectReplicas(snapshot, server);
-  if (saved === null ? isKnownReplica(server) : saved !== "") return joinPlanFragments(start);
+  if (saved === null ? isKnownReplica(server) : saved !== "") return mergePartialRecoveryPlans(start);
   const holders = followers.filter((replica) => getServerInfo(replica)?.keyCount !== 0);
   const unreadable = snapshot.servers.filter((other) => other !== server && getServerInfo(other) === null);
   const facts = { member, replicas: joinMemberNames([...holders, ...unreadable]) };
   const isCurrent = hasCurrentData(server, holders);
   const objections: readonly Message[] =
     holders.length > 0 && !isCurrent ? [createMessage("redis-replication/would-wipe", facts)] : [];
-  return joinPlanFragments(
+  return mergePartialRecoveryPlans(
     start,
     {
       objections,
@@ -136,7 +138,10 @@ export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: Re
   );
 }
 
-function describeUnreadablePeers(server: ReplicationServer, unreadable: readonly ReplicationServer[]): PlanFragment {
+function describeUnreadablePeers(
+  server: ReplicationServer,
+  unreadable: readonly ReplicationServer[],
+): PartialRecoveryPlan {
   const facts = { member: server.member, replicas: joinMemberNames(unreadable) };
   if (hasDataFiles(server) === false && unreadable.some((other) => hasDataFiles(other) === true))
     return { objections: [createMessage("redis-replication/start-other-first", facts)] };

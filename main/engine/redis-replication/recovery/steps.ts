@@ -5,7 +5,7 @@ import { isLoopback } from "../../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../../shared/redis-server/address";
 import { getServerInfo } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { fencingMasterAddress, getReplicaState, type ReplicationServer } from "../snapshot";
+import { unreachableMasterAddressForFencing, getReplicaState, type ReplicationServer } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildReplicaofFileEdit, getConfiguredMasterAddress } from "./saved-role";
 
@@ -13,10 +13,12 @@ export const commandTimeoutMs = 20_000;
 /** How long to wait for a replica to sync with its master. A full resync of a large dataset can take minutes. */
 export const resyncTimeoutMs = 300_000;
 
-/** A partial plan that `joinPlanFragments` combines with others. */
-export type PlanFragment = Partial<Pick<PlannedSteps, "steps" | "warnings" | "goal" | "objections" | "risk">>;
+/** A partial plan that `mergePartialRecoveryPlans` combines with others. */
+export type PartialRecoveryPlan = Partial<Pick<PlannedSteps, "steps" | "warnings" | "goal" | "objections" | "risk">>;
 
-export function joinPlanFragments(...fragments: readonly PlanFragment[]): Omit<PlannedSteps, "assumptions"> {
+export function mergePartialRecoveryPlans(
+  ...fragments: readonly PartialRecoveryPlan[]
+): Omit<PlannedSteps, "assumptions"> {
   return {
     steps: fragments.flatMap(({ steps = [] }) => steps),
     warnings: fragments.flatMap(({ warnings = [] }) => warnings),
@@ -47,7 +49,7 @@ export function planSaveRoleToConfig(
   server: ReplicationServer,
   master: Address | null,
   preconditions: readonly Condition[],
-): PlanFragment {
+): PartialRecoveryPlan {
   const { member, node } = server;
   const address = master === null ? "" : formatAddress(master);
   const saved = conditions.savedMaster({ member, address });
@@ -83,7 +85,7 @@ export function canRewriteConfig(server: ReplicationServer): boolean {
 
 function describeSave(member: string, master: Address | null): Message {
   if (master === null) return createMessage("redis-replication/step.saveMaster", { member });
-  return master === fencingMasterAddress
+  return master === unreachableMasterAddressForFencing
     ? createMessage("redis-replication/step.saveFence", { member })
     : createMessage("redis-replication/step.saveReplica", { member, address: formatAddress(master) });
 }
@@ -102,7 +104,7 @@ function describeManualSave(member: string, master: Address | null): Message {
  * Plans a REPLICAOF step that points a server at the master. The step does not wait for the replication link. That is
  * checked at the end of the recovery, so that one slow resync does not delay the other servers.
  */
-export function planReplicateFromMaster(server: ReplicationServer, master: ReplicationServer): PlanFragment {
+export function planReplicateFromMaster(server: ReplicationServer, master: ReplicationServer): PartialRecoveryPlan {
   const facts = { member: server.member, master: master.member };
   const step: Step = {
     title: createMessage("redis-replication/step.repoint", facts),
@@ -117,9 +119,9 @@ export function planReplicateFromMaster(server: ReplicationServer, master: Repli
   return { steps: [step], goal: [conditions.copies(facts)] };
 }
 
-export function planPersistentMasterChange(server: ReplicationServer, master: ReplicationServer): PlanFragment {
+export function planRepointAndSaveConfig(server: ReplicationServer, master: ReplicationServer): PartialRecoveryPlan {
   const follows = conditions.follows({ member: server.member, master: master.member });
-  return joinPlanFragments(
+  return mergePartialRecoveryPlans(
     planReplicateFromMaster(server, master),
     planSaveRoleToConfig(server, getAnnouncedAddress(master), [follows]),
   );

@@ -1,11 +1,11 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction, Step } from "../../api/recovery";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import { canPauseWrites } from "../../shared/redis-server/version";
 import { findPromotionBlocker, listSwitchoverCandidates } from "../candidates";
 import { listUnmonitoredReplicas } from "../health";
 import {
-  findReplicaInfoEntry,
+  findReplicaInSourceInfo,
   findServer,
   findSoleMaster,
   listDirectReplicas,
@@ -13,7 +13,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { checks, collectBlockers, conditions } from "./conditions";
+import { checks, omitNullBlockers, conditions } from "./conditions";
 import {
   buildRedisCall,
   buildPromoteStep,
@@ -24,12 +24,12 @@ import {
   checkReadOnlyAsReplica,
   commandTimeoutMs,
   getAnnouncedAddress,
-  joinPlanFragments,
+  mergePartialRecoveryPlans,
   planReplicateFromMaster,
-  planPersistentMasterChange,
+  planRepointAndSaveConfig,
   resyncTimeoutMs,
   planSaveRoleToConfig,
-  type PlanFragment,
+  type PartialRecoveryPlan,
 } from "./steps";
 
 const allowedBytes = 1 << 20;
@@ -47,7 +47,7 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
   answers: [],
   verifyWithinMs: resyncTimeoutMs,
   objections: (snapshot) =>
-    collectBlockers(
+    omitNullBlockers(
       checks.noSentinel(snapshot),
       findSoleMaster(snapshot) === null ? createMessage("redis-replication/needs-one-master") : null,
       listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
@@ -57,7 +57,7 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
     return [...new Set([...listSwitchoverCandidates(snapshot), ...listReplicas(snapshot)])].map((replica) => ({
       target: replica.member,
       relieves: master,
-      objections: collectBlockers(
+      objections: omitNullBlockers(
         findPromotionBlocker(replica),
         checks.copies(snapshot, { member: replica.member, master: master ?? "" }) ??
           checks.near(snapshot, { member: replica.member, allowedBytes }),
@@ -67,7 +67,7 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
   plan: (snapshot, target) => {
     const master = findSoleMaster(snapshot);
     const candidate = findServer(snapshot, target);
-    if (master === null || candidate === null) return emptyPlannedSteps;
+    if (master === null || candidate === null) return emptyRecoveryPlan;
     const others = listDirectReplicas(snapshot, master).filter((replica) => replica !== candidate);
     const assumptions = [
       conditions.noSentinel(),
@@ -78,10 +78,10 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
     const unmonitored = listUnmonitoredReplicas(snapshot, master).join(", ");
     return {
       assumptions,
-      ...joinPlanFragments(
+      ...mergePartialRecoveryPlans(
         {
           steps: [master, candidate].filter(canRewriteConfig).map((server) => buildRewriteCheck(server, assumptions)),
-          objections: collectBlockers(
+          objections: omitNullBlockers(
             checkCanReplicateFrom(master, candidate),
             checkReadOnlyAsReplica(master),
             checkMinReplicasToWrite(candidate, others.length + 1),
@@ -90,7 +90,7 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
         planFailoverCommand(snapshot, master, candidate, ready) ?? planWriteBlock(master, candidate, ready),
         planSaveRoleToConfig(candidate, null, [conditions.soleMaster(target)]),
         planSaveRoleToConfig(master, getAnnouncedAddress(candidate), [conditions.replica(master.member)]),
-        ...others.map((replica) => planPersistentMasterChange(replica, candidate)),
+        ...others.map((replica) => planRepointAndSaveConfig(replica, candidate)),
         {
           goal: [conditions.acceptsWrites(target), conditions.copies({ member: master.member, master: target })],
           warnings:
@@ -135,8 +135,8 @@ function planFailoverCommand(
   master: ReplicationServer,
   candidate: ReplicationServer,
   preconditions: readonly Condition[],
-): PlanFragment | null {
-  const listed = findReplicaInfoEntry(snapshot, master, candidate);
+): PartialRecoveryPlan | null {
+  const listed = findReplicaInSourceInfo(snapshot, master, candidate);
   if (listed === null || !canPauseWrites(master) || !canPauseWrites(candidate)) return null;
   const facts = { member: candidate.member, master: master.member };
   const step: Step = {
@@ -168,7 +168,7 @@ function planFailoverCommand(
       postconditions: [conditions.acceptsWrites(master.member)],
     },
   };
-  return joinPlanFragments(
+  return mergePartialRecoveryPlans(
     {
       steps: [step],
       warnings: [
@@ -189,7 +189,7 @@ function planWriteBlock(
   master: ReplicationServer,
   candidate: ReplicationServer,
   preconditions: readonly Condition[],
-): PlanFragment {
+): PartialRecoveryPlan {
   const { member, node, replicasNeeded } = master;
   if (replicasNeeded?.kind !== "value")
     return { objections: [createMessage("redis-replication/needs-config-command", { member })] };

@@ -2,9 +2,9 @@ import type { FindingSubject } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { isLoopback } from "../../shared/loopback";
-import { createMemberSubject } from "../../shared/redis-server/health";
+import { createMemberFindingSubject } from "../../shared/redis-server/health";
 import {
-  listServerEvidence,
+  listServerProbeResultIds,
   getServerInfo,
   isServerDown,
   isServerStateUnknown,
@@ -19,7 +19,7 @@ import {
   type SentinelSnapshot,
 } from "../snapshot";
 
-export const clusterFindingSubject: FindingSubject = { kind: "cluster" };
+export const wholeClusterFindingSubject: FindingSubject = { kind: "cluster" };
 
 export type SentinelRule = HealthRule<SentinelSnapshot>;
 
@@ -35,7 +35,7 @@ export const splitBrainRule: SentinelRule = {
     const told = snapshot.told === null ? "?" : getServerNameByAddress(snapshot, snapshot.told.address);
     return [
       {
-        subject: clusterFindingSubject,
+        subject: wholeClusterFindingSubject,
         facts: { members: joinMemberNames(masters), told },
         evidence: masters.map(({ info }) => info.evidence.id),
       },
@@ -67,9 +67,9 @@ export const noMasterRule: SentinelRule = {
     ];
     return [
       {
-        subject: clusterFindingSubject,
+        subject: wholeClusterFindingSubject,
         facts: { gone: joinMemberNames(snapshot.data.filter(isServerDown)) },
-        evidence: snapshot.data.flatMap(listServerEvidence),
+        evidence: snapshot.data.flatMap(listServerProbeResultIds),
         ...(unreachable.length > 0 && {
           cannotTell: createMessage("redis-sentinel/not-all-seen", { members: unreachable.join(", ") }),
         }),
@@ -93,7 +93,7 @@ export const masterOnLoopbackRule: SentinelRule = {
     const isShared = new Set([...data, ...sentinels].map(({ node }) => node)).size > 1;
     if (told === null || !isShared || !isLoopback(told.address.replace(/:\d+$/, ""))) return [];
     return [
-      { subject: clusterFindingSubject, facts: { address: told.address }, evidence: [told.by.master.evidence.id] },
+      { subject: wholeClusterFindingSubject, facts: { address: told.address }, evidence: [told.by.master.evidence.id] },
     ];
   },
 };
@@ -108,7 +108,11 @@ export const advertisedMasterIsReplicaRule: SentinelRule = {
     if (told === null || server === null || getReplicationInfo(server)?.role !== "replica") return [];
     const facts = { member: server.member, masters: joinMemberNames(listMasters(snapshot)) };
     return [
-      { subject: createMemberSubject(server), facts, evidence: [server.info.evidence.id, told.by.master.evidence.id] },
+      {
+        subject: createMemberFindingSubject(server),
+        facts,
+        evidence: [server.info.evidence.id, told.by.master.evidence.id],
+      },
     ];
   },
 };
@@ -118,7 +122,7 @@ export const advertisedMasterIsReplicaRule: SentinelRule = {
  * not in the inventory. Writes to the unadvertised server are lost when the sentinels make it a replica. This state is
  * normal for a moment during a failover, because a new master is advertised only after its promotion.
  */
-export const unadvertisedMasterRule: SentinelRule = {
+export const sentinelsAdvertiseOtherMasterRule: SentinelRule = {
   code: "redis-sentinel/MasterUntold",
   level: "critical",
   find: (snapshot) => {
@@ -127,7 +131,7 @@ export const unadvertisedMasterRule: SentinelRule = {
     if (told === null || (server !== null && getServerInfo(server) !== null)) return [];
     const standing = server === null ? "no-member" : isServerDown(server) ? "gone" : "unseen";
     return listMasters(snapshot).map((one) => ({
-      subject: createMemberSubject(one),
+      subject: createMemberFindingSubject(one),
       facts: {
         member: one.member,
         told: getServerNameByAddress(snapshot, told.address),

@@ -1,9 +1,9 @@
 import { createMessage, type MessageParam } from "../../../../contract/i18n/message";
-import type { DetectedProblem, PossiblyUnconfirmedProblem } from "../../api/rules";
-import { createFailedReadingRule } from "../../shared/member-rule";
-import { createMemberSubject } from "../../shared/redis-server/health";
+import type { DetectedProblem, ProblemWithOptionalUncertainty } from "../../api/rules";
+import { createProbeFailureRule } from "../../shared/member-rule";
+import { createMemberFindingSubject } from "../../shared/redis-server/health";
 import {
-  listServerEvidence,
+  listServerProbeResultIds,
   getServerInfo,
   isServerDown,
   isServerStateUnknown,
@@ -16,11 +16,11 @@ import {
   isQuorumUnknown,
   getServerNameByAddress,
   countKnownSentinels,
-  listActiveSentinels,
+  listSentinelsMonitoringMaster,
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
-import { clusterFindingSubject, type SentinelRule, type FindingSeverity, isFailoverInProgress } from "./master";
+import { wholeClusterFindingSubject, type SentinelRule, type FindingSeverity, isFailoverInProgress } from "./master";
 
 /** Reports sentinels that disagree on the master's address or configuration epoch. */
 export const sentinelsDisagreeRule: SentinelRule = {
@@ -41,7 +41,7 @@ export const sentinelsDisagreeRule: SentinelRule = {
     const leading = told.find(({ one }) => one === snapshot.told?.by);
     return [
       {
-        subject: clusterFindingSubject,
+        subject: wholeClusterFindingSubject,
         facts: {
           odd: joinMemberNames(told.filter(({ says }) => says !== leading?.says).map(({ one }) => one)),
           leading: leading?.one.member ?? "?",
@@ -70,7 +70,7 @@ export const missingSentinelPeersRule: SentinelRule = {
   code: "redis-sentinel/SentinelsUnknown",
   level: "degraded",
   find: (snapshot) => {
-    const establishedSentinels = listActiveSentinels(snapshot).filter(
+    const establishedSentinels = listSentinelsMonitoringMaster(snapshot).filter(
       (one) => (getServerInfo(one)?.uptimeSeconds ?? 0) > peerDiscoverySeconds,
     );
     const others = establishedSentinels.length - 1;
@@ -79,7 +79,7 @@ export const missingSentinelPeersRule: SentinelRule = {
       if (known >= others) return [];
       return [
         {
-          subject: createMemberSubject(one),
+          subject: createMemberFindingSubject(one),
           facts: { member: one.member, known, others },
           evidence: [one.master.evidence.id],
         },
@@ -112,7 +112,7 @@ export function createMasterDownRule(
         count: seen.length,
         next: `redis-sentinel/down.${isServing ? "serves" : "silent"}`,
       };
-      return [{ subject: clusterFindingSubject, facts, evidence: seen.map(({ master }) => master.evidence.id) }];
+      return [{ subject: wholeClusterFindingSubject, facts, evidence: seen.map(({ master }) => master.evidence.id) }];
     },
   };
 }
@@ -131,7 +131,13 @@ function createPerSentinelRule(
         const facts = detect(one);
         return facts === null
           ? []
-          : [{ subject: createMemberSubject(one), facts: { member: one.member, ...facts }, evidence: [evidence(one)] }];
+          : [
+              {
+                subject: createMemberFindingSubject(one),
+                facts: { member: one.member, ...facts },
+                evidence: [evidence(one)],
+              },
+            ];
       }),
   };
 }
@@ -145,14 +151,14 @@ export const noQuorumRule: SentinelRule = {
   level: "critical",
   find: (snapshot) => {
     const unreachable = snapshot.sentinels.filter(isServerStateUnknown);
-    const otherSentinelHasQuorum = listActiveSentinels(snapshot).some(hasFailoverQuorum);
-    return snapshot.sentinels.flatMap((one): readonly PossiblyUnconfirmedProblem[] => {
+    const otherSentinelHasQuorum = listSentinelsMonitoringMaster(snapshot).some(hasFailoverQuorum);
+    return snapshot.sentinels.flatMap((one): readonly ProblemWithOptionalUncertainty[] => {
       if (one.quorum.kind !== "value" || hasFailoverQuorum(one)) return [];
       const { lacksQuorum, lacksMajority, usableCount } = one.quorum.value;
       const what = lacksQuorum && lacksMajority ? "both" : lacksQuorum ? "quorum" : "majority";
       return [
         {
-          subject: createMemberSubject(one),
+          subject: createMemberFindingSubject(one),
           facts: {
             member: one.member,
             usable: usableCount,
@@ -208,7 +214,7 @@ interface StaleSentinelEntry {
   readonly by: readonly Sentinel[];
 }
 
-export function listDeadMembersInSentinels(snapshot: SentinelSnapshot): readonly StaleSentinelEntry[] {
+export function listStaleSentinelEntries(snapshot: SentinelSnapshot): readonly StaleSentinelEntry[] {
   const staleEntries = new Map<string, { kind: StaleSentinelEntry["kind"]; by: Sentinel[] }>();
   const add = (kind: StaleSentinelEntry["kind"], address: string, by: Sentinel): void => {
     const entry = staleEntries.get(address) ?? { kind, by: [] };
@@ -238,7 +244,7 @@ export const deadMemberStillListedRule: SentinelRule = {
   code: "redis-sentinel/GhostCounted",
   level: "watch",
   find: (snapshot) =>
-    listDeadMembersInSentinels(snapshot).map(({ kind, address, by }) => ({
+    listStaleSentinelEntries(snapshot).map(({ kind, address, by }) => ({
       subject: { kind: "object", object: address, member: getMemberNameByAddress(snapshot, address) },
       facts: {
         name: getMemberNameByAddress(snapshot, address),
@@ -249,7 +255,7 @@ export const deadMemberStillListedRule: SentinelRule = {
     })),
 };
 
-export const incompleteSentinelReadingsRule = createFailedReadingRule<SentinelSnapshot>(
+export const sentinelQueryFailedRule = createProbeFailureRule<SentinelSnapshot>(
   "redis-sentinel/NodePartlyRead",
   ({ sentinels }) =>
     sentinels
@@ -265,13 +271,13 @@ export const noActiveSentinelRule: SentinelRule = {
   code: "redis-sentinel/NobodyWatches",
   level: "critical",
   find: (snapshot) => {
-    if (listActiveSentinels(snapshot).length > 0) return [];
+    if (listSentinelsMonitoringMaster(snapshot).length > 0) return [];
     const unreachable = snapshot.sentinels.filter(isServerStateUnknown);
     return [
       {
-        subject: clusterFindingSubject,
+        subject: wholeClusterFindingSubject,
         facts: { gone: joinMemberNames(snapshot.sentinels.filter(isServerDown)) },
-        evidence: snapshot.sentinels.flatMap(listServerEvidence),
+        evidence: snapshot.sentinels.flatMap(listServerProbeResultIds),
         ...(unreachable.length > 0 && {
           cannotTell: createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unreachable) }),
         }),

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
 import { getMetricNumber } from "../../shared/metric-values";
 import {
   getServerInfo,
@@ -20,7 +20,7 @@ import {
   listReplicas,
   findSoleMaster,
   getReplicationSource,
-  listActiveSentinels,
+  listSentinelsMonitoringMaster,
   hasPromotableReplica,
   type RedisDataServer,
   type Sentinel,
@@ -38,7 +38,7 @@ export const {
   conditions,
   checks,
   judges: redisSentinelEvaluators,
-} = defineConditions<SentinelSnapshot>("redis-sentinel")({
+} = defineRecoveryConditions<SentinelSnapshot>("redis-sentinel")({
   ...createRedisServerChecks<SentinelSnapshot>("redis-sentinel", findSentinelMember),
   soleMaster: (now, { member }: MemberConditionParams) => checkIsSoleMaster(now, member),
   noMaster: (now) => {
@@ -52,9 +52,9 @@ export const {
       ? null
       : createMessage("redis-sentinel/no-other-master", { member }),
   goodReplica: (now, { allowedBytes }: AllowedLagParams) => checkPreferredReplicaLag(now, allowedBytes),
-  acknowledged: (now) => checkReplicaAcks(now),
+  acknowledged: (now) => checkReplicaAcksAreRecent(now),
   patient: (now, { neededMs }: { readonly neededMs: number }) => {
-    const tooSensitive = listActiveSentinels(now).find(
+    const tooSensitive = listSentinelsMonitoringMaster(now).find(
       ({ master }) => master.kind === "value" && master.value.downAfterMs < neededMs,
     );
     return tooSensitive === undefined
@@ -70,7 +70,7 @@ export const {
   mayResume: (now, { member }: MemberConditionParams) =>
     listReplicas(now).some((replica) => replica.member === member)
       ? null
-      : (checkIsSoleMaster(now, member) ?? checkSentinelsAgree(now, member) ?? checkSentinelsIdle(now)),
+      : (checkIsSoleMaster(now, member) ?? checkSentinelsAgree(now, member) ?? checkNoTiltOrFailover(now)),
   promotable: (now, { member }: MemberConditionParams) => {
     const sentinel = findSentinel(now, member);
     return sentinel !== null && hasPromotableReplica(now, sentinel)
@@ -79,7 +79,7 @@ export const {
   },
   agree: (now, { member }: MemberConditionParams) => checkSentinelsAgree(now, member),
   noVotes: (now) => checkNoSentinelQuorum(now),
-  calm: (now) => checkSentinelsIdle(now),
+  calm: (now) => checkNoTiltOrFailover(now),
   candidatesSeen: (now) => checkPromotionCandidatesReachable(now),
   unheard: (now, { member }: MemberConditionParams) => checkNoSentinelReachesMaster(now, member),
   movedOn: (now, { member, configEpoch }: MemberConditionParams & { readonly configEpoch: number }) =>
@@ -112,7 +112,7 @@ export const {
     return knownForMs >= neededMs ? null : createMessage("redis-sentinel/watched-lately", { member, knownForMs });
   },
   watches: (now, { member }: MemberConditionParams) =>
-    listActiveSentinels(now).some((one) => one.member === member)
+    listSentinelsMonitoringMaster(now).some((one) => one.member === member)
       ? null
       : createMessage("redis-sentinel/does-not-watch", { member }),
 });
@@ -131,7 +131,8 @@ function checkDeploymentHealthy(now: SentinelSnapshot): Message | null {
   if (master === null) return createMessage("redis-sentinel/no-sole-master");
   const checkSentinel = (one: Sentinel): Message | null => {
     const { member } = one;
-    if (!listActiveSentinels(now).includes(one)) return createMessage("redis-sentinel/does-not-watch", { member });
+    if (!listSentinelsMonitoringMaster(now).includes(one))
+      return createMessage("redis-sentinel/does-not-watch", { member });
     const connected =
       one.replicas.kind === "value" ? one.replicas.value.filter(({ flags }) => hasNoDownFlag(flags)) : [];
     const isListedAsConnected = (replica: RedisDataServer): boolean =>
@@ -145,7 +146,7 @@ function checkDeploymentHealthy(now: SentinelSnapshot): Message | null {
     ...now.data.filter((one) => one !== master).map(({ member }) => checkReplicatesFrom(now, member, master.member)),
     ...now.sentinels.map(checkSentinel),
   ];
-  return reasons.find((one) => one !== null) ?? checkSentinelsAgree(now, master.member) ?? checkSentinelsIdle(now);
+  return reasons.find((one) => one !== null) ?? checkSentinelsAgree(now, master.member) ?? checkNoTiltOrFailover(now);
 }
 
 function findSentinel(now: SentinelSnapshot, member: string): Sentinel | null {
@@ -185,11 +186,11 @@ export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: nu
  * Checks that every replica that Sentinel could promote has acknowledged replication in the last few seconds. Otherwise
  * Sentinel might promote a replica whose link has failed unnoticed.
  */
-export function checkReplicaAcks(now: SentinelSnapshot): Message | null {
+export function checkReplicaAcksAreRecent(now: SentinelSnapshot): Message | null {
   const master = findSoleMaster(now);
   const unresponsive = (master === null ? [] : listReplicasWithStaleAck(master)).find((replica) => {
     const server = findDataServerByAddress(now, formatAddress(replica));
-    const isChoosable = listActiveSentinels(now).some(
+    const isChoosable = listSentinelsMonitoringMaster(now).some(
       ({ replicas }) =>
         replicas.kind !== "value" ||
         replicas.value.some(
@@ -231,7 +232,7 @@ export function getReplicaPriority(one: RedisDataServer): number {
  * with an older epoch would be overruled.
  */
 export function checkSentinelsAgree(now: SentinelSnapshot, member: string): Message | null {
-  const watching = listActiveSentinels(now);
+  const watching = listSentinelsMonitoringMaster(now);
   if (watching.length === 0) return createMessage("redis-sentinel/nobody-watches");
   const other = watching.find(
     ({ master }) => master.kind === "value" && getServerNameByAddress(now, master.value.address) !== member,
@@ -247,7 +248,7 @@ export function checkSentinelsAgree(now: SentinelSnapshot, member: string): Mess
  * could not verify the result.
  */
 export function checkPromotionCandidatesReachable(now: SentinelSnapshot): Message | null {
-  const connected = listActiveSentinels(now).flatMap(({ replicas }) =>
+  const connected = listSentinelsMonitoringMaster(now).flatMap(({ replicas }) =>
     replicas.kind === "value"
       ? replicas.value.filter(({ flags, priority }) => hasNoDownFlag(flags) && priority !== 0)
       : [],
@@ -270,7 +271,7 @@ function hasNoDownFlag(flags: readonly string[]): boolean {
  * has come back or Evenkeel is polling the wrong address.
  */
 export function checkNoSentinelReachesMaster(now: SentinelSnapshot, member: string): Message | null {
-  const one = listActiveSentinels(now).find(
+  const one = listSentinelsMonitoringMaster(now).find(
     ({ master }) =>
       master.kind === "value" &&
       getServerNameByAddress(now, master.value.address) === member &&
@@ -284,13 +285,13 @@ export function checkNoSentinelReachesMaster(now: SentinelSnapshot, member: stri
  * second master.
  */
 export function checkNoSentinelQuorum(now: SentinelSnapshot): Message | null {
-  const one = listActiveSentinels(now).find(hasFailoverQuorum);
+  const one = listSentinelsMonitoringMaster(now).find(hasFailoverQuorum);
   return one === undefined ? null : createMessage("redis-sentinel/votes-are-there", { member: one.member });
 }
 
 /** Passes if no sentinel is in TILT mode or already running a failover. */
-export function checkSentinelsIdle(now: SentinelSnapshot): Message | null {
-  for (const one of listActiveSentinels(now)) {
+export function checkNoTiltOrFailover(now: SentinelSnapshot): Message | null {
+  for (const one of listSentinelsMonitoringMaster(now)) {
     if (getServerInfo(one)?.sentinel?.isTilted === true)
       return createMessage("redis-sentinel/tilted", { member: one.member });
     const flags = one.master.kind === "value" ? one.master.value.flags : [];
@@ -305,7 +306,7 @@ export function checkSentinelsIdle(now: SentinelSnapshot): Message | null {
  * every responding replica follows it.
  */
 function checkFailoverComplete(now: SentinelSnapshot, member: string, before: number): Message | null {
-  const watching = listActiveSentinels(now);
+  const watching = listSentinelsMonitoringMaster(now);
   const first = watching[0];
   if (first?.master.kind !== "value") return createMessage("redis-sentinel/nobody-watches");
   const name = getServerNameByAddress(now, first.master.value.address);

@@ -3,7 +3,7 @@ import type { RedisCall } from "../../../probe/probe";
 import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
 import { parseAddress } from "../../shared/redis-server/address";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { listActiveSentinels, type Sentinel, type SentinelSnapshot } from "../snapshot";
+import { listSentinelsMonitoringMaster, type Sentinel, type SentinelSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 
 /** The safety margin by which `down-after-milliseconds` must exceed the length of a write pause. */
@@ -11,7 +11,7 @@ const marginMs = 5_000;
 const raisedMs = 60_000;
 const deadlineMs = 20_000;
 
-export interface DownAfterTimeoutSteps {
+export interface RaiseAndRestoreTimeoutSteps {
   readonly raise: readonly Step[];
   readonly restore: readonly Step[];
   readonly warnings: readonly Message[];
@@ -33,7 +33,7 @@ export function planDownAfterTimeoutIncrease(
   coordinator: Sentinel,
   pauseMs: number,
   preconditions: readonly Condition[],
-): DownAfterTimeoutSteps {
+): RaiseAndRestoreTimeoutSteps {
   const neededMs = pauseMs + marginMs;
   const unchanged = {
     raise: [],
@@ -42,7 +42,7 @@ export function planDownAfterTimeoutIncrease(
     objections: [],
     isPatient: conditions.patient({ neededMs }),
   };
-  const watching = listActiveSentinels(snapshot);
+  const watching = listSentinelsMonitoringMaster(snapshot);
   const saved = watching.map(getDownAfterMs);
   if (saved.every((ms) => ms >= neededMs)) return unchanged;
   const listed = coordinator.sentinels.kind === "value" ? coordinator.sentinels.value : [];

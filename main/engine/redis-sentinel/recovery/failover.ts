@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
+import { assessUnresponsiveReplicaLossRisk } from "../../shared/unreadable-replicas";
 import { planMemberFencing } from "../../shared/fencing";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import {
@@ -12,17 +12,17 @@ import {
   listMasters,
   listReplicas,
   findSoleMaster,
-  listActiveSentinels,
+  listSentinelsMonitoringMaster,
   type RedisDataServer,
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
 import {
-  checkReplicaAcks,
+  checkReplicaAcksAreRecent,
   checkSentinelsAgree,
   conditions,
   checkPreferredReplicaLag,
-  checkSentinelsIdle,
+  checkNoTiltOrFailover,
   getReplicationOffsetBytes,
   getReplicaPriority,
   listSentinelPromotionCandidates,
@@ -71,10 +71,10 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
     if (master === null) return [createMessage("redis-sentinel/no-sole-master")];
     return [
       checkSentinelsAgree(snapshot, master.member),
-      checkSentinelsIdle(snapshot),
+      checkNoTiltOrFailover(snapshot),
       checkPreferredReplicaLag(snapshot, maxFailoverLagBytes),
       checkPromotionCandidatesReachable(snapshot),
-      checkReplicaAcks(snapshot),
+      checkReplicaAcksAreRecent(snapshot),
     ].filter((reason) => reason !== null);
   },
   targets: (snapshot) =>
@@ -86,7 +86,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
         ? null
         : (findSentinelOnHost(snapshot, master.node) ?? findSentinelOnOtherHost(snapshot, master.node));
     if (master === null || master.member !== target || coordinator === null || snapshot.told === null)
-      return emptyPlannedSteps;
+      return emptyRecoveryPlan;
     const done = [
       conditions.movedOn({ member: target, configEpoch: snapshot.told.configEpoch }),
       conditions.demoted(target),
@@ -223,7 +223,7 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
   verifyWithinMs: 60_000,
   objections: (snapshot) => {
     if (listMasters(snapshot).length > 0) return [createMessage("redis-sentinel/a-master-is-there")];
-    if (listActiveSentinels(snapshot).length === 0) return [createMessage("redis-sentinel/nobody-watches")];
+    if (listSentinelsMonitoringMaster(snapshot).length === 0) return [createMessage("redis-sentinel/nobody-watches")];
     if (listReplicas(snapshot).length === 0) return [createMessage("redis-sentinel/no-good-replica")];
     const hostReachableMembers = snapshot.members.filter(
       (one) => isServerStateUnknown(one) && one.reachability.state === "reachable",
@@ -233,7 +233,7 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
         ? null
         : createMessage("redis-sentinel/host-answers", { members: joinMemberNames(hostReachableMembers) }),
       checkNoSentinelQuorum(snapshot),
-      checkSentinelsIdle(snapshot),
+      checkNoTiltOrFailover(snapshot),
     ].filter((reason) => reason !== null);
   },
   targets: (snapshot) => {
@@ -244,7 +244,7 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
     const lost = findAdvertisedMaster(snapshot);
     const coordinator = findSentinelOnOtherHost(snapshot, lost?.node ?? "");
     if (lost === null || lost.member !== target || coordinator === null || snapshot.told === null)
-      return emptyPlannedSteps;
+      return emptyRecoveryPlan;
     const moved = conditions.movedOn({ member: target, configEpoch: snapshot.told.configEpoch });
     // Fence the old master (keep it from restarting), because after a restart it would accept writes for about ten
     // seconds until a sentinel demotes it.
@@ -272,7 +272,8 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
       ],
       warnings: [
         createMessage("redis-sentinel/warning.unsent-gone", { master: target }),
-        ...assessUnreadableReplicas("redis-sentinel", joinMemberNames(listReplicas(snapshot)), unresponsive).warnings,
+        ...assessUnresponsiveReplicaLossRisk("redis-sentinel", joinMemberNames(listReplicas(snapshot)), unresponsive)
+          .warnings,
         createMessage("redis-sentinel/warning.no-vote", {
           member: coordinator.member,
           unseen: joinMemberNames(snapshot.members.filter(isServerStateUnknown)),
@@ -281,7 +282,7 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
         ...warnOfTooFewReplicas(snapshot),
         ...down.warnings,
       ],
-      assumptions: listCurrentRoleConditions("redis-sentinel", [lost]),
+      assumptions: buildRolesUnchangedConditions("redis-sentinel", [lost]),
       goal: [moved, ...down.goal],
       watchMs: down.watchMs,
     };
@@ -341,7 +342,7 @@ function findAdvertisedMaster(snapshot: SentinelSnapshot): RedisDataServer | nul
 }
 
 function listUpToDateSentinels(snapshot: SentinelSnapshot): readonly Sentinel[] {
-  return listActiveSentinels(snapshot).filter(
+  return listSentinelsMonitoringMaster(snapshot).filter(
     ({ master }) => master.kind === "value" && master.value.configEpoch === snapshot.told?.configEpoch,
   );
 }

@@ -3,16 +3,16 @@ import type { RecoveryAction, Step } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/fencing";
 import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { emptyPlannedSteps } from "../../shared/member-process";
-import { listDeadMembersInSentinels, getMemberNameByAddress } from "../health/sentinels";
+import { emptyRecoveryPlan } from "../../shared/member-process";
+import { listStaleSentinelEntries, getMemberNameByAddress } from "../health/sentinels";
 import {
   findDataServerByAddress,
   findSoleMaster,
-  listActiveSentinels,
+  listSentinelsMonitoringMaster,
   type RedisDataServer,
   type SentinelSnapshot,
 } from "../snapshot";
-import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./conditions";
+import { checkSentinelsAgree, conditions, checkNoTiltOrFailover } from "./conditions";
 
 /**
  * The target name for the action that removes dead members. The action removes all of them at once, so it has no single
@@ -37,7 +37,7 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
   answers: ["redis-sentinel/GhostCounted"],
   verifyWithinMs: 60_000,
   objections: (snapshot) => {
-    const staleEntries = listDeadMembersInSentinels(snapshot);
+    const staleEntries = listStaleSentinelEntries(snapshot);
     if (staleEntries.length === 0) return [createMessage("redis-sentinel/nobody-dead")];
     const master = findSoleMaster(snapshot);
     if (master === null) return [createMessage("redis-sentinel/no-sole-master")];
@@ -55,24 +55,24 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
       // If there are several sentinels, block the action unless at least one replica is running. The sentinels must be
       // reset some time apart, and Evenkeel can tell when a sentinel was last reset only from how long it has known its
       // replicas.
-      countServingReplicas(snapshot, master) === 0 && listActiveSentinels(snapshot).length > 1
+      countServingReplicas(snapshot, master) === 0 && listSentinelsMonitoringMaster(snapshot).length > 1
         ? createMessage("redis-sentinel/nobody-copies", { master: master.member })
         : null,
       checkSentinelsAgree(snapshot, master.member),
-      checkSentinelsIdle(snapshot),
+      checkNoTiltOrFailover(snapshot),
     ].filter((reason) => reason !== null);
   },
   targets: (snapshot) =>
-    listDeadMembersInSentinels(snapshot).length === 0 ? [] : [{ target: allStaleEntriesTarget, objections: [] }],
+    listStaleSentinelEntries(snapshot).length === 0 ? [] : [{ target: allStaleEntriesTarget, objections: [] }],
   plan: (snapshot) => {
     const master = findSoleMaster(snapshot);
-    const watching = listActiveSentinels(snapshot);
-    if (master === null) return emptyPlannedSteps;
+    const watching = listSentinelsMonitoringMaster(snapshot);
+    if (master === null) return emptyRecoveryPlan;
     const replicas = countServingReplicas(snapshot, master);
     const counts = watching.map(({ member }) =>
       conditions.countsOnly({ member, sentinels: watching.length, replicas }),
     );
-    const dead = listDeadMembersInSentinels(snapshot).filter(({ kind }) => kind === "replica");
+    const dead = listStaleSentinelEntries(snapshot).filter(({ kind }) => kind === "replica");
     const dataWarnings =
       dead.length === 0
         ? []
@@ -84,7 +84,7 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
           ];
     const down = listDeadDataServers(snapshot).map((one) => planMemberFencing("redis-sentinel", one));
     const fencedConditions = down.flatMap(({ goal }) => goal);
-    const names = listDeadMembersInSentinels(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address));
+    const names = listStaleSentinelEntries(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address));
     const resets = watching.map((one, at): Step => ({
       title: createMessage("redis-sentinel/step.reset", {
         member: one.member,
@@ -130,7 +130,7 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
 
 /** Lists the data servers that the sentinels flag as down and that their hosts confirm are down. */
 function listDeadDataServers(snapshot: SentinelSnapshot): readonly RedisDataServer[] {
-  const addresses = listDeadMembersInSentinels(snapshot).map(({ address }) => address);
+  const addresses = listStaleSentinelEntries(snapshot).map(({ address }) => address);
   return snapshot.data.filter(
     (one) => isServerDown(one) && addresses.some((address) => findDataServerByAddress(snapshot, address) === one),
   );
@@ -146,7 +146,7 @@ function countServingReplicas({ data }: SentinelSnapshot, master: RedisDataServe
  */
 function checkNoStaleEntryServing(snapshot: SentinelSnapshot): Message | null {
   const names = new Set(
-    listDeadMembersInSentinels(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address)),
+    listStaleSentinelEntries(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address)),
   );
   const serving = snapshot.members.filter(
     ({ member, memberState }) => memberState.kind === "serving" && names.has(member),

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction, Step } from "../../api/recovery";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { emptyPlannedSteps } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/member-process";
 import {
   findDataServerByAddress,
   isChainedReplica,
@@ -12,7 +12,7 @@ import {
   type RedisDataServer,
   type SentinelSnapshot,
 } from "../snapshot";
-import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./conditions";
+import { checkSentinelsAgree, conditions, checkNoTiltOrFailover } from "./conditions";
 
 const fullResyncTimeoutMs = 300_000;
 
@@ -28,7 +28,7 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
   objections: (snapshot) => {
     const master = findSoleMaster(snapshot);
     if (master === null) return [createMessage("redis-sentinel/no-sole-master")];
-    return [checkSentinelsAgree(snapshot, master.member), checkSentinelsIdle(snapshot)].filter(
+    return [checkSentinelsAgree(snapshot, master.member), checkNoTiltOrFailover(snapshot)].filter(
       (reason) => reason !== null,
     );
   },
@@ -39,7 +39,7 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
     const replica = listReplicas(snapshot).find(({ member }) => member === target);
     const before = replica === undefined ? null : getReplicationSource(replica);
     const { told } = snapshot;
-    if (master === null || replica === undefined || before === null || told === null) return emptyPlannedSteps;
+    if (master === null || replica === undefined || before === null || told === null) return emptyRecoveryPlan;
     return {
       steps: [
         buildReplicaOfStep(replica, master, told.address, [

@@ -2,12 +2,12 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import {
-  listControlBlockers,
-  listCurrentRoleConditions,
-  emptyPlannedSteps,
-  createProcessSteps,
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+  createStopStartStepBuilders,
 } from "../../shared/member-process";
-import { mayRestartWithoutData, redisServerTimeouts } from "../../shared/redis-server/steps";
+import { couldLoseDataOnRestart, redisServerTimeouts } from "../../shared/redis-server/steps";
 import {
   findDataServerByAddress,
   findSentinelMember,
@@ -15,7 +15,7 @@ import {
   listReplicas,
   findSoleMaster,
   getReplicationSource,
-  listActiveSentinels,
+  listSentinelsMonitoringMaster,
   type RedisDataServer,
   type SentinelSnapshot,
 } from "../snapshot";
@@ -23,7 +23,7 @@ import { countRequiredSentinelVotes } from "../tolerance";
 import { conditions } from "./conditions";
 import { buildReplicaOfStep } from "./replica";
 
-export const sentinelMemberProcessSteps = createProcessSteps(
+export const sentinelStopStartStepBuilders = createStopStartStepBuilders(
   "redis-sentinel",
   { ...conditions, runs: conditions.serving },
   redisServerTimeouts,
@@ -43,15 +43,18 @@ export const restartMemberAction: RecoveryAction<SentinelSnapshot> = {
       .map((one) => ({ target: one.member, objections: listRestartBlockers(snapshot, one) })),
   plan: (snapshot, target) => {
     const one = findSentinelMember(snapshot, target);
-    if (one === null) return emptyPlannedSteps;
-    const before = listCurrentRoleConditions("redis-sentinel", [one]);
+    if (one === null) return emptyRecoveryPlan;
+    const before = buildRolesUnchangedConditions("redis-sentinel", [one]);
     // Before restarting a data server, check that some other server is the master. The target may have been promoted
     // since the plan was made, for example during a rolling restart.
     const stillReplica = one.kind === "data" ? [conditions.anotherMaster(target)] : [];
     const recovered = buildRecoveredConditions(snapshot, one);
     const replaced = planDemotionAfterStart(snapshot, one);
     return {
-      steps: [...sentinelMemberProcessSteps.restart(one, [...before, ...stillReplica], recovered), ...replaced.steps],
+      steps: [
+        ...sentinelStopStartStepBuilders.restart(one, [...before, ...stillReplica], recovered),
+        ...replaced.steps,
+      ],
       warnings: replaced.warnings,
       assumptions: before,
       goal: [...recovered, ...replaced.goal],
@@ -75,17 +78,17 @@ export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
   targets: (snapshot) =>
     snapshot.members
       .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((one) => ({ target: one.member, objections: listControlBlockers("redis-sentinel", one) })),
+      .map((one) => ({ target: one.member, objections: listMemberStopStartBlockers("redis-sentinel", one) })),
   plan: (snapshot, target) => {
     const one = findSentinelMember(snapshot, target);
-    if (one === null) return emptyPlannedSteps;
+    if (one === null) return emptyRecoveryPlan;
     const recovered = buildRecoveredConditions(snapshot, one);
     const emptied = one.kind === "data" ? listReplicasAtRisk(snapshot, one) : [];
     const starts = isTopologyUnknown(snapshot) ? "may-be-copied" : "starts-empty";
     const replaced = planDemotionAfterStart(snapshot, one);
     return {
       steps: [
-        { ...sentinelMemberProcessSteps.start(one, recovered), preconditions: [conditions.stopped(target)] },
+        { ...sentinelStopStartStepBuilders.start(one, recovered), preconditions: [conditions.stopped(target)] },
         ...replaced.steps,
       ],
       warnings: [
@@ -142,7 +145,7 @@ function listReplicasAtRisk(snapshot: SentinelSnapshot, one: RedisDataServer): r
     listReplicas(snapshot).some(
       (replica) => findDataServerByAddress(snapshot, getReplicationSource(replica) ?? "") === one,
     );
-  return isMaster && mayRestartWithoutData(one)
+  return isMaster && couldLoseDataOnRestart(one)
     ? snapshot.data.filter((other) => other !== one && !isServerDown(other))
     : [];
 }
@@ -166,9 +169,9 @@ function listRestartBlockers(snapshot: SentinelSnapshot, one: Member): readonly 
   if (one.kind === "data")
     return getReplicationInfo(one)?.role === "master" || findSoleMaster(snapshot) === null
       ? [createMessage("redis-sentinel/fail-over-first", { member: one.member })]
-      : listControlBlockers("redis-sentinel", one);
+      : listMemberStopStartBlockers("redis-sentinel", one);
   const needs = countRequiredSentinelVotes(snapshot) ?? Infinity;
-  const left = listActiveSentinels(snapshot).filter((other) => other !== one).length;
+  const left = listSentinelsMonitoringMaster(snapshot).filter((other) => other !== one).length;
   return left < needs
     ? [
         createMessage("redis-sentinel/votes-would-lack", {
@@ -177,5 +180,5 @@ function listRestartBlockers(snapshot: SentinelSnapshot, one: Member): readonly 
           needs: Number.isFinite(needs) ? needs : 0,
         }),
       ]
-    : listControlBlockers("redis-sentinel", one);
+    : listMemberStopStartBlockers("redis-sentinel", one);
 }

@@ -1,15 +1,19 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Step } from "../../api/recovery";
-import { listControlBlockers } from "../../shared/member-process";
-import { buildRollingLeaderPlan, createRollingRecovery, buildRollingMemberPlans } from "../../shared/rolling-restart";
+import { listMemberStopStartBlockers } from "../../shared/member-process";
+import {
+  planLeaderHandoverAndRestart,
+  createRollingRestartAction,
+  planRollingRestartPerMember,
+} from "../../shared/rolling-restart";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { listReplicas, findSoleMaster, type RedisDataServer, type SentinelSnapshot } from "../snapshot";
 import { sentinelFailoverAction } from "./failover";
 import { checks, conditions } from "./conditions";
-import { sentinelMemberProcessSteps, restartMemberAction } from "./restart";
+import { sentinelStopStartStepBuilders, restartMemberAction } from "./restart";
 
 /** Restarts the sentinels, then the replicas, then the master after it has failed over. */
-export const sentinelRollingRestartAction = createRollingRecovery<SentinelSnapshot>({
+export const sentinelRollingRestartAction = createRollingRestartAction<SentinelSnapshot>({
   action: "redis-sentinel/rolling-restart",
   between: { holds: conditions.allCopy, check: checks.allCopy },
   turns: (snapshot) => {
@@ -17,16 +21,16 @@ export const sentinelRollingRestartAction = createRollingRecovery<SentinelSnapsh
     if (master === null) return [];
     const isReplica = [conditions.demoted(master.member)];
     return [
-      ...buildRollingMemberPlans(restartMemberAction, snapshot, [...snapshot.sentinels, ...listReplicas(snapshot)]),
-      buildRollingLeaderPlan(
+      ...planRollingRestartPerMember(restartMemberAction, snapshot, [...snapshot.sentinels, ...listReplicas(snapshot)]),
+      planLeaderHandoverAndRestart(
         master.member,
-        buildRollingMemberPlans(sentinelFailoverAction, snapshot, [master]),
-        listControlBlockers("redis-sentinel", master),
+        planRollingRestartPerMember(sentinelFailoverAction, snapshot, [master]),
+        listMemberStopStartBlockers("redis-sentinel", master),
         ({ steps }) => [
           ...steps,
           buildSaveRoleStep(master),
-          { ...sentinelMemberProcessSteps.stop(master, isReplica), awaited: [conditions.allCopy()] },
-          sentinelMemberProcessSteps.start(master, isReplica),
+          { ...sentinelStopStartStepBuilders.stop(master, isReplica), awaited: [conditions.allCopy()] },
+          sentinelStopStartStepBuilders.start(master, isReplica),
         ],
       ),
     ];

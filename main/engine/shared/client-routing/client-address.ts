@@ -7,10 +7,10 @@ import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { isLoopback } from "../loopback";
 import {
   findSoleLeaderForRouting,
-  qualifyMessageCode,
+  prefixMessageCodeWithEngine,
   type SnapshotWithClientRouting,
   type ClientRoutingEngineId,
-  type MemberRoutingState,
+  type MemberClientRoutingStatus,
 } from "./routing";
 
 type RouteOutcome =
@@ -33,7 +33,7 @@ const deadRouteCodes = ["ssh/dial-refused", "wire/connection-lost", "wire/garble
  * use). The list is empty unless there is exactly one leader. A missing or duplicate leader is reported by other health
  * rules.
  */
-function listAttempts(members: readonly MemberRoutingState[]): readonly RouteAttempt[] {
+function listAttempts(members: readonly MemberClientRoutingStatus[]): readonly RouteAttempt[] {
   const leader = findSoleLeaderForRouting(members);
   if (leader === null) return [];
   return members.flatMap(({ node, isReachable, clientAddress, hostAddresses }): readonly RouteAttempt[] => {
@@ -61,7 +61,10 @@ function listAttempts(members: readonly MemberRoutingState[]): readonly RouteAtt
  * Builds one cluster-wide finding from all attempts to connect to the client address (virtual IP, proxy or DNS name)
  * that ended with the outcome `kind`.
  */
-function detectOutcome(members: readonly MemberRoutingState[], kind: RouteOutcome["kind"]): readonly DetectedProblem[] {
+function detectOutcome(
+  members: readonly MemberClientRoutingStatus[],
+  kind: RouteOutcome["kind"],
+): readonly DetectedProblem[] {
   const attempts = listAttempts(members);
   const matching = attempts.filter((attempt) => attempt.kind === kind);
   if (matching.length === 0) return [];
@@ -81,13 +84,13 @@ function detectOutcome(members: readonly MemberRoutingState[], kind: RouteOutcom
  * Returns the reason why no host could test the address that clients use to reach the leader. Returns null if at least
  * one host tested it, or if there is nothing to test.
  */
-export function findClientAddressCheckError(members: readonly MemberRoutingState[]): Message | null {
+export function findWhyClientAddressUntested(members: readonly MemberClientRoutingStatus[]): Message | null {
   const attempts = listAttempts(members);
   const [first] = attempts;
   return first?.kind === "unchecked" && attempts.every(({ kind }) => kind === "unchecked") ? first.reason : null;
 }
 
-function detectDuplicates(members: readonly MemberRoutingState[]): readonly DetectedProblem[] {
+function detectDuplicates(members: readonly MemberClientRoutingStatus[]): readonly DetectedProblem[] {
   const addresses = new Set(members.map(({ settings }) => settings.clientHost).filter((host) => !isLoopback(host)));
   const duplicates = [...addresses].flatMap((address): readonly DetectedProblem[] => {
     const holders = members.filter(({ hostAddresses: held }) => held?.kind === "value" && held.value.includes(address));
@@ -112,15 +115,15 @@ export function createClientAddressRules<S>(
 ): readonly HealthRule<SnapshotWithClientRouting<S>>[] {
   return [
     ...routingFaults.map(([name, find]): HealthRule<SnapshotWithClientRouting<S>> => ({
-      code: qualifyMessageCode(engine, name),
+      code: prefixMessageCodeWithEngine(engine, name),
       level: "critical",
       find: ({ clientRouting }) => find(clientRouting),
     })),
     {
-      code: qualifyMessageCode(engine, "ClientAddressUnchecked"),
+      code: prefixMessageCodeWithEngine(engine, "ClientAddressUnchecked"),
       level: "unknown",
       find: ({ clientRouting }) => {
-        const cannotTell = findClientAddressCheckError(clientRouting);
+        const cannotTell = findWhyClientAddressUntested(clientRouting);
         return cannotTell === null
           ? []
           : detectOutcome(clientRouting, "unchecked").map((seen) => ({ ...seen, cannotTell }));
@@ -135,17 +138,18 @@ export function createClientAddressRules<S>(
  */
 export function checkClientsReachLeader(
   engine: ClientRoutingEngineId,
-  members: readonly MemberRoutingState[],
+  members: readonly MemberClientRoutingStatus[],
 ): Message | null {
   // There is nothing to check if no address for applications (virtual IP, proxy or DNS name) is configured any more.
   if (members.every(({ clientAddress }) => clientAddress === null)) return null;
   for (const [name, find] of routingFaults) {
     const [seen] = find(members);
     if (seen !== undefined && seen.level !== "degraded")
-      return createMessage(qualifyMessageCode(engine, name), seen.facts);
+      return createMessage(prefixMessageCodeWithEngine(engine, name), seen.facts);
   }
   if (listAttempts(members).some(({ kind }) => kind === "leader")) return null;
   return (
-    findClientAddressCheckError(members) ?? createMessage(qualifyMessageCode(engine, "client-address-not-checked"))
+    findWhyClientAddressUntested(members) ??
+    createMessage(prefixMessageCodeWithEngine(engine, "client-address-not-checked"))
   );
 }

@@ -1,6 +1,6 @@
 import { parsePostgresRows } from "../../../probe/parse/rows";
 import { ParseError, type Probe, type Reading } from "../../../probe/probe";
-import type { MemberRoutingState, ServerIdentity } from "./routing";
+import type { MemberClientRoutingStatus, ServerInstanceIdAndRole } from "./routing";
 import type { RoutingSettings } from "./settings";
 
 /**
@@ -10,7 +10,7 @@ import type { RoutingSettings } from "./settings";
 const identityStatement = `SELECT round(extract(epoch FROM pg_postmaster_start_time()) * 1000) AS started_at,
  current_setting('transaction_read_only') = 'off' AS accepts_writes`;
 
-function parseIdentity(text: string): ServerIdentity {
+function parseIdentity(text: string): ServerInstanceIdAndRole {
   const [row] = parsePostgresRows("the server at the client address", text);
   if (row === undefined) throw new ParseError("the server at the client address returned no row", text);
   return { instanceId: String(row.number("started_at")), acceptsWrites: row.flag("accepts_writes") };
@@ -19,7 +19,7 @@ function parseIdentity(text: string): ServerIdentity {
 export function createPostgresqlIdentityProbe(
   settings: RoutingSettings & { readonly user: string; readonly database: string },
   target: { readonly host: string; readonly port: number },
-): Probe<ServerIdentity> {
+): Probe<ServerInstanceIdAndRole> {
   const login = {
     target: { kind: "tcp", ...target },
     user: settings.clientUser || settings.user,
@@ -31,7 +31,7 @@ export function createPostgresqlIdentityProbe(
 
 export function getPostgresqlServerIdentity(
   state: Reading<{ readonly startedAt: number; readonly isInRecovery: boolean }>,
-): MemberRoutingState["server"] {
+): MemberClientRoutingStatus["server"] {
   if (state.kind !== "value") return null;
   return { instanceId: String(state.value.startedAt), isLeader: !state.value.isInRecovery };
 }

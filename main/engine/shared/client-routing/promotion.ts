@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps, Step } from "../../api/recovery";
-import { findClientAddressCheckError } from "./client-address";
+import { findWhyClientAddressUntested } from "./client-address";
 import {
   findSoleLeaderForRouting,
-  qualifyMessageCode,
+  prefixMessageCodeWithEngine,
   type ClientRoutingEngineId,
-  type MemberRoutingState,
+  type MemberClientRoutingStatus,
 } from "./routing";
 
 /**
@@ -13,14 +13,14 @@ import {
  * old leader's host may be unreachable, so Evenkeel may be unable to verify that the old leader is down. `election`:
  * the cluster software chooses the leader and informs its clients.
  */
-export type LeaderChange = "promotion" | "attested-promotion" | "election";
+export type LeaderChangeMethod = "promotion" | "attested-promotion" | "election";
 
 const commandDeadlineMs = 120_000;
 
 export function addClientRoutingSteps(
   engine: ClientRoutingEngineId,
-  members: readonly MemberRoutingState[],
-  change: { readonly kind: LeaderChange; readonly target: string },
+  members: readonly MemberClientRoutingStatus[],
+  change: { readonly kind: LeaderChangeMethod; readonly target: string },
   plan: PlannedSteps,
 ): PlannedSteps {
   const [first] = plan.steps;
@@ -31,7 +31,7 @@ export function addClientRoutingSteps(
   const movesClients = commands !== null && commands.after.length > 0;
   // Block the recovery if Evenkeel cannot currently test the address that applications use to reach the leader. It
   // could not verify afterwards that this address leads to the new leader.
-  const unchecked = findClientAddressCheckError(members);
+  const unchecked = findWhyClientAddressUntested(members);
   const [poweredOff, ...alsoOff] = change.kind === "attested-promotion" ? (listHostsToPowerOff(members) ?? []) : [];
   return {
     ...plan,
@@ -42,7 +42,9 @@ export function addClientRoutingSteps(
     steps: [...(commands?.before ?? []), ...plan.steps, ...(commands?.after ?? [])],
     goal: [
       ...plan.goal,
-      ...(address === undefined ? [] : [createMessage(qualifyMessageCode(engine, "holds.clients-reach-leader"))]),
+      ...(address === undefined
+        ? []
+        : [createMessage(prefixMessageCodeWithEngine(engine, "holds.clients-reach-leader"))]),
     ],
     warnings: [
       ...plan.warnings,
@@ -52,7 +54,7 @@ export function addClientRoutingSteps(
     ...(unchecked !== null && {
       objections: [
         ...(plan.objections ?? []),
-        createMessage(qualifyMessageCode(engine, "client-address-blocks")),
+        createMessage(prefixMessageCodeWithEngine(engine, "client-address-blocks")),
         unchecked,
       ],
     }),
@@ -63,7 +65,7 @@ export function addClientRoutingSteps(
  * Lists the unreachable hosts for which the operator has configured a power-off command (`fenceCommand`). Returns null
  * if no member has such a command.
  */
-export function listHostsToPowerOff(members: readonly MemberRoutingState[]): readonly string[] | null {
+export function listHostsToPowerOff(members: readonly MemberClientRoutingStatus[]): readonly string[] | null {
   const fenceable = members.filter(({ settings }) => Boolean(settings.fenceCommand));
   return fenceable.length === 0
     ? null
@@ -72,20 +74,21 @@ export function listHostsToPowerOff(members: readonly MemberRoutingState[]): rea
 
 function warnClientsNotMoved(
   engine: ClientRoutingEngineId,
-  members: readonly MemberRoutingState[],
-  kind: LeaderChange,
+  members: readonly MemberClientRoutingStatus[],
+  kind: LeaderChangeMethod,
   address: string | undefined,
 ): readonly Message[] {
   const seen = members.flatMap(({ node, routers }) =>
     routers.kind === "value" ? routers.value.map((name) => `${name} (${node})`) : [],
   );
   const routers = [...new Set(seen)].join(", ");
-  const named = routers === "" ? [] : [createMessage(qualifyMessageCode(engine, "warning.routers-seen"), { routers })];
+  const named =
+    routers === "" ? [] : [createMessage(prefixMessageCodeWithEngine(engine, "warning.routers-seen"), { routers })];
   if (address !== undefined)
-    return [createMessage(qualifyMessageCode(engine, "warning.address-not-moved"), { address }), ...named];
+    return [createMessage(prefixMessageCodeWithEngine(engine, "warning.address-not-moved"), { address }), ...named];
   return kind === "election"
     ? named
-    : [createMessage(qualifyMessageCode(engine, "warning.clients-not-moved")), ...named];
+    : [createMessage(prefixMessageCodeWithEngine(engine, "warning.clients-not-moved")), ...named];
 }
 
 interface PromotionCommandSteps {
@@ -96,14 +99,14 @@ interface PromotionCommandSteps {
 
 function planCommands(
   engine: ClientRoutingEngineId,
-  members: readonly MemberRoutingState[],
-  candidate: MemberRoutingState,
-  kind: LeaderChange,
+  members: readonly MemberClientRoutingStatus[],
+  candidate: MemberClientRoutingStatus,
+  kind: LeaderChangeMethod,
   first: Step,
 ): PromotionCommandSteps {
   const makeStep = (
     title: Message,
-    on: MemberRoutingState,
+    on: MemberClientRoutingStatus,
     script: string | undefined,
     preconditions: readonly Condition[],
   ): readonly Step[] => {
@@ -122,7 +125,7 @@ function planCommands(
       deadlineMs: commandDeadlineMs,
       preconditions,
       postconditions: [],
-      undo: { kind: "needless", reason: createMessage(qualifyMessageCode(engine, "promotion-command-stays")) },
+      undo: { kind: "needless", reason: createMessage(prefixMessageCodeWithEngine(engine, "promotion-command-stays")) },
     };
     return [step];
   };
@@ -132,34 +135,34 @@ function planCommands(
   const unreachable = members.filter(({ isReachable }) => !isReachable);
   const fences = (kind === "attested-promotion" ? unreachable : []).flatMap(({ node, settings }) =>
     makeStep(
-      createMessage(qualifyMessageCode(engine, "step.fence-host"), { node }),
+      createMessage(prefixMessageCodeWithEngine(engine, "step.fence-host"), { node }),
       candidate,
       settings.fenceCommand,
       first.preconditions,
     ),
   );
   const before = reachable.flatMap((one) => {
-    const title = createMessage(qualifyMessageCode(engine, "step.before-promotion"), { node: one.node });
+    const title = createMessage(prefixMessageCodeWithEngine(engine, "step.before-promotion"), { node: one.node });
     return makeStep(title, one, one.settings.beforePromotionCommand, first.preconditions);
   });
-  const leads = createMessage(qualifyMessageCode(engine, "holds.leads-alone"), { member: candidate.member });
+  const leads = createMessage(prefixMessageCodeWithEngine(engine, "holds.leads-alone"), { member: candidate.member });
   const after = reachable.flatMap((one) => {
-    const title = createMessage(qualifyMessageCode(engine, "step.after-promotion"), { node: one.node });
+    const title = createMessage(prefixMessageCodeWithEngine(engine, "step.after-promotion"), { node: one.node });
     return makeStep(title, one, one.settings.afterPromotionCommand, [leads]);
   });
   const skipped = unreachable
     .filter(({ settings }) => Boolean(settings.beforePromotionCommand) || Boolean(settings.afterPromotionCommand))
-    .map(({ node }) => createMessage(qualifyMessageCode(engine, "warning.commands-skipped"), { node }));
+    .map(({ node }) => createMessage(prefixMessageCodeWithEngine(engine, "warning.commands-skipped"), { node }));
   return { before: [...fences, ...before], after, warnings: skipped };
 }
 
 /** Returns null if the member is the only leader, or otherwise a message saying that it is not. */
 export function checkIsOnlyLeader(
   engine: ClientRoutingEngineId,
-  members: readonly MemberRoutingState[],
+  members: readonly MemberClientRoutingStatus[],
   member: string,
 ): Message | null {
   const own = members.find((one) => one.member === member)?.server?.instanceId;
   const isLeader = own !== undefined && own === findSoleLeaderForRouting(members)?.server?.instanceId;
-  return isLeader ? null : createMessage(qualifyMessageCode(engine, "does-not-lead-alone"), { member });
+  return isLeader ? null : createMessage(prefixMessageCodeWithEngine(engine, "does-not-lead-alone"), { member });
 }

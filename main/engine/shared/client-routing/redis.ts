@@ -2,10 +2,10 @@ import { parseRedisInfoFields, type RedisInfo } from "../../../probe/parse/redis
 import { parseStringReply } from "../../../probe/parse/redis-reply";
 import type { Probe, Reading } from "../../../probe/probe";
 import { getTlsOptions, type TlsSettings } from "../tls";
-import type { MemberRoutingState, ServerIdentity } from "./routing";
+import type { MemberClientRoutingStatus, ServerInstanceIdAndRole } from "./routing";
 import type { RoutingSettings } from "./settings";
 
-function parseIdentity(text: string): ServerIdentity {
+function parseIdentity(text: string): ServerInstanceIdAndRole {
   const fields = parseRedisInfoFields(parseStringReply("the server at the client address", text));
   return { instanceId: fields.text("run_id"), acceptsWrites: fields.text("role") === "master" };
 }
@@ -13,7 +13,7 @@ function parseIdentity(text: string): ServerIdentity {
 export function createRedisIdentityProbe(
   settings: RoutingSettings & TlsSettings & { readonly user: string },
   target: { readonly host: string; readonly port: number },
-): Probe<ServerIdentity> {
+): Probe<ServerInstanceIdAndRole> {
   const login = {
     target: { kind: "tcp", ...target },
     user: settings.clientUser || settings.user,
@@ -22,7 +22,7 @@ export function createRedisIdentityProbe(
   return { ask: { kind: "redis", login, command: ["INFO"], endsSession: true }, parse: parseIdentity };
 }
 
-export function getRedisServerIdentity(info: Reading<RedisInfo>): MemberRoutingState["server"] {
+export function getRedisServerIdentity(info: Reading<RedisInfo>): MemberClientRoutingStatus["server"] {
   if (info.kind !== "value") return null;
   return { instanceId: info.value.runId, isLeader: info.value.replication?.role === "master" };
 }

@@ -9,13 +9,13 @@ import type { RoutingSettings } from "./settings";
 export type ClientRoutingEngineId = "postgresql" | "patroni" | "redis-replication" | "redis-sentinel";
 
 /** Identifies a server regardless of whether it was reached directly or through a proxy or virtual IP. */
-export interface ServerIdentity {
+export interface ServerInstanceIdAndRole {
   /** An ID that is unique to the server and changes when the server restarts. */
   readonly instanceId: string;
   readonly acceptsWrites: boolean;
 }
 
-export interface MemberRoutingState {
+export interface MemberClientRoutingStatus {
   readonly member: string;
   readonly node: string;
   readonly isReachable: boolean;
@@ -28,7 +28,7 @@ export interface MemberRoutingState {
    * The configured client address and the identity of the server that responded there; null if no client address is
    * set.
    */
-  readonly clientAddress: { readonly text: string; readonly answer: Reading<ServerIdentity> } | null;
+  readonly clientAddress: { readonly text: string; readonly answer: Reading<ServerInstanceIdAndRole> } | null;
   /** The IP addresses of the member's host; null if the member has no client address. */
   readonly hostAddresses: Reading<readonly string[]> | null;
   /**
@@ -38,10 +38,12 @@ export interface MemberRoutingState {
   readonly routers: Reading<readonly string[]>;
 }
 
-export type SnapshotWithClientRouting<S> = S & { readonly clientRouting: readonly MemberRoutingState[] };
+export type SnapshotWithClientRouting<S> = S & { readonly clientRouting: readonly MemberClientRoutingStatus[] };
 
 /** Returns the only member that leads, or null if none or several do. */
-export function findSoleLeaderForRouting(members: readonly MemberRoutingState[]): MemberRoutingState | null {
+export function findSoleLeaderForRouting(
+  members: readonly MemberClientRoutingStatus[],
+): MemberClientRoutingStatus | null {
   const leaders = members.filter(({ server }) => server?.isLeader === true);
   // Count distinct instance IDs, because the inventory may list one server under two addresses.
   return new Set(leaders.map(({ server }) => server?.instanceId)).size === 1 ? (leaders[0] ?? null) : null;
@@ -54,7 +56,7 @@ type MessageName<C = MessageCode> = C extends `postgresql/${infer Name}`
   : never;
 
 /** Adds the engine's prefix to the name of a shared client routing message, giving its full message code. */
-export function qualifyMessageCode<N extends MessageName>(
+export function prefixMessageCodeWithEngine<N extends MessageName>(
   engine: ClientRoutingEngineId,
   name: N,
 ): `${ClientRoutingEngineId}/${N}` {

@@ -1,32 +1,32 @@
 import { createMessage, type Catalogue, type Language } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe, type Probes, type Readings } from "../../../probe/probe";
 import type { Engine } from "../../api/engine";
-import type { MemberReadings, SettingFields, MemberConfig } from "../../api/member";
+import type { MemberProbeResults, SettingFields, MemberConfig } from "../../api/member";
 import type { RecoveryAction } from "../../api/recovery";
 import { listHostAddressesScript, parseAddresses } from "../host-addresses";
 import { checkClientsReachLeader, createClientAddressRules } from "./client-address";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { addClientRoutingSteps, checkIsOnlyLeader, listHostsToPowerOff, type LeaderChange } from "./promotion";
+import { addClientRoutingSteps, checkIsOnlyLeader, listHostsToPowerOff, type LeaderChangeMethod } from "./promotion";
 import {
-  qualifyMessageCode,
+  prefixMessageCodeWithEngine,
   type SnapshotWithClientRouting,
   type ClientRoutingEngineId,
-  type MemberRoutingState,
-  type ServerIdentity,
+  type MemberClientRoutingStatus,
+  type ServerInstanceIdAndRole,
 } from "./routing";
 import { clientAddressSettings, type RoutingSettings } from "./settings";
 
 /** The engine-specific functions and settings needed to check the client address and run promotion commands. */
-export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
+export interface ClientRoutingEngineAdapter<F extends SettingFields, P extends Probes> {
   readonly engine: ClientRoutingEngineId;
   /** The settings that the engine offers in addition to the client address. */
   readonly settings: SettingFields;
   /** Maps the ID of each recovery that changes the leader to the kind of leader change. */
-  readonly leaderChanges: Readonly<Record<string, LeaderChange>>;
+  readonly leaderChanges: Readonly<Record<string, LeaderChangeMethod>>;
   /** Returns the address of the member's data server, or null if the member has none. */
   locateServer(memberConfig: MemberConfig<F>): { readonly host: string; readonly port: number } | null;
-  identifyServer(readings: Readings<P>): MemberRoutingState["server"];
+  identifyServer(readings: Readings<P>): MemberClientRoutingStatus["server"];
   /**
    * Creates the probe that connects to the client address (a virtual IP, proxy or DNS name). The probe must open a new
    * connection each time, because an existing connection stays with the old server after the address moves.
@@ -34,7 +34,7 @@ export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
   createProbe(
     settings: MemberConfig<F>["settings"] & RoutingSettings,
     target: { readonly host: string; readonly port: number },
-  ): Probe<ServerIdentity>;
+  ): Probe<ServerInstanceIdAndRole>;
 }
 
 /**
@@ -58,7 +58,7 @@ function parseRouters(text: string): readonly string[] {
 
 interface RoutingProbes {
   readonly routers: Probe<readonly string[]>;
-  readonly clientAddress?: Probe<ServerIdentity>;
+  readonly clientAddress?: Probe<ServerInstanceIdAndRole>;
   readonly clientAddressHolder?: Probe<readonly string[]>;
 }
 
@@ -67,7 +67,7 @@ interface RoutingProbes {
  * promotions.
  */
 export function withClientRouting<F extends SettingFields, P extends Probes, S extends object>(
-  adapter: RoutingAdapter<F, P>,
+  adapter: ClientRoutingEngineAdapter<F, P>,
   engine: Engine<F, P, S>,
 ): Engine<F, P, SnapshotWithClientRouting<S>> {
   const id = adapter.engine;
@@ -99,9 +99,9 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
     health: [...engine.health, ...createClientAddressRules<S>(id)],
     recoveries: engine.recoveries.map(extend),
     judge: (snapshot, condition) => {
-      if (condition.code === qualifyMessageCode(id, "holds.clients-reach-leader"))
+      if (condition.code === prefixMessageCodeWithEngine(id, "holds.clients-reach-leader"))
         return checkClientsReachLeader(id, snapshot.clientRouting);
-      if (condition.code === qualifyMessageCode(id, "holds.leads-alone"))
+      if (condition.code === prefixMessageCodeWithEngine(id, "holds.leads-alone"))
         return checkIsOnlyLeader(id, snapshot.clientRouting, String(condition.facts["member"]));
       return engine.judge(snapshot, condition);
     },
@@ -116,7 +116,7 @@ function readSettings<F extends SettingFields>(
 }
 
 function findTarget<F extends SettingFields, P extends Probes>(
-  adapter: RoutingAdapter<F, P>,
+  adapter: ClientRoutingEngineAdapter<F, P>,
   memberConfig: MemberConfig<F>,
 ): { readonly host: string; readonly port: number } | null {
   const { clientHost, clientPort } = readSettings(memberConfig);
@@ -126,7 +126,7 @@ function findTarget<F extends SettingFields, P extends Probes>(
 }
 
 function createProbes<F extends SettingFields, P extends Probes>(
-  adapter: RoutingAdapter<F, P>,
+  adapter: ClientRoutingEngineAdapter<F, P>,
   memberConfig: MemberConfig<F>,
 ): Partial<RoutingProbes> {
   if (adapter.locateServer(memberConfig) === null) return {};
@@ -141,9 +141,9 @@ function createProbes<F extends SettingFields, P extends Probes>(
 }
 
 function describeMember<F extends SettingFields, P extends Probes>(
-  adapter: RoutingAdapter<F, P>,
-  { memberConfig, reachability, readings }: MemberReadings<F, P>,
-): MemberRoutingState | null {
+  adapter: ClientRoutingEngineAdapter<F, P>,
+  { memberConfig, reachability, readings }: MemberProbeResults<F, P>,
+): MemberClientRoutingStatus | null {
   const server = adapter.locateServer(memberConfig);
   if (server === null) return null;
   const target = findTarget(adapter, memberConfig);

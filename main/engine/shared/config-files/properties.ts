@@ -27,13 +27,13 @@ END { if (open) finish() }`;
  * Builds a shell command that filters Java properties, from stdin or from a file argument, so that only the given keys
  * leave the host. `*` in a key matches any text. Each output line starts with `label` and a space.
  */
-export function buildPropertiesFilter(label: string, keys: readonly string[]): string {
+export function buildPropertyAllowlistCommand(label: string, keys: readonly string[]): string {
   const wanted = `^(${keys.map((key) => key.replaceAll(".", "[.]").replaceAll("*", ".*")).join("|")})$`;
   return quoteShellArgs(["awk", "-v", `label=${label} `, "-v", `wanted=${wanted}`, filterProgram]);
 }
 
 /**
- * Parses the output of `buildPropertiesFilter` for one label. Values are trimmed, as in Kafka and ZooKeeper. If a key
+ * Parses the output of `buildPropertyAllowlistCommand` for one label. Values are trimmed, as in Kafka and ZooKeeper. If a key
  * is repeated, the last value is used.
  */
 export function parseFilteredProperties(label: string, output: string): ReadonlyMap<string, string> {

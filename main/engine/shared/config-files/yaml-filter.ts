@@ -79,7 +79,7 @@ END {
   }
 }`;
 
-export interface YamlKeys {
+export interface YamlKeyAllowlist {
   /** The YAML keys whose values are read from the host, at any depth. Credentials in a URL are removed. */
   readonly values: readonly string[];
   /**
@@ -93,7 +93,7 @@ export interface YamlKeys {
  * Builds a shell command that filters one YAML file, from stdin or from a file argument. Each output line starts with
  * `label` and a space.
  */
-export function buildYamlFilter(label: string, { values, sections }: YamlKeys): string {
+export function buildYamlFilter(label: string, { values, sections }: YamlKeyAllowlist): string {
   const variables = [
     `label=${label} `,
     `mask=${withheldPlaceholder}`,

@@ -1,20 +1,20 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { ServiceControl } from "../service-control";
 import { getStartArguments } from "./launch-commands";
-import { findOrchestratorForUnit, isGeneralPurposeUnit } from "./systemd";
+import { findOrchestratorForUnit, isSharedSystemUnit } from "./systemd";
 
 /**
  * Lists the reasons why a server cannot be stopped or started, based only on its stored start method. The host is not
  * queried.
  */
-export function findControlBlockers(control: ServiceControl, node: string): readonly Message[] {
+export function listUnsupportedStopStartReasons(control: ServiceControl, node: string): readonly Message[] {
   switch (control.kind) {
     case "managed":
       return [createMessage("control/managed", { node, manager: control.manager })];
     case "systemd": {
       const manager = findOrchestratorForUnit(control.unit);
       if (manager !== null) return [createMessage("control/managed", { node, manager })];
-      return isGeneralPurposeUnit(control.unit)
+      return isSharedSystemUnit(control.unit)
         ? [createMessage("control/unit-general", { node, unit: control.unit })]
         : [];
     }

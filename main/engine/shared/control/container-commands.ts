@@ -2,7 +2,7 @@ import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { Container, SystemdUnit } from "../service-control";
 import { buildContainerRuntimeCommand, getContainerRuntimeArgv } from "./container";
-import { buildSystemctlCommand, buildUnitScript } from "./systemd";
+import { buildSystemctlCommand, buildSystemctlScriptCommand } from "./systemd";
 
 /**
  * How long to wait for a container to stop. The default of ten seconds would kill a server during its shutdown
@@ -36,7 +36,7 @@ export function buildContainerStartCommand(container: Container): Command {
   const { unit, name, restartPolicy } = container;
   if (unit !== undefined) {
     const lift = `${locateFence(unit)}; [ ! -e "$fence" ] || { rm "$fence" && ctl daemon-reload; }`;
-    return buildUnitScript(unit, `${lift} && ctl ${unit.remainsActive ? "restart" : "start"} "$1"`);
+    return buildSystemctlScriptCommand(unit, `${lift} && ctl ${unit.remainsActive ? "restart" : "start"} "$1"`);
   }
   return changesPolicy(container)
     ? chainRuntimeCommands(container, ["update", `--restart=${restartPolicy}`, name], ["start", name])
@@ -47,7 +47,9 @@ export function buildContainerStopCommand(container: Container, isHung: boolean)
   const { unit, name } = container;
   if (unit === undefined)
     return buildContainerRuntimeCommand(container, "stop", "-t", isHung ? "0" : stopSeconds, name);
-  return isHung ? buildUnitScript(unit, killInUnit(container)) : buildSystemctlCommand(unit, "stop", unit.unit);
+  return isHung
+    ? buildSystemctlScriptCommand(unit, killInUnit(container))
+    : buildSystemctlCommand(unit, "stop", unit.unit);
 }
 
 function killInUnit(container: Container): string {
@@ -62,7 +64,7 @@ export function buildContainerFenceCommand(container: Container, isHung: boolean
   const { unit, name } = container;
   if (unit !== undefined) {
     const write = `${locateFence(unit)}; mkdir -p "\${fence%/*}" && printf '[Unit]\\nAssertPathExists=!%s\\n' "$fence" >"$fence" && chmod a+rX "\${fence%/*}" "$fence" && sync "$fence"`;
-    return buildUnitScript(
+    return buildSystemctlScriptCommand(
       unit,
       `${write} && ctl daemon-reload && { ${isHung ? killInUnit(container) : 'ctl stop "$1"'}; }`,
     );

@@ -63,10 +63,10 @@ export function toHostReachableAddress(
 const noRuntimeScript = 'echo "$1 must run in a container that Docker and Podman do not list." >&2; exit 1';
 
 /**
- * Returns true if the command is the always-failing placeholder that `buildServerToolCommand` builds when the container
+ * Returns true if the command is the always-failing placeholder that `buildHostOrContainerCommand` builds when the container
  * runtime is unknown.
  */
-export function isMissingRuntimePlaceholder({ argv }: Command): boolean {
+export function isUnknownContainerRuntimeCommand({ argv }: Command): boolean {
   return argv.includes(noRuntimeScript);
 }
 
@@ -74,7 +74,7 @@ export function isMissingRuntimePlaceholder({ argv }: Command): boolean {
  * Builds the command that runs one of the server's tools as the server's account, with paths as the server sees them.
  * For a stopped container the tool runs in a temporary container with the same image, volumes and network.
  */
-export function buildServerToolCommand(
+export function buildHostOrContainerCommand(
   control: ServiceControl | null,
   account: string,
   argv: Command["argv"],

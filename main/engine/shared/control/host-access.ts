@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Command, CommandLimits, NodeAccess, CommandOutput } from "../../../ssh/access";
+import type { Command, CommandLimits, HostSshClient, CommandOutput } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 import { buildSudoersRules } from "../../../ssh/shell/sudo";
 import type { HostProcess } from "../../api/discovery";
@@ -18,14 +18,17 @@ command -v sudo >/dev/null || may() { echo no; }`;
 
 const permissionLimits: CommandLimits = { deadlineMs: 20_000, maxBytes: 1 << 16 };
 
-async function readLogin(access: NodeAccess): Promise<{ readonly account: string; readonly isRoot: boolean }> {
+async function readLogin(access: HostSshClient): Promise<{ readonly account: string; readonly isRoot: boolean }> {
   await access.ready();
   const state = access.state();
   return state.state === "ready" ? state : { account: "", isRoot: false };
 }
 
 /** Checks with sudo whether the login user may run these commands, without running them. Throws SshError. */
-async function checkPermissions(access: NodeAccess, commands: readonly Command[]): Promise<readonly SudoPermission[]> {
+async function checkPermissions(
+  access: HostSshClient,
+  commands: readonly Command[],
+): Promise<readonly SudoPermission[]> {
   const { account, isRoot } = await readLogin(access);
   const needsSudo = ({ runAs }: Command): boolean => !isRoot && runAs !== undefined && runAs !== account;
   if (!commands.some(needsSudo)) return commands.map(() => "yes");
@@ -45,7 +48,7 @@ async function checkPermissions(access: NodeAccess, commands: readonly Command[]
  * SshError.
  */
 export async function findForbiddenCommands(
-  access: NodeAccess,
+  access: HostSshClient,
   commands: readonly Command[],
 ): Promise<readonly Command[]> {
   const permissions = await checkPermissions(access, commands);
@@ -65,7 +68,7 @@ export async function findForbiddenCommands(
 }
 
 /** Explains that the login user may not run these commands, with the sudoers lines that would allow them. */
-export function describeMissingSudoRules(access: NodeAccess, commands: readonly Command[]): Message {
+export function describeMissingSudoRules(access: HostSshClient, commands: readonly Command[]): Message {
   const state = access.state();
   const account = state.state === "ready" ? state.account : "";
   return createMessage("control/sudo-missing", {
@@ -84,7 +87,7 @@ function wasRefusedBySudo({ ending, stderr }: CommandOutput): boolean {
 
 /** Runs a read-only command as its `runAs` account. Returns null if sudo does not allow that. Throws SshError. */
 export async function runIfSudoAllows(
-  access: NodeAccess,
+  access: HostSshClient,
   command: Command,
   limits: CommandLimits,
   mayPrompt = true,
@@ -101,7 +104,7 @@ export async function runIfSudoAllows(
  * Throws SshError.
  */
 export async function runElevated(
-  access: NodeAccess,
+  access: HostSshClient,
   argv: Command["argv"],
   limits: CommandLimits,
   account = "root",
@@ -116,7 +119,7 @@ export async function runElevated(
  * Converts a path as a running process sees it, possibly relative or inside a container, to a path that works on the
  * host.
  */
-export function toProcessFilePath({ root = "", workingDirectory, pid }: HostProcess, path: string): string {
+export function resolveProcessPathOnHost({ root = "", workingDirectory, pid }: HostProcess, path: string): string {
   if (path === "") return "";
   if (path.startsWith("/")) return `${root}${path}`;
   return workingDirectory === "" ? `/proc/${pid}/cwd/${path}` : `${root}${workingDirectory.replace(/\/$/, "")}/${path}`;

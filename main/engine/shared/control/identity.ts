@@ -1,17 +1,17 @@
 import { quoteShellArgs } from "../../../ssh/quote";
 import { getUnderlyingProcessControl, type ServiceControl } from "../service-control";
-import { isGeneralPurposeUnit } from "./systemd";
+import { isSharedSystemUnit } from "./systemd";
 
 /**
  * Builds a shell test that succeeds if the process at the /proc path `directory` belongs to the member's systemd unit
  * or container. Returns null if neither can identify the member. The test uses only builtins.
  */
-export function buildUnitOrContainerTest(control: ServiceControl | null, directory: string): string | null {
+export function buildProcessMembershipShellTest(control: ServiceControl | null, directory: string): string | null {
   const direct = getUnderlyingProcessControl(control);
   const has = (file: string, patterns: string): string =>
     `{ ek_has=; while read -r ek_line; do case $ek_line in ${patterns}) ek_has=1; break;; esac; done <"${directory}/${file}"; [ "$ek_has" ]; }`;
   if (direct?.kind === "systemd") {
-    if (isGeneralPurposeUnit(direct.unit)) return null;
+    if (isSharedSystemUnit(direct.unit)) return null;
     const unit = `${direct.user === undefined ? "" : `*/user@${direct.user.uid}.service`}*/${quoteShellArgs([direct.unit])}`;
     return has("cgroup", `${unit}|${unit}/*`);
   }
@@ -29,7 +29,7 @@ export function buildUnitOrContainerTest(control: ServiceControl | null, directo
  * Lists the strings that identify the member's process in /proc/PID/cmdline. Arguments are joined without separators,
  * because the shell drops the NUL bytes when it reads that file.
  */
-export function listCommandLineMatchStrings(control: ServiceControl | null): readonly string[] {
+export function listProcessIdentifyingArguments(control: ServiceControl | null): readonly string[] {
   const direct = getUnderlyingProcessControl(control);
   if (direct?.kind !== "plain" && direct?.kind !== "script") return [];
   if (direct.match !== undefined) return direct.match;

@@ -1,15 +1,15 @@
 import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { ServiceControl } from "../service-control";
-import { listCommandLineMatchStrings } from "./identity";
+import { listProcessIdentifyingArguments } from "./identity";
 
 /**
  * Describes how to stop and start a process that has no service manager: by its command line (`plain`) or with the
  * vendor's scripts (`script`).
  */
-export type UnmanagedProcessControl = Extract<ServiceControl, { kind: "plain" | "script" }>;
+export type DirectOrScriptLaunchConfig = Extract<ServiceControl, { kind: "plain" | "script" }>;
 
-export function getStartArguments(control: UnmanagedProcessControl): Command["argv"] {
+export function getStartArguments(control: DirectOrScriptLaunchConfig): Command["argv"] {
   return control.kind === "plain" ? control.argv : control.start;
 }
 
@@ -52,7 +52,7 @@ sleep 0.2; ${printOutputScript}; exit "$code"`;
  * Returns the base name of the files in /dev/shm that hold a server's startup output and exit code. A short FNV-1a hash
  * is enough, because the name must be unique only among one account's servers.
  */
-function getStateFileName(control: UnmanagedProcessControl): string {
+function getStateFileName(control: DirectOrScriptLaunchConfig): string {
   let hash = 0x811c9dc5;
   for (const character of [control.workingDirectory, ...getStartArguments(control)].join("\0"))
     hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 0x01000193);
@@ -60,7 +60,7 @@ function getStateFileName(control: UnmanagedProcessControl): string {
 }
 
 function buildScriptCommand(
-  control: UnmanagedProcessControl,
+  control: DirectOrScriptLaunchConfig,
   account: string,
   script: string,
   ...words: readonly string[]
@@ -79,7 +79,7 @@ function buildScriptCommand(
  * Builds the command that starts the process detached from the SSH session. If the process fails immediately, the
  * command prints its first output and fails too.
  */
-export function buildLaunchCommand(control: UnmanagedProcessControl, account: string): Command {
+export function buildLaunchCommand(control: DirectOrScriptLaunchConfig, account: string): Command {
   const { workingDirectory, outputFile = "", umask = "022", maxOpenFiles } = control;
   const tenths = control.kind === "plain" || control.foreground ? startWatchDeciseconds : "";
   const options = [workingDirectory, outputFile, tenths, umask, String(maxOpenFiles ?? "")];
@@ -98,7 +98,7 @@ const saveVariablesScript = `${createStateScript}
  * is given (for a hung process), that command is used instead.
  */
 export function buildTerminateCommand(
-  control: UnmanagedProcessControl,
+  control: DirectOrScriptLaunchConfig,
   account: string,
   pid: number,
   kill?: Command["argv"],
@@ -139,7 +139,11 @@ shift 6; for file; do [ -r "$file" ] || echo "file $file"; done; echo checked`;
  * Builds a read-only command that checks, as the server's account, that the programs, directories and files needed to
  * start the server are accessible.
  */
-export function buildLaunchCheckCommand(control: UnmanagedProcessControl, account: string, pid: number): Command {
+export function buildStartPrerequisitesCommand(
+  control: DirectOrScriptLaunchConfig,
+  account: string,
+  pid: number,
+): Command {
   const [program, ...words] = getStartArguments(control);
   const stopProgram = control.kind === "script" ? (control.stop?.[0] ?? "") : "";
   const configurations = words.flatMap(
@@ -157,8 +161,8 @@ export function buildLaunchCheckCommand(control: UnmanagedProcessControl, accoun
  * Builds a command that checks whether a server that Evenkeel just started has exited. If so, the command prints
  * `failed`, followed by the server's startup output.
  */
-export function buildLaunchStatusCommand(control: UnmanagedProcessControl, account: string): Command {
-  const fragments = listCommandLineMatchStrings({
+export function buildStartupResultCommand(control: DirectOrScriptLaunchConfig, account: string): Command {
+  const fragments = listProcessIdentifyingArguments({
     ...control,
     ...(control.kind === "plain" && { match: control.match ?? [] }),
   });

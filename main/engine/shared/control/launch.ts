@@ -21,7 +21,7 @@ interface LaunchOptions {
   readonly outputFile?: string;
 }
 
-export interface ScriptOptions extends LaunchOptions {
+export interface StartStopScriptOptions extends LaunchOptions {
   readonly start: Command["argv"];
   /** The stop command. If it is absent, the process is stopped with SIGTERM. */
   readonly stop?: Command["argv"];
@@ -33,7 +33,7 @@ export interface ScriptOptions extends LaunchOptions {
  * Returns a description of how to start and stop the process with the vendor's scripts. If a service manager, container
  * or cluster manager already controls the process, its existing `ServiceControl` is returned instead.
  */
-export function createStartScriptControl(process: HostProcess, options: ScriptOptions): ServiceControl {
+export function createScriptBasedServiceControl(process: HostProcess, options: StartStopScriptOptions): ServiceControl {
   if (process.service.kind !== "plain") return process.service;
   const start = redactArguments(options.start);
   const stop = options.stop === undefined ? null : redactArguments(options.stop);
@@ -52,7 +52,7 @@ export function createStartScriptControl(process: HostProcess, options: ScriptOp
  * command line with a process title. If a service manager controls the process, its existing `ServiceControl` is
  * returned instead.
  */
-export function createCommandLineControl(
+export function createDirectLaunchServiceControl(
   process: HostProcess,
   options: LaunchOptions & { readonly argv: Command["argv"] },
 ): ServiceControl {

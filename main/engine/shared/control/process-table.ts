@@ -69,7 +69,7 @@ const serverNamePattern = /^((redis|valkey)-(server|sentinel)|etcd|java|postgres
  * Lists the unrelated processes that would also be killed by stopping the server's unit or container. If `serverPid` is
  * 0 (unknown), the first process that is not a wrapper script is taken to be the server.
  */
-export function findUnrelatedProcesses(
+export function findOtherProcessesInUnit(
   group: readonly ProcessRow[],
   mainPid: number,
   serverPid: number,

@@ -1,11 +1,11 @@
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
-import type { Command, CommandLimits, NodeAccess } from "../../../ssh/access";
+import type { Command, CommandLimits, HostSshClient } from "../../../ssh/access";
 import type { RecoveryStepCommand } from "../../api/recovery";
 import { parseServiceControl, type Container, type SystemdUnit } from "../service-control";
 import { buildContainerRuntimeCommand } from "./container";
 import { runIfSudoAllows } from "./host-access";
 import { buildInspectCommand, parseContainerInspection } from "./inspect-container";
-import { buildLaunchStatusCommand } from "./launch-commands";
+import { buildStartupResultCommand } from "./launch-commands";
 import { buildShowUnitCommand } from "./systemd";
 
 const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 8 << 10 };
@@ -15,7 +15,7 @@ const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 8 << 10 };
  * Returns null if the server is running, its state is unknown, or the step is not a start. Throws SshError.
  */
 export async function readStartFailure(
-  access: NodeAccess,
+  access: HostSshClient,
   effect: RecoveryStepCommand,
   elapsedMs: number,
 ): Promise<string | null> {
@@ -31,7 +31,7 @@ export async function readStartFailure(
       return readContainerFailure(access, control.container, seconds);
     case "plain":
     case "script": {
-      const text = await readCommandOutput(access, buildLaunchStatusCommand(control, effect.controls.account));
+      const text = await readCommandOutput(access, buildStartupResultCommand(control, effect.controls.account));
       return text.startsWith("failed\n") ? text.slice("failed\n".length) : null;
     }
     case "supervisor": {
@@ -50,12 +50,12 @@ export async function readStartFailure(
   }
 }
 
-async function readCommandOutput(access: NodeAccess, command: Command): Promise<string> {
+async function readCommandOutput(access: HostSshClient, command: Command): Promise<string> {
   const output = await runIfSudoAllows(access, command, limits);
   return output === null ? "" : `${output.stdout}${output.stderr}`;
 }
 
-async function readUnitFailure(access: NodeAccess, unit: SystemdUnit, seconds: number): Promise<string | null> {
+async function readUnitFailure(access: HostSshClient, unit: SystemdUnit, seconds: number): Promise<string | null> {
   const shown = parseKeyValueLines(
     await readCommandOutput(
       access,
@@ -72,7 +72,11 @@ async function readUnitFailure(access: NodeAccess, unit: SystemdUnit, seconds: n
   return journal || `${unit.unit}: ${shown.get("Result") ?? state}, status ${shown.get("ExecMainStatus") ?? "?"}`;
 }
 
-async function readContainerFailure(access: NodeAccess, container: Container, seconds: number): Promise<string | null> {
+async function readContainerFailure(
+  access: HostSshClient,
+  container: Container,
+  seconds: number,
+): Promise<string | null> {
   if (container.unit !== undefined) return readUnitFailure(access, container.unit, seconds);
   const output = await runIfSudoAllows(access, buildInspectCommand(container, container.name), {
     ...limits,

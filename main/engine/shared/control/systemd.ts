@@ -20,7 +20,7 @@ export function buildShowUnitCommand(unit: SystemdUnit, properties: readonly str
  * Builds a command that runs a shell script for a unit. In the script, `$1` is the unit name and `ctl` stands for
  * `systemctl` or `systemctl --user`.
  */
-export function buildUnitScript(unit: SystemdUnit, script: string, ...args: readonly string[]): Command {
+export function buildSystemctlScriptCommand(unit: SystemdUnit, script: string, ...args: readonly string[]): Command {
   const { user } = unit;
   const ctl = user === undefined ? "systemctl" : `XDG_RUNTIME_DIR=/run/user/${user.uid} systemctl --user`;
   const argv = ["/bin/sh", "-c", script.replace(/\bctl\b/g, ctl), "sh", unit.unit, ...args] as const;
@@ -31,7 +31,7 @@ export function buildUnitScript(unit: SystemdUnit, script: string, ...args: read
  * Returns true for systemd units that launch arbitrary programs, such as cron or sshd. Evenkeel never treats such a
  * unit as the server's service, even if the server is its only process.
  */
-export function isGeneralPurposeUnit(unit: string): boolean {
+export function isSharedSystemUnit(unit: string): boolean {
   const names =
     /^(rc[-.]local|(boot|after)[-.]local|user@\d+|sshd?(@.*)?|dropbear|crond?|cronie|anacron|atd|(\w+-)?getty@.*|cloud-(init|config|final).*|google-startup-scripts|waagent|walinuxagent|amazon-ssm-agent|salt-minion|puppet|containerd|docker|podman(-restart)?|supervisord?|runit|monit|run-[ur][0-9a-f]+)\.service$/;
   return names.test(unit) || findOrchestratorForUnit(unit) !== null;

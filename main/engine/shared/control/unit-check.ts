@@ -2,21 +2,21 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command } from "../../../ssh/access";
 import type { SystemdUnit } from "../service-control";
-import { findUnrelatedProcesses, listUnitProcesses, formatProcessList, type ProcessRow } from "./process-table";
-import { hasPacemakerDropIn, buildUnitScript } from "./systemd";
+import { findOtherProcessesInUnit, listUnitProcesses, formatProcessList, type ProcessRow } from "./process-table";
+import { hasPacemakerDropIn, buildSystemctlScriptCommand } from "./systemd";
 
 /**
  * Defines the shell function `absent PATH`, which succeeds only if the path definitely does not exist. It fails if the
  * login user cannot search the parent directory.
  */
-export const pathAbsentShellFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
+export const confirmPathMissingShellFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
  while up=\${up%/*}; [ "$up" ] && [ ! -e "$up" ]; do :; done; [ -x "$up/" ]; }`;
 
 /**
  * A shell script that checks whether a systemd unit can be stopped and started. From ExecStart it prints only the paths
  * of missing files, because the arguments may contain secrets.
  */
-const unitCheckScript = `${pathAbsentShellFunction}; set -f
+const unitCheckScript = `${confirmPathMissingShellFunction}; set -f
 ctl show "$1" -p LoadState -p ActiveState -p SubState -p MainPID -p RefuseManualStart -p RefuseManualStop -p DropInPaths -p Transient || exit
 value() { ctl show "$1" -p "$2" | sed "s/^$2=//"; }
 for other in $(value "$1" RequiredBy) $(value "$1" BoundBy) $(value "$1" ConsistsOf); do
@@ -37,8 +37,8 @@ esac; done; exit 0`;
  * Builds the command that checks whether a systemd unit can be stopped and started. Set `checksFiles` to false if the
  * unit runs a container: the paths in its ExecStart are then inside the container and cannot be checked on the host.
  */
-export function buildUnitCheckCommand(unit: SystemdUnit, checksFiles: boolean): Command {
-  const command = buildUnitScript(unit, unitCheckScript, checksFiles ? "files" : "");
+export function buildUnitPrerequisitesCommand(unit: SystemdUnit, checksFiles: boolean): Command {
+  const command = buildSystemctlScriptCommand(unit, unitCheckScript, checksFiles ? "files" : "");
   return unit.user === undefined ? { argv: command.argv } : command;
 }
 
@@ -61,7 +61,7 @@ export interface PlannedStopOrStart {
  * Parses the output of a pre-start check into one message per missing program, directory, file or account, or
  * unwritable path.
  */
-export function listMissingPrerequisites(text: string, node: string): readonly Message[] {
+export function parseMissingStartPrerequisites(text: string, node: string): readonly Message[] {
   const lines = [...new Set(text.split("\n"))];
   return lines.flatMap((line) => {
     const part = (["program", "directory", "file", "unwritable", "account"] as const).find((word) =>
@@ -74,7 +74,7 @@ export function listMissingPrerequisites(text: string, node: string): readonly M
 }
 
 /**
- * Parses the output of `buildUnitCheckCommand` into the reasons why a systemd unit cannot be stopped or started.
+ * Parses the output of `buildUnitPrerequisitesCommand` into the reasons why a systemd unit cannot be stopped or started.
  * `table` is the host's process table, or null if the unit runs a container.
  */
 export function listSystemdUnitBlockers(
@@ -97,7 +97,7 @@ export function listSystemdUnitBlockers(
     objections.push(createMessage("control/unit-transient", facts));
   if (table !== null) {
     const group = listUnitProcesses(table, unit, user?.uid);
-    const bystanders = findUnrelatedProcesses(group, Number(shown.get("MainPID")), pid);
+    const bystanders = findOtherProcessesInUnit(group, Number(shown.get("MainPID")), pid);
     // Block the plan if it would stop a systemd unit that also contains unrelated processes (`bystanders`), because
     // they would be killed. Starting a `RemainAfterExit` unit counts as a stop too, because it requires `systemctl
     // restart`.
@@ -111,5 +111,5 @@ export function listSystemdUnitBlockers(
   const dependents = [...new Set(text.match(/(?<=^dependent ).+/gm))].join(", ");
   if (stops && needsStart && dependents !== "")
     objections.push(createMessage("control/unit-required", { ...facts, dependents }));
-  return [...objections, ...(needsStart ? listMissingPrerequisites(text, node) : [])];
+  return [...objections, ...(needsStart ? parseMissingStartPrerequisites(text, node) : [])];
 }

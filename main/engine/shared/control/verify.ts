@@ -1,11 +1,11 @@
 import { redact } from "../../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
-import type { Command, CommandLimits, NodeAccess, CommandOutput } from "../../../ssh/access";
+import type { Command, CommandLimits, HostSshClient, CommandOutput } from "../../../ssh/access";
 import type { RecoveryStepCommand } from "../../api/recovery";
-import { chooseOperatorCommandAccount, buildServiceStartCommand } from "../service";
+import { chooseAccountForCustomCommands, buildServiceStartCommand } from "../service";
 import { parseServiceControl, type Container, type ServiceControl, type SystemdUnit } from "../service-control";
-import { isMissingRuntimePlaceholder } from "./container";
+import { isUnknownContainerRuntimeCommand } from "./container";
 import {
   describeMissingSudoRules,
   findForbiddenCommands,
@@ -14,10 +14,10 @@ import {
   runIfSudoAllows,
 } from "./host-access";
 import { buildInspectCommand, parseContainerInspection } from "./inspect-container";
-import { buildLaunchCheckCommand, getStartArguments, type UnmanagedProcessControl } from "./launch-commands";
-import { findControlBlockers } from "./blockers";
+import { buildStartPrerequisitesCommand, getStartArguments, type DirectOrScriptLaunchConfig } from "./launch-commands";
+import { listUnsupportedStopStartReasons } from "./blockers";
 import {
-  findUnrelatedProcesses,
+  findOtherProcessesInUnit,
   listProcessTree,
   listUnitProcesses,
   formatProcessList,
@@ -25,12 +25,12 @@ import {
   processTableScript,
   type ProcessRow,
 } from "./process-table";
-import { findCgroupUnit, findOrchestratorForUnit, isGeneralPurposeUnit, buildShowUnitCommand } from "./systemd";
+import { findCgroupUnit, findOrchestratorForUnit, isSharedSystemUnit, buildShowUnitCommand } from "./systemd";
 import {
-  pathAbsentShellFunction,
+  confirmPathMissingShellFunction,
   listSystemdUnitBlockers,
-  listMissingPrerequisites,
-  buildUnitCheckCommand,
+  parseMissingStartPrerequisites,
+  buildUnitPrerequisitesCommand,
   type PlannedStopOrStart,
 } from "./unit-check";
 
@@ -50,7 +50,7 @@ class VerificationAborted extends Error {
  * work. Changes nothing, and returns the problems found. Throws SshError.
  */
 export async function verifyPlanCommandsOnHost(
-  access: NodeAccess,
+  access: HostSshClient,
   effects: readonly RecoveryStepCommand[],
 ): Promise<readonly Message[]> {
   const { node } = access;
@@ -75,11 +75,11 @@ export async function verifyPlanCommandsOnHost(
   // failover from stopping the failed primary.
   const staticBlockers = known.flatMap(({ control, intent }) =>
     intent.needsStart || control.kind === "managed" || control.kind === "systemd"
-      ? findControlBlockers(control, node)
+      ? listUnsupportedStopStartReasons(control, node)
       : [],
   );
   if (staticBlockers.length > 0) return staticBlockers;
-  if (runs.some(({ command }) => isMissingRuntimePlaceholder(command)))
+  if (runs.some(({ command }) => isUnknownContainerRuntimeCommand(command)))
     return [createMessage("control/tool-needs-runtime", { node })];
 
   const starts = known
@@ -120,16 +120,16 @@ export async function verifyPlanCommandsOnHost(
 /**
  * Checks that the tools exist, because a missing one would otherwise be noticed only after the server has been stopped.
  */
-async function verifyTools(access: NodeAccess, programs: readonly string[]): Promise<readonly Message[]> {
+async function verifyTools(access: HostSshClient, programs: readonly string[]): Promise<readonly Message[]> {
   const paths = [...new Set(programs)].filter((program) => program.startsWith("/") && program !== "/bin/sh");
   return (await listAbsentPaths(access, paths)).map((program) =>
     createMessage("control/tool-missing", { node: access.node, program }),
   );
 }
 
-async function listAbsentPaths(access: NodeAccess, paths: readonly string[]): Promise<readonly string[]> {
+async function listAbsentPaths(access: HostSshClient, paths: readonly string[]): Promise<readonly string[]> {
   if (paths.length === 0) return [];
-  const script = `${pathAbsentShellFunction}\nfor path; do absent "$path" && echo "$path"; done; exit 0`;
+  const script = `${confirmPathMissingShellFunction}\nfor path; do absent "$path" && echo "$path"; done; exit 0`;
   const text = requireSuccessOutput(
     access,
     await runCheckCommand(access, { argv: ["/bin/sh", "-c", script, "sh", ...paths] }),
@@ -142,14 +142,16 @@ function listPrivilegedChecks(
   { account, pid, needsStart }: PlannedStopOrStart,
 ): readonly Command[] {
   if (control.kind === "container") return [buildInspectCommand(control.container, control.container.name)];
-  if (control.kind === "systemd") return [buildUnitCheckCommand(control, true)];
+  if (control.kind === "systemd") return [buildUnitPrerequisitesCommand(control, true)];
   if (!needsStart) return [];
   if (control.kind === "supervisor") return [{ argv: ["supervisorctl", "status", control.program], runAs: "root" }];
-  return control.kind === "plain" || control.kind === "script" ? [buildLaunchCheckCommand(control, account, pid)] : [];
+  return control.kind === "plain" || control.kind === "script"
+    ? [buildStartPrerequisitesCommand(control, account, pid)]
+    : [];
 }
 
 function verifyControl(
-  access: NodeAccess,
+  access: HostSshClient,
   control: ServiceControl,
   intent: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
@@ -174,23 +176,23 @@ function verifyControl(
     case "commands":
       return verifyCommands(access, control, intent);
     case "managed":
-      return Promise.resolve(findControlBlockers(control, intent.node));
+      return Promise.resolve(listUnsupportedStopStartReasons(control, intent.node));
   }
 }
 
-async function runCheckCommand(access: NodeAccess, command: Command): Promise<CommandOutput> {
+async function runCheckCommand(access: HostSshClient, command: Command): Promise<CommandOutput> {
   const output = await runIfSudoAllows(access, command, limits);
   if (output === null) throw new VerificationAborted(describeMissingSudoRules(access, [command]));
   return output;
 }
 
-function requireSuccessOutput({ node }: NodeAccess, output: CommandOutput): string {
+function requireSuccessOutput({ node }: HostSshClient, output: CommandOutput): string {
   if (hasZeroExitCode(output)) return output.stdout;
   const said = redact(output.stderr.trim().split("\n").at(-1) ?? "") || output.ending.kind;
   throw new VerificationAborted(createMessage("control/check-failed", { node, said }));
 }
 
-async function readProcessTable(access: NodeAccess): Promise<readonly ProcessRow[]> {
+async function readProcessTable(access: HostSshClient): Promise<readonly ProcessRow[]> {
   const argv = ["/bin/sh", "-c", `${processTableScript}\nexit 0`] as const;
   const text = requireSuccessOutput(access, await access.run({ argv }, limits));
   if (!text.startsWith("hidden\n")) return parseProcessTable(text);
@@ -200,17 +202,20 @@ async function readProcessTable(access: NodeAccess): Promise<readonly ProcessRow
 }
 
 async function verifyUnit(
-  access: NodeAccess,
+  access: HostSshClient,
   unit: SystemdUnit,
   intent: PlannedStopOrStart,
   runsServer: boolean,
 ): Promise<readonly Message[]> {
-  const text = requireSuccessOutput(access, await runCheckCommand(access, buildUnitCheckCommand(unit, runsServer)));
+  const text = requireSuccessOutput(
+    access,
+    await runCheckCommand(access, buildUnitPrerequisitesCommand(unit, runsServer)),
+  );
   return listSystemdUnitBlockers(unit, intent, text, runsServer ? await readProcessTable(access) : null);
 }
 
 async function findMissingPaths(
-  access: NodeAccess,
+  access: HostSshClient,
   { node, needsStart }: PlannedStopOrStart,
   part: "program" | "file",
   paths: readonly string[],
@@ -220,7 +225,7 @@ async function findMissingPaths(
 }
 
 async function verifyContainer(
-  access: NodeAccess,
+  access: HostSshClient,
   container: Container,
   intent: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
@@ -246,7 +251,7 @@ async function verifyContainer(
   if (stops && now.pid > 0) {
     const table = await readProcessTable(access);
     const group = listProcessTree(table, now.pid);
-    const bystanders = findUnrelatedProcesses(group, now.pid, pid);
+    const bystanders = findOtherProcessesInUnit(group, now.pid, pid);
     if (table.some((row) => row.pid === pid) && !group.some((row) => row.pid === pid))
       objections.push(createMessage("control/container-changed", facts));
     else if (bystanders.length > 0)
@@ -261,8 +266,8 @@ async function verifyContainer(
 }
 
 async function verifyLaunch(
-  access: NodeAccess,
-  control: UnmanagedProcessControl,
+  access: HostSshClient,
+  control: DirectOrScriptLaunchConfig,
   intent: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
   const { node, account, pid, stops, needsStart } = intent;
@@ -273,10 +278,10 @@ async function verifyLaunch(
   if (!needsStart) return [];
   const text = requireSuccessOutput(
     access,
-    await runCheckCommand(access, buildLaunchCheckCommand(control, account, pid)),
+    await runCheckCommand(access, buildStartPrerequisitesCommand(control, account, pid)),
   );
   const objections = [
-    ...listMissingPrerequisites(text, node),
+    ...parseMissingStartPrerequisites(text, node),
     ...(stops ? await verifyOutsideUnit(access, intent, text) : []),
   ];
   const owner = /^owner (.+)$/m.exec(text)?.[1] ?? account;
@@ -297,7 +302,7 @@ async function verifyLaunch(
  * unit, or make systemd restart the server while the plan is running.
  */
 async function verifyOutsideUnit(
-  access: NodeAccess,
+  access: HostSshClient,
   { node, pid, account }: PlannedStopOrStart,
   check: string,
 ): Promise<readonly Message[]> {
@@ -305,14 +310,14 @@ async function verifyOutsideUnit(
   if (unit === undefined) return [];
   const manager = findOrchestratorForUnit(unit.unit);
   if (manager !== null) return [createMessage("control/managed", { node, manager })];
-  if (isGeneralPurposeUnit(unit.unit)) return [];
+  if (isSharedSystemUnit(unit.unit)) return [];
   // Ask systemd for the unit's main PID. The answer is empty if this systemd does not know the unit, for example if the
   // machine is itself a container and the unit belongs to the outer host.
   const mainPid = Number(
     parseKeyValueLines((await runCheckCommand(access, buildShowUnitCommand(unit, ["MainPID"]))).stdout).get("MainPID"),
   );
   if (mainPid !== pid) return [];
-  const bystanders = findUnrelatedProcesses(
+  const bystanders = findOtherProcessesInUnit(
     listUnitProcesses(await readProcessTable(access), unit.unit, unit.user?.uid),
     mainPid,
     pid,
@@ -328,7 +333,7 @@ async function verifyOutsideUnit(
  * by a shell without `exec` would survive the stop.
  */
 async function verifyDirectChild(
-  access: NodeAccess,
+  access: HostSshClient,
   manager: "supervisord" | "runsv",
   { node, pid, stops, needsStart }: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
@@ -343,7 +348,7 @@ async function verifyDirectChild(
 }
 
 async function verifySupervisor(
-  access: NodeAccess,
+  access: HostSshClient,
   program: string,
   { node, needsStart }: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
@@ -363,7 +368,7 @@ async function verifySupervisor(
  * account `$1` exists and that each command is valid shell syntax. If a command starts with an absolute path, that
  * program must exist and be executable.
  */
-const commandsScript = `${pathAbsentShellFunction}
+const commandsScript = `${confirmPathMissingShellFunction}
 id "$1" >/dev/null 2>&1 || echo "account $1"; shift
 for line; do /bin/sh -n -c "$line" || exit; program=\${line%% *}
  case $program in *[!A-Za-z0-9_./+-]*) ;; /*) if absent "$program" || { [ -f "$program" ] && [ -z "$(find -L "$program" -perm /111)" ]; }; then echo "program $program"; fi;;
@@ -371,7 +376,7 @@ for line; do /bin/sh -n -c "$line" || exit; program=\${line%% *}
 done; exit 0`;
 
 async function verifyCommands(
-  access: NodeAccess,
+  access: HostSshClient,
   control: Extract<ServiceControl, { kind: "commands" }>,
   { node, account, needsStart }: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
@@ -381,8 +386,8 @@ async function verifyCommands(
     "-c",
     commandsScript,
     "sh",
-    chooseOperatorCommandAccount(control, account),
+    chooseAccountForCustomCommands(control, account),
     ...lines,
   ] as const;
-  return listMissingPrerequisites(requireSuccessOutput(access, await runCheckCommand(access, { argv })), node);
+  return parseMissingStartPrerequisites(requireSuccessOutput(access, await runCheckCommand(access, { argv })), node);
 }

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { HadoopCall } from "../../../probe/probe";
-import type { RecoveryStepCommand, Operation, RecoveryAction, Step } from "../../api/recovery";
-import { buildServerToolCommand } from "../control/container";
+import type { RecoveryStepCommand, CommandWithConditions, RecoveryAction, Step } from "../../api/recovery";
+import { buildHostOrContainerCommand } from "../control/container";
 import { parseServiceControl } from "../service-control";
 import type { HadoopEngine } from "./messages";
 
@@ -42,7 +42,7 @@ export function buildHadoopCliOperation(
   const argv = ["env", `HADOOP_CONF_DIR=${configurationDirectory}`, ...shell, tool, ...args] as const;
   return {
     kind: "run",
-    command: buildServerToolCommand(parseServiceControl(settings.control), account, argv, "running"),
+    command: buildHostOrContainerCommand(parseServiceControl(settings.control), account, argv, "running"),
   };
 }
 
@@ -67,7 +67,7 @@ const ticketCheckTimeoutMs = 120_000;
  * not fail the recovery halfway. `buildTestArgs` returns the arguments of a read-only Hadoop command that requires a
  * ticket.
  */
-export function createKerberosCheckWrapper<S, T extends HadoopCliConfig>(
+export function createKerberosTicketPreconditionDecorator<S, T extends HadoopCliConfig>(
   engine: HadoopEngine,
   listMembers: (snapshot: S) => readonly T[],
   buildTestArgs: (memberConfig: T) => readonly string[],
@@ -107,7 +107,7 @@ export function createKerberosCheckWrapper<S, T extends HadoopCliConfig>(
   });
 }
 
-function usesCli({ node, effect }: Operation, memberConfig: HadoopCliConfig): boolean {
+function usesCli({ node, effect }: CommandWithConditions, memberConfig: HadoopCliConfig): boolean {
   return (
     node === memberConfig.node &&
     effect.kind === "run" &&

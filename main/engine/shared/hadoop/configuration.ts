@@ -36,7 +36,7 @@ export const deprecatedHadoopProperties: ReadonlyMap<string, string> = new Map([
  * The system properties and environment variables that `${name}` and `${env.NAME}` can refer to, in addition to other
  * settings.
  */
-export interface SubstitutionVariables {
+export interface HadoopPropertyExpansionVariables {
   readonly properties?: ReadonlyMap<string, string>;
   readonly environment?: ReadonlyMap<string, string>;
 }
@@ -53,7 +53,10 @@ const maxSubstitutions = 20;
  * <property name="dfs.replication" value="2" final="true"/>
  * ```
  */
-export function parseHadoopConfiguration(text: string, variables: SubstitutionVariables = {}): HadoopConfiguration {
+export function parseHadoopConfiguration(
+  text: string,
+  variables: HadoopPropertyExpansionVariables = {},
+): HadoopConfiguration {
   const settings = new Map<string, string>();
   const finals = new Set<string>();
   const unread = [...text.matchAll(/^unread (.+)$/gm)].map(([, file = ""]) => file);
@@ -80,7 +83,7 @@ export function equalsIgnoreCase(value: string | null, word: string): boolean {
 function expandVariables(
   written: string,
   settings: ReadonlyMap<string, string>,
-  variables: SubstitutionVariables,
+  variables: HadoopPropertyExpansionVariables,
 ): string {
   let value = written;
   for (let count = 0; count < maxSubstitutions; count++) {
@@ -97,7 +100,10 @@ function expandVariables(
  * Resolves a `${...}` reference to a system property or environment variable. With `env.NAME-default` the default
  * applies if the variable is unset; with `env.NAME:-default` it also applies if the variable is empty.
  */
-function resolveVariable(name: string, { properties, environment }: SubstitutionVariables): string | undefined {
+function resolveVariable(
+  name: string,
+  { properties, environment }: HadoopPropertyExpansionVariables,
+): string | undefined {
   const [, variable, operator, fallback] = /^env\.(\w+)(?:(:?-)(.*))?$/.exec(name) ?? [];
   if (variable === undefined) return properties?.get(name);
   if (environment === undefined) return undefined;

@@ -1,9 +1,13 @@
 import type { ObservedMetric } from "../../../../contract/model/metric";
 import type { Reachability } from "../../../../contract/model/health";
 import type { Reading } from "../../../probe/probe";
-import { createKnownMetric, createMissingMetric } from "../metric-values";
-import { classifyUnresponsiveMember, type UnresponsiveMemberState, type LivenessEvidence } from "../member-process";
-import type { Liveness } from "../process-liveness";
+import { createMetricWithValue, createMissingMetric } from "../metric-values";
+import {
+  classifyUnresponsiveMember,
+  type UnresponsiveMemberState,
+  type ProcessLivenessSignals,
+} from "../member-process";
+import type { ProcessRunningState } from "../process-liveness";
 import type { HadoopEngine } from "./messages";
 
 /**
@@ -21,7 +25,7 @@ export interface DaemonStatus<Site> {
   readonly node: string;
   readonly reachability: Reachability;
   readonly memberState: DaemonState;
-  readonly liveness: Reading<Liveness>;
+  readonly liveness: Reading<ProcessRunningState>;
   /** The daemon's own status report. */
   readonly answer: Reading<unknown>;
   readonly keepsRestarting: boolean;
@@ -38,7 +42,7 @@ export function getDaemonState(
   member: string,
   answer: Reading<unknown>,
   state: string | null,
-  witnesses: LivenessEvidence,
+  witnesses: ProcessLivenessSignals,
 ): DaemonState {
   if (state !== null) return { kind: roles.find((role) => role === state) ?? "starting" };
   if (answer.kind === "value") return { kind: "running" };
@@ -65,10 +69,10 @@ export function buildRoleMetric(
     case "observer":
     case "starting":
     case "running":
-      return createKnownMetric(`${engine}/role.${memberState.kind}`, "text", answer.evidence.id);
+      return createMetricWithValue(`${engine}/role.${memberState.kind}`, "text", answer.evidence.id);
     case "stopped":
     case "hung":
-      return createKnownMetric(`${engine}/role.${memberState.kind}`, "text", liveness.evidence.id);
+      return createMetricWithValue(`${engine}/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":

@@ -1,15 +1,15 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { NodeAccess } from "../../../ssh/access";
+import type { HostSshClient } from "../../../ssh/access";
 import type { DiscoveryContext, HostProcess } from "../../api/discovery";
 import { findContainer } from "../control/container";
 import { findSystemProperty, mapServerAddressToHost, mapServerPathsToHost, resolveProcessPath } from "../java-process";
-import { readAsOwner } from "../read-as-owner";
+import { runReadAsProcessOwner } from "../read-as-owner";
 import type { ServiceControl } from "../service-control";
 import {
   parseHadoopConfiguration,
   type HadoopConfiguration,
   deprecatedHadoopProperties,
-  type SubstitutionVariables,
+  type HadoopPropertyExpansionVariables,
 } from "./configuration";
 import { detectHadoopServiceControl } from "./launch";
 import type { HadoopEngine } from "./messages";
@@ -107,7 +107,7 @@ const defaultPathsXml = `<property name="hadoop.tmp.dir" value="/tmp/hadoop-\${u
 <property name="dfs.datanode.data.dir" value="\${hadoop.tmp.dir}/dfs/data"/>
 `;
 
-function listVariables({ argv, account }: HostProcess, output: string): SubstitutionVariables {
+function listVariables({ argv, account }: HostProcess, output: string): HadoopPropertyExpansionVariables {
   const toPair = ([, name = "", value = ""]: RegExpMatchArray): readonly [string, string] => [name, value];
   const given = argv.flatMap((word) => [...word.matchAll(/^-D([^=]+)=(.*)$/g)].map(toPair));
   const environment = new Map([...output.matchAll(/^variable (\w+)=(.*)$/gm)].map(toPair));
@@ -132,7 +132,7 @@ export function listUnreadableConfigFiles(
 /** Finds the daemons on this host whose main class is in `mainClasses`. */
 export async function findHadoopDaemons(
   engine: HadoopEngine,
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   mainClasses: readonly string[],
 ): Promise<readonly HadoopDaemon[]> {
@@ -140,7 +140,7 @@ export async function findHadoopDaemons(
   return Promise.all(processes.map((process) => readDaemon(engine, access, process)));
 }
 
-async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: HostProcess): Promise<HadoopDaemon> {
+async function readDaemon(engine: HadoopEngine, access: HostSshClient, process: HostProcess): Promise<HadoopDaemon> {
   const { pid, root = "", environment = {} } = process;
   const property = (name: string): string => findSystemProperty(process, name) ?? "";
   const common = property("hadoop.home.dir");
@@ -167,7 +167,7 @@ async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: Hos
     !output.startsWith("\n") &&
     !/^unread /m.test(output) &&
     (!output.includes("${env.") || /^environment read$/m.test(output));
-  const { text, problems } = await readAsOwner(access, process, argv, isComplete);
+  const { text, problems } = await runReadAsProcessOwner(access, process, argv, isComplete);
   const [configurationDirectory = "", tool = ""] = text.split("\n", 2);
   const found = { configurationDirectory, tool, isHadoop2: /^jar hadoop-common-2\./m.test(text) };
   const assigned = [...text.matchAll(/^assigns (\w+)$/gm)].map(([, name = ""]) => name);
@@ -217,7 +217,10 @@ exit 0
  * Returns the names in `hosts` that resolve to this host's own addresses. Hadoop daemons use the same test to find out
  * which of the configured hosts they are running on.
  */
-export async function filterLocalHostNames(access: NodeAccess, hosts: readonly string[]): Promise<readonly string[]> {
+export async function filterLocalHostNames(
+  access: HostSshClient,
+  hosts: readonly string[],
+): Promise<readonly string[]> {
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", localNamesScript, "sh", ...new Set(hosts)] },
     { deadlineMs: 15_000, maxBytes: 1 << 18 },

@@ -37,7 +37,7 @@ function parseExcludeFile(engine: HadoopEngine, text: string): readonly string[]
  * Identifies one exclude file entry: `member` is the NameNode or ResourceManager that has the file, and `name` is the
  * excluded worker node.
  */
-export interface ExcludeEntryParams extends MemberConditionParams {
+export interface ExcludedHostConditionParams extends MemberConditionParams {
   readonly name: string;
 }
 
@@ -54,7 +54,7 @@ export interface ExcludeFileEntries {
  * Splits the entries of an exclude file into two groups: those that refer to the given worker node, under any of its
  * names, and the rest. Returns null if the file could not be read.
  */
-export function partitionExcludeEntries(
+export function splitExcludeEntriesByHost(
   excluded: Reading<readonly string[]> | null,
   ways: readonly string[],
 ): ExcludeFileEntries | null {
@@ -74,7 +74,7 @@ export function formatExcludeList(names: readonly string[]): string {
 export function createExcludeFileChecks<S>(
   engine: HadoopEngine,
   getExcluded: (now: S, member: string) => Reading<readonly string[]> | null,
-  getEntries: (now: S, about: ExcludeEntryParams) => ExcludeFileEntries | null,
+  getEntries: (now: S, about: ExcludedHostConditionParams) => ExcludeFileEntries | null,
 ) {
   return {
     listRead: (now: S, { member }: MemberConditionParams): Message | null => {
@@ -88,17 +88,20 @@ export function createExcludeFileChecks<S>(
       const has = formatExcludeList(excluded.value);
       return has === names ? null : createMessage(`${engine}/list-differs`, { member, has, names });
     },
-    excluded: (now: S, { member, name }: ExcludeEntryParams): Message | null =>
+    excluded: (now: S, { member, name }: ExcludedHostConditionParams): Message | null =>
       getEntries(now, { member, name })?.own.includes(name) === true
         ? null
         : createMessage(`${engine}/not-in-list`, { member, name }),
-    notExcluded: (now: S, { member, name }: ExcludeEntryParams): Message | null =>
+    notExcluded: (now: S, { member, name }: ExcludedHostConditionParams): Message | null =>
       getEntries(now, { member, name })?.own.length === 0 ? null : createMessage(`${engine}/in-list`, { member, name }),
     /**
      * Passes if the exclude file's entries for other worker nodes have not changed since the recovery was planned. If
      * they had changed, reloading the file would also decommission or recommission those nodes.
      */
-    othersKept: (now: S, { member, name, others }: ExcludeEntryParams & { readonly others: string }): Message | null =>
+    othersKept: (
+      now: S,
+      { member, name, others }: ExcludedHostConditionParams & { readonly others: string },
+    ): Message | null =>
       getEntries(now, { member, name })?.others === others
         ? null
         : createMessage(`${engine}/others-changed`, { member, others }),

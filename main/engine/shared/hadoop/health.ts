@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { HealthRule } from "../../api/rules";
 import { listMembersInUnknownState, type MemberWithProcess } from "../member-process";
-import { createMemberRuleFactory, createFailedReadingRule } from "../member-rule";
+import { createMemberHealthRuleFactory, createProbeFailureRule } from "../member-rule";
 import type { Reading } from "../../../probe/probe";
 import { markAsUnmonitoredMemberRule } from "../unmonitored";
 import type { HadoopEngine } from "./messages";
@@ -24,7 +24,7 @@ export function createHadoopDaemonHealthRules<S, D extends AnyDaemon>(
   listDaemons: (snapshot: S) => readonly D[],
   getServiceName: (daemon: D) => string,
 ) {
-  const each = createMemberRuleFactory<"answer" | "liveness", D, S>(listDaemons, "answer");
+  const each = createMemberHealthRuleFactory<"answer" | "liveness", D, S>(listDaemons, "answer");
   const rule = {
     hung: each(`${engine}/DaemonHung`, "degraded", (daemon) =>
       daemon.memberState.kind === "hung"
@@ -77,7 +77,7 @@ export function createIncompleteStatusRule<S, D extends AnyDaemon>(
   listDaemons: (snapshot: S) => readonly D[],
   listReadings: (daemon: D) => readonly (Reading<unknown> | null)[],
 ): HealthRule<S> {
-  return createFailedReadingRule(`${engine}/DaemonPartlyRead`, (snapshot) =>
+  return createProbeFailureRule(`${engine}/DaemonPartlyRead`, (snapshot) =>
     listDaemons(snapshot)
       .filter(({ memberState: { kind } }) => kind === "active" || kind === "standby" || kind === "observer")
       .map((daemon) => ({

@@ -1,10 +1,10 @@
 import type { HostProcess } from "../../api/discovery";
-import { createStartScriptControl } from "../control/launch";
+import { createScriptBasedServiceControl } from "../control/launch";
 import { findSystemProperty, omitEnvironmentVariables } from "../java-process";
 import type { ServiceControl } from "../service-control";
 
 /** The Hadoop scripts that discovery found on a daemon's host. */
-export interface HadoopScripts {
+export interface DiscoveredHadoopScriptPaths {
   readonly configurationDirectory: string;
   readonly isHadoop2: boolean;
   /** The path of the `hdfs` or `yarn` command; empty if it was not found. */
@@ -20,7 +20,7 @@ export interface HadoopScripts {
  * the PID file stays correct for stop-dfs.sh. Any other manually started daemon is restarted with its original
  * arguments and environment.
  */
-export function detectHadoopServiceControl(process: HostProcess, scripts: HadoopScripts): ServiceControl {
+export function detectHadoopServiceControl(process: HostProcess, scripts: DiscoveredHadoopScriptPaths): ServiceControl {
   const { configurationDirectory, isHadoop2, tool, daemonScript } = scripts;
   const command = process.argv.find((word) => word.startsWith("-Dproc_"))?.slice("-Dproc_".length) ?? "";
   // Detect whether Hadoop's daemon scripts started this process. They put the daemon's name, such as `-namenode-`, in
@@ -28,7 +28,7 @@ export function detectHadoopServiceControl(process: HostProcess, scripts: Hadoop
   const isDaemon = command !== "" && findSystemProperty(process, "hadoop.log.file")?.includes(`-${command}-`) === true;
   const program = isHadoop2 ? daemonScript : tool;
   if (!isDaemon || program === "" || configurationDirectory === "") return process.service;
-  return createStartScriptControl(process, {
+  return createScriptBasedServiceControl(process, {
     start: [program, "--config", configurationDirectory, ...(isHadoop2 ? [] : ["--daemon"]), "start", command],
     environment: (found) => restoreEnvironment(found, scripts.assigned),
     files: [`${configurationDirectory}/core-site.xml`],

@@ -1,11 +1,11 @@
 import type { PostgresRow } from "../../../probe/parse/rows";
-import { readWriteProgress, writeProgressColumns, type DiskWriteProgress } from "./stalls";
+import { readWriteProgress, walFlushProgressSelectSql, type DiskWriteProgress } from "./stalls";
 
 /**
  * Values that reveal serious PostgreSQL problems: approaching ID wraparound, checksum failures, read-only mode and
  * stalled writes.
  */
-export interface HealthIndicators extends DiskWriteProgress {
+export interface PostgresqlHealthStats extends DiskWriteProgress {
   /** The age of the oldest unfrozen transaction ID, or null if it is not reported. */
   readonly oldestTransactionAge: number | null;
   /** The age of the oldest multixact ID, or null if it is not reported. */
@@ -17,20 +17,20 @@ export interface HealthIndicators extends DiskWriteProgress {
 }
 
 /**
- * SQL select-list columns that return the fields of `HealthIndicators`. The checksum failure count is null before
+ * SQL select-list columns that return the fields of `PostgresqlHealthStats`. The checksum failure count is null before
  * PostgreSQL 12.
  */
-export const healthIndicatorColumns = `(SELECT max(age(datfrozenxid)) FROM pg_database) AS transaction_age,
+export const healthStatsSelectSql = `(SELECT max(age(datfrozenxid)) FROM pg_database) AS transaction_age,
  (SELECT max(mxid_age(datminmxid)) FROM pg_database) AS multixact_age,
  (SELECT sum((to_jsonb(s) ->> 'checksum_failures')::bigint) FROM pg_stat_database s) AS checksum_failures,
  current_setting('default_transaction_read_only') = 'on' AS starts_read_only,
- ${writeProgressColumns}`;
+ ${walFlushProgressSelectSql}`;
 
 /**
- * Parses transaction ID age, checksum failures and the other `healthIndicatorColumns` from a row. Missing columns are
+ * Parses transaction ID age, checksum failures and the other `healthStatsSelectSql` from a row. Missing columns are
  * tolerated, because older recorded test fixtures lack some of them.
  */
-export function parseHealthIndicators(row: PostgresRow): HealthIndicators {
+export function parsePostgresqlHealthStats(row: PostgresRow): PostgresqlHealthStats {
   const number = (column: string): number | null => (row.has(column) ? row.numberOrNull(column) : null);
   return {
     ...readWriteProgress(row),

@@ -1,13 +1,13 @@
 import type { Evidence } from "../../../../contract/model/metric";
-import type { DetectedProblem, PossiblyUnconfirmedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, ProblemWithOptionalUncertainty, HealthRule } from "../../api/rules";
 import type { ArchivingStatus, PostgresqlEngineId, PreparedTransaction, ReplicationSlot } from "./probes";
 import {
   forecastDiskFull,
   estimateMsUntilSlotInvalidated,
-  findPossibleDiskFullRisk,
-  type ServerSlotUsage,
+  findUnquantifiedSlotDiskRisk,
+  type ReplicationSlotDiskUsage,
 } from "./slots";
-import type { HealthIndicators } from "./health-indicators";
+import type { PostgresqlHealthStats } from "./health-indicators";
 import type { Reading } from "../../../probe/probe";
 
 const mebibyte = 1 << 20;
@@ -32,12 +32,12 @@ const wraparoundCriticalAge = 1_600_000_000;
  * The data about one PostgreSQL server that the shared health rules evaluate. Both the PostgreSQL and Patroni engines
  * provide it.
  */
-export interface PostgresqlServer extends ServerSlotUsage {
+export interface PostgresqlServer extends ReplicationSlotDiskUsage {
   readonly member: string;
   /** The server's role, or null if it is unknown. */
   readonly role: "primary" | "standby" | null;
   readonly work: Reading<
-    HealthIndicators & {
+    PostgresqlHealthStats & {
       readonly maxConnections: number;
       readonly activity: {
         readonly connectionCount: number;
@@ -70,7 +70,7 @@ export function createSlotHealthRules<S>(
     {
       code: `${engine}/SlotLost`,
       level: "degraded",
-      find: createPerSlotDetector(getServers, ({ role }, { walStatus }) => {
+      find: createReplicationSlotProblemDetector(getServers, ({ role }, { walStatus }) => {
         if (walStatus !== "lost") return null;
         const on = role === "standby" ? "-on-standby" : "";
         return { facts: { whose: `${engine}/slot-lost.whose${on}`, mend: `${engine}/slot-lost.mend${on}` } };
@@ -79,7 +79,7 @@ export function createSlotHealthRules<S>(
     {
       code: `${engine}/SlotRetainsWal`,
       level: "watch",
-      find: createPerSlotDetector(getServers, (_, { walStatus, retainedBytes }) => {
+      find: createReplicationSlotProblemDetector(getServers, (_, { walStatus, retainedBytes }) => {
         if (walStatus === "lost" || retainedBytes === null) return null;
         if (walStatus !== "unreserved" && retainedBytes < slotWatchBytes) return null;
         return {
@@ -92,7 +92,7 @@ export function createSlotHealthRules<S>(
       code: `${engine}/SlotSoonLost`,
       level: "watch",
       explains: idle,
-      find: createPerSlotDetector(getServers, (server, slot) => {
+      find: createReplicationSlotProblemDetector(getServers, (server, slot) => {
         const lastsMs = estimateMsUntilSlotInvalidated(server, slot);
         if (lastsMs === null || lastsMs >= slotTimeLeftWatchMs) return null;
         const bytesPerSecond = server.slotGrowth.get(slot.name) ?? 0;
@@ -123,7 +123,7 @@ function buildSlotSubject(
 }
 
 /** Wraps a per-slot health check in a function that runs it on every replication slot of every server. */
-export function createPerSlotDetector<S>(
+export function createReplicationSlotProblemDetector<S>(
   getServers: ServerSelector<S>,
   detect: (server: PostgresqlServer, slot: ReplicationSlot, snapshot: S) => PartialDetection | null,
 ): (snapshot: S) => readonly DetectedProblem[] {
@@ -143,9 +143,9 @@ function detectWalFillingDisk(
   engine: PostgresqlEngineId,
   server: PostgresqlServer,
   slot: ReplicationSlot,
-): PossiblyUnconfirmedProblem | null {
+): ProblemWithOptionalUncertainty | null {
   const diskForecast = forecastDiskFull(server, slot);
-  const undetermined = findPossibleDiskFullRisk(server, slot);
+  const undetermined = findUnquantifiedSlotDiskRisk(server, slot);
   const detection = {
     ...buildSlotSubject(server, slot),
     evidence: [server.slots.evidence.id, server.walDisk.evidence.id],

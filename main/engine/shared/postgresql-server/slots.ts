@@ -3,7 +3,7 @@ import type { Reading } from "../../../probe/probe";
 import type { ReplicationSlot, WalDiskSpace } from "./probes";
 
 /** A server's replication slots, their growth, and the free space for WAL. */
-export interface ServerSlotUsage {
+export interface ReplicationSlotDiskUsage {
   readonly slots: Reading<readonly ReplicationSlot[]>;
   readonly walDisk: Reading<WalDiskSpace>;
   /**
@@ -40,7 +40,7 @@ export function computeSlotGrowth(
  * no known limit.
  */
 export function estimateMsUntilSlotInvalidated(
-  { slotGrowth: growth }: ServerSlotUsage,
+  { slotGrowth: growth }: ReplicationSlotDiskUsage,
   { name, isActive, bytesUntilLost }: ReplicationSlot,
 ): number | null {
   const bytesPerSecond = growth.get(name) ?? 0;
@@ -59,7 +59,7 @@ const laggingConsumerBytes = 1 << 30;
  * Returns the growth in bytes per second of a slot whose consumer is disconnected or far behind. Returns null for other
  * slots, including invalidated ones, which retain no WAL.
  */
-function getLaggingSlotGrowth({ slotGrowth: growth }: ServerSlotUsage, slot: ReplicationSlot): number | null {
+function getLaggingSlotGrowth({ slotGrowth: growth }: ReplicationSlotDiskUsage, slot: ReplicationSlot): number | null {
   const bytesPerSecond = growth.get(slot.name) ?? 0;
   const isLeftBehind = !slot.isActive || (slot.retainedBytes ?? 0) >= laggingConsumerBytes;
   return slot.walStatus === "lost" || !isLeftBehind || bytesPerSecond <= 0 ? null : bytesPerSecond;
@@ -81,7 +81,7 @@ export interface DiskFullForecast {
  * keeping up, the slot is not growing, or the slot would be invalidated first. Also returns null if the growth or the
  * free space is unknown.
  */
-export function forecastDiskFull(server: ServerSlotUsage, slot: ReplicationSlot): DiskFullForecast | null {
+export function forecastDiskFull(server: ReplicationSlotDiskUsage, slot: ReplicationSlot): DiskFullForecast | null {
   const bytesPerSecond = getLaggingSlotGrowth(server, slot);
   if (bytesPerSecond === null || server.walDisk.kind !== "value") return null;
   const { availableBytes } = server.walDisk.value;
@@ -94,8 +94,8 @@ export function forecastDiskFull(server: ServerSlotUsage, slot: ReplicationSlot)
  * disk space could not be read. Returns the growth rate and the reason why the free space is unknown. Returns null for
  * any other slot.
  */
-export function findPossibleDiskFullRisk(
-  server: ServerSlotUsage,
+export function findUnquantifiedSlotDiskRisk(
+  server: ReplicationSlotDiskUsage,
   slot: ReplicationSlot,
 ): { readonly bytesPerSecond: number; readonly reason: Message } | null {
   const bytesPerSecond = getLaggingSlotGrowth(server, slot);

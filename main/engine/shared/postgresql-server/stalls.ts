@@ -13,7 +13,7 @@ export interface DiskWriteProgress {
  * SQL select-list columns that return a primary's WAL flush position and the number of sessions waiting for disk
  * writes. Wait event names are matched case-insensitively, because PostgreSQL 17 changed their capitalization.
  */
-export const writeProgressColumns = `CASE WHEN NOT pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_current_wal_flush_lsn(), '0/0') END AS flush_bytes,
+export const walFlushProgressSelectSql = `CASE WHEN NOT pg_is_in_recovery() THEN pg_wal_lsn_diff(pg_current_wal_flush_lsn(), '0/0') END AS flush_bytes,
  CASE WHEN NOT pg_is_in_recovery() THEN (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'
   AND wait_event ~* '^(WAL(Write|Sync|Init|Insert|BufMapping)|DataFileExtend)' AND clock_timestamp() - query_start > interval '3 s') END AS disk_waits`;
 

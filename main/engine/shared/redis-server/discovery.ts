@@ -4,14 +4,14 @@ import type { DiscoveryContext, HostProcess } from "../../api/discovery";
 import { parseRedisInfo, type RedisInfo } from "../../../probe/parse/redis-info";
 import { parseRedisMap } from "../../../probe/parse/redis-lists";
 import { ValueUnavailableError, type RedisCall } from "../../../probe/probe";
-import type { NodeAccess } from "../../../ssh/access";
+import type { HostSshClient } from "../../../ssh/access";
 import { toLocalConnectAddress } from "../loopback";
-import { serializeControl } from "../service-control";
+import { serializeServiceControl } from "../service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls, getTlsOptions, type TlsSettings } from "../tls";
 import type { redisServerSettings } from "./settings";
 import { findRedisServiceControl } from "./launch";
 import { parseRedisReplyOrThrow } from "../../../probe/parse/redis-reply";
-import { compareVersion } from "../versions";
+import { compareVersionToBound } from "../versions";
 import { toHostReachableAddress, findContainer, mapPathToHost } from "../control/container";
 
 /** A Redis server process and the address shown in its process title. */
@@ -62,7 +62,7 @@ export function findRedisServers(
  * Returns a warning for each Redis server whose process title shows no TCP address, so that it cannot be discovered.
  * Such a server has only a Unix socket or runs with `set-proc-title no`.
  */
-export function reportServersWithoutAddress(node: string, processes: readonly HostProcess[]): readonly Message[] {
+export function warnAboutUnknownListenAddresses(node: string, processes: readonly HostProcess[]): readonly Message[] {
   return processes
     .filter(({ name }) => sentinelProcessNames.includes(name))
     .filter(({ argv }) => !childTitle.test(argv.join(" ")) && !titleAddress.test(argv.join(" ")))
@@ -96,7 +96,7 @@ export function buildRedisDiscoveryCommand(
  * error if every attempt fails.
  */
 export function detectConnectionOptions(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   found: RedisServerProcess,
   isSentinel: boolean,
@@ -116,7 +116,7 @@ export function detectConnectionOptions(
 const logins = new WeakMap<DiscoveryContext, Map<string, Promise<RedisServerProcess>>>();
 
 async function logIn(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   found: RedisServerProcess,
   isSentinel: boolean,
@@ -157,7 +157,7 @@ exit 0
 `.trim();
 
 async function findServerCertificate(
-  access: NodeAccess,
+  access: HostSshClient,
   { port, process }: RedisServerProcess,
 ): Promise<Pick<TlsSettings, "certFile" | "keyFile"> | null> {
   const { stdout } = await access.run(
@@ -180,14 +180,14 @@ export interface InspectedRedisServer {
 
 /** Reads a server's INFO and the settings to store for it. Errors from the server are passed on to the caller. */
 export async function inspectRedisServer(
-  access: NodeAccess,
+  access: HostSshClient,
   ask: DiscoveryContext,
   found: RedisServerProcess,
   isSentinel: boolean,
 ): Promise<InspectedRedisServer> {
   const info = parseRedisInfo(await ask.call(buildRedisDiscoveryCommand(found, ["INFO"], isSentinel)));
   const [logFile, directory, pidFile] = await Promise.all(
-    ["logfile", "dir", "pidfile"].map((name) => readSetting(ask, found, name, isSentinel)),
+    ["logfile", "dir", "pidfile"].map((name) => readRedisConfigValue(ask, found, name, isSentinel)),
   );
   const { process, host, port, speech = { ...getInitialTlsSettings(ask), user: "" } } = found;
   const programDirectory = getParentDirectory(process.program) || getParentDirectory(info.executable) || "/usr/bin";
@@ -196,7 +196,7 @@ export async function inspectRedisServer(
     info,
     program: `${programDirectory}/${process.name}`,
     dataDirectory,
-    readSetting: (name) => readSetting(ask, found, name, isSentinel),
+    readSetting: (name) => readRedisConfigValue(ask, found, name, isSentinel),
     requiresPassword: () => requiresPassword(ask, found, info),
   });
   const toHostPath = (path: string): string => (path === "" ? "" : (mapPathToHost(process.service, path) ?? ""));
@@ -210,7 +210,7 @@ export async function inspectRedisServer(
       port,
       ...speech,
       account: process.account,
-      control: control === null ? "" : serializeControl(control),
+      control: control === null ? "" : serializeServiceControl(control),
       // Ignore the PID file of a server in a container, because the PID in that file is not valid on the host.
       pidFile: isContained ? "" : toAbsolutePath(pidFile ?? "", dataDirectory),
       logFile: toHostPath(toAbsolutePath(logFile ?? "", dataDirectory) || process.outputFile),
@@ -225,7 +225,7 @@ export async function inspectRedisServer(
  * Reads one setting with CONFIG GET. Returns null if the command is renamed or forbidden, or if the server is a
  * sentinel, which does not support it.
  */
-export async function readSetting(
+export async function readRedisConfigValue(
   ask: DiscoveryContext,
   found: RedisServerProcess,
   name: string,
@@ -246,7 +246,7 @@ export async function readSetting(
   }
 }
 
-async function hidesProcesses(access: NodeAccess): Promise<boolean> {
+async function hidesProcesses(access: HostSshClient): Promise<boolean> {
   const argv = ["/bin/sh", "-c", "[ -r /proc/1/comm ] || echo hidden"] as const;
   return (await access.run({ argv }, { deadlineMs: 10_000, maxBytes: 1 << 10 })).stdout.includes("hidden");
 }
@@ -267,7 +267,8 @@ async function requiresPassword(
   found: RedisServerProcess,
   { version }: RedisInfo,
 ): Promise<boolean | null> {
-  if ((compareVersion(version, "6") ?? 0) < 0) return ((await readSetting(ask, found, "requirepass")) ?? "") !== "";
+  if ((compareVersionToBound(version, "6") ?? 0) < 0)
+    return ((await readRedisConfigValue(ask, found, "requirepass")) ?? "") !== "";
   const user = await tryOptionalQuery(async () =>
     parseRedisReplyOrThrow(
       "ACL GETUSER",

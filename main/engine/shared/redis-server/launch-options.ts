@@ -19,7 +19,7 @@ const launchSettingDefaults: Readonly<Record<string, readonly string[]>> = {
   "tls-port": ["0"],
 };
 
-export const restartCriticalSettingNames = Object.keys(launchSettingDefaults);
+export const redisLaunchSettingNames = Object.keys(launchSettingDefaults);
 
 interface LaunchEvidence {
   readonly configFile: string;
@@ -44,7 +44,7 @@ type Launch =
  */
 export function reconstructRedisStartOptions(evidence: LaunchEvidence): Launch {
   const { saved, running, dataDirectory, requiresPassword } = evidence;
-  const differing = restartCriticalSettingNames.filter((name) =>
+  const differing = redisLaunchSettingNames.filter((name) =>
     differsFromSaved(name, saved.get(name), running.get(name) ?? null),
   );
   const savesPassword = ["client-login", "aclfile", "user"].some((name) => (saved.get(name) ?? "") !== "");

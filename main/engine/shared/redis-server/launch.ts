@@ -1,13 +1,13 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
 import { ValueUnavailableError, ParseError } from "../../../probe/probe";
-import type { NodeAccess } from "../../../ssh/access";
+import type { HostSshClient } from "../../../ssh/access";
 import type { HostProcess } from "../../api/discovery";
 import type { ServiceControl } from "../service-control";
 import { buildRedisConfigScanCommand, parseRedisConfigScan, type RedisConfigFile } from "./config-file";
-import { restartCriticalSettingNames, reconstructRedisStartOptions } from "./launch-options";
+import { redisLaunchSettingNames, reconstructRedisStartOptions } from "./launch-options";
 import { runElevated } from "../control/host-access";
-import { createCommandLineControl } from "../control/launch";
+import { createDirectLaunchServiceControl } from "../control/launch";
 
 export interface RunningRedisServer {
   readonly info: RedisInfo;
@@ -28,7 +28,7 @@ interface ServiceControlResult {
  * configuration file and running settings, because Redis overwrites its command line.
  */
 export async function findRedisServiceControl(
-  access: NodeAccess,
+  access: HostSshClient,
   process: HostProcess,
   server: RunningRedisServer,
 ): Promise<ServiceControlResult> {
@@ -39,12 +39,12 @@ export async function findRedisServiceControl(
   if (info.configFile === "") return refuse(createMessage("redis-replication/launch.no-file", facts));
   const config = await readConfigFile(access, process, info.configFile);
   if (config === null) return refuse(createMessage("redis-replication/launch.unreadable", facts));
-  const values = await Promise.all(restartCriticalSettingNames.map((name) => server.readSetting(name)));
+  const values = await Promise.all(redisLaunchSettingNames.map((name) => server.readSetting(name)));
   const isSentinel = info.mode === "sentinel";
   const launch = reconstructRedisStartOptions({
     configFile: info.configFile,
     saved: config.directives,
-    running: new Map(restartCriticalSettingNames.map((name, index) => [name, values[index] ?? null])),
+    running: new Map(redisLaunchSettingNames.map((name, index) => [name, values[index] ?? null])),
     dataDirectory,
     requiresPassword: !isSentinel && (await server.requiresPassword()) === true,
   });
@@ -55,17 +55,17 @@ export async function findRedisServiceControl(
   const { workingDirectory } = launch;
   const match = [`:${info.port}`];
   return {
-    control: createCommandLineControl(process, { argv, workingDirectory, files: [info.configFile], match }),
+    control: createDirectLaunchServiceControl(process, { argv, workingDirectory, files: [info.configFile], match }),
     problems: [],
   };
 }
 
 async function readConfigFile(
-  access: NodeAccess,
+  access: HostSshClient,
   { account }: HostProcess,
   file: string,
 ): Promise<RedisConfigFile | null> {
-  const argv = buildRedisConfigScanCommand(file, "", [...restartCriticalSettingNames, "dir", "aclfile", "user"]);
+  const argv = buildRedisConfigScanCommand(file, "", [...redisLaunchSettingNames, "dir", "aclfile", "user"]);
   const { output } = await runElevated(access, argv, { deadlineMs: 15_000, maxBytes: 1 << 20 }, account);
   try {
     return parseRedisConfigScan(output.stdout);

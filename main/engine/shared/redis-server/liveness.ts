@@ -1,11 +1,11 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type ProbeQuery, type Probe } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
-import { buildActivityScript, parseActivity, type ProcessActivityStats } from "../process-activity";
-import type { Liveness } from "../process-liveness";
+import { buildCpuAndConnectionsScript, parseActivity, type ProcessActivityStats } from "../process-activity";
+import type { ProcessRunningState } from "../process-liveness";
 import { getRedisServiceControl, getRedisListenPort, type RedisServerConfig } from "./settings";
 import { findContainer } from "../control/container";
-import { buildUnitOrContainerTest } from "../control/identity";
+import { buildProcessMembershipShellTest } from "../control/identity";
 import { getUnderlyingProcessControl } from "../service-control";
 
 /**
@@ -24,7 +24,7 @@ function buildProcessSearchScript(memberConfig: RedisServerConfig): string {
   const pidFile = maySharePidFile(memberConfig) ? "" : memberConfig.settings.pidFile;
   const port = getRedisListenPort(memberConfig);
   const control = getRedisServiceControl(memberConfig);
-  const owns = buildUnitOrContainerTest(control, "$d");
+  const owns = buildProcessMembershipShellTest(control, "$d");
   // Containers and the host can all use the same port number, so the port alone does not identify the server. For a
   // server in a container, consider only that container's processes. For a manually started server, consider only
   // processes outside containers.
@@ -79,7 +79,7 @@ else echo absent; fi`;
  * Other results are `absent`, `elsewhere` (the server is running on another port), `unclear` (a process has no address
  * in its title) and `closed` (the SSH user can see only its own processes).
  */
-export function parseLiveness(text: string): Liveness {
+export function parseLiveness(text: string): ProcessRunningState {
   const line = text.trim();
   if (line === "absent") return { kind: "not-running" };
   if (line === "elsewhere") throw new ValueUnavailableError(createMessage("probe/process-serves-other-port"));
@@ -91,13 +91,13 @@ export function parseLiveness(text: string): Liveness {
   return { kind: "running", pid: Number(found[1]), isStopped: found[2] === "T" || found[2] === "t", ageMs: null };
 }
 
-export function createRedisLivenessProbe(memberConfig: RedisServerConfig): Probe<Liveness> {
+export function createRedisLivenessProbe(memberConfig: RedisServerConfig): Probe<ProcessRunningState> {
   return { ask: buildReadQuery(memberConfig, buildLivenessScript(memberConfig)), parse: parseLiveness };
 }
 
 export function createRedisProcessActivityProbe(memberConfig: RedisServerConfig): Probe<ProcessActivityStats> {
   const script = `${buildProcessSearchScript(memberConfig)}
-[ -z "$found" ] || ${buildActivityScript('"${found%% *}"', getRedisListenPort(memberConfig))}`;
+[ -z "$found" ] || ${buildCpuAndConnectionsScript('"${found%% *}"', getRedisListenPort(memberConfig))}`;
   return { ask: buildReadQuery(memberConfig, script), parse: parseActivity, asked: "when-silent" };
 }
 

@@ -1,4 +1,4 @@
-import type { DetailTableData } from "../../../../contract/model/consistency";
+import type { ConsistencyDetailsTable } from "../../../../contract/model/consistency";
 import type { ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
 import type { NamedMetric } from "../../../../contract/model/health";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
@@ -6,7 +6,7 @@ import type { RedisInfo } from "../../../probe/parse/redis-info";
 import { buildDetailTable } from "../detail-table";
 import {
   extractMetric,
-  createKnownMetric,
+  createMetricWithValue,
   createMissingMetric,
   createNotApplicableMetric,
   markNotApplicable,
@@ -31,11 +31,11 @@ export function getRedisRoleMetric(engine: RedisEngine, { memberState, info, liv
       const role = memberState.info.sentinel === null ? (memberState.info.replication?.role ?? null) : "sentinel";
       return role === null
         ? createMissingMetric(createMessage("probe/not-told"), info.evidence.id)
-        : createKnownMetric(`${engine}/role.${role}`, "text", info.evidence.id);
+        : createMetricWithValue(`${engine}/role.${role}`, "text", info.evidence.id);
     }
     case "stopped":
     case "hung":
-      return createKnownMetric(`${engine}/role.${memberState.kind}`, "text", liveness.evidence.id);
+      return createMetricWithValue(`${engine}/role.${memberState.kind}`, "text", liveness.evidence.id);
     case "silent":
     case "refusing":
     case "unseen":
@@ -86,7 +86,7 @@ export function buildRateMetric(
   const { id, takenAt } = server.info.evidence;
   const gain = getCounterIncrease(server, counter);
   const seconds = server.before === null ? 0 : (takenAt - server.before.takenAt) / 1000;
-  if (gain !== null && seconds > 0) return createKnownMetric(gain / seconds, unit, id);
+  if (gain !== null && seconds > 0) return createMetricWithValue(gain / seconds, unit, id);
   return extractMetric(server.info, unit, () => createMessage("probe/needs-two-readings"));
 }
 
@@ -186,11 +186,11 @@ function getHitRatioMetric(server: RedisServer): ObservedMetric {
     return extractMetric(server.info, "ratio", () => createMessage("probe/needs-two-readings"));
   return hits + misses === 0
     ? createNotApplicableMetric(createMessage("probe/nothing-read"), id)
-    : createKnownMetric(hits / (hits + misses), "ratio", id);
+    : createMetricWithValue(hits / (hits + misses), "ratio", id);
 }
 
 /** Builds a table of the latest SLOWLOG entries, without command arguments. */
-export function buildSlowLogTable(engine: RedisEngine, servers: readonly RedisServer[]): DetailTableData {
+export function buildSlowLogTable(engine: RedisEngine, servers: readonly RedisServer[]): ConsistencyDetailsTable {
   const queried = servers.flatMap((server) =>
     server.slowCalls === null ? [] : [{ server, member: server.member, slowCalls: server.slowCalls }],
   );

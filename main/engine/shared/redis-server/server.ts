@@ -6,9 +6,9 @@ import { parseRedisMap, parseSlowLog, type SlowLogEntry } from "../../../probe/p
 import { ValueUnavailableError, ParseError, type Probe, type Reading, type Readings } from "../../../probe/probe";
 import type { MemberToFence } from "../fencing";
 import { createServiceManagerProbe, type ServiceManagerState } from "../service-manager";
-import { isUnknownState, classifyUnresponsiveMember, type UnresponsiveMemberState } from "../member-process";
+import { isMemberStateUnknown, classifyUnresponsiveMember, type UnresponsiveMemberState } from "../member-process";
 import type { ProcessActivityStats } from "../process-activity";
-import type { Liveness } from "../process-liveness";
+import type { ProcessRunningState } from "../process-liveness";
 import { createRedisLivenessProbe, createRedisProcessActivityProbe } from "./liveness";
 import { getRedisLogin, type RedisServerConfig } from "./settings";
 
@@ -37,7 +37,7 @@ export interface RedisServer extends MemberToFence {
 /** The probes that run on every data server and sentinel. */
 export interface CommonRedisProbes {
   readonly info: Probe<RedisInfo>;
-  readonly liveness: Probe<Liveness>;
+  readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
   readonly keeper: Probe<ServiceManagerState>;
 }
@@ -114,7 +114,7 @@ function parseRdbSettings(text: string): RdbSaveSettings {
 }
 
 /** One server's probe results from the current and the previous poll. */
-export interface ServerReadings {
+export interface RedisServerProbeResults {
   readonly memberConfig: RedisServerConfig;
   readonly reachability: Reachability;
   readonly readings: Readings<{ readonly [N in keyof CommonRedisProbes]: CommonRedisProbes[N] }>;
@@ -127,7 +127,7 @@ export interface ServerReadings {
  */
 export function buildRedisServerSnapshot(
   engine: RedisEngine,
-  { memberConfig, reachability, readings, previous }: ServerReadings,
+  { memberConfig, reachability, readings, previous }: RedisServerProbeResults,
   peersInContact: readonly string[],
 ): Omit<RedisServer, "slowCalls" | "replicasNeeded" | "saving"> {
   const before = previous?.info.kind === "value" ? previous.info : null;
@@ -147,8 +147,8 @@ export function buildRedisServerSnapshot(
 function determineServerState(
   engine: RedisEngine,
   member: string,
-  { info, liveness, activity }: ServerReadings["readings"],
-  previous: ServerReadings["previous"],
+  { info, liveness, activity }: RedisServerProbeResults["readings"],
+  previous: RedisServerProbeResults["previous"],
   peersInContact: readonly string[],
 ): RedisServerState {
   if (info.kind === "value") return { kind: "serving", info: info.value };
@@ -158,7 +158,7 @@ function determineServerState(
 }
 
 /** Returns the time of the previous poll on this computer's clock, or null during the first poll. */
-export function getPreviousPollTime({ previous }: Pick<ServerReadings, "previous">): number | null {
+export function getPreviousPollTime({ previous }: Pick<RedisServerProbeResults, "previous">): number | null {
   return previous?.liveness.evidence.takenAt ?? null;
 }
 
@@ -188,10 +188,10 @@ export function isServerDown({ memberState }: RedisServer): boolean {
 
 /** Returns true if the server's state could not be determined. */
 export function isServerStateUnknown({ memberState }: RedisServer): boolean {
-  return isUnknownState(memberState);
+  return isMemberStateUnknown(memberState);
 }
 
-export function listServerEvidence(server: RedisServer): readonly EvidenceId[] {
+export function listServerProbeResultIds(server: RedisServer): readonly EvidenceId[] {
   return [server.info.evidence.id, server.liveness.evidence.id];
 }
 

@@ -1,7 +1,7 @@
 import type { RedisLogin } from "../../../probe/probe";
 import type { SettingFields, MemberConfig } from "../../api/member";
 import { getTlsOptions, tlsSettings } from "../tls";
-import { parseServiceControl, serializeControl, type ServiceControl } from "../service-control";
+import { parseServiceControl, serializeServiceControl, type ServiceControl } from "../service-control";
 import { findContainer } from "../control/container";
 
 /** The settings common to all Redis servers and sentinels, filled in by discovery. */
@@ -74,6 +74,6 @@ export function migrateLegacyStartCommand<S extends RedisServerConfig>(memberCon
     return memberConfig;
   const needsMode = "kind" in settings && settings.kind === "sentinel" && !control.argv[0].endsWith("-sentinel");
   const argv = [...control.argv, ...(needsMode ? ["--sentinel"] : [])] as const;
-  const repaired = serializeControl({ ...control, argv, workingDirectory: settings.dataDirectory });
+  const repaired = serializeServiceControl({ ...control, argv, workingDirectory: settings.dataDirectory });
   return { ...memberConfig, settings: { ...settings, control: repaired } };
 }

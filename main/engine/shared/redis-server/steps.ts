@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { MemberConditionParams } from "../conditions";
-import { createProcessChecks } from "../member-process";
+import { createProcessStateConditionChecks } from "../member-process";
 import { getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 
 /** How long to wait for a Redis server to stop and to start. Saving or loading a large dataset can take minutes. */
@@ -10,7 +10,7 @@ export const redisServerTimeouts = { stopMs: 120_000, startMs: 120_000 };
  * Returns true if the server might restart without its data. Only a server whose last INFO output shows AOF enabled
  * counts as safe, because INFO does not show whether RDB snapshots are configured.
  */
-export function mayRestartWithoutData(server: RedisServer): boolean {
+export function couldLoseDataOnRestart(server: RedisServer): boolean {
   const lastInfo = getServerInfo(server) ?? server.before?.info ?? null;
   return lastInfo?.persistence?.usesAppendOnlyFile !== true;
 }
@@ -21,7 +21,7 @@ export function createRedisServerChecks<S>(
   findServer: (now: S, member: string) => RedisServer | null,
 ) {
   return {
-    ...createProcessChecks(engine, findServer),
+    ...createProcessStateConditionChecks(engine, findServer),
     serving: (now: S, { member }: MemberConditionParams): Message | null => {
       const memberState = findServer(now, member)?.memberState;
       if (memberState?.kind !== "serving")

@@ -1,4 +1,4 @@
-import { compareVersion, type VersionSupport } from "../versions";
+import { compareVersionToBound, type EngineVersionPolicy } from "../versions";
 import { getServerInfo, isServerDown, type RedisServer } from "./server";
 
 /**
@@ -6,7 +6,7 @@ import { getServerInfo, isServerDown, type RedisServer } from "./server";
  * Every Valkey version qualifies, because its numbering starts at 7.2.
  */
 export function canPauseWrites(server: RedisServer): boolean {
-  return (compareVersion(getServerInfo(server)?.version ?? "", "6.2") ?? -1) >= 0;
+  return (compareVersionToBound(getServerInfo(server)?.version ?? "", "6.2") ?? -1) >= 0;
 }
 
 const products = {
@@ -18,10 +18,10 @@ const products = {
  * Declares which Redis and Valkey versions Evenkeel can monitor and recover. Starting a stopped server (`startAction`)
  * and restarting a server that is down are allowed on any version.
  */
-export function createRedisVersionSupport<S>(
+export function createRedisVersionPolicy<S>(
   listServers: (snapshot: S) => readonly RedisServer[],
   startAction: string,
-): VersionSupport<S> {
+): EngineVersionPolicy<S> {
   return {
     products,
     reported: (snapshot) =>

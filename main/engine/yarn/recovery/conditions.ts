@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
 import {
   createExcludeFileChecks,
-  partitionExcludeEntries,
+  splitExcludeEntriesByHost,
   type ExcludeFileEntries,
-  type ExcludeEntryParams,
+  type ExcludedHostConditionParams,
 } from "../../shared/hadoop/exclude-file";
-import { isUnknownState, createProcessChecks } from "../../shared/member-process";
+import { isMemberStateUnknown, createProcessStateConditionChecks } from "../../shared/member-process";
 import {
   listActiveResourceManagers,
   findActiveResourceManager,
@@ -24,9 +24,9 @@ import {
  */
 export function readNodeManagerExcludeEntries(
   now: YarnSnapshot,
-  { member, name }: ExcludeEntryParams,
+  { member, name }: ExcludedHostConditionParams,
 ): ExcludeFileEntries | null {
-  return partitionExcludeEntries(findResourceManager(now, member)?.excluded ?? null, [name]);
+  return splitExcludeEntriesByHost(findResourceManager(now, member)?.excluded ?? null, [name]);
 }
 
 function listNodeManagerStates(now: YarnSnapshot, host: string): readonly string[] {
@@ -38,15 +38,15 @@ export const {
   conditions,
   checks,
   judges: yarnEvaluators,
-} = defineConditions<YarnSnapshot>("yarn")({
-  ...createProcessChecks("yarn", findDaemon),
+} = defineRecoveryConditions<YarnSnapshot>("yarn")({
+  ...createProcessStateConditionChecks("yarn", findDaemon),
   /**
    * Passes if the member is the only active ResourceManager. All other ResourceManagers must be readable, because an
    * unreadable one may also be active.
    */
   active: (now, { member }: MemberConditionParams): Message | null => {
     const unreadable = now.resourceManagers
-      .filter(({ memberState }) => isUnknownState(memberState))
+      .filter(({ memberState }) => isMemberStateUnknown(memberState))
       .map((one) => one.member);
     if (unreadable.length > 0) return createMessage("yarn/not-all-seen", { members: unreadable.join(", ") });
     const active = listActiveResourceManagers(now).map((one) => one.member);

@@ -4,10 +4,10 @@ import { buildHadoopRpcOrCliOperation } from "../../shared/hadoop/command-line";
 import { buildExcludeEditStep } from "../../shared/hadoop/exclude-file";
 import { checkUnappliedExcludeEdits, type WorkerDecommissionState } from "../../shared/hadoop/refresh";
 import {
-  listControlBlockers,
-  listCurrentRoleConditions,
-  emptyPlannedSteps,
-  createProcessSteps,
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+  createStopStartStepBuilders,
 } from "../../shared/member-process";
 import type { NodeManagerReport } from "../resource-manager";
 import { buildYarnRpcLogin, yarnDaemonDisplayNames } from "../settings";
@@ -27,7 +27,7 @@ export const decommissionTimeoutSeconds = 3_600;
 /** The value of `DecommissionType.GRACEFUL` in YARN's `refreshNodes` RPC. It lets running containers finish. */
 const gracefulDecommissionType = 2;
 
-const { start } = createProcessSteps("yarn", conditions, { stopMs: 100_000, startMs: 120_000 });
+const { start } = createStopStartStepBuilders("yarn", conditions, { stopMs: 100_000, startMs: 120_000 });
 
 /**
  * Gracefully decommissions a NodeManager: it receives no new containers, and shuts down once the running ones have
@@ -112,14 +112,14 @@ function listRecommissionBlockers(snapshot: YarnSnapshot, target: NodeManagerRep
   const found = findNodeManagerMember(snapshot, target);
   if (found === null)
     return [createMessage("yarn/not-found", { service: yarnDaemonDisplayNames.nodemanager, name: target.name })];
-  return listControlBlockers("yarn", found);
+  return listMemberStopStartBlockers("yarn", found);
 }
 
 function planExcludeChange(snapshot: YarnSnapshot, target: string, edit: "exclude" | "include"): PlannedSteps {
   const { resourceManagers } = snapshot;
   const active = findActiveResourceManager(snapshot);
   const found = listNodes(snapshot).find((one) => getTargetName(snapshot, one) === target);
-  if (found === undefined || active === null) return emptyPlannedSteps;
+  if (found === undefined || active === null) return emptyRecoveryPlan;
   const files = [...new Set(resourceManagers.map(({ memberConfig }) => memberConfig.settings.excludeFile))].join(", ");
   // Identify the NodeManager by its host name alone, because YARN's exclude files list hosts without a port.
   const name = found.host;
@@ -148,7 +148,7 @@ function planExcludeChange(snapshot: YarnSnapshot, target: string, edit: "exclud
         : []),
     ],
     objections: checkUnappliedExcludeEdits("yarn", active.excluded, listNodeManagerDecommissionStates(snapshot), name),
-    assumptions: listCurrentRoleConditions("yarn", resourceManagers),
+    assumptions: buildRolesUnchangedConditions("yarn", resourceManagers),
     goal: [goal, ...edits.flatMap(({ postconditions }) => postconditions)],
   };
 }

@@ -1,16 +1,16 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import {
-  listControlBlockers,
-  listCurrentRoleConditions,
-  emptyPlannedSteps,
-  createProcessSteps,
+  listMemberStopStartBlockers,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+  createStopStartStepBuilders,
 } from "../../shared/member-process";
 import { findActiveResourceManager, getActiveResourceManagerStatus, type YarnSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { hasStateStore } from "./restart";
+import { isApplicationRecoveryEnabled } from "./restart";
 
-const { stop, start } = createProcessSteps("yarn", conditions, { stopMs: 120_000, startMs: 120_000 });
+const { stop, start } = createStopStartStepBuilders("yarn", conditions, { stopMs: 120_000, startMs: 120_000 });
 
 /**
  * The recovery action that fails over by restarting the active ResourceManager, which is the only safe method if
@@ -29,15 +29,19 @@ export const failover: RecoveryAction<YarnSnapshot> = {
     if (active === null) return [];
     const { member } = active;
     const reasons = [checks.active(snapshot, active), checks.succeeded(snapshot, active)].filter((one) => one !== null);
-    const lost = hasStateStore(active) ? [] : [createMessage("yarn/applications-not-kept", { member })];
+    const lost = isApplicationRecoveryEnabled(active) ? [] : [createMessage("yarn/applications-not-kept", { member })];
     return [
-      { target: member, objections: [...listControlBlockers("yarn", active), ...reasons, ...lost], relieves: member },
+      {
+        target: member,
+        objections: [...listMemberStopStartBlockers("yarn", active), ...reasons, ...lost],
+        relieves: member,
+      },
     ];
   },
 
   plan: (snapshot, target) => {
     const active = findActiveResourceManager(snapshot);
-    if (active?.member !== target) return emptyPlannedSteps;
+    if (active?.member !== target) return emptyRecoveryPlan;
     const decommissioning = (getActiveResourceManagerStatus(snapshot)?.nodeManagers ?? []).filter(
       ({ state }) => state === "DECOMMISSIONING",
     );
@@ -55,7 +59,7 @@ export const failover: RecoveryAction<YarnSnapshot> = {
         createMessage("yarn/warning.clients-wait"),
         ...(hosts === "" ? [] : [createMessage("yarn/warning.grace-ends", { hosts })]),
       ],
-      assumptions: listCurrentRoleConditions("yarn", snapshot.resourceManagers),
+      assumptions: buildRolesUnchangedConditions("yarn", snapshot.resourceManagers),
       goal: [handedOver, conditions.runs(target)],
     };
   },

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { formatExcludeList } from "../../shared/hadoop/exclude-file";
 import { previewExcludeFileReload } from "../../shared/hadoop/refresh";
-import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
 import {
   listActiveResourceManagers,
   findActiveResourceManager,
@@ -37,9 +37,9 @@ export const refreshNodes: RecoveryAction<YarnSnapshot> = {
 
 function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
   const [active, listed] = [findActiveResourceManager(snapshot), listKnownNodeManagers(snapshot)];
-  if (active === null || active.excluded === null || listed === null) return emptyPlannedSteps;
+  if (active === null || active.excluded === null || listed === null) return emptyRecoveryPlan;
   const { member, node, memberConfig, excluded } = active;
-  if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
+  if (excluded.kind !== "value") return { ...emptyRecoveryPlan, objections: [excluded.reason] };
   const { leaving, returning, warnings } = previewExcludeFileReload(
     "yarn",
     excluded.value,
@@ -75,7 +75,7 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
       ...lists.flatMap((one) => checks.listIs(snapshot, one) ?? []),
       ...(leaving.length === 0 || isOneLeft ? [] : [createMessage("yarn/nowhere-else")]),
     ],
-    assumptions: listCurrentRoleConditions("yarn", snapshot.resourceManagers),
+    assumptions: buildRolesUnchangedConditions("yarn", snapshot.resourceManagers),
     goal: [
       ...postconditions,
       ...listsMatch,

@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../api/recovery";
 import {
-  listControlBlockers,
+  listMemberStopStartBlockers,
   getHungPid,
-  isUnknownState,
-  listCurrentRoleConditions,
-  emptyPlannedSteps,
-  createProcessSteps,
+  isMemberStateUnknown,
+  buildRolesUnchangedConditions,
+  emptyRecoveryPlan,
+  createStopStartStepBuilders,
 } from "../../shared/member-process";
 import {
   findActiveResourceManager,
@@ -21,7 +21,7 @@ import { checks, conditions } from "./conditions";
  * The builders of the steps that stop, start and restart a YARN daemon. The start timeout allows for a ResourceManager
  * to recover all applications.
  */
-const daemonSteps = createProcessSteps("yarn", conditions, { stopMs: 100_000, startMs: 120_000 });
+const daemonSteps = createStopStartStepBuilders("yarn", conditions, { stopMs: 100_000, startMs: 120_000 });
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<YarnSnapshot> = {
@@ -44,7 +44,7 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
 
   plan: (snapshot, target) => {
     const daemon = findDaemon(snapshot, target);
-    if (daemon === null) return emptyPlannedSteps;
+    if (daemon === null) return emptyRecoveryPlan;
     const isRunning = daemon.memberState.kind !== "stopped" && getHungPid(daemon) === null;
     const active = findActiveResourceManager(snapshot);
     const goal = [
@@ -55,7 +55,7 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
       steps: daemonSteps.restart(daemon, isRunning ? listStopPreconditions(daemon, active?.member ?? null) : [], goal),
       warnings:
         isRunning && daemon.kind === "resourcemanager" ? [buildRestartWarning(daemon, active?.member ?? null)] : [],
-      assumptions: listCurrentRoleConditions("yarn", snapshot.resourceManagers),
+      assumptions: buildRolesUnchangedConditions("yarn", snapshot.resourceManagers),
       goal,
     };
   },
@@ -65,7 +65,7 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
 function listStopPreconditions(daemon: YarnDaemon, active: string | null): readonly Condition[] {
   const { kind, member } = daemon;
   if (kind === "nodemanager") return [conditions.idle(member)];
-  if (active === member && !hasStateStore(daemon))
+  if (active === member && !isApplicationRecoveryEnabled(daemon))
     return [conditions.active(member), conditions.noApplications(member)];
   return active === null ? [] : [conditions.active(active)];
 }
@@ -78,8 +78,8 @@ function buildRestartWarning({ member }: YarnDaemon, active: string | null): Mes
 
 function listRestartBlockers(snapshot: YarnSnapshot, daemon: YarnDaemon): readonly Message[] {
   const { member, memberState } = daemon;
-  const controlBlockers = listControlBlockers("yarn", daemon);
-  if (isUnknownState(memberState)) return [...controlBlockers, createMessage("yarn/not-read", { member })];
+  const controlBlockers = listMemberStopStartBlockers("yarn", daemon);
+  if (isMemberStateUnknown(memberState)) return [...controlBlockers, createMessage("yarn/not-read", { member })];
   if (memberState.kind === "stopped" || memberState.kind === "hung") return controlBlockers;
   const reason = findStopBlocker(snapshot, daemon);
   return reason === null ? controlBlockers : [...controlBlockers, reason];
@@ -94,13 +94,15 @@ function findStopBlocker(snapshot: YarnSnapshot, daemon: YarnDaemon): Message | 
   if (listFailoverCandidates(snapshot).length > 0) return createMessage("yarn/is-active", { member });
   // With no standby to take over, running applications survive the restart only if the ResourceManager has a state
   // store. Without a state store, require that no application is running or pending.
-  return hasStateStore(active) ? null : checks.noApplications(snapshot, { member });
+  return isApplicationRecoveryEnabled(active) ? null : checks.noApplications(snapshot, { member });
 }
 
 /**
  * Returns true if the ResourceManager persists application state. If it does not, restarting it kills every running
  * application.
  */
-export function hasStateStore({ info }: NonNullable<ReturnType<typeof findActiveResourceManager>>): boolean {
+export function isApplicationRecoveryEnabled({
+  info,
+}: NonNullable<ReturnType<typeof findActiveResourceManager>>): boolean {
   return info.kind === "value" && info.value.keepsApplications;
 }

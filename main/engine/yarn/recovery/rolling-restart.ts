@@ -1,11 +1,11 @@
-import { createRollingRecovery, buildRollingMemberPlans } from "../../shared/rolling-restart";
+import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/rolling-restart";
 import { findActiveResourceManager, type YarnSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
 import { restartDaemon } from "./restart";
 
 /** Restarts every daemon, the active ResourceManager last. */
-export const rollingRestart = createRollingRecovery<YarnSnapshot>({
+export const rollingRestart = createRollingRestartAction<YarnSnapshot>({
   action: "yarn/rolling-restart",
   between: { holds: conditions.allRun, check: checks.allRun },
   turns: (snapshot) => {
@@ -14,8 +14,8 @@ export const rollingRestart = createRollingRecovery<YarnSnapshot>({
     const standbys = snapshot.resourceManagers.filter((one) => one !== active);
     const nodeManagers = snapshot.daemons.filter(({ kind }) => kind === "nodemanager");
     return [
-      ...buildRollingMemberPlans(restartDaemon, snapshot, [...standbys, ...nodeManagers]),
-      ...buildRollingMemberPlans(standbys.length === 0 ? restartDaemon : failover, snapshot, [active]),
+      ...planRollingRestartPerMember(restartDaemon, snapshot, [...standbys, ...nodeManagers]),
+      ...planRollingRestartPerMember(standbys.length === 0 ? restartDaemon : failover, snapshot, [active]),
     ];
   },
 });

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
 import { mapPathToHost } from "../../shared/control/container";
 import { parseServiceControl } from "../../shared/service-control";
 import * as memberProcess from "../../shared/member-process";
@@ -11,7 +11,7 @@ import {
   findDuplicateIdServers,
   findServer,
   listServersServingClients,
-  zookeeperQuorumModel,
+  zookeeperQuorumAccessors,
   type EnsembleSnapshot,
   type ZookeeperServer,
 } from "../snapshot";
@@ -19,18 +19,18 @@ import {
   formatServerListsForComparison,
   isServerListOutdated,
   formatServerList,
-  type ServerList,
+  type EnsembleMembership,
 } from "../server-lines";
 
-const quorumChecks = createQuorumChecks("zookeeper", zookeeperQuorumModel);
+const quorumChecks = createQuorumChecks("zookeeper", zookeeperQuorumAccessors);
 
 /** The preconditions and postconditions that ZooKeeper recoveries use. */
 export const {
   conditions,
   checks,
   judges: zookeeperEvaluators,
-} = defineConditions<EnsembleSnapshot>("zookeeper")({
-  ...memberProcess.createProcessChecks("zookeeper", findServer),
+} = defineRecoveryConditions<EnsembleSnapshot>("zookeeper")({
+  ...memberProcess.createProcessStateConditionChecks("zookeeper", findServer),
   ...quorumChecks,
   majorityWithout: (now, facts: MemberConditionParams) =>
     hasHierarchicalQuorum(now) ? createMessage("zookeeper/votes-weighed") : quorumChecks.majorityWithout(now, facts),
@@ -71,7 +71,7 @@ function isServingWithQuorum(now: EnsembleSnapshot, member: string): boolean {
  * start is safe if the server's configured list matches the list in use, or is an older dynamic configuration that
  * ZooKeeper will update. Otherwise the configuration files of all servers must be readable and must agree.
  */
-export function listServerListConflicts(
+export function listEnsembleMembershipConflicts(
   snapshot: EnsembleSnapshot,
   started: readonly ZookeeperServer[],
 ): readonly Message[] {
@@ -88,7 +88,8 @@ export function listServerListConflicts(
   );
   if (unread.length > 0) return unread.map(({ member }) => createMessage("zookeeper/file-not-read", { member }));
   const activeList = findRunningServerList(servers.filter(({ member }) => !astray.includes(member)));
-  const isEffective = (list: ServerList): boolean => activeList === null || !isServerListOutdated(list, activeList);
+  const isEffective = (list: EnsembleMembership): boolean =>
+    activeList === null || !isServerListOutdated(list, activeList);
   const startedFiles = started.flatMap((server) => getConfiguredServerList(server) ?? []).filter(isEffective);
   if (activeList !== null && new Set(formatServerListsForComparison([activeList, ...startedFiles])).size === 1)
     return [];
@@ -169,7 +170,7 @@ function hasOutdatedConfig({ servers }: EnsembleSnapshot, server: ZookeeperServe
 }
 
 /** Returns the server list that the running servers use, preferring a report that includes its version. */
-function findRunningServerList(servers: readonly ZookeeperServer[]): ServerList | null {
+function findRunningServerList(servers: readonly ZookeeperServer[]): EnsembleMembership | null {
   const activeList = servers.flatMap(({ list }) => (list.kind === "value" ? [list.value] : []));
   return activeList.find(({ version }) => version !== null) ?? activeList[0] ?? null;
 }

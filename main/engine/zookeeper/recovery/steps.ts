@@ -1,12 +1,12 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, Step } from "../../api/recovery";
-import { buildServerToolCommand } from "../../shared/control/container";
-import { createProcessSteps } from "../../shared/member-process";
+import { buildHostOrContainerCommand } from "../../shared/control/container";
+import { createStopStartStepBuilders } from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
 import type { ZookeeperServer } from "../snapshot";
 import { conditions } from "./conditions";
 
-export const zookeeperServerStepBuilders = createProcessSteps("zookeeper", conditions);
+export const zookeeperServerStepBuilders = createStopStartStepBuilders("zookeeper", conditions);
 
 /**
  * Returns the name of the directory to which a server's old data is moved before a resync. The name includes the
@@ -33,7 +33,12 @@ export function buildDataBackupStep(server: ZookeeperServer): Step {
     const argv = ["/bin/sh", "-c", script, "sh", ...directories] as const;
     return {
       kind: "run",
-      command: buildServerToolCommand(parseServiceControl(memberConfig.settings.control), account, argv, "stopped"),
+      command: buildHostOrContainerCommand(
+        parseServiceControl(memberConfig.settings.control),
+        account,
+        argv,
+        "stopped",
+      ),
     };
   };
   return {

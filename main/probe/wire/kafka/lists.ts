@@ -1,4 +1,4 @@
-import type { KafkaItemSelector } from "../../probe";
+import type { KafkaResourceSelector } from "../../probe";
 import type { KafkaMessageFields, KafkaRequestName } from "./codec";
 import type { KafkaSession } from "./session";
 
@@ -20,7 +20,7 @@ const partitionLeaderFields = { topics: { name: {}, partitions: { partitionIndex
 export async function queryAllKafkaResources(
   session: KafkaSession,
   request: KafkaRequestName,
-  ofEvery: KafkaItemSelector,
+  ofEvery: KafkaResourceSelector,
   maxBytes: number,
 ): Promise<KafkaMessageFields> {
   const ask = (requestName: KafkaRequestName, body: KafkaMessageFields, newest?: number): Promise<KafkaMessageFields> =>

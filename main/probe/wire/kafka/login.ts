@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { WireError } from "../../wire-error";
+import { ServiceProtocolError } from "../../wire-error";
 import type { ServiceErrorContext } from "../stream-guard";
 import type { KafkaSession } from "./session";
 import { createScramClient, type ScramHash } from "./scram";
@@ -32,7 +32,7 @@ export async function openAuthenticatedSession(
   allowPlain: boolean,
 ): Promise<AuthenticatedSession> {
   let known: readonly string[] | null = null;
-  let refusal: WireError | null = null;
+  let refusal: ServiceProtocolError | null = null;
   for (const { name, hash } of mechanisms) {
     if (known !== null && !known.includes(name)) continue;
     if (hash === null && (!allowPlain || refusal !== null)) continue;
@@ -48,13 +48,16 @@ export async function openAuthenticatedSession(
         };
     } catch (error) {
       session.drop();
-      if (!(error instanceof WireError) || error.kind !== "login-refused") throw error;
+      if (!(error instanceof ServiceProtocolError) || error.kind !== "login-refused") throw error;
       refusal = error;
     }
     session.drop();
   }
   const offered = known?.join(", ") ?? "none";
-  throw refusal ?? new WireError("login-refused", { ...about, offered, problem: `the server accepts only ${offered}` });
+  throw (
+    refusal ??
+    new ServiceProtocolError("login-refused", { ...about, offered, problem: `the server accepts only ${offered}` })
+  );
 }
 
 /** Runs the SASL exchange. Returns the session lifetime in milliseconds, or 0 if it is unlimited. */
@@ -68,7 +71,7 @@ async function authenticate(
   const sendSaslMessage = async (text: string): Promise<string> => {
     const answer = await session.ask("SaslAuthenticate", { authBytes: Buffer.from(text).toString("base64") });
     if (answer["errorCode"] !== 0)
-      throw new WireError("login-refused", {
+      throw new ServiceProtocolError("login-refused", {
         ...about,
         problem: String(answer["errorMessage"] ?? answer["errorCode"]),
       });
@@ -82,9 +85,12 @@ async function authenticate(
   const login = createScramClient(hash, about.user, password, randomBytes(18).toString("base64"));
   const first = await sendSaslMessage(login.first);
   const reply = await login.reply(first).catch((error: unknown) => {
-    throw new WireError("garbled", { ...about, problem: (error as Error).message }, error);
+    throw new ServiceProtocolError("garbled", { ...about, problem: (error as Error).message }, error);
   });
   if (!login.isProven(await sendSaslMessage(reply)))
-    throw new WireError("garbled", { ...about, problem: "the server could not prove that it knows the password" });
+    throw new ServiceProtocolError("garbled", {
+      ...about,
+      problem: "the server could not prove that it knows the password",
+    });
   return lifetimeMs;
 }

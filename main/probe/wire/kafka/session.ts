@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
-import { WireError } from "../../wire-error";
-import { isolateStreamErrors, attachStreamListeners, type ServiceErrorContext } from "../stream-guard";
+import { ServiceProtocolError } from "../../wire-error";
+import { catchStreamListenerErrors, attachStreamListeners, type ServiceErrorContext } from "../stream-guard";
 import {
   decodeResponse,
   encodeRequest,
@@ -39,7 +39,7 @@ interface Pending {
   readonly maxBytes: number;
   /** Decodes a response frame and returns a function that delivers the result. Throws if the frame is malformed. */
   readonly read: (frame: Buffer) => () => void;
-  readonly lost: (error: WireError) => void;
+  readonly lost: (error: ServiceProtocolError) => void;
 }
 
 /** The size limit for the ApiVersions response and for unsolicited data. */
@@ -73,7 +73,7 @@ export async function openKafkaSession(
     const there = serverVersions.get(here.key);
     const version = Math.min(there?.max ?? -1, here.max, newest);
     if (there === undefined || version < Math.max(there.min, here.min))
-      throw new WireError("request-unknown", { ...about, request });
+      throw new ServiceProtocolError("request-unknown", { ...about, request });
     return version;
   };
   return {
@@ -104,7 +104,7 @@ function createConnection(stream: Duplex, about: ServiceErrorContext, onClosed: 
   const waiting: Pending[] = [];
   let answered = 0;
   let usable = true;
-  const end = (error: WireError): void => {
+  const end = (error: ServiceProtocolError): void => {
     if (!usable) return;
     usable = false;
     onClosed();
@@ -112,9 +112,10 @@ function createConnection(stream: Duplex, about: ServiceErrorContext, onClosed: 
     const [first, ...others] = waiting.splice(0);
     first?.lost(error);
     const affectsOnlyFirst = error.kind === "garbled" || error.kind === "too-large";
-    for (const pending of others) pending.lost(affectsOnlyFirst ? new WireError("interrupted", { ...about }) : error);
+    for (const pending of others)
+      pending.lost(affectsOnlyFirst ? new ServiceProtocolError("interrupted", { ...about }) : error);
   };
-  const contained = isolateStreamErrors(stream, about);
+  const contained = catchStreamListenerErrors(stream, about);
   // Sets the size limit for the next response to the `maxBytes` of the oldest pending request, plus four bytes for the
   // length prefix.
   const awaitNext = (): void => contained.await((waiting[0]?.maxBytes ?? maxHandshakeBytes) + 4);
@@ -133,7 +134,9 @@ function createConnection(stream: Duplex, about: ServiceErrorContext, onClosed: 
     send: (request, version, body, maxBytes, read) =>
       new Promise((answer, lost) => {
         if (!usable)
-          return lost(new WireError("connection-lost", { ...about, problem: "the connection had just closed" }));
+          return lost(
+            new ServiceProtocolError("connection-lost", { ...about, problem: "the connection had just closed" }),
+          );
         const frame = encodeRequest(request, version, answered + waiting.length + 1, body);
         waiting.push({
           maxBytes,
@@ -147,7 +150,7 @@ function createConnection(stream: Duplex, about: ServiceErrorContext, onClosed: 
         stream.write(frame);
       }),
     isUsable: () => usable,
-    silence: (deadlineMs) => end(new WireError("silent", { ...about, deadlineMs: Math.round(deadlineMs) })),
+    silence: (deadlineMs) => end(new ServiceProtocolError("silent", { ...about, deadlineMs: Math.round(deadlineMs) })),
     drop: () => lose("given up"),
   };
 }

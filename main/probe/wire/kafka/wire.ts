@@ -1,6 +1,6 @@
-import type { NodeAccess } from "../../../ssh/access";
+import type { HostSshClient } from "../../../ssh/access";
 import type { KafkaCall, KafkaLogin } from "../../probe";
-import { WireError } from "../../wire-error";
+import { ServiceProtocolError } from "../../wire-error";
 import { startDeadlineCountdown } from "../call-timer";
 import { withDeadline } from "../deadline";
 import { OutcomeUnknownError, type ServicePasswordProvider } from "../service-login";
@@ -11,7 +11,7 @@ import { openKafkaSession, type KafkaSession } from "./session";
 
 export interface KafkaClient {
   call(
-    access: NodeAccess,
+    access: HostSshClient,
     call: KafkaCall,
     deadlineMs: number,
     maxBytes: number,
@@ -40,7 +40,7 @@ export function createKafkaClient(passwords: ServicePasswordProvider): KafkaClie
   const sessions = new Map<string, Promise<KafkaSession>>();
   const loginDeps: LoginDeps = { passwords, scrammed: new Set() };
 
-  function getOrOpenSession(access: NodeAccess, login: KafkaLogin, isForwarded: boolean, deadlineMs: number) {
+  function getOrOpenSession(access: HostSshClient, login: KafkaLogin, isForwarded: boolean, deadlineMs: number) {
     const key = JSON.stringify([access.node, login, isForwarded]);
     const existing = sessions.get(key);
     if (existing !== undefined) return existing;
@@ -67,7 +67,7 @@ export function createKafkaClient(passwords: ServicePasswordProvider): KafkaClie
             ? session.tell(request, body, wanted, maxBytes)
             : sendKafkaRequestWithFallback(session, request, body, maxBytes).then((answer) => JSON.stringify(answer));
       return withDeadline(pendingResponse, leftMs, about, () => session.silence(deadlineMs)).catch((error: unknown) => {
-        const wasSent = error instanceof WireError && error.kind !== "request-unknown";
+        const wasSent = error instanceof ServiceProtocolError && error.kind !== "request-unknown";
         throw wasSent ? new OutcomeUnknownError(error) : error;
       });
     },
@@ -95,7 +95,7 @@ export async function sendKafkaRequestWithFallback(
   try {
     return await session.ask(request, body, { maxBytes });
   } catch (error) {
-    const isUnknown = error instanceof WireError && error.kind === "request-unknown";
+    const isUnknown = error instanceof ServiceProtocolError && error.kind === "request-unknown";
     if (!isUnknown || request !== "DescribeCluster" || body["endpointType"] !== 1) throw error;
     return session.ask("Metadata", { topics: [], allowAutoTopicCreation: false }, { maxBytes });
   }
@@ -118,7 +118,7 @@ const sessionRenewalFraction = 0.8;
 const drainTimeoutMs = 60_000;
 
 async function connectAndLogIn(
-  access: NodeAccess,
+  access: HostSshClient,
   login: KafkaLogin,
   deadlineMs: number,
   { passwords, scrammed }: LoginDeps,
@@ -152,7 +152,7 @@ async function connectAndLogIn(
   const tried = await passwords.take(access.node, { service: about.service, user, target });
   let isRight: boolean | null = null;
   try {
-    if (tried.secret === null) throw new WireError("password-missing", { ...about, user });
+    if (tried.secret === null) throw new ServiceProtocolError("password-missing", { ...about, user });
     const endpointKey = JSON.stringify([access.node, target, user]);
     const loggingIn = openAuthenticatedSession(
       connectSession,
@@ -171,7 +171,8 @@ async function connectAndLogIn(
   } catch (error) {
     // Mark the password as wrong only if the broker checked it. An error with an `offered` field means that the broker
     // offered no usable SASL mechanism, so the password was never tried.
-    if (error instanceof WireError && error.kind === "login-refused" && !("offered" in error.facts)) isRight = false;
+    if (error instanceof ServiceProtocolError && error.kind === "login-refused" && !("offered" in error.facts))
+      isRight = false;
     throw error;
   } finally {
     tried.settle(isRight);

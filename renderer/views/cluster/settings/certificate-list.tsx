@@ -1,6 +1,6 @@
 import { Alert, Button, Code, Group, Stack, Text, TextInput } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import type { Certificate, ServiceCertificate } from "../../../../contract/model/certificates";
+import type { Certificate, PinnedAndPresentedCertificates } from "../../../../contract/model/certificates";
 import { escapeInvisibleChars } from "../../../../contract/logic/escape-invisible";
 import { request } from "../../../api";
 import { useTranslator } from "../../../i18n/translator";
@@ -18,7 +18,7 @@ export function CertificateList({
   readonly name: string;
 }): ReactElement {
   const { t, said } = useTranslator();
-  const [services, setServices] = useState<readonly ServiceCertificate[] | null>(null);
+  const [services, setServices] = useState<readonly PinnedAndPresentedCertificates[] | null>(null);
   useEffect(() => {
     void unwrapOrShowError(request("certificates:read", { clusterId })).then((found) => setServices(found ?? []));
   }, [clusterId]);
@@ -45,9 +45,12 @@ export function CertificateList({
   );
 }
 
-type ChangedCertificate = ServiceCertificate & { readonly known: Certificate; readonly presented: Certificate };
+type ChangedCertificate = PinnedAndPresentedCertificates & {
+  readonly known: Certificate;
+  readonly presented: Certificate;
+};
 
-function isCertificateChanged(one: ServiceCertificate): one is ChangedCertificate {
+function isCertificateChanged(one: PinnedAndPresentedCertificates): one is ChangedCertificate {
   return one.known !== null && one.presented !== null && one.known.fingerprint !== one.presented.fingerprint;
 }
 
@@ -77,7 +80,7 @@ function AcceptCertificatesForm({
   readonly clusterId: string;
   readonly name: string;
   readonly others: readonly ChangedCertificate[];
-  readonly accepted: (services: readonly ServiceCertificate[]) => void;
+  readonly accepted: (services: readonly PinnedAndPresentedCertificates[]) => void;
 }): ReactElement {
   const { t } = useTranslator();
   const [typed, setTyped] = useState("");

@@ -2,7 +2,7 @@ import { Button, Modal, Stack, Tabs } from "@mantine/core";
 import { IconSettings } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import { useTranslator } from "../../../i18n/translator";
-import { DiscoveryActions } from "../../add-cluster/discover-again";
+import { RediscoverOrAddServerButtons } from "../../add-cluster/discover-again";
 import { CertificateList } from "./certificate-list";
 import { MemberSettingsForm } from "./member-settings-form";
 import { RenameOrRemoveForm } from "./rename-or-remove-form";
@@ -46,7 +46,7 @@ export function ClusterSettings({ clusterId, engine, name }: Props): ReactElemen
           </Tabs.List>
           <Tabs.Panel value="members">
             <Stack>
-              <DiscoveryActions clusterId={clusterId} onSaved={() => setOpen(false)} />
+              <RediscoverOrAddServerButtons clusterId={clusterId} onSaved={() => setOpen(false)} />
               <MemberSettingsForm clusterId={clusterId} engine={engine} />
             </Stack>
           </Tabs.Panel>

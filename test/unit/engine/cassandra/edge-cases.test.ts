@@ -9,13 +9,13 @@ import { restartNode } from "../../../../main/engine/cassandra/recovery/restart"
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
 import { buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
-import type { Liveness } from "../../../../main/engine/shared/process-liveness";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
+import type { ProcessRunningState } from "../../../../main/engine/shared/process-liveness";
 import { ParseError } from "../../../../main/probe/probe";
 import { assessAltered, listFindingCodes, listOfferedActions as offeredBy } from "../../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof cassandraSettings, CassandraProbes>[];
+type Members = readonly MemberProbeResults<typeof cassandraSettings, CassandraProbes>[];
 
 const parts = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes };
 
@@ -130,7 +130,7 @@ describe("a stopped node that would resurrect deleted rows", () => {
 
 describe("removing a node from the ring", () => {
   /** Returns the blockers for removing cs3, given the state of its host and port. The other nodes see cs3 as down. */
-  function objections(code: MessageCode, liveness: Liveness | null): readonly string[] | undefined {
+  function objections(code: MessageCode, liveness: ProcessRunningState | null): readonly string[] | undefined {
     const members = recorded("node-killed").map((one): Members[number] => {
       if (one.memberConfig.member !== "cs3") return one;
       const { local, liveness: seen } = one.readings;

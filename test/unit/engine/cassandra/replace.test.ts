@@ -15,11 +15,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { createCleanupsProbe } from "../../../../main/engine/cassandra/cleanups";
+import { createCleanupHistoryProbe } from "../../../../main/engine/cassandra/cleanups";
 import { createHintFilesProbe } from "../../../../main/engine/cassandra/hint-files";
 import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
 import {
-  buildBlockStartupStep,
+  buildPreventNodeStartupStep,
   buildDataDirectoryBackupSteps,
   listStorageBlockers,
 } from "../../../../main/engine/cassandra/recovery/storage-steps";
@@ -30,11 +30,11 @@ import { findNode, buildCassandraSnapshot, type CassandraNode } from "../../../.
 import { createStorageProbe, type NodeStorageState } from "../../../../main/engine/cassandra/storage";
 import type { RecoveryStepCommand } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { ValueUnavailableError } from "../../../../main/probe/probe";
 import { replayCase } from "../../../../tools/record/case";
 
-type Member = MemberReadings<typeof cassandraSettings, CassandraProbes>;
+type Member = MemberProbeResults<typeof cassandraSettings, CassandraProbes>;
 
 const parts = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes };
 /** cs3 is stopped. */
@@ -195,7 +195,7 @@ it("does not start a node whose last write is older than gc_grace_seconds", () =
 it("blocks and unblocks a node's start with one line in its configuration", () => {
   const file = join(root, "cassandra.yaml");
   const before = readFileSync(file, "utf8");
-  const step = buildBlockStartupStep({ ...stopped(look()), memberConfig: siteWith({}) });
+  const step = buildPreventNodeStartupStep({ ...stopped(look()), memberConfig: siteWith({}) });
   expect(run(step?.effect)).toBe(0);
   expect(look().isBarred).toBe(true);
   expect(run(step?.undo.kind === "by" ? step.undo.effect : undefined)).toBe(0);
@@ -219,7 +219,7 @@ describe("the cleanup log", () => {
   const log = (at: string, what: string): string =>
     `INFO  [main] 2026-12-23T${at},123 CompactionManager.java:512 - ${what}\n`;
   function cleaned(): unknown {
-    const { ask, parse } = createCleanupsProbe(siteWith({ logDirectory: root }));
+    const { ask, parse } = createCleanupHistoryProbe(siteWith({ logDirectory: root }));
     const [program = "", ...words] = ask.kind === "run" ? ask.command.argv : [];
     return parse(spawnSync(program, words, { encoding: "utf8" }).stdout);
   }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  findCriticalNodes,
+  findNodesNeededForAvailability,
   computeEffectiveOwnership,
   computeReplicas,
   buildRing,
@@ -109,9 +109,9 @@ describe("the ring", () => {
           const shown = ring.nodes.flatMap((_, node) =>
             replicas.some((nodes) => isLive(node) && nodes.includes(node) && isLostWith(nodes, node)) ? [node] : [],
           );
-          expect([...findCriticalNodes(replicas, needs, isLive, ended)].toSorted((one, other) => one - other)).toEqual(
-            shown,
-          );
+          expect(
+            [...findNodesNeededForAvailability(replicas, needs, isLive, ended)].toSorted((one, other) => one - other),
+          ).toEqual(shown);
         },
       ),
       { numRuns: 300 },

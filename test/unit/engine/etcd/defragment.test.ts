@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
-import { assessEtcdConsistency, findComparableHashes } from "../../../../main/engine/etcd/consistency";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
+import { assessEtcdConsistency, findHashesAtSameRevision } from "../../../../main/engine/etcd/consistency";
 import { etcdHealthRules } from "../../../../main/engine/etcd/health";
 import type { DataDirectorySpace } from "../../../../main/engine/etcd/directory";
 import { createEtcdProbes, type EtcdProbes, type KeyHash } from "../../../../main/engine/etcd/probes";
@@ -15,7 +15,7 @@ import type { Reading } from "../../../../main/probe/probe";
 import { createMessage } from "../../../../contract/i18n/message";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
+type Members = readonly MemberProbeResults<typeof etcdSettings, EtcdProbes>[];
 type Part = "room" | "hash" | "members";
 
 const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
@@ -121,6 +121,6 @@ describe("key space hashes", () => {
     const equal = hashes({ e1: at(10, 1), e2: at(10, 1), e3: at(11, 3) });
     expect(keysDiffer(equal)).toBe(0);
     expect(verdict(equal)).not.toBe("broken");
-    expect(findComparableHashes(hashes({ e1: at(10, 1), e2: at(11, 2), e3: at(12, 3) }))).toBeNull();
+    expect(findHashesAtSameRevision(hashes({ e1: at(10, 1), e2: at(11, 2), e3: at(12, 3) }))).toBeNull();
   });
 });

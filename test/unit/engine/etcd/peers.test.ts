@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { etcdHealthRules } from "../../../../main/engine/etcd/health";
 import { createEtcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
 import { checks } from "../../../../main/engine/etcd/recovery/conditions";
@@ -10,7 +10,7 @@ import { findEtcdLeader, buildEtcdSnapshot } from "../../../../main/engine/etcd/
 import type { HistogramBucket } from "../../../../main/probe/parse/metrics";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
+type Members = readonly MemberProbeResults<typeof etcdSettings, EtcdProbes>[];
 const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
 const recorded: Members = replayCase(
   parts as unknown as Engine<typeof etcdSettings, EtcdProbes, unknown>,

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import {
   parseDataDirectoryState,
   parseRenamePermission,
@@ -29,7 +29,7 @@ import type { Reading } from "../../../../main/probe/probe";
 import { createMessage } from "../../../../contract/i18n/message";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof etcdSettings, EtcdProbes>[];
+type Members = readonly MemberProbeResults<typeof etcdSettings, EtcdProbes>[];
 
 const parts = { id: "etcd", settings: etcdSettings, probes: createEtcdProbes };
 /** Loads a recording of real members. The tests modify only the readings of their directories and disks. */

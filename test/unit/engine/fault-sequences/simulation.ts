@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { createMessage } from "../../../../contract/i18n/message";
-import { gatherReadings } from "../../../../main/monitor/gather";
+import { pollClusterMembers } from "../../../../main/monitor/gather";
 import { RecoveryError } from "../../../../main/recovery/recovery-error";
 import { createRecoveryRunner } from "../../../../main/recovery/runner";
 import { assessMembers } from "../../../../tools/record/evaluate-case";
@@ -154,7 +154,7 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
 
   async function poll(purpose) {
     pass(100);
-    previous = await gatherReadings(reader, reader.engine, members, previous, purpose);
+    previous = await pollClusterMembers(reader, reader.engine, members, previous, purpose);
     return previous.members;
   }
 

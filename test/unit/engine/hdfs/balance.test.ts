@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
-import { mostRounds, balancerLoopScript } from "../../../../main/engine/hdfs/balancer-process";
+import { maxBalancerIterations, balancerLoopScript } from "../../../../main/engine/hdfs/balancer-process";
 import { planHdfsBlockMoves } from "../../../../main/engine/hdfs/utilization";
 import type { ResponseModifier } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/evaluate-case";
@@ -73,7 +73,7 @@ it("does not endlessly restart a balancer that exits after each round", { timeou
 echo "Dec 25, 2026, 1:04:39 AM          0                 2 MB            31.41 MB               2 MB                  2  hdfs://lab"
 echo "Metrics source Balancer-BP-1179706568-127.0.0.1-1798158863341 already exists!"; exit 255`;
   spawnSync("/bin/sh", ["-c", balancerLoopScript, "sh", "", "log", "/bin/sh", "-c", dies], { cwd, timeout: 100_000 });
-  expect(readFileSync(join(cwd, "starts"), "utf8")).toHaveLength(mostRounds);
+  expect(readFileSync(join(cwd, "starts"), "utf8")).toHaveLength(maxBalancerIterations);
 });
 
 it("measures a running balancer against the threshold that it was started with", () => {

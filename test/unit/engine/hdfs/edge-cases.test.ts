@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import type { Step } from "../../../../main/engine/api/recovery";
 import { hdfsHealthRules } from "../../../../main/engine/hdfs/health";
 import { assessHdfsFailureImpact } from "../../../../main/engine/hdfs/failure-impact";
@@ -22,7 +22,7 @@ import { assessHdfsFaultTolerance } from "../../../../main/engine/hdfs/tolerance
 import { ValueUnavailableError } from "../../../../main/probe/probe";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
+type Members = readonly MemberProbeResults<typeof hdfsSettings, HdfsProbes>[];
 
 const parts = { id: "hdfs", settings: hdfsSettings, probes: createHdfsProbes };
 const recorded = (name: string): Members =>

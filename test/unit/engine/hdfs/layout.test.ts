@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseHdfsLayout } from "../../../../main/engine/hdfs/discovery";
+import { parseHdfsTopologyConfig } from "../../../../main/engine/hdfs/discovery";
 import { createHdfsProbes } from "../../../../main/engine/hdfs/probes";
 import type { HdfsMemberConfig } from "../../../../main/engine/hdfs/settings";
 import { hdfs } from "../../../../main/engine/hdfs";
@@ -18,7 +18,7 @@ function resolveMemberConfig(member: string, settings: Partial<HdfsMemberConfig[
 
 it("reads a journal whose name differs from its nameservice", () => {
   const configuration = parseHadoopConfiguration(recorded("h1:namenode", "fencing").replace("8485/lab", "8485/edits"));
-  const { journal } = parseHdfsLayout(configuration);
+  const { journal } = parseHdfsTopologyConfig(configuration);
   expect(journal).toBe("edits");
   const answer = recorded("h1:journalnode", "journal").replaceAll("Journal-lab", "Journal-edits");
   expect(createHdfsProbes(resolveMemberConfig("h1:journalnode", { journal })).journal?.parse(answer)).toMatchObject({

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { listLostReplicas } from "../../../../main/engine/kafka/directories";
 import { createDiskInspectionProbe, parseLogDirectoryDiskStates } from "../../../../main/engine/kafka/on-disk";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
@@ -15,7 +15,7 @@ import { getMetricNumber } from "../../../../main/engine/shared/metric-values";
 import { assessAltered } from "../../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
+type Members = readonly MemberProbeResults<typeof kafkaSettings, KafkaProbes>[];
 const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
 const failed = "/var/lib/kafka/b";
 

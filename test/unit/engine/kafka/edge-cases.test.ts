@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { listSuggestedActions } from "../../../../contract/logic/suggested-actions";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { kafkaHealthRules } from "../../../../main/engine/kafka/health";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { electUncleanLeaders } from "../../../../main/engine/kafka/recovery/elect-unclean";
@@ -13,7 +13,7 @@ import type { Reading } from "../../../../main/probe/probe";
 import { assessAltered, listFindingCodes } from "../../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
+type Members = readonly MemberProbeResults<typeof kafkaSettings, KafkaProbes>[];
 
 const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
 const recorded = (name: string): Members =>

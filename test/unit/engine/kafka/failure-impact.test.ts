@@ -4,7 +4,7 @@ import type { Engine } from "../../../../main/engine/api/engine";
 import {
   assessKafkaFailureImpact,
   computeAffectedPartitionsPerBroker,
-  type AffectedPartitions,
+  type PartitionsAffectedByBrokerStop,
 } from "../../../../main/engine/kafka/failure-impact";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
@@ -50,7 +50,7 @@ function stateOf({ inSync, least }: Partition, running: readonly number[]): Stat
 function tried(
   partitions: readonly Partition[],
   ended: ReadonlySet<number>,
-): ReadonlyMap<number, AffectedPartitions<Partition>> {
+): ReadonlyMap<number, PartitionsAffectedByBrokerStop<Partition>> {
   return new Map(
     brokers.map((id) => {
       const left = brokers.filter((one) => one !== id && !ended.has(one));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { kafka } from "../../../../main/engine/kafka";
 import { parseCommittedOffsets } from "../../../../main/engine/kafka/group-parsers";
-import { WireError } from "../../../../main/probe/wire-error";
+import { ServiceProtocolError } from "../../../../main/probe/wire-error";
 import { decodeResponse, encodeRequest } from "../../../../main/probe/wire/kafka/codec";
 import { queryAllKafkaResources } from "../../../../main/probe/wire/kafka/lists";
 import { sendKafkaRequestWithFallback } from "../../../../main/probe/wire/kafka/wire";
@@ -127,7 +127,7 @@ describe("brokers before 3.0", () => {
   });
 
   it("are sent a Metadata request if they lack DescribeCluster", async () => {
-    const unknown = new WireError("request-unknown", { service: "Kafka", node: "k1" });
+    const unknown = new ServiceProtocolError("request-unknown", { service: "Kafka", node: "k1" });
     const ask = (request: string) =>
       request === "Metadata" ? Promise.resolve({ clusterId: "c" }) : Promise.reject(unknown);
     expect(await sendKafkaRequestWithFallback({ ask } as never, "DescribeCluster", { endpointType: 1 }, 1)).toEqual({

@@ -5,7 +5,7 @@ import {
   type RecoveryStepCommand,
 } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import type { LogDirectory, Partition, ReplicationThrottleSetting } from "../../../../main/engine/kafka/parsers";
 import { kafkaHealthRules } from "../../../../main/engine/kafka/health";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
@@ -21,7 +21,7 @@ import { buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/
 import type { Reading } from "../../../../main/probe/probe";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
+type Members = readonly MemberProbeResults<typeof kafkaSettings, KafkaProbes>[];
 
 const parts = { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes };
 const healthy: Members = replayCase(parts as unknown as Engine<typeof kafkaSettings, KafkaProbes, unknown>, "healthy");

@@ -7,7 +7,7 @@ import {
   planBrokerDrain,
   planPartitionRebalance,
   isPartitionDistributionUneven,
-  planBrokerOffload,
+  planMovesOffOverloadedBroker,
 } from "../../../../main/engine/kafka/rebalance";
 
 const lots = 1e15;
@@ -174,7 +174,7 @@ describe("reducing the data on a broker", () => {
   it("follows the placement rules, moves data only from that broker, and never makes another broker the fullest", () => {
     fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
-        const { moves } = planBrokerOffload(partitions, places, 1);
+        const { moves } = planMovesOffOverloadedBroker(partitions, places, 1);
         expectRulesKept(moves, places);
         expect(moves.every(({ replicas, to }) => replicas.includes(1) && !to.includes(1))).toBe(true);
         const dataOn = (all: readonly PartitionPlacement[], id: number): number =>
@@ -194,7 +194,7 @@ describe("reducing the data on a broker", () => {
       replicas: [(index % 4) + 1],
       bytes: index % 4 === 0 && index < 12 ? 1_000 : 10,
     }));
-    const { moves } = planBrokerOffload(partitions, places, 1);
+    const { moves } = planMovesOffOverloadedBroker(partitions, places, 1);
     expect(moves.map(({ bytes }) => bytes)).toEqual([1_000, 1_000]);
     expect(new Set(moves.flatMap(({ to }) => to)).size).toBe(2);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { consumerGroupRules } from "../../../../main/engine/kafka/health/groups";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { abortTransaction } from "../../../../main/engine/kafka/recovery/abort-transaction";
@@ -11,7 +11,7 @@ import type { Probe } from "../../../../main/probe/probe";
 import { parseProbeResponse } from "../../../../main/probe/run-probes";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
+type Members = readonly MemberProbeResults<typeof kafkaSettings, KafkaProbes>[];
 
 const healthy: Members = replayCase(
   { id: "kafka", settings: kafkaSettings, probes: createKafkaProbes } as unknown as Engine<

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { kafka } from "../../../../main/engine/kafka";
 import type { KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/conditions";
@@ -13,7 +13,7 @@ import { assessAltered, listFindingCodes, listOfferedActions } from "../../../su
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 import { assessMembers } from "../../../../tools/record/evaluate-case";
 
-type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
+type Members = readonly MemberProbeResults<typeof kafkaSettings, KafkaProbes>[];
 
 const engine = kafka.open((opened) => opened as unknown as Engine<typeof kafkaSettings, KafkaProbes, KafkaSnapshot>);
 const assessed = (members: Members): Assessment => assessMembers(engine, "kafka", members);

@@ -9,10 +9,10 @@ import { switchoverAction } from "../../../../main/engine/patroni/recovery/switc
 import { createPatroniProbes } from "../../../../main/engine/patroni/probes";
 import { patroniSettings } from "../../../../main/engine/patroni/settings";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
+type Members = readonly MemberProbeResults<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
 const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniProbes };
 /**

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import type { MemberStatus } from "../../../../main/engine/patroni/parsers";
 import { patroniHealthRules } from "../../../../main/engine/patroni/health";
 import { createPatroniProbes } from "../../../../main/engine/patroni/probes";
@@ -20,7 +20,7 @@ import {
 } from "../../../../main/engine/patroni/snapshot";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
+type Members = readonly MemberProbeResults<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
 const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniProbes };
 /** Loads a recording. The tests modify it to simulate states that the lab cannot produce on demand. */

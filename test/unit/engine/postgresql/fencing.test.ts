@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import type { RecoveryAction } from "../../../../main/engine/api/recovery";
 import {
   buildLivenessScript,
@@ -16,7 +16,7 @@ import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rej
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
 import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
-import { buildLockFailedPrimaryStep } from "../../../../main/engine/postgresql/recovery/start-lock";
+import { buildDisableFailedPrimaryStep } from "../../../../main/engine/postgresql/recovery/start-lock";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
 import {
@@ -25,7 +25,7 @@ import {
 } from "../../../../main/engine/postgresql/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
-type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
+type Member = MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>;
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 /** p2 is the old primary and is stopped. */
@@ -154,7 +154,7 @@ describe("fence and process detection on the host", () => {
   it("detects a failover's fence, which is not written if the server was started in the meantime", async () => {
     const old = buildPostgresClusterSnapshot(recorded).servers.find(({ member }) => member === "p2")!;
     const settings = { ...old.memberConfig.settings, dataDirectory: directory };
-    const { effect, undo } = buildLockFailedPrimaryStep({ ...old, memberConfig: { ...old.memberConfig, settings } });
+    const { effect, undo } = buildDisableFailedPrimaryStep({ ...old, memberConfig: { ...old.memberConfig, settings } });
     const run = (one: typeof effect): number | null => {
       const [program = "", ...words] = one.kind === "run" ? one.command.argv : [];
       return spawnSync(program, words, { stdio: "ignore" }).status;

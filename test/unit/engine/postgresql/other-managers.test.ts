@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { haManagersProbe } from "../../../../main/engine/postgresql/other-managers";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
 import { failoverAction } from "../../../../main/engine/postgresql/recovery/failover";
@@ -21,7 +21,7 @@ import { replayCase } from "../../../../tools/record/case";
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 /** Simulates these HA tools on pg-3. Null means that the host hides other users' processes. */
 const managedBy = (name: string, managers: readonly string[] | null): PostgresClusterSnapshot => {
-  const members: readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] = replayCase(
+  const members: readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[] = replayCase(
     parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,
     name,
   );

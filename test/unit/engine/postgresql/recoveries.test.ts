@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { checkPostgresqlConsistency } from "../../../../main/engine/postgresql/consistency";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { parseRequiredStandbyCount } from "../../../../main/engine/postgresql/commits";
@@ -10,7 +10,7 @@ import {
   type PostgresqlProbes,
   type ServerState,
 } from "../../../../main/engine/postgresql/probes";
-import { failoverAction, attestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";
+import { failoverAction, operatorAttestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";
 import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/conditions";
 import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";
 import { repointStandby } from "../../../../main/engine/postgresql/recovery/repoint";
@@ -28,7 +28,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { catalogues } from "../../../../main/core/catalogue";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[];
+type Members = readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[];
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 /** Loads a recording of real servers. The tests modify it to simulate states that the lab cannot produce on demand. */
@@ -187,7 +187,7 @@ describe("a failover after the primary was killed", () => {
     const titles = codes(steps.map(({ title }) => title));
     expect(titles.slice(0, 2)).toEqual(["postgresql/step.lock", "postgresql/step.promote"]);
     expect(goal).toContainEqual({ code: "postgresql/holds.locked", facts: { member: "pg-1" } });
-    const { warnings, steps: blind } = attestedFailoverAction.plan(
+    const { warnings, steps: blind } = operatorAttestedFailoverAction.plan(
       buildPostgresClusterSnapshot(without(killed, "pg-1")),
       "pg-2",
     );
@@ -196,25 +196,25 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("with operator attestation, leaves the stopped primary's host untouched and warns that the primary may start again", () => {
-    expect(codes(attestedFailoverAction.objections(seen))).toEqual([]);
-    const { steps, warnings, goal } = attestedFailoverAction.plan(seen, "pg-2");
+    expect(codes(operatorAttestedFailoverAction.objections(seen))).toEqual([]);
+    const { steps, warnings, goal } = operatorAttestedFailoverAction.plan(seen, "pg-2");
     expect(steps.filter(({ node }) => node === "pg-1")).toEqual([]);
     expect(codes(warnings)).toContain("postgresql/warning.left-alone");
     expect(goal.some(({ code, facts }) => /stopped|kept-down/.test(code) && facts["member"] === "pg-1")).toBe(true);
     const back = buildPostgresClusterSnapshot(withReadingsOf(killed, "pg-1", recorded("healthy"), "pg-1"));
-    const claims = beforePromotion(attestedFailoverAction, seen, "pg-2");
+    const claims = beforePromotion(operatorAttestedFailoverAction, seen, "pg-2");
     expect(claims.map((claim) => judged(back, claim))).toContain("postgresql/not-proven-stopped");
     const hung = withReadingsOf(killed, "pg-1", standingStill(recorded("server-hung")), "pg-3");
-    expect(codes(attestedFailoverAction.objections(buildPostgresClusterSnapshot(hung)))).toEqual([
+    expect(codes(operatorAttestedFailoverAction.objections(buildPostgresClusterSnapshot(hung)))).toEqual([
       "postgresql/host-answers",
     ]);
   });
 
   it("requires operator attestation if a server is unreachable, and warns of possible data loss", () => {
-    expect(codes(attestedFailoverAction.objections(unseen))).toEqual([]);
-    const { warnings } = attestedFailoverAction.plan(unseen, "pg-2");
+    expect(codes(operatorAttestedFailoverAction.objections(unseen))).toEqual([]);
+    const { warnings } = operatorAttestedFailoverAction.plan(unseen, "pg-2");
     expect(codes(warnings)).toContain("postgresql/warning.attested-others");
-    const claims = beforePromotion(attestedFailoverAction, unseen, "pg-2").filter(isNotLock);
+    const claims = beforePromotion(operatorAttestedFailoverAction, unseen, "pg-2").filter(isNotLock);
     expect(claims.map((claim) => judged(unseen, claim)).filter((one) => one !== null)).toEqual([]);
     const promoted = buildPostgresClusterSnapshot(saying(killed, "pg-3", { isInRecovery: false }));
     expect(claims.map((claim) => judged(promoted, claim))).toContain("postgresql/a-primary-is-there");
@@ -229,12 +229,12 @@ describe("a failover after the primary was killed", () => {
         withReadingsOf(killed, "pg-3", standingStill(recorded(recording)), "pg-3"),
       );
       expect(running.servers.map(({ memberState }) => memberState.kind)).toEqual(["stopped", "standby", kind]);
-      expect(attestedFailoverAction.objections(running)).toMatchObject([
+      expect(operatorAttestedFailoverAction.objections(running)).toMatchObject([
         { code: "postgresql/may-be-primary", facts: { members: "pg-3" } },
         { code: "postgresql/stop-it-first", facts: { members: "pg-3" } },
       ]);
       // The server was unreachable when the operator attested, and becomes reachable just before the promotion.
-      const claims = beforePromotion(attestedFailoverAction, unseen, "pg-2").filter(isNotLock);
+      const claims = beforePromotion(operatorAttestedFailoverAction, unseen, "pg-2").filter(isNotLock);
       expect(claims.map((claim) => judged(running, claim)).filter((one) => one !== null)).toEqual([
         "postgresql/may-be-primary",
       ]);
@@ -247,14 +247,14 @@ describe("a failover after the primary was killed", () => {
     expect(codes(failoverAction.objections(seenAll))).toEqual([]);
     const blind = buildPostgresClusterSnapshot(without(hung, "pg-3"));
     expect(codes(failoverAction.objections(blind))).toEqual(["postgresql/may-be-primary"]);
-    expect(codes(attestedFailoverAction.objections(blind))).toEqual([]);
-    const { steps } = attestedFailoverAction.plan(blind, "pg-2");
+    expect(codes(operatorAttestedFailoverAction.objections(blind))).toEqual([]);
+    const { steps } = operatorAttestedFailoverAction.plan(blind, "pg-2");
     expect(codes(steps.map(({ title }) => title)).slice(0, 3)).toEqual([
       "postgresql/step.lock",
       "postgresql/step.kill",
       "postgresql/step.promote",
     ]);
-    const claims = beforePromotion(attestedFailoverAction, blind, "pg-2").filter(isNotLock);
+    const claims = beforePromotion(operatorAttestedFailoverAction, blind, "pg-2").filter(isNotLock);
     const refusals = (snapshot: PostgresClusterSnapshot): readonly (string | null)[] =>
       claims.map((claim) => judged(snapshot, claim)).filter((one) => one !== null);
     expect(refusals(blind)).toContain("postgresql/not-proven-stopped");
@@ -269,8 +269,8 @@ describe("a failover after the primary was killed", () => {
     }));
     const silent = buildPostgresClusterSnapshot(withReadingsOf(killed, "pg-1", once, "pg-3"));
     expect(codes(failoverAction.objections(silent))).toEqual(["postgresql/primary-may-work", "postgresql/silent.once"]);
-    expect(codes(attestedFailoverAction.objections(silent))).toEqual([]);
-    const { steps, warnings } = attestedFailoverAction.plan(silent, "pg-2");
+    expect(codes(operatorAttestedFailoverAction.objections(silent))).toEqual([]);
+    const { steps, warnings } = operatorAttestedFailoverAction.plan(silent, "pg-2");
     expect(codes(steps.map(({ title }) => title)).slice(0, 3)).toEqual([
       "postgresql/step.lock",
       "postgresql/step.endSilent",
@@ -281,7 +281,7 @@ describe("a failover after the primary was killed", () => {
 
   it("is refused even with attestation while it is unknown whether a standby still receives WAL", () => {
     const hidden = buildPostgresClusterSnapshot(saying(without(killed, "pg-1"), "pg-2", { activity: null }));
-    expect(codes(attestedFailoverAction.objections(hidden))).toEqual(["postgresql/sessions-not-seen"]);
+    expect(codes(operatorAttestedFailoverAction.objections(hidden))).toEqual(["postgresql/sessions-not-seen"]);
   });
 
   it("uses a standby's replay position if its receive position is lower, as after a restart", () => {

@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
-import { failoverAction, attestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";
+import { failoverAction, operatorAttestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";
 import { fencePrimary } from "../../../../main/engine/postgresql/recovery/fence-primary";
 import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/conditions";
 import { findFailedPrimary } from "../../../../main/engine/postgresql/recovery/lost-primary";
@@ -15,7 +15,7 @@ import { postgresqlSettings } from "../../../../main/engine/postgresql/settings"
 import { buildPostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[];
+type Members = readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[];
 
 const engine = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 const load = (name: string): Members =>
@@ -218,7 +218,7 @@ it("treats a WAL receiver as proof of a running primary only if its last message
     const snapshot = buildPostgresClusterSnapshot(
       members.map((one) => (one.memberConfig.member === "p1" ? { ...one, reachability } : one)),
     );
-    return listCodes(attestedFailoverAction.objections(snapshot));
+    return listCodes(operatorAttestedFailoverAction.objections(snapshot));
   };
   expect(listObjections(500, 5_000)).toEqual(["standby-still-receives"]);
   expect(listObjections(20_000, 60_000)).toEqual(["standby-still-receives"]);

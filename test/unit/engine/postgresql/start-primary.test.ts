@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import type { PostmasterLiveness } from "../../../../main/engine/postgresql/on-disk";
 import {
   buildTimelineHistoryScript,
@@ -25,7 +25,7 @@ import { postgresqlSettings } from "../../../../main/engine/postgresql/settings"
 import { buildPostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
-type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
+type Member = MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>;
 type Members = readonly Member[];
 type Read = Member["readings"];
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { isShardMasterDown } from "../../../../main/engine/redis-cluster/health/shards";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
@@ -10,7 +10,7 @@ import { restartNodeAction, startNodeAction } from "../../../../main/engine/redi
 import type { ClusterNodesEntry } from "../../../../main/engine/redis-cluster/topology";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
+type Members = readonly MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>[];
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 /** The recording of a killed master whose host shows no process. The tests change how the other nodes see it. */

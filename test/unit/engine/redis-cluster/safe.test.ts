@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
 import { forgetNodeAction } from "../../../../main/engine/redis-cluster/recovery/forget";
 import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/conditions";
@@ -10,7 +10,7 @@ import { buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../mai
 import type { Condition } from "../../../../main/engine/api/recovery";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
+type Members = readonly MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>[];
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 const recorded = (name: string): Members =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
 import { forcedFailoverAction } from "../../../../main/engine/redis-cluster/recovery/failover";
 import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/conditions";
@@ -13,7 +13,7 @@ import {
 import { parseRedisInfo, type RedisInfo } from "../../../../main/probe/parse/redis-info";
 import { readResponse, replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
+type Members = readonly MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>[];
 
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 const recorded = (name: string): Members =>

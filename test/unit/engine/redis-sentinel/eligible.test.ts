@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { sentinelHealthRules } from "../../../../main/engine/redis-sentinel/health";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
@@ -10,7 +10,7 @@ import type { RedisInfo } from "../../../../main/probe/parse/redis-info";
 import type { Reading } from "../../../../main/probe/probe";
 import { replayCase } from "../../../../tools/record/case";
 
-type Member = MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>;
+type Member = MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>;
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 /** The master was just killed. The replication links are down, and the sentinels have not yet marked it as down. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import {
   sentinelFailoverAction,
@@ -17,7 +17,7 @@ import {
 import type { SentinelMasterEntry } from "../../../../main/engine/redis-sentinel/parsers";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
+type Members = readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 /**

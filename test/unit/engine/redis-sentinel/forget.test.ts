@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { removeDeadMembersAction } from "../../../../main/engine/redis-sentinel/recovery/forget";
 import { conditions } from "../../../../main/engine/redis-sentinel/recovery/conditions";
@@ -13,7 +13,7 @@ import {
 import { replayCase } from "../../../../tools/record/case";
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
-const recorded = (name: string): readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
+const recorded = (name: string): readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
   replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 const codes = (snapshot: SentinelSnapshot): readonly string[] =>
   removeDeadMembersAction.objections(snapshot).map(({ code }) => code);

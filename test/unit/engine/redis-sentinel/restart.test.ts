@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { restartMemberAction, startMemberAction } from "../../../../main/engine/redis-sentinel/recovery/restart";
 import { conditions, redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/conditions";
@@ -15,7 +15,7 @@ import {
 import { replayCase } from "../../../../tools/record/case";
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
-const recorded = (name: string): readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
+const recorded = (name: string): readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
   replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
 const stoppedIn = (snapshot: SentinelSnapshot): string =>

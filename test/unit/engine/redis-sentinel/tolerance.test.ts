@@ -1,13 +1,13 @@
 import { expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import { buildSentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
 import { assessSentinelTolerance } from "../../../../main/engine/redis-sentinel/tolerance";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
+type Members = readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[];
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 const healthy: Members = replayCase(

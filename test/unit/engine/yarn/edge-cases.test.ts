@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { yarnHealthRules } from "../../../../main/engine/yarn/health";
 import { createYarnProbes, type YarnProbes } from "../../../../main/engine/yarn/probes";
 import { decommissionNodeManager, recommissionNodeManager } from "../../../../main/engine/yarn/recovery/decommission";
@@ -19,7 +19,7 @@ import { countSpareNodeManagers, assessYarnFaultTolerance } from "../../../../ma
 import { ValueUnavailableError, type Reading, type Readings } from "../../../../main/probe/probe";
 import { readResponse, replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof yarnSettings, YarnProbes>[];
+type Members = readonly MemberProbeResults<typeof yarnSettings, YarnProbes>[];
 
 const parts = { id: "yarn", settings: yarnSettings, probes: createYarnProbes };
 const recorded = (name = "healthy"): Members =>

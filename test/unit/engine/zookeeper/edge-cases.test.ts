@@ -1,17 +1,17 @@
 import { expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { zookeeperHealthRules } from "../../../../main/engine/zookeeper/health";
 import { createZookeeperProbes, type ZookeeperProbes } from "../../../../main/engine/zookeeper/probes";
 import { restartServer } from "../../../../main/engine/zookeeper/recovery/restart";
-import type { ServerList } from "../../../../main/engine/zookeeper/server-lines";
+import type { EnsembleMembership } from "../../../../main/engine/zookeeper/server-lines";
 import { zookeeperSettings } from "../../../../main/engine/zookeeper/settings";
 import { buildEnsembleSnapshot, type EnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
 import { assessAltered, listFindingCodes, listOfferedActions as offeredBy } from "../../../support/altered";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof zookeeperSettings, ZookeeperProbes>[];
+type Members = readonly MemberProbeResults<typeof zookeeperSettings, ZookeeperProbes>[];
 const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
 const healthy: Members = replayCase(
   parts as unknown as Engine<typeof zookeeperSettings, ZookeeperProbes, unknown>,
@@ -26,7 +26,7 @@ const offered = (snapshot: EnsembleSnapshot): readonly string[] =>
   restartServer.targets(snapshot).flatMap(({ target, objections }) => (objections.length === 0 ? [target] : []));
 
 it("reports the server whose running server list differs from the majority's, and offers to restart only that one", () => {
-  const withoutThird = (list: ServerList): ServerList => ({
+  const withoutThird = (list: EnsembleMembership): EnsembleMembership => ({
     ...list,
     servers: list.servers.filter(({ id }) => id !== 3),
   });
@@ -46,7 +46,7 @@ it("reports the server whose running server list differs from the majority's, an
 });
 
 it("restarts a standalone server without requiring a quorum", () => {
-  const alone = <T extends ServerList | { readonly servers: readonly unknown[] }>(list: T): T => ({
+  const alone = <T extends EnsembleMembership | { readonly servers: readonly unknown[] }>(list: T): T => ({
     ...list,
     servers: [],
   });

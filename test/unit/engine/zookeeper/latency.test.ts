@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { zookeeperHealthRules } from "../../../../main/engine/zookeeper/health";
 import {
   createZookeeperProbes,
@@ -12,7 +12,7 @@ import { buildEnsembleSnapshot } from "../../../../main/engine/zookeeper/snapsho
 import type { Reading } from "../../../../main/probe/probe";
 import { replayCase } from "../../../../tools/record/case";
 
-type Readings = MemberReadings<typeof zookeeperSettings, ZookeeperProbes>;
+type Readings = MemberProbeResults<typeof zookeeperSettings, ZookeeperProbes>;
 
 const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
 const recorded = replayCase(

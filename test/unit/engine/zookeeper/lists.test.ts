@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
-import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import {
   createZookeeperProbes,
   type ZookeeperOnDiskState,
@@ -16,7 +16,7 @@ import { zookeeperSettings, type ZookeeperMemberConfig } from "../../../../main/
 import { buildEnsembleSnapshot, type EnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
-type Members = readonly MemberReadings<typeof zookeeperSettings, ZookeeperProbes>[];
+type Members = readonly MemberProbeResults<typeof zookeeperSettings, ZookeeperProbes>[];
 
 const parts = { id: "zookeeper", settings: zookeeperSettings, probes: createZookeeperProbes };
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
