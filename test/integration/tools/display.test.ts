@@ -14,8 +14,8 @@ it.skipIf(process.platform !== "linux")(
       vi.unstubAllEnvs();
     });
     const { DISPLAY: own = "", ...env } = process.env;
-    const script = `import("./tools/setup/display.ts").then(async ({ provideDisplay }) => {
-      const stop = await provideDisplay();
+    const script = `import("./tools/setup/display.ts").then(async ({ ensureDisplay }) => {
+      const stop = await ensureDisplay();
       console.log(process.env.DISPLAY);
       stop();
     })`;
