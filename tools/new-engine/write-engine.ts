@@ -51,7 +51,7 @@ export function writeEngine(root: string, name: string): readonly string[] {
     [/^/, `import type ${variable} from "../engine/${name}/messages.en.json";\n`],
     [/type OfEngines = /, `typeof ${variable} & `],
   );
-  insertIntoFile("main/engine/shared/messages.ts", [/export type MemberEngine =(?:\n {2}\|)?/, ` "${name}" |`]);
+  insertIntoFile("main/engine/shared/messages.ts", [/export type ServerEngineId =(?:\n {2}\|)?/, ` "${name}" |`]);
   insertIntoFile(
     "tools/lab/clusters/recipes.ts",
     [/import type \{ ClusterRecipe \} from "\.\/cluster-recipe";\n/, `import { ${variable} } from "./${name}";\n`],
