@@ -1,6 +1,5 @@
 import { defineConfig } from "vitest/config";
 import { SummaryLineReporter } from "./tools/setup/closing-line-reporter";
-import { EngineCoverageReporter } from "./tools/setup/coverage/coverage-reporter";
 import { isolatedPool } from "./tools/setup/isolation/isolated-pool";
 import { LargestFirstSequencer } from "./tools/setup/lab-order";
 import { findLabFiles, findMockingFiles } from "./tools/setup/test-files";
@@ -19,7 +18,7 @@ export default defineConfig({
     hookTimeout: 300_000,
     // The summary quotes each failure, and "{ state: 'refused', …(2) }" does not explain one.
     chaiConfig: { truncateThreshold: 2_000 },
-    reporters: ["default", new EngineCoverageReporter(), new SummaryLineReporter()],
+    reporters: ["default", new SummaryLineReporter()],
     sequence: { sequencer: LargestFirstSequencer },
     setupFiles: ["tools/setup/property-runs.ts"],
     tags: [{ name: "core", description: "A lab scenario that CI runs on every commit." }],
@@ -84,7 +83,11 @@ export default defineConfig({
           sequence: { groupOrder: 3 },
           ...(isListing
             ? { isolate: false }
-            : { pool: isolatedPool, globalSetup: ["tools/setup/isolation/download.ts"] }),
+            : {
+                pool: isolatedPool,
+                globalSetup: ["tools/setup/isolation/download.ts"],
+                setupFiles: ["tools/setup/isolation/keep-logs.ts"],
+              }),
         },
       },
     ],

@@ -86,9 +86,7 @@ describe("the documentation", () => {
   });
 
   it("uses no retired words", () => {
-    // These pages quote test titles and scenario names.
-    const written = pages.filter((path) => !/\/(engine-coverage|guarantees|ssh-tests)\.md$/.test(path));
-    expect(listProblems(written, findRetiredWords)).toEqual([]);
+    expect(listProblems(pages, findRetiredWords)).toEqual([]);
   });
 });
 

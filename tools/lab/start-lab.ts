@@ -18,6 +18,7 @@ import { stopLab, connectToLabNetwork, startLabSupervisor } from "./hosts/lab-su
 import { claimLab, checkoutDirectory, writeLabRecord, type LabHostRecord, type LabRecord } from "./hosts/labs";
 import { buildClusterLayers } from "./hosts/layers";
 import { ensureRootFileSystem } from "./hosts/root-filesystem";
+import { ownLabs, saveServerLogs } from "./hosts/server-logs";
 import { writeSshFiles } from "./hosts/ssh-files";
 import { checkLabRequirements } from "./lab-requirements";
 
@@ -100,6 +101,7 @@ export async function startLab(clusters: string | readonly string[], options: La
     stays: false,
   };
   writeLabRecord(record);
+  ownLabs.add(record);
   const lab = openLab(record);
   try {
     await connectToLabNetwork(inside, claim.name.replace("evenkeel-lab-", "evkl"), `${claim.network}.254`);
@@ -151,7 +153,10 @@ export function openLab(record: LabRecord): Lab {
       ...createHostFaults(record, host, run),
       ...createOutputFaults(run),
     },
-    stop: () => stopLab(record.directory, record.inside),
+    stop: async () => {
+      if (ownLabs.delete(record)) await saveServerLogs(record, `stopped ${record.clusters.join(" ")}`);
+      await stopLab(record.directory, record.inside);
+    },
   };
 }
 

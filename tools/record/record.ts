@@ -1,10 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { engines, hostMonitoringEngine } from "../../main/engine/registry";
-import { computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage } from "../setup/coverage/coverage-table";
-import { readRecordedCoverage } from "../setup/coverage/recordings";
-import { writeRecordings } from "../setup/coverage/recordings-file";
 import { buildPackageCommand } from "../setup/package-command.mjs";
 import { listCaseNames } from "./case";
 import { readWithHelpers } from "../setup/test-files";
@@ -12,10 +9,9 @@ import { parseScenarios, type Scenario } from "./scenarios";
 
 /**
  * `npm run record ENGINE [CASE...]` records cases from the scenarios in `test/live/ENGINE.test.ts` and, for another
- * version or topology, `ENGINE-4.test.ts` or `ENGINE-clusters.test.ts`. It then writes the expected results and updates docs/development/engine-coverage.md. Without case names it
+ * version or topology, `ENGINE-4.test.ts` or `ENGINE-clusters.test.ts`. It then writes the expected results. Without case names it
  * records every missing case. Existing expected results are rewritten only if they differ.
  */
-const page = "docs/development/engine-coverage.md";
 const [id = "", ...named] = process.argv.slice(2);
 const ids = [hostMonitoringEngine, ...engines].map((engine) => engine.id);
 if (!ids.includes(id)) fail(`unknown engine "${id}"; the engines are: ${ids.join(", ")}`);
@@ -32,20 +28,16 @@ if (wanted.length === 0) fail(`every case of ${id} is recorded; name the one to 
 const byScript = wanted.filter((name) => !known.includes(name));
 if (byScript.length > 0 && !existsSync(script))
   fail(`no scenario of test/live/${id}.test.ts records ${byScript.join(", ")}; there are: ${known.join(", ")}`);
-writeRecordedCoverage();
 const ended = [
   ...files
     .filter(({ scenarios }) => scenarios.some(({ cases }) => cases.some((name) => wanted.includes(name))))
-    .map(({ file, scenarios }) =>
-      vitest("live on the lab", file, patternOf(scenarios, wanted), { EVENKEEL_COVERAGE: "write" }),
-    ),
+    .map(({ file, scenarios }) => vitest("live on the lab", file, patternOf(scenarios, wanted), {})),
   ...(byScript.length > 0 ? [run("tsx", [script, ...byScript])] : []),
   vitest("pure", "test/unit/engine/conformance.test.ts", `${id}\\W+(${wanted.join("|")}) is assessed as expected`, {
     EVENKEEL_EXPECT: "write",
   }),
 ];
-writeRecordedCoverage();
-console.log(`\nReview the changes before you commit them: git diff test/recordings/${id} ${page}`);
+console.log(`\nReview the changes before you commit them: git diff test/recordings/${id}`);
 process.exitCode = ended.every((code) => code === 0) ? 0 : 1;
 
 /** The first scenario always runs, because it discovers the cluster that the others use. */
@@ -63,16 +55,6 @@ function vitest(project: string, test: string, pattern: string, environment: Rea
 function run(program: string, words: readonly string[], environment: Readonly<Record<string, string>> = {}): number {
   const env = { ...process.env, EVENKEEL_RECORD: wanted.join(","), ...environment };
   return spawnSync(...buildPackageCommand(program, words), { stdio: "inherit", env }).status ?? 1;
-}
-
-/** Updates the page's information about recordings. */
-function writeRecordedCoverage(): void {
-  const recordings = engines.map((engine) => readRecordedCoverage(engine.id, engine.recoveries));
-  writeRecordings(recordings);
-  writeFileSync(
-    page,
-    renderCoveragePage(mergeWithCommittedPage(readFileSync(page, "utf8"), computeEngineCoverage(recordings, []), [])),
-  );
 }
 
 function fail(why: string): never {

@@ -1,4 +1,6 @@
+import { existsSync, rmSync } from "node:fs";
 import type { Reporter, TestCase, TestModule, Vitest } from "vitest/node";
+import { getLogDirectory } from "../lab/hosts/server-logs";
 import { joinTitles } from "./tiers/scenario";
 
 /**
@@ -16,6 +18,13 @@ export class SummaryLineReporter implements Reporter {
 
   onInit(vitest: Vitest): void {
     this.filter = vitest.config.testNamePattern;
+  }
+
+  onTestModuleEnd(module: TestModule): void {
+    const logs = getLogDirectory(module.moduleId);
+    const hasRetried = [...module.children.allTests()].some((test) => test.diagnostic()?.flaky === true);
+    if (module.ok() && !hasRetried) rmSync(logs, { recursive: true, force: true });
+    else if (existsSync(logs)) console.log(`server logs: ${logs}`);
   }
 
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly unknown[]): void {

@@ -1,11 +1,9 @@
 // Runs one tier of tests. The last line of the output is `N passed, N failed, N skipped`, and the exit code is 1 if anything failed.
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { Argument, Command, Option } from "commander";
 import { engines } from "../../main/engine/registry";
 import { ensurePostgresInstalled } from "../lab/embedded/install-postgres";
-import { checkCoveragePage } from "./coverage/check-coverage-page";
-import { clearTestResults } from "./coverage/recordings-file";
 import { addOutcomes, evaluateCheck, failSkipped, type TestOutcome } from "./tiers/outcome";
 import { narrowPlan, planAll, planCi, planDefault, planLab, type TestPlan } from "./tiers/plan";
 import { runStage } from "./tiers/run-stage";
@@ -85,7 +83,7 @@ function describeStages(phases: TestPlan["phases"]): string {
   return `Stages: ${names.join(", ")}.`;
 }
 
-async function runPlan({ phases, all, summary, outcomes }: TestPlan): Promise<TestOutcome> {
+async function runPlan({ phases, summary, outcomes }: TestPlan): Promise<TestOutcome> {
   console.log([describeStages(phases), ...summary].join("\n"));
   if (tier !== "default")
     for (const { what, why } of listSkippedTests(tier === "lab"))
@@ -93,7 +91,7 @@ async function runPlan({ phases, all, summary, outcomes }: TestPlan): Promise<Te
   const results = [...outcomes];
   if (options.afterNpmTest === true) results.unshift(readNpmTestOutcome());
   else {
-    clearTestResults();
+    mkdirSync("artifacts", { recursive: true });
     rmSync(npmTestOutcome, { force: true });
   }
   for (const phase of phases) {
@@ -104,21 +102,9 @@ async function runPlan({ phases, all, summary, outcomes }: TestPlan): Promise<Te
       }),
     );
   }
-  const hasUnitTests = options.afterNpmTest === true || phases.flat(2).some(({ name }) => name === "unit");
-  const labTitles = all.map(({ title }) => title);
-  if (hasUnitTests || labTitles.length > 0) results.push(checkPage(labTitles, hasUnitTests));
   const outcome = addOutcomes(results);
   if (tier === "default") writeFileSync(npmTestOutcome, JSON.stringify(outcome));
   return outcome;
-}
-
-function checkPage(labTitles: readonly string[], hasUnitTests: boolean): TestOutcome {
-  try {
-    return evaluateCheck(checkCoveragePage(labTitles, hasUnitTests));
-  } catch (error) {
-    // A malformed test title must not prevent the run's summary from being printed.
-    return evaluateCheck([String(error)]);
-  }
 }
 
 function readNpmTestOutcome(): TestOutcome {

@@ -1,5 +1,5 @@
 import { execFile, execFileSync, spawn } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
@@ -150,4 +150,21 @@ describe.skipIf(skipped)(`a lab whose parent process is killed${reason}`, () => 
     await (await startLab("etcd")).stop();
     expect(listLabResources(record)).toSatisfy(isClean);
   });
+});
+
+it.skipIf(skipped)(`a stopped lab leaves its servers' logs, also those of a host that is off${reason}`, async () => {
+  const lab = await startLab("redis-replication");
+  const [off = "", on = ""] = lab.hosts.map(({ name }) => name);
+  for (const host of [off, on]) await lab.run(host, `logger last words of ${host}; journalctl --sync`);
+  await lab.faults.switchOff(off);
+  await lab.stop();
+  const parent = process.env["EVENKEEL_LAB_LOGS"]!;
+  const saved = join(
+    parent,
+    readdirSync(parent).find((name) => name.endsWith("stopped-redis-replication"))!,
+  );
+  for (const host of [off, on]) {
+    expect(readFileSync(join(saved, host, "journal.log"), "utf8")).toContain(`last words of ${host}`);
+    expect(readFileSync(join(saved, host, "var_log_redis_redis-server.log"), "utf8")).toContain("Ready to accept");
+  }
 });

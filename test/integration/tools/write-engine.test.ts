@@ -14,8 +14,6 @@ function run(program: string, ...words: readonly string[]): string {
   const { status, stdout, stderr } = spawnSync(join(here, "node_modules/.bin", program), words, {
     cwd: root,
     encoding: "utf8",
-    // Keep the nested test run from adding its results to this run's engine coverage table.
-    env: { ...process.env, EVENKEEL_SAVE_COVERAGE: "" },
   });
   return status === 0 ? "" : `${stdout}${stderr}`;
 }

@@ -95,7 +95,7 @@ export function computeEngineCoverage(
   });
 }
 
-/** Renders the coverage tables as the Markdown of docs/development/engine-coverage.md. */
+/** Renders the coverage tables as Markdown. */
 export function renderCoveragePage(coverage: readonly EngineCoverage[]): string {
   const sections = coverage.map(({ engine, rows }) => {
     const lines = rows.map(({ row, level }) => `| ${formatRowName(row)} | ${level} |`);
@@ -103,7 +103,7 @@ export function renderCoveragePage(coverage: readonly EngineCoverage[]): string 
   });
   return `# Test coverage by engine
 
-This page is generated; [Testing](testing.md#engine-coverage) explains how. A row is a capability (A to H), a recovery or a fault.
+This page describes one run of the tests. A row is a capability (A to H), a recovery or a fault.
 _Tested live_ means on real servers in the lab, and _recorded only_ means on recorded responses of real servers.
 
 ${sections.join("\n\n")}
@@ -113,82 +113,4 @@ ${sections.join("\n\n")}
 function formatRowName(row: string): string {
   const ability = capabilityNames[row];
   return ability === undefined ? row : `${row} ${ability}`;
-}
-
-/** Returns the coverage levels that the committed page claims, keyed by `<engine> / <row>`. */
-export function parseClaimedCoverage(page: string): ReadonlyMap<string, CoverageLevel> {
-  return new Map([...parseCoverageRows(page)].map(([key, { level }]) => [key, level]));
-}
-
-function parseCoverageRows(page: string): ReadonlyMap<string, CoverageRow> {
-  const rows = new Map<string, CoverageRow>();
-  let engine = "";
-  for (const line of page.split("\n")) {
-    engine = /^## (\S+)$/.exec(line)?.[1] ?? engine;
-    const [, row, level] = /^\| (\S+).*? +\| (tested live|recorded only|not tested) +\|$/.exec(line) ?? [];
-    if (row === undefined || level === undefined) continue;
-    rows.set(`${engine} / ${row}`, { row, level: level as CoverageLevel });
-  }
-  return rows;
-}
-
-/**
- * Merges the results of a partial run with the committed page. Rows that the run did not test keep their committed
- * values.
- */
-export function mergeWithCommittedPage(
-  page: string,
-  coverage: readonly EngineCoverage[],
-  tests: readonly EngineTestResult[],
-): readonly EngineCoverage[] {
-  const committed = parseCoverageRows(page);
-  const ran = new Set(tests.filter(({ state }) => state !== "skipped").map(({ engine, row }) => `${engine} / ${row}`));
-  return coverage.map((one) => {
-    const own = new Set(one.rows.map(({ row }) => row));
-    const others = [...committed].filter(
-      ([key, { row, level }]) => key.startsWith(`${one.engine} / `) && !own.has(row) && level === "tested live",
-    );
-    const rows = one.rows.map((row) => {
-      const key = `${one.engine} / ${row.row}`;
-      const before = committed.get(key);
-      return !ran.has(key) && before !== undefined && coverageRank[before.level] > coverageRank[row.level]
-        ? before
-        : row;
-    });
-    const order = [...committed.keys()];
-    const getRowPosition = ({ row }: CoverageRow): number =>
-      (order.indexOf(`${one.engine} / ${row}`) + order.length) % order.length;
-    const leftOut = new Set(tests.map(({ engine, row }) => `${engine} / ${row}`).filter((key) => !ran.has(key)));
-    // Do not add a new row to the page if all its scenarios were skipped in this run.
-    const reportedRows = rows.filter(({ row, level }) => {
-      const key = `${one.engine} / ${row}`;
-      return level !== "not tested" || committed.has(key) || !leftOut.has(key);
-    });
-    const all = [...reportedRows, ...others.map(([, row]) => row)];
-    return { ...one, rows: all.sort((first, second) => getRowPosition(first) - getRowPosition(second)) };
-  });
-}
-
-const coverageRank: Readonly<Record<CoverageLevel, number>> = { "not tested": 0, "recorded only": 1, "tested live": 2 };
-
-/**
- * Lists the page's coverage claims that a run contradicts. A row whose scenarios were all skipped keeps its claim as
- * long as one of them exists.
- */
-export function findCoverageRegressions(
-  page: string,
-  coverage: readonly EngineCoverage[],
-  tests: readonly EngineTestResult[],
-  checked: Readonly<Partial<Record<CoverageLevel, boolean>>> = {},
-): readonly string[] {
-  return [...parseClaimedCoverage(page)].flatMap(([key, claimed]) => {
-    const [engine = "", row = ""] = key.split(" / ");
-    const actual =
-      coverage.find((one) => one.engine === engine)?.rows.find((one) => one.row === row)?.level ?? "not tested";
-    if (checked[claimed] === false || coverageRank[actual] >= coverageRank[claimed]) return [];
-    const scenarios = tests.filter((test) => test.engine === engine && test.row === row && test.kind === "live");
-    const isLeftOut = scenarios.length > 0 && scenarios.every(({ state }) => state === "skipped");
-    if (claimed === "tested live" && isLeftOut) return [];
-    return [`${key}: the page says "${claimed}", the run showed "${actual}"`];
-  });
 }

@@ -13,7 +13,7 @@ export interface TestOutcome {
 const empty: TestOutcome = { passed: 0, failed: 0, skipped: 0, notes: [], durations: [] };
 
 /** Matches a reporter's line about one test, along with the indented error below it. */
-const notePattern = /^(?:failed|skipped|passed at the second attempt): .*(?:\n {2}.*)*/gm;
+const notePattern = /^(?:failed|skipped|server logs|passed at the second attempt): .*(?:\n {2}.*)*/gm;
 
 export function evaluateStage(stage: TestStage, exitCode: number | null, output: string): TestOutcome {
   const crash = `${stage.name} ended with ${exitCode === null ? "a signal" : `exit code ${exitCode}`}`;

@@ -20,7 +20,6 @@ export async function runStage(stage: TestStage, prefix: string): Promise<TestOu
     env: {
       ...process.env,
       PATH: `${resolve("node_modules/.bin")}${delimiter}${process.env.PATH ?? ""}`,
-      EVENKEEL_SAVE_COVERAGE: "true",
       ...stage.environment,
     },
   });
