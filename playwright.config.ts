@@ -10,7 +10,7 @@ export default defineConfig({
   expect: { timeout: 30_000 },
   workers: 1,
   reporter: [["list"], ["./tools/setup/playwright-closing-line.ts"]],
-  // CI can run both projects at once, and each run empties its output directory. Vitest runs the .test.ts files of test/app.
+  // Vitest runs the .test.ts files of test/app.
   projects: [
     { name: "app", testMatch: "**/*.spec.ts", testIgnore: labSpecs, outputDir: "test-results/app" },
     { name: "app-lab", testMatch: labSpecs, outputDir: "test-results/app-lab" },

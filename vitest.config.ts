@@ -1,7 +1,6 @@
 import { defineConfig } from "vitest/config";
 import { SummaryLineReporter } from "./tools/setup/closing-line-reporter";
 import { isolatedPool } from "./tools/setup/isolation/isolated-pool";
-import { LargestFirstSequencer } from "./tools/setup/lab-order";
 import { findLabFiles, findMockingFiles } from "./tools/setup/test-files";
 
 const labFiles = [...findLabFiles()];
@@ -19,9 +18,8 @@ export default defineConfig({
     // The summary quotes each failure, and "{ state: 'refused', …(2) }" does not explain one.
     chaiConfig: { truncateThreshold: 2_000 },
     reporters: ["default", new SummaryLineReporter()],
-    sequence: { sequencer: LargestFirstSequencer },
     setupFiles: ["tools/setup/property-runs.ts"],
-    tags: [{ name: "core", description: "A lab scenario that CI runs on every commit." }],
+    tags: [{ name: "core", description: "A lab scenario that CI runs first when its area changes." }],
     projects: [
       {
         extends: true,

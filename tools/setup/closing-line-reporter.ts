@@ -1,13 +1,8 @@
-import { existsSync, rmSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import type { Reporter, TestCase, TestModule, Vitest } from "vitest/node";
 import { getLogDirectory } from "../lab/hosts/server-logs";
+import type { FinishedTest } from "./tiers/results";
 import { joinTitles } from "./tiers/scenario";
-
-/**
- * The maximum number of tests on real servers that may pass only on retry in one suite. More than that indicates a bug
- * in the product or its tests.
- */
-const maxRetriedTests = 6;
 
 /**
  * Prints `N passed, N failed, N skipped` as the last line. Above it, lists each test that was skipped, failed or passed
@@ -29,7 +24,7 @@ export class SummaryLineReporter implements Reporter {
 
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly unknown[]): void {
     const counts = { passed: 0, failed: unhandled.length, skipped: 0 };
-    let secondAttempts = 0;
+    const finished: FinishedTest[] = [];
     for (const module of modules) {
       // A suite whose beforeAll fails reports its tests as skipped, and the error on the suite.
       for (const suite of [module, ...module.children.allSuites()]) {
@@ -45,19 +40,16 @@ export class SummaryLineReporter implements Reporter {
         // Tests excluded by the `-t` filter do not count as skipped.
         if (state === "pending" || this.filter?.test(joinTitles(test)) === false) continue;
         counts[state] += 1;
+        finished.push({ title: test.name, state, seconds: (test.diagnostic()?.duration ?? 0) / 1000 });
         if (state === "skipped") console.log(`skipped: ${test.fullName}`);
         if (state === "failed") console.log(`failed: ${test.fullName}${quoteError(test)}`);
         if (state === "passed" && test.diagnostic()?.flaky === true) {
-          secondAttempts += 1;
           console.log(`passed at the second attempt: ${test.fullName}${quoteError(test)}`);
         }
       }
     }
-    if (secondAttempts > maxRetriedTests) {
-      console.log(`failed: ${secondAttempts} scenarios needed a second attempt, and ${maxRetriedTests} may`);
-      counts.failed += 1;
-      process.exitCode = 1;
-    }
+    const report = process.env.EVENKEEL_TEST_REPORT;
+    if (report !== undefined) writeFileSync(report, JSON.stringify(finished));
     console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
   }
 }

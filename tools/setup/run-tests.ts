@@ -1,26 +1,36 @@
 // Runs one tier of tests. The last line of the output is `N passed, N failed, N skipped`, and the exit code is 1 if anything failed.
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { Argument, Command, Option } from "commander";
-import { engines } from "../../main/engine/registry";
 import { ensurePostgresInstalled } from "../lab/embedded/install-postgres";
-import { addOutcomes, evaluateCheck, failSkipped, type TestOutcome } from "./tiers/outcome";
-import { narrowPlan, planAll, planCi, planDefault, planLab, type TestPlan } from "./tiers/plan";
-import { runStage } from "./tiers/run-stage";
+import { computeEngineCoverage, parseEngineTestTitle, renderCoveragePage } from "./coverage/coverage-table";
+import { electronProgram } from "./electron-runtime.mjs";
 import { listSkippedTests } from "./skipped-tests";
+import { findLabFiles, findLabSpecs, findMachineFiles } from "./test-files";
+import { saveDurations, sumSeconds } from "./tiers/durations";
+import { addOutcomes, failSkipped, limitRetries } from "./tiers/outcome";
+import { narrowPlan, planAll, planCi, planDefault, planLab, type TestPlan } from "./tiers/plan";
+import { readResults } from "./tiers/results";
+import { runPhases, type RunResults } from "./tiers/run-phases";
+import { estimateRunSeconds, listStages } from "./tiers/schedule";
+import { getStageId } from "./tiers/stages";
 
 interface Options {
   readonly list?: true;
   readonly stage?: readonly string[];
+  readonly resume?: true;
+  readonly base?: string;
+  readonly budget: boolean;
+  readonly minutes: number;
+  readonly only?: string;
   readonly commit?: string;
-  readonly share?: number;
-  readonly only?: "core" | "share";
-  readonly afterNpmTest?: true;
+  readonly share?: string;
+  readonly saveDurations?: true;
+  readonly setupSeconds?: number;
 }
 
+/** The part of the time limit that is planned. The rest is for files that take longer than estimated. */
+const plannedFraction = 0.9;
 const isCi = process.env.CI === "true";
-/** `npm test` saves its outcome in this file, so that CI's summary line can include it. */
-const npmTestOutcome = "artifacts/npm-test.json";
 process.env.VITE_CONFIG_NATIVE_IGNORE_WARNING = "true";
 // Loading Vitest sets NODE_ENV and other variables in this process, and the build must not inherit them.
 const originalEnvironment = { ...process.env };
@@ -28,93 +38,122 @@ const originalEnvironment = { ...process.env };
 const command = new Command("run-tests")
   .addArgument(new Argument("<tier>").choices(["default", "lab", "all", "ci"]))
   .argument("[engine]", "lab: run only this engine's scenarios")
-  .option("--list", "print the stages and the lab tests, and run nothing")
-  .option("--stage <names...>", "run only these stages")
-  .option("--commit <hash>", "ci: choose the share for this commit instead of HEAD")
-  .option("--share <number>", "ci: choose this share", Number)
-  .addOption(new Option("--only <part>", "ci: run only this part of the lab tests").choices(["core", "share"]))
-  .addOption(new Option("--after-npm-test").hideHelp())
+  .option("--list", "print what would run and why, and run nothing")
+  .option("--stage <names...>", "run only these stages, or the test files whose paths start like this")
+  .option("--resume", "skip the files that have passed, unless a change has affected them since")
+  .option("--base <commit>", "ci: test what changed since this commit (or set EVENKEEL_CI_BASE)")
+  .option("--no-budget", "ci: run every test that the change affects, however long that takes")
+  .option("--minutes <number>", "ci: the time limit, including the installation", Number, 40)
+  .option("--only <part>", 'ci: "core" runs all core scenarios and nothing else')
+  .option("--save-durations", "update the estimates from the runs in this checkout, and run nothing")
+  .addOption(new Option("--setup-seconds <number>").argParser(Number).hideHelp())
+  .addOption(new Option("--commit <hash>").hideHelp())
+  .addOption(new Option("--share <number>").hideHelp())
   .parse();
 const [tier, engine] = command.args;
 const options = command.opts<Options>();
+// Loading the engines takes seconds, and `npm test` does not need them.
+const engines = tier === "default" ? [] : (await import("../../main/engine/registry")).engines;
+const engineIds = engines.map(({ id }) => id);
 
-const plan = await makePlan().catch((error: unknown) => command.error((error as Error).message, { exitCode: 2 }));
-process.env = originalEnvironment;
-if (options.list === true) printList(plan);
-else printOutcome(plan, await runPlan(plan));
+if (options.saveDurations === true) {
+  const count = saveDurations(readResults(), [...findLabFiles(), ...findLabSpecs(), ...findMachineFiles()]);
+  console.log(`Updated the estimates of ${count} files in tools/setup/tiers/durations.json.`);
+} else {
+  const plan = await makePlan().catch((error: unknown) => command.error((error as Error).message, { exitCode: 2 }));
+  process.env = originalEnvironment;
+  if (options.list === true) printTests(plan);
+  printPlan(plan);
+  if (options.list !== true) printOutcome(plan, await runPlan(plan));
+}
+
+function checkOptions(): void {
+  if (engine !== undefined && tier !== "lab") throw new Error(`To test one engine, run: npm run test:lab ${engine}`);
+  if ((options.commit ?? options.share) !== undefined || (options.only ?? "core") !== "core")
+    throw new Error(
+      "Tests are selected by what changed, not in shares. Use --base COMMIT, --only core or --stage FILE.",
+    );
+  if (
+    tier !== "ci" &&
+    ["base", "budget", "minutes", "only"].some((name) => command.getOptionValueSource(name) === "cli")
+  )
+    throw new Error("--base, --no-budget, --minutes and --only are options of .ci/run.");
+  if (!(options.minutes > 0)) throw new Error("--minutes must be a positive number.");
+}
 
 async function makePlan(): Promise<TestPlan> {
-  if (engine !== undefined && tier !== "lab") throw new Error(`To test one engine, run: npm run test:lab ${engine}`);
-  if (tier !== "ci" && (options.commit ?? options.share ?? options.only) !== undefined)
-    throw new Error("--commit, --share and --only are options of .ci/run.");
+  checkOptions();
   if (tier !== "lab" && options.list !== true) ensurePostgresInstalled();
-  const plan = await planTier(engines.map(({ id }) => id));
+  const plan = await planTier();
   return options.stage === undefined ? plan : narrowPlan(plan, options.stage);
 }
 
-async function planTier(ids: readonly string[]): Promise<TestPlan> {
-  if (tier === "lab") return planLab(engine, ids);
-  if (tier === "all") return planAll();
-  if (tier === "ci") return planCi({ commit: resolveCommit(), share: options.share, only: options.only }, ids);
-  return planDefault();
+async function planTier(): Promise<TestPlan> {
+  if (tier === "lab") return planLab(engine, engineIds);
+  if (tier === "all") return planAll(engineIds);
+  if (tier === "default") return planDefault();
+  const base = [options.base, process.env.EVENKEEL_CI_BASE].find((one) => (one ?? "") !== "");
+  return planCi({ base, hasBudget: options.budget, isCoreOnly: options.only === "core" }, engineIds);
 }
 
-function resolveCommit(): string {
-  const { commit = "HEAD" } = options;
-  if (/^[0-9a-f]{7,}$/i.test(commit)) return commit;
-  if (commit === "HEAD" && !existsSync(".git")) {
-    console.log("This is not a Git checkout, so the first share runs. --share chooses another.");
-    return "0000000";
+function printTests({ phases, verdicts }: TestPlan): void {
+  const selected = new Set(listStages(phases).flatMap(({ tests = [] }) => tests));
+  for (const test of verdicts?.keys() ?? selected) {
+    const reason = [test.area, verdicts?.get(test) ?? []].flat().join(", ");
+    console.log(
+      `${selected.has(test) ? "run " : "omit"} ${test.file}: ${test.title === "" ? "all tests" : test.title} [${reason}]`,
+    );
   }
-  // CI often runs as root in a checkout that another account owns, which Git refuses by default.
-  const args = ["-c", `safe.directory=${process.cwd()}`, "rev-parse", "--verify", "--end-of-options", commit];
-  return execFileSync("git", args, { encoding: "utf8", stdio: "pipe" }).trim();
 }
 
-function printList({ phases, all, selected, summary }: TestPlan): void {
-  for (const scenario of all)
-    if (selected.includes(scenario) || tier === "ci")
-      console.log(`${selected.includes(scenario) ? "run " : "omit"} ${scenario.file}: ${scenario.title}`);
-  console.log([describeStages(phases), ...summary].join("\n"));
+function printPlan({ phases, summary }: TestPlan): void {
+  const names = new Set(listStages(phases).map(({ name }) => name));
+  console.log([...summary, `Stages: ${[...names].join(", ")}.`].join("\n"));
+  const minutes = Math.ceil(estimateRunSeconds(phases) / 60);
+  if (minutes > 0) console.log(`Estimate: ${minutes} min for the server, app and lab suites.`);
 }
 
-function describeStages(phases: TestPlan["phases"]): string {
-  const names = phases.flat(2).map(({ name }) => name);
-  return `Stages: ${names.join(", ")}.`;
+function getElapsedSeconds(): number {
+  return (options.setupSeconds ?? 0) + process.uptime();
 }
 
-async function runPlan({ phases, summary, outcomes }: TestPlan): Promise<TestOutcome> {
-  console.log([describeStages(phases), ...summary].join("\n"));
+async function runPlan({ phases }: TestPlan): Promise<RunResults> {
   if (tier !== "default")
     for (const { what, why } of listSkippedTests(tier === "lab"))
       console.log(`${isCi ? "will fail" : "will be skipped"}: ${what} (${why})`);
-  const results = [...outcomes];
-  if (options.afterNpmTest === true) results.unshift(readNpmTestOutcome());
-  else {
-    mkdirSync("artifacts", { recursive: true });
-    rmSync(npmTestOutcome, { force: true });
-  }
-  for (const phase of phases) {
-    const lanes = phase.filter((lane) => lane.length > 0);
-    await Promise.all(
-      lanes.map(async (lane, index) => {
-        for (const stage of lane) results.push(await runStage(stage, index === 0 ? "" : `${stage.name} | `));
-      }),
+  // Otherwise `npm test` and the lab's builds would unpack Electron at the same time.
+  if (tier === "ci") electronProgram();
+  const isLimited = tier === "ci" && options.budget && options.only === undefined;
+  const limitSeconds = isLimited ? options.minutes * 60 * plannedFraction : Infinity;
+  const run = await runPhases(phases, {
+    engines: engineIds,
+    resume: options.resume === true,
+    getRemainingSeconds: () => limitSeconds - getElapsedSeconds(),
+  });
+  if (tier === "all") await writeCoveragePage(run);
+  return run;
+}
+
+async function writeCoveragePage({ results }: RunResults): Promise<void> {
+  const { readRecordedCoverage } = await import("./coverage/recordings");
+  const coverage = computeEngineCoverage(
+    engines.map(({ id, recoveries }) => readRecordedCoverage(id, recoveries)),
+    results.flatMap(({ tests }) => tests).flatMap(({ title, state }) => parseEngineTestTitle(title, state) ?? []),
+  );
+  writeFileSync("artifacts/engine-coverage.md", renderCoveragePage(coverage));
+}
+
+function printOutcome({ phases, summary, outcomes }: TestPlan, run: RunResults): void {
+  const outcome = limitRetries(addOutcomes([...outcomes, ...run.results.map((result) => result.outcome)]));
+  const { passed, failed, skipped, notes } = isCi ? failSkipped(outcome) : outcome;
+  console.log(`\nDurations, ${(getElapsedSeconds() / 60).toFixed(1)} min in all:`);
+  for (const { id, seconds } of run.results) {
+    const tests = listStages(phases).find((stage) => getStageId(stage) === id)?.tests;
+    console.log(
+      `${String(seconds).padStart(6)} s  ${id}${tests === undefined ? "" : ` (estimate: ${sumSeconds(tests)} s)`}`,
     );
   }
-  const outcome = addOutcomes(results);
-  if (tier === "default") writeFileSync(npmTestOutcome, JSON.stringify(outcome));
-  return outcome;
-}
-
-function readNpmTestOutcome(): TestOutcome {
-  if (!existsSync(npmTestOutcome)) return evaluateCheck(["npm test ended before it counted its tests"]);
-  return JSON.parse(readFileSync(npmTestOutcome, "utf8")) as TestOutcome;
-}
-
-function printOutcome({ summary }: TestPlan, outcome: TestOutcome): void {
-  const { passed, failed, skipped, notes, durations } = isCi ? failSkipped(outcome) : outcome;
-  console.log(["", `Durations: ${durations.join(", ")}.`, ...summary, ...notes, ""].join("\n"));
+  console.log([...summary, ...run.notes, ...notes, ""].join("\n"));
   console.log(`${passed} passed, ${failed} failed, ${skipped} skipped`);
   process.exitCode = failed === 0 ? 0 : 1;
 }

@@ -18,18 +18,21 @@ function findTestFiles(pattern: RegExp): readonly string[] {
     .sort();
 }
 
-/**
- * Returns the source of a test file and of the test helpers that it imports. The lab's own code is excluded, because it
- * mentions every cluster.
- */
-export function readWithHelpers(file: string, seen = new Set<string>()): string {
-  if (seen.has(file)) return "";
+/** Lists a test file and the test helpers that it imports. The lab's own code is excluded, because it mentions every cluster. */
+export function listWithHelpers(file: string, seen = new Set<string>()): readonly string[] {
+  if (seen.has(file)) return [];
   seen.add(file);
-  const source = readFileSync(file, "utf8");
-  const helpers = [...source.matchAll(/^(?:import (?!type ).*|\}) from "(\.[^"]+)";$/gm)]
-    .map(([, path]) => `${join(dirname(file), path ?? "").replaceAll("\\", "/")}.ts`)
-    .filter((path) => /(^|\/)(test\/(live|app)|tools\/demo)\//.test(path) && existsSync(path));
-  return [source, ...helpers.map((helper) => readWithHelpers(helper, seen))].join("\n");
+  const helpers = [...readFileSync(file, "utf8").matchAll(/^(?:import (?!type ).*|\}) from "(\.[^"]+)";$/gm)]
+    .map(([, path]) => join(dirname(file), path ?? "").replaceAll("\\", "/"))
+    .flatMap((path) => [`${path}.ts`, `${path}/index.ts`])
+    .filter((path) => /^(test|tools\/(demo|drill))\//.test(path) && existsSync(path));
+  return [file, ...helpers.flatMap((helper) => listWithHelpers(helper, seen))];
+}
+
+export function readWithHelpers(file: string): string {
+  return listWithHelpers(file)
+    .map((path) => readFileSync(path, "utf8"))
+    .join("\n");
 }
 
 function startsLab(file: string): boolean {
@@ -46,6 +49,13 @@ export function findLabFiles(): readonly string[] {
 /** Playwright files that start lab hosts. */
 export function findLabSpecs(): readonly string[] {
   return findTestFiles(/^test\/app\/.*\.spec\.ts$/).filter(startsLab);
+}
+
+/** The server and app tests that need no lab, except the one that `npm test` runs. */
+export function findMachineFiles(): readonly string[] {
+  return findTestFiles(/^test\/(app|integration)\/.*\.(test|spec)\.ts$/).filter(
+    (file) => file !== "test/app/main-job.spec.ts" && !startsLab(file),
+  );
 }
 
 /** Lists the unit test files that mock modules and therefore cannot share a module cache with other files. */

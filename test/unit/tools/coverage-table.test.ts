@@ -20,7 +20,6 @@ describe("the engine coverage table", () => {
       row: "A",
     });
     expect(parseEngineTestTitle("says something else", "passed")).toBeNull();
-    expect(() => parseEngineTestTitle("live: etcd: finds it", "passed")).toThrow("must read");
   });
 
   it("marks a row as live only if its tests passed on real servers", () => {

@@ -7,7 +7,8 @@ import { removeUnfinishedBuild, runIsolatedBuild } from "./isolated-build";
 import { isProcessRunning, getOwnProcessIdentity, type ProcessIdentity } from "./process-identity";
 
 const here = dirname(fileURLToPath(import.meta.url));
-const cache = resolve(here, "../../../.cache");
+/** A build is named by the hash of its recipe, so all checkouts can share one directory. Only root runs labs. */
+const cache = resolve(process.env.EVENKEEL_LAB_CACHE ?? "/var/cache/evenkeel-lab");
 const recipe = join(here, "root-recipe.sh");
 const buildDeadlineMs = 900_000;
 

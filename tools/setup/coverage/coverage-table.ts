@@ -61,15 +61,10 @@ function listEngineFaults(engine: string): readonly string[] {
     : standardFaults;
 }
 
-/**
- * Parses a test title. Returns null if it has no `live:` or `recorded:` prefix, and throws if it has the prefix but is
- * malformed.
- */
+/** Parses a test title. Returns null if it names no engine and row. */
 export function parseEngineTestTitle(title: string, state: EngineTestResult["state"]): EngineTestResult | null {
-  if (!/^(live|recorded):/.test(title)) return null;
   const [, kind, engine, row] = /^(live|recorded): ([a-z-]+) \/ ([A-H]|[a-z0-9-]+): .+$/.exec(title) ?? [];
-  if (engine === undefined || row === undefined)
-    throw new Error(`a title must read "live: <engine> / <row>: <description>", and this one does not: ${title}`);
+  if (engine === undefined || row === undefined) return null;
   return { kind: kind === "live" ? "live" : "recorded", engine, row, state };
 }
 

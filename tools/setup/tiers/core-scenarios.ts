@@ -1,7 +1,47 @@
 import { getFileStem, parseEngineAndRow, type LabScenario } from "./scenario";
 
+/** The real recovery that CI always runs for each engine: a file under test/live, and the row of its first scenario to match. */
+const requiredRecoveries: Readonly<Record<string, readonly [file: string, row: string]>> = {
+  postgresql: ["postgresql", "switchover"],
+  patroni: ["patroni", "switchover"],
+  mysql: ["mysql/recoveries", "switchover"],
+  "redis-cluster": ["redis-cluster", "failover"],
+  "redis-replication": ["redis-replication", "switchover"],
+  "redis-sentinel": ["redis-sentinel", "failover"],
+  etcd: ["etcd", "move-leader"],
+  zookeeper: ["zookeeper", "leader-killed"],
+  cassandra: ["cassandra", "hints"],
+  hdfs: ["hdfs", "failover"],
+  yarn: ["yarn", "failover"],
+  flink: ["flink", "restart-job"],
+};
+
+/** By default a killed member is started, a scenario that `npm run new-engine` writes. */
+function getRequiredRecovery(engine: string): readonly [file: string, row: string] {
+  return requiredRecoveries[engine] ?? [engine, "member-killed"];
+}
+
+/** Returns each engine's recovery, with the discovery and the check of the healthy cluster that precede it. */
+export function findRequiredTests<T extends LabScenario>(all: readonly T[], engines: readonly string[]): readonly T[] {
+  return engines.map(getRequiredRecovery).flatMap(([stem, recovery]) => {
+    const inFile = all.filter(({ file }) => file === `test/live/${stem}.test.ts`);
+    return ["A", "B", recovery].flatMap((row) => inFile.find((one) => parseEngineAndRow(one)?.row === row) ?? []);
+  });
+}
+
+/** The files of the server and app suites that guard recoveries and logins. */
+const coreFiles = [
+  "test/app/midway.spec.ts",
+  "test/app/recovery.spec.ts",
+  "test/integration/core/main-job.test.ts",
+  "test/integration/core/terminal-recovery.test.ts",
+  "test/integration/ssh/durable.test.ts",
+  "test/integration/ssh/host-keys.test.ts",
+  "test/integration/ssh/lease.test.ts",
+];
+
 /**
- * Coverage rows whose scenarios run on every commit for every engine. Discovery (row A) comes first in each engine's
+ * Rows whose scenarios are core for every engine. Discovery (row A) comes first in each engine's
  * main test file, and later scenarios use the cluster that it found.
  */
 const commonRows = ["A", "B", "leader-killed", "node-killed", "member-killed", "split-view"];
@@ -13,7 +53,7 @@ const commonRows = ["A", "B", "leader-killed", "node-killed", "member-killed", "
 const leaderRows = ["leader-hung", "leader-slow", "leader-unseen", "leader-alone", "leader-restarts"];
 
 /**
- * The scenarios that CI runs on every commit, by file under test/live and by coverage row: the main recovery, and those
+ * The scenarios that CI runs first in a changed area, by file under test/live and by row: the main recovery, and those
  * that guard against two leaders or lost writes. A scenario can also be tagged: `it("…", { tags: ["core"] }, …)`. A
  * core scenario must pass when only the core scenarios of its file run.
  */
@@ -42,8 +82,7 @@ const coreScenarioRows: Readonly<Record<string, readonly string[]>> = {
 };
 
 export function isCoreScenario(scenario: LabScenario, engines: readonly string[]): boolean {
-  // Tests of the lab itself and of practice mode belong to the server and app suites, which CI always runs in full.
-  if (!scenario.file.startsWith("test/live/") || scenario.tags.includes("core")) return true;
+  if (coreFiles.includes(scenario.file) || scenario.tags.includes("core")) return true;
   const stem = getFileStem(scenario.file);
   const row = parseEngineAndRow(scenario)?.row;
   if (row === undefined || scenario.file !== `test/live/${stem}.test.ts`) return false;
@@ -51,13 +90,14 @@ export function isCoreScenario(scenario: LabScenario, engines: readonly string[]
 }
 
 /**
- * Lists entries of `coreScenarioRows` that match no scenario, and engines without a core scenario, so that a rename cannot
+ * Lists entries of `coreScenarioRows` that match no scenario, and engines without their recovery, so that a rename cannot
  * silently remove a scenario from CI.
  */
 export function findStaleCoreRows(scenarios: readonly LabScenario[], engines: readonly string[]): readonly string[] {
   const existing = new Set(scenarios.map((one) => `${one.file} ${parseEngineAndRow(one)?.row ?? ""}`));
   const required = [
     ...engines.map((engine) => [engine, "A"] as const),
+    ...engines.map(getRequiredRecovery),
     ...Object.entries(coreScenarioRows).flatMap(([stem, rows]) => rows.map((row) => [stem, row] as const)),
   ];
   return required

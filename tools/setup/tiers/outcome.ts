@@ -1,4 +1,4 @@
-import type { TestStage } from "./stages";
+import { getStageId, type TestStage } from "./stages";
 
 /** The test results of one stage, or the sum of several stages. */
 export interface TestOutcome {
@@ -7,16 +7,15 @@ export interface TestOutcome {
   readonly skipped: number;
   /** Lines repeated above the summary line: failures, and tests that passed only on retry. */
   readonly notes: readonly string[];
-  readonly durations: readonly string[];
 }
 
-const empty: TestOutcome = { passed: 0, failed: 0, skipped: 0, notes: [], durations: [] };
+const empty: TestOutcome = { passed: 0, failed: 0, skipped: 0, notes: [] };
 
 /** Matches a reporter's line about one test, along with the indented error below it. */
 const notePattern = /^(?:failed|skipped|server logs|passed at the second attempt): .*(?:\n {2}.*)*/gm;
 
 export function evaluateStage(stage: TestStage, exitCode: number | null, output: string): TestOutcome {
-  const crash = `${stage.name} ended with ${exitCode === null ? "a signal" : `exit code ${exitCode}`}`;
+  const crash = `${getStageId(stage)} ended with ${exitCode === null ? "a signal" : `exit code ${exitCode}`}`;
   if (stage.countsTests !== true) return evaluateCheck(exitCode === 0 ? [] : [crash]);
   const last = [...output.matchAll(/^(\d+) passed, (\d+) failed, (\d+) skipped$/gm)].at(-1);
   if (last === undefined) return evaluateCheck([`${crash} and did not count its tests`]);
@@ -26,7 +25,7 @@ export function evaluateStage(stage: TestStage, exitCode: number | null, output:
   const expected = stage.expectedTests ?? 1;
   const problems = [
     ...(exitCode !== 0 && failed === 0 ? [crash] : []),
-    ...(total < expected ? [`${stage.name} ran ${total} tests instead of at least ${expected}`] : []),
+    ...(total < expected ? [`${getStageId(stage)} ran ${total} tests instead of at least ${expected}`] : []),
   ];
   return problems.length === 0 ? counted : addOutcomes([counted, evaluateCheck(problems)]);
 }
@@ -48,7 +47,6 @@ export function addOutcomes(outcomes: readonly TestOutcome[]): TestOutcome {
       failed: sum.failed + one.failed,
       skipped: sum.skipped + one.skipped,
       notes: [...sum.notes, ...one.notes],
-      durations: [...sum.durations, ...one.durations],
     }),
     empty,
   );
@@ -57,4 +55,13 @@ export function addOutcomes(outcomes: readonly TestOutcome[]): TestOutcome {
 /** Counts skipped tests as failures. CI installs every prerequisite, so no test should be skipped there. */
 export function failSkipped(outcome: TestOutcome): TestOutcome {
   return { ...outcome, failed: outcome.failed + outcome.skipped, skipped: 0 };
+}
+
+/** More tests than this that pass only on retry indicate a bug in the product or its tests. */
+const maxRetriedTests = 6;
+
+export function limitRetries(outcome: TestOutcome): TestOutcome {
+  const count = outcome.notes.filter((note) => note.startsWith("passed at the second attempt")).length;
+  if (count <= maxRetriedTests) return outcome;
+  return addOutcomes([outcome, evaluateCheck([`${count} tests needed a second attempt, and ${maxRetriedTests} may`])]);
 }

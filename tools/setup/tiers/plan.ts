@@ -1,22 +1,26 @@
 // The phases to run for a test tier and its options.
 import { describeMissingPrerequisite } from "../../lab/embedded/embedded-cluster";
 import { getSshdPath } from "../../lab/sshd";
-import { findLabSpecs } from "../test-files";
 import { checkWindowRequirements } from "../skipped-tests";
-import { findStaleCoreRows } from "./core-scenarios";
-import { listScenarios } from "./list-scenarios";
+import { listSelectableTests, needsLab } from "./catalogue";
+import { findChanges } from "./changes";
+import { findRequiredTests, findStaleCoreRows, isCoreScenario } from "./core-scenarios";
 import { countSkipped, evaluateCheck, type TestOutcome } from "./outcome";
-import { isScenarioForEngine, type LabScenario } from "./scenario";
-import { selectForCi, type CiRequest } from "./selection";
+import { isScenarioForEngine } from "./scenario";
+import { arrangeFiles, listStages, runInSequence, type TestPhase } from "./schedule";
+import { describeSelection, selectForCi, type CiSelection } from "./selection";
 import * as stages from "./stages";
 
+interface CiRequest {
+  readonly base: string | undefined;
+  readonly hasBudget: boolean;
+  readonly isCoreOnly: boolean;
+}
+
 export interface TestPlan {
-  readonly phases: readonly stages.TestPhase[];
-  /**
-   * All lab tests, followed by the selected ones. Both lists are empty in `npm test`, which does not load lab tests.
-   */
-  readonly all: readonly LabScenario[];
-  readonly selected: readonly LabScenario[];
+  readonly phases: readonly TestPhase[];
+  /** Why CI runs or omits each test. */
+  readonly verdicts?: CiSelection["verdicts"];
   /** Summary lines that are printed before and after the run. */
   readonly summary: readonly string[];
   /** Results that are known before anything runs. */
@@ -26,9 +30,7 @@ export interface TestPlan {
 export function planDefault(unit = stages.unitStage): TestPlan {
   const { stage, skipped } = chooseEndToEndStage();
   return {
-    phases: [[[...stages.staticCheckStages, stages.buildStage, unit, ...stage]]],
-    all: [],
-    selected: [],
+    phases: [runInSequence(...stages.staticCheckStages, stages.buildStage, unit, ...stage)],
     summary: [],
     outcomes: skipped.map(countSkipped),
   };
@@ -49,67 +51,74 @@ function chooseEndToEndStage(): { readonly stage: readonly stages.TestStage[]; r
 export async function planLab(engine: string | undefined, engines: readonly string[]): Promise<TestPlan> {
   if (engine !== undefined && !engines.includes(engine))
     throw new Error(`There is no engine "${engine}". Choose one of: ${engines.join(", ")}.`);
-  const all = await listScenarios();
-  const selected = engine === undefined ? all : all.filter((scenario) => isScenarioForEngine(scenario, engine));
-  const lane = [
-    // Practice mode and the app's lab tests open the built app.
-    ...(engine === undefined ? [stages.buildStage, stages.defineAppLabStage(findLabSpecs())] : []),
-    ...stages.defineLabStages("lab", selected, all),
-    ...stages.defineLabStages("heavy-lab", selected, all),
-  ];
-  return { phases: [[lane]], all, selected, summary: [], outcomes: [] };
+  const all = (await listSelectableTests(engines)).filter(needsLab);
+  const selected = all.filter(
+    (test) => engine === undefined || test.area === engine || isScenarioForEngine(test, engine),
+  );
+  return {
+    phases: [runInSequence(stages.buildStage), ...arrangeFiles(stages.defineFileStages(selected, all))],
+    summary: [],
+    outcomes: [],
+  };
 }
 
-export async function planAll(): Promise<TestPlan> {
-  const all = await listScenarios();
-  const first = planDefault({ ...stages.longUnitStage, name: "unit" });
+export async function planAll(engines: readonly string[]): Promise<TestPlan> {
+  const all = await listSelectableTests(engines);
+  const first = planDefault(stages.longUnitStage);
   return {
     ...first,
-    phases: [...first.phases, ...arrangeSuites(all, all), [[stages.windowsStage]]],
-    all,
-    selected: all,
+    phases: [...first.phases, ...arrangeFiles(stages.defineFileStages(all, all)), runInSequence(stages.windowsStage)],
   };
 }
 
-/** Plans the stages that CI runs after `npm test`. */
-export async function planCi(request: CiRequest, engines: readonly string[]): Promise<TestPlan> {
-  const all = await listScenarios();
-  const { scenarios, hasLongRuns, summary } = selectForCi(all, engines, request);
-  const labs = [
-    ...stages.defineLabStages("lab", scenarios, all),
-    ...stages.defineLabStages("heavy-lab", scenarios, all),
-  ];
+export async function planCi(
+  { base, hasBudget, isCoreOnly }: CiRequest,
+  engines: readonly string[],
+): Promise<TestPlan> {
+  const changes = findChanges(base);
+  const all = await listSelectableTests(engines);
+  const required = findRequiredTests(all, engines);
+  const stale = findStaleCoreRows(all, engines);
+  const outcomes = [evaluateCheck(stale)];
+  if (isCoreOnly) {
+    const core = all.filter((test) => required.includes(test) || isCoreScenario(test, engines));
+    return {
+      phases: [runInSequence(stages.buildStage), ...arrangeFiles(stages.defineFileStages(core, all))],
+      summary: [],
+      outcomes,
+    };
+  }
+  const selection = selectForCi(all, engines, changes.paths);
+  const omitted = hasBudget ? ["unchanged", "over budget"] : ["unchanged"];
+  const selected = [...selection.verdicts].flatMap(([test, verdict]) => (omitted.includes(verdict) ? [] : [test]));
   return {
-    phases: [
-      ...(request.only === undefined ? arrangeSuites(scenarios, all) : [[labs]]),
-      ...(hasLongRuns ? [[[stages.longUnitStage]]] : []),
+    phases: [runInSequence(stages.npmTestStage), ...arrangeFiles(stages.defineFileStages(selected, all, required))],
+    verdicts: selection.verdicts,
+    summary: [
+      changes.description,
+      ...describeSelection(selection),
+      hasBudget
+        ? "`.ci/run --list` names each test, and `.ci/run --no-budget` also runs those over budget."
+        : "The tests over budget run too.",
+      ...stale,
     ],
-    all,
-    selected: scenarios,
-    summary,
-    outcomes: [evaluateCheck(findStaleCoreRows(all, engines))],
+    outcomes,
   };
 }
 
-/**
- * Arranges the suites in parallel lanes. Only one lane starts labs, two at a time. Lightweight clusters mostly wait on
- * timers, so the server and app suites run alongside them.
- */
-function arrangeSuites(selected: readonly LabScenario[], all: readonly LabScenario[]): readonly stages.TestPhase[] {
-  return [
-    [
-      [stages.serverTestStage, stages.appTestStage],
-      [...stages.defineLabStages("lab", selected, all), stages.defineAppLabStage(findLabSpecs())],
-    ],
-    [stages.defineLabStages("heavy-lab", selected, all)],
-  ];
-}
-
-/** Reduces a plan to the named stages. */
+/** Reduces a plan to the named stages and test files, and to the build that those files need. */
 export function narrowPlan(plan: TestPlan, names: readonly string[]): TestPlan {
-  const known = plan.phases.flat(2).map(({ name }) => name);
-  const unknown = names.find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new Error(`This run has no stage "${unknown}". Its stages: ${known.join(", ")}.`);
-  const phases = plan.phases.map((lanes) => lanes.map((lane) => lane.filter(({ name }) => names.includes(name))));
-  return { ...plan, phases, outcomes: [] };
+  const all = listStages(plan.phases);
+  const kept = names.flatMap((name) => {
+    const found = all.filter((stage) => stage.name === name || stage.tests?.[0]?.file.startsWith(name) === true);
+    if (found.length > 0) return found;
+    throw new Error(
+      `This run has no stage or file "${name}". Its stages: ${[...new Set(all.map((stage) => stage.name))].join(", ")}.`,
+    );
+  });
+  const phases = plan.phases.map((lanes) =>
+    lanes.map((lane) => ({ ...lane, stages: lane.stages.filter((stage) => kept.includes(stage)) })),
+  );
+  const lacksBuild = kept.some(({ tests }) => tests !== undefined) && !kept.some(({ builds }) => builds === true);
+  return { phases: lacksBuild ? [runInSequence(stages.buildStage), ...phases] : phases, summary: [], outcomes: [] };
 }

@@ -1,25 +1,30 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { delimiter, resolve } from "node:path";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, delimiter, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
-import { downloadForLab } from "../isolation/download";
 import { isolateNetwork } from "../isolation/network";
-import { buildPackageCommand } from "../package-command.mjs";
-import { evaluateStage, type TestOutcome } from "./outcome";
-import type { TestStage } from "./stages";
+import { buildNpmCommand, buildPackageCommand } from "../package-command.mjs";
+import { evaluateStage } from "./outcome";
+import type { FinishedTest, StageResult } from "./results";
+import { getStageId, type TestStage } from "./stages";
 
-/** Runs a stage and streams its output, prefixing each line with `prefix`. */
-export async function runStage(stage: TestStage, prefix: string): Promise<TestOutcome> {
-  console.log(`\n== ${stage.name}`);
+/** Runs a stage and streams its output. Test files run side by side, so their lines start with the file's name. */
+export async function runStage(stage: TestStage): Promise<StageResult> {
+  const id = getStageId(stage);
+  const prefix = stage.tests === undefined ? "" : `${basename(id, ".ts")} | `;
+  console.log(`\n== ${id}`);
   const startedAt = Date.now();
-  if (stage.labSpecs !== undefined) await downloadForLab(stage.labSpecs);
-  const [node, script] = buildPackageCommand(stage.command[0], stage.command.slice(1));
-  const [program, ...args] = stage.labSpecs === undefined ? [node, ...script] : isolateNetwork([node, ...script]);
+  const directory = mkdtempSync(join(tmpdir(), "evenkeel-stage-"));
+  const report = join(directory, "tests.json");
+  const [program, ...args] = buildCommand(stage);
   const child = spawn(program, args, {
     stdio: ["ignore", "pipe", "pipe"],
     env: {
       ...process.env,
       PATH: `${resolve("node_modules/.bin")}${delimiter}${process.env.PATH ?? ""}`,
+      EVENKEEL_TEST_REPORT: report,
       ...stage.environment,
     },
   });
@@ -31,6 +36,17 @@ export async function runStage(stage: TestStage, prefix: string): Promise<TestOu
   createInterface(child.stderr).on("line", (line) => console.error(`${prefix}${line}`));
   const [exitCode] = (await once(child, "close")) as [number | null];
   const seconds = Math.round((Date.now() - startedAt) / 1000);
-  console.log(`== ${stage.name}: ${seconds} s`);
-  return { ...evaluateStage(stage, exitCode, lines.join("\n")), durations: [`${stage.name} ${seconds} s`] };
+  console.log(`== ${id}: ${seconds} s`);
+  const tests = existsSync(report) ? (JSON.parse(readFileSync(report, "utf8")) as FinishedTest[]) : [];
+  rmSync(directory, { recursive: true });
+  const logs = stage.environment?.EVENKEEL_LAB_LOGS;
+  if (logs !== undefined && exitCode === 0) rmSync(logs, { recursive: true, force: true });
+  if (logs !== undefined && existsSync(logs)) lines.push(`server logs: ${logs}`);
+  return { id, seconds, tests, outcome: evaluateStage(stage, exitCode, lines.join("\n")) };
+}
+
+function buildCommand({ name, command: [program, ...words] }: TestStage): readonly [string, ...string[]] {
+  const [file, args] = program === "npm" ? buildNpmCommand(words) : buildPackageCommand(program, words);
+  // For Vitest's lab files, the worker pool isolates the network.
+  return name === "app-lab" ? isolateNetwork([file, ...args]) : [file, ...args];
 }

@@ -1,51 +1,122 @@
-// The options that determine which lab scenarios a CI run includes.
-import { isCoreScenario } from "./core-scenarios";
-import type { LabScenario } from "./scenario";
-import { chooseShard, divideIntoShards, longPropertyRuns } from "./shares";
+// Chooses the tests of a CI run from the changed files.
+import { listAffectedAreas } from "./areas";
+import { needsLab, type SelectableTest } from "./catalogue";
+import { findRequiredTests, isCoreScenario } from "./core-scenarios";
+import { sumSeconds } from "./durations";
 
-export interface CiRequest {
-  readonly commit: string;
-  /** Overrides the share (test shard) that the commit hash would select. */
-  readonly share?: number | undefined;
-  readonly only?: "core" | "share" | undefined;
-}
+/** The test time that the changed areas share. Labs run two at a time, beside the suites on this machine. */
+export const budgetSeconds = { lab: 1_500, machine: 750 };
+/** Most of an engine's scenarios are in one file, which cannot use both labs. */
+const maxAreaSeconds = 1_300;
+/** An area's part of the budget. The default is 1. */
+const weights: Readonly<Record<string, number>> = { core: 3, app: 2, ssh: 2, postgresql: 2 };
+
+export type Verdict = "always" | "changed" | "over budget" | "unchanged";
 
 export interface CiSelection {
-  readonly scenarios: readonly LabScenario[];
-  readonly hasLongRuns: boolean;
-  /** Log lines that describe which tests run and which are omitted. */
-  readonly summary: readonly string[];
+  readonly verdicts: ReadonlyMap<SelectableTest, Verdict>;
+  /** The changed areas, each with the paths that affect it. */
+  readonly causes: ReadonlyMap<string, readonly string[]>;
 }
 
-export function selectForCi(all: readonly LabScenario[], engines: readonly string[], request: CiRequest): CiSelection {
-  const shares = divideIntoShards(all.filter((scenario) => !isCoreScenario(scenario, engines)));
-  const share = request.share ?? chooseShard(request.commit, shares.length);
-  const files = request.only === "core" ? [] : shares[share - 1];
-  if (files === undefined) throw new Error(`There is no share ${share}. Choose one from 1 to ${shares.length}.`);
-  const scenarios = all.filter(
-    (one) => files.includes(one.file) || (request.only !== "share" && isCoreScenario(one, engines)),
-  );
-  const leftOut = all.filter((one) => !scenarios.includes(one));
-  const describeLeftOut = (file: string): readonly string[] => {
-    const count = leftOut.filter((one) => one.file === file).length;
-    const number = shares.findIndex((one) => one.includes(file)) + 1;
-    const total = all.filter((one) => one.file === file).length;
-    return [`  ${file}: ${count} of ${total}${number === 0 ? "" : ` (share ${number})`}`];
+/**
+ * Each changed area runs its tests in a fixed order until its part of the budget is spent. Time that an area leaves is
+ * not passed on, so a further change to one area can shorten another's list, but never adds to it or reorders it.
+ */
+export function selectForCi(
+  all: readonly SelectableTest[],
+  engines: readonly string[],
+  changedPaths: readonly string[] | null,
+): CiSelection {
+  const required = findRequiredTests(all, engines);
+  const causes = findCauses(all, engines, changedPaths);
+  const optional = all.filter((test) => causes.has(test.area) && !required.includes(test));
+  const ranked = rankTests(optional, engines, new Set(changedPaths));
+  const chosen = new Set([
+    ...spendBudget(ranked.filter(needsLab), required, budgetSeconds.lab),
+    ...spendBudget(
+      ranked.filter((test) => !needsLab(test)),
+      required,
+      budgetSeconds.machine,
+    ),
+  ]);
+  // On a shared cluster, an ordinary scenario may leave a state that only the next one undoes. A core scenario further
+  // down the file must not meet that state.
+  const isFollowedByGap = (test: SelectableTest): boolean => {
+    const inFile = all.filter(({ file }) => file === test.file);
+    if (inFile[0]?.opensCluster !== true || test.opensCluster || isCoreScenario(test, engines)) return false;
+    const runs = inFile.map((one) => chosen.has(one) || required.includes(one));
+    return runs.slice(0, runs.lastIndexOf(true)).includes(false);
   };
-  const hasLongRuns = files.includes(longPropertyRuns);
-  return {
-    scenarios,
-    hasLongRuns,
-    summary: [
-      request.only === "core"
-        ? "Only the core scenarios are selected."
-        : `Share ${share} of ${shares.length}${request.share === undefined ? `, for commit ${request.commit.slice(0, 7)}` : ""}: ${files.join(", ")}`,
-      `Selected ${scenarios.length} of ${all.length} lab tests. Left out:`,
-      ...[...new Set(leftOut.map(({ file }) => file))].flatMap(describeLeftOut),
-      ...(hasLongRuns
-        ? []
-        : [`  ${longPropertyRuns} (share ${shares.findIndex((one) => one.includes(longPropertyRuns)) + 1})`]),
-      "`.ci/run --list` names each test, `.ci/run --only share --share N` runs a share, `npm run test:all` runs everything.",
-    ],
+  const judge = (test: SelectableTest): Verdict => {
+    if (required.includes(test)) return "always";
+    if (chosen.has(test) && !isFollowedByGap(test)) return "changed";
+    return causes.has(test.area) ? "over budget" : "unchanged";
   };
+  return { verdicts: new Map(all.map((test) => [test, judge(test)])), causes };
+}
+
+function findCauses(
+  all: readonly SelectableTest[],
+  engines: readonly string[],
+  paths: readonly string[] | null,
+): CiSelection["causes"] {
+  if (paths === null) return new Map(all.map(({ area }) => [area, []]));
+  const causes = new Map<string, readonly string[]>();
+  for (const path of paths) {
+    const importers = all.filter(({ sources }) => sources.includes(path)).map(({ area }) => area);
+    for (const area of new Set([...listAffectedAreas(path, engines), ...importers]))
+      causes.set(area, [...(causes.get(area) ?? []), path]);
+  }
+  return causes;
+}
+
+/** Orders tests: core scenarios, then changed files, then the rest. Within a rank, short files come first. */
+function rankTests(
+  tests: readonly SelectableTest[],
+  engines: readonly string[],
+  changed: ReadonlySet<string>,
+): readonly SelectableTest[] {
+  const rankAlone = (test: SelectableTest): number => {
+    // A JVM cluster of its own can cost more than the area's whole part, and would block everything behind it.
+    if (isCoreScenario(test, engines)) return test.tags.includes("core") && test.suite !== "heavy-lab" ? 0 : 1;
+    return test.sources.some((path) => changed.has(path)) ? 2 : 3;
+  };
+  const rank = (test: SelectableTest): number =>
+    test.opensCluster ? Math.min(...tests.filter(({ file }) => file === test.file).map(rankAlone)) : rankAlone(test);
+  return tests
+    .map((test) => ({
+      test,
+      rank: rank(test),
+      fileSeconds: sumSeconds(tests.filter(({ file }) => file === test.file)),
+    }))
+    .toSorted((one, other) => one.rank - other.rank || one.fileSeconds - other.fileSeconds)
+    .map(({ test }) => test);
+}
+
+function spendBudget(
+  ranked: readonly SelectableTest[],
+  required: readonly SelectableTest[],
+  seconds: number,
+): readonly SelectableTest[] {
+  const areas = [...new Set(ranked.map(({ area }) => area))];
+  const totalWeight = areas.reduce((sum, area) => sum + (weights[area] ?? 1), 0);
+  return areas.flatMap((area) => {
+    const limit = sumSeconds(required) + Math.min(maxAreaSeconds, (seconds * (weights[area] ?? 1)) / totalWeight);
+    const own = ranked.filter((test) => test.area === area);
+    return own.filter((_, index) => sumSeconds([...required, ...own.slice(0, index + 1)]) <= limit);
+  });
+}
+
+/** Returns one line per area: how many of its tests run, and why. */
+export function describeSelection({ verdicts, causes }: CiSelection): readonly string[] {
+  const tests = [...verdicts.keys()];
+  return [...new Set(tests.map(({ area }) => area))].toSorted().map((area) => {
+    const count = (verdict: Verdict): number =>
+      tests.filter((test) => test.area === area && verdicts.get(test) === verdict).length;
+    const paths = causes.get(area);
+    if (paths === undefined) return `  ${area}: ${count("always")} always; unchanged`;
+    const cause = `${paths[0] ?? "everything"}${paths.length > 1 ? ` and ${paths.length - 1} more` : ""}`;
+    return `  ${area}: ${count("always")} always, ${count("changed")} for the change, ${count("over budget")} over budget; changed: ${cause}`;
+  });
 }

@@ -1,9 +1,11 @@
-// One command in a test run, such as the type check or a test suite.
-import { isJvmTestFile, type LabScenario } from "./scenario";
+// One command in a test run, such as the type check or a test file.
+import { basename } from "node:path";
+import { getLogDirectory } from "../../lab/hosts/server-logs";
+import type { SelectableTest } from "./catalogue";
 
 export interface TestStage {
   readonly name: string;
-  /** The command line. Its first element is a program in node_modules/.bin. */
+  /** The command line. Its first element is npm or a program in node_modules/.bin. */
   readonly command: readonly [string, ...string[]];
   readonly environment?: Readonly<Record<string, string>>;
   /**
@@ -13,17 +15,21 @@ export interface TestStage {
   readonly countsTests?: true;
   /** The stage fails if it reports fewer tests than this. */
   readonly expectedTests?: number;
-  /**
-   * Playwright files that start a lab. The test runner isolates their network; for Vitest files, the worker pool does
-   * that.
-   */
-  readonly labSpecs?: readonly string[];
+  /** Set if the stage writes `out`, which later stages need. A resumed run repeats it. */
+  readonly builds?: true;
+  /** The tests of the one file that this stage runs. */
+  readonly tests?: readonly SelectableTest[];
+  /** What must run even if time is short. */
+  readonly requiredPart?: TestStage | undefined;
 }
 
-/** A list of parallel lanes, each of which runs its stages in sequence. Phases run one after another. */
-export type TestPhase = readonly (readonly TestStage[])[];
+export function getStageId({ name, tests }: TestStage): string {
+  return tests?.[0]?.file ?? name;
+}
 
-export const buildStage: TestStage = { name: "build", command: ["electron-vite", "build"] };
+export const buildStage: TestStage = { name: "build", command: ["electron-vite", "build"], builds: true };
+
+export const npmTestStage: TestStage = { name: "npm-test", command: ["npm", "test"], countsTests: true, builds: true };
 
 export const staticCheckStages: readonly TestStage[] = [
   { name: "types", command: ["tsc", "-p", "."] },
@@ -37,7 +43,7 @@ export const unitStage: TestStage = {
   countsTests: true,
 };
 
-export const longUnitStage: TestStage = { ...unitStage, name: "long", environment: { EVENKEEL_LONG_RUNS: "true" } };
+export const longUnitStage: TestStage = { ...unitStage, environment: { EVENKEEL_LONG_RUNS: "true" } };
 
 export const endToEndStage: TestStage = {
   name: "main-job",
@@ -52,19 +58,6 @@ export const headlessEndToEndStage: TestStage = {
   countsTests: true,
 };
 
-export const serverTestStage: TestStage = {
-  name: "servers",
-  command: ["vitest", "run", "--project", "on real servers"],
-  countsTests: true,
-};
-
-/** The app tests, except the end-to-end failover test, which is a separate stage. */
-export const appTestStage: TestStage = {
-  name: "app",
-  command: ["playwright", "test", "--project", "app", "--grep-invert", "(^| )main-job\\.spec\\.ts"],
-  countsTests: true,
-};
-
 /** The command line and the core in Node for Windows. Only `npm run test:all` has this stage, because Wine needs 1.5 GB. */
 export const windowsStage: TestStage = {
   name: "windows",
@@ -72,29 +65,34 @@ export const windowsStage: TestStage = {
   countsTests: true,
 };
 
-export function defineAppLabStage(labSpecs: readonly string[]): TestStage {
-  return { name: "app-lab", command: ["playwright", "test", "--project", "app-lab"], countsTests: true, labSpecs };
-}
-
-/** Returns the stage that runs the selected light or heavy lab scenarios, or an empty list if there are none. */
-export function defineLabStages(
-  name: "lab" | "heavy-lab",
-  selected: readonly LabScenario[],
-  all: readonly LabScenario[],
+/** Returns one stage for each file that has a selected test. */
+export function defineFileStages(
+  selected: readonly SelectableTest[],
+  all: readonly SelectableTest[],
+  required: readonly SelectableTest[] = [],
 ): readonly TestStage[] {
-  const scenarios = selected.filter(({ file }) => isJvmTestFile(file) === (name === "heavy-lab"));
-  if (scenarios.length === 0) return [];
-  const files = [...new Set(scenarios.map(({ file }) => file))];
-  const runsEntireFiles = all.every((one) => !files.includes(one.file) || scenarios.includes(one));
-  const pattern = `^(${scenarios.map(({ fullName }) => escapePattern(fullName)).join("|")})$`;
-  return [
-    {
-      name,
-      command: ["vitest", "run", "--project", "live on the lab", ...files, ...(runsEntireFiles ? [] : ["-t", pattern])],
-      countsTests: true,
-      expectedTests: scenarios.length,
-    },
-  ];
+  return [...new Map(selected.map(({ file, suite }) => [file, suite]))].map(([file, suite]): TestStage => {
+    const inFile = all.filter((test) => test.file === file);
+    const tests = inFile.filter((test) => test.opensCluster || selected.includes(test));
+    const [requiredPart] = defineFileStages(
+      required.filter((test) => test.file === file),
+      all,
+    );
+    const common = { name: suite, tests, requiredPart, countsTests: true, expectedTests: tests.length } as const;
+    if (file.endsWith(".spec.ts"))
+      return {
+        ...common,
+        // Playwright empties its output directory when it starts.
+        command: ["playwright", "test", file, "--output", `test-results/${basename(file, ".spec.ts")}`],
+        environment: { EVENKEEL_LAB_LOGS: getLogDirectory(file) },
+      };
+    const project = suite === "servers" ? "on real servers" : "live on the lab";
+    const pattern = `^(${tests.map(({ fullName }) => escapePattern(fullName)).join("|")})$`;
+    return {
+      ...common,
+      command: ["vitest", "run", "--project", project, file, ...(tests.length < inFile.length ? ["-t", pattern] : [])],
+    };
+  });
 }
 
 function escapePattern(text: string): string {

@@ -1,0 +1,136 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { findArea, listAffectedAreas } from "../../../tools/setup/tiers/areas";
+import type { SelectableTest } from "../../../tools/setup/tiers/catalogue";
+import { findRequiredTests, findStaleCoreRows } from "../../../tools/setup/tiers/core-scenarios";
+import { sumSeconds } from "../../../tools/setup/tiers/durations";
+import { countSkipped, evaluateCheck } from "../../../tools/setup/tiers/outcome";
+import { computeFingerprint, findReusableResult } from "../../../tools/setup/tiers/results";
+import { fitStage } from "../../../tools/setup/tiers/schedule";
+import { budgetSeconds, selectForCi } from "../../../tools/setup/tiers/selection";
+import { defineFileStages } from "../../../tools/setup/tiers/stages";
+
+const engines = ["etcd", "hdfs", "yarn", "flink"];
+
+function defineFile(stem: string, engine: string, rows: string[], tags: string[] = []): SelectableTest[] {
+  const file = `test/live/${stem}.test.ts`;
+  return rows.map((row) => {
+    const title = `live: ${engine} / ${row}: works (well)`;
+    const sources = [file, `test/live/${stem}-helper.ts`];
+    return {
+      file,
+      title,
+      fullName: `suite ${title}`,
+      tags,
+      sources,
+      suite: "lab",
+      area: engine,
+      opensCluster: row === "A",
+      startSeconds: 30,
+      testSeconds: 20,
+    };
+  });
+}
+const listRows = (length: number) => Array.from({ length }, (_, index) => `row-${index}`);
+const rows = ["A", "B", ...listRows(80), "move-leader", "failover", "restart-job", "split-view"];
+const installed = defineFile("installations/etcd", "etcd", listRows(90));
+const all = [...engines.flatMap((engine) => defineFile(engine, engine, rows)), ...installed];
+const required = findRequiredTests(all, engines);
+const select = (paths: string[] | null, tests = all, wanted = "changed") =>
+  [...selectForCi(tests, engines, paths).verdicts].flatMap(([test, verdict]) => (verdict === wanted ? [test] : []));
+const getSource = (engine: string) => `main/engine/${engine}/health.ts`;
+
+it.each([
+  ["docs/engines/etcd.md", []],
+  ["main/engine/etcd/README.md", []],
+  ["test/recordings/etcd/healthy/expected.json", []],
+  ["main/engine/flink/yarn.ts", ["flink"]],
+  ["tools/lab/clusters/flink-yarn.ts", ["flink"]],
+  ["tools/lab/layers/hadoop/make.sh", ["hdfs", "yarn"]],
+  ["main/engine/shared/etcd-status.ts", [...engines, "core"]],
+  ["renderer/app.tsx", ["app"]],
+  ["new-folder/file.ts", expect.arrayContaining([...engines, "ssh", "app"])],
+])("a change to %s affects its areas", (path, areas) => {
+  expect(listAffectedAreas(path, engines)).toEqual(areas);
+});
+
+it("scenarios of several engines belong to none of them if they share a cluster", () => {
+  const mixed = [...defineFile("hadoop-2", "hdfs", ["x"]), ...defineFile("hadoop-2", "yarn", ["x"])];
+  expect(mixed.map((test) => findArea(test, [], engines))).toEqual(["hdfs", "yarn"]);
+  expect(mixed.map((test) => findArea(test, mixed, engines))).toEqual(["core", "core"]);
+});
+
+describe("the selection", () => {
+  it("is one recovery per engine if only docs changed", () => {
+    expect(select(["README.md"])).toEqual([]);
+    expect(select(["README.md"], all, "always")).toHaveLength(3 * engines.length);
+  });
+
+  it("gains no test of another engine when one engine changes and gets new tests", () => {
+    const paths = fc.subarray([...engines.map(getSource), "package.json", installed[0]!.file]);
+    fc.assert(
+      fc.property(paths, fc.constantFrom(...engines), fc.nat(30), (changed, engine, count) => {
+        const before = select(changed);
+        const added = defineFile(`${engine}-new`, engine, listRows(count), ["core"]);
+        const after = select([...changed, getSource(engine), "docs/cli.md"], [...added, ...all]);
+        expect(after.some(({ area }) => area === engine)).toBe(true);
+        expect(after.filter((test) => test.area !== engine && !before.includes(test))).toEqual([]);
+      }),
+      { numRuns: 30 },
+    );
+  });
+
+  it("stays within the budget when everything changed, however many scenarios exist", () => {
+    const many = [...all, ...engines.flatMap((engine) => defineFile(`${engine}-2`, engine, listRows(200), ["core"]))];
+    const seconds = sumSeconds([...required, ...select(null, many)]) - sumSeconds(required);
+    expect(seconds).toBeLessThanOrEqual(budgetSeconds.lab);
+    expect(seconds).toBeGreaterThan(budgetSeconds.lab * 0.8);
+  });
+
+  it("prefers core scenarios, and files whose helper changed", () => {
+    expect(select([getSource("etcd")]).at(-1)!.title).toContain("split-view");
+    expect(select([getSource("etcd")], all, "over budget")).toEqual(expect.arrayContaining(installed));
+    expect(select(["test/live/installations/etcd-helper.ts"])).toEqual(expect.arrayContaining(installed.slice(0, 50)));
+  });
+
+  it("runs the ordinary scenarios of a shared cluster only if none is missing before a core scenario", () => {
+    const countOrdinary = (tests: SelectableTest[]) =>
+      select([getSource("hdfs")], tests).filter(({ title }) => title.includes("row-")).length;
+    expect(countOrdinary(all)).toBe(0);
+    expect(countOrdinary(defineFile("hdfs", "hdfs", ["A", ...listRows(20), "failover"]))).toBe(20);
+  });
+
+  it("reports an engine without its recovery", () => {
+    expect(findStaleCoreRows(all, ["kafka"]).join()).toContain('kafka.test.ts has no scenario "member-killed"');
+  });
+});
+
+describe("the stage of a file", () => {
+  const stages = defineFileStages(all, all, required);
+  const etcd = stages[0]!;
+
+  it("runs only the selected scenarios and the one that discovers their cluster", () => {
+    const pattern = new RegExp(defineFileStages([all[3]!], all)[0]!.command.at(-1)!);
+    expect(etcd.tests!.filter(({ fullName }) => pattern.test(fullName))).toEqual([all[0], all[3]]);
+  });
+
+  it("shrinks to its required tests if later recoveries need the time", () => {
+    const seconds = sumSeconds(etcd.tests!);
+    expect(fitStage(etcd, [], seconds)).toBe(etcd);
+    expect(fitStage(etcd, stages.slice(1), seconds)!.tests).toEqual(required.slice(0, 3));
+    expect(fitStage(stages.at(-1)!, [], 0)).toBeUndefined();
+  });
+
+  it("is reused only if the same tests passed and nothing that affects them changed", () => {
+    const isReused = (path: string, outcome = evaluateCheck([]), earlier = etcd) => {
+      const fingerprint = computeFingerprint(earlier, new Map([[path, "old"]]), engines);
+      const saved = [{ id: "", seconds: 1, tests: [], outcome, fingerprint }];
+      return findReusableResult(saved, computeFingerprint(etcd, new Map([[path, "new"]]), engines)) !== undefined;
+    };
+    const paths = ["README.md", getSource("hdfs"), getSource("etcd"), "test/live/etcd-helper.ts", "package.json"];
+    expect(paths.filter((path) => isReused(path))).toEqual(paths.slice(0, 2));
+    expect(isReused("README.md", evaluateCheck(["broken"]))).toBe(false);
+    expect(isReused("README.md", countSkipped("no lab"))).toBe(false);
+    expect(isReused("README.md", evaluateCheck([]), etcd.requiredPart)).toBe(false);
+  });
+});

@@ -1,0 +1,46 @@
+// Lists every test outside `npm test`, with what the selection needs to know about it.
+import { findLabSpecs, findMachineFiles, listWithHelpers, readWithHelpers } from "../test-files";
+import { findArea } from "./areas";
+import { estimateDuration, type FileDuration } from "./durations";
+import { listScenarios } from "./list-scenarios";
+import { isJvmTestFile, type LabScenario } from "./scenario";
+
+export type SuiteName = "servers" | "app" | "app-lab" | "lab" | "heavy-lab";
+
+/** A scenario under test/live, or a whole file of another suite, in which case the title is empty. */
+export interface SelectableTest extends LabScenario, FileDuration {
+  readonly suite: SuiteName;
+  readonly area: string;
+  /** The test file and the helpers that it imports. */
+  readonly sources: readonly string[];
+  /** Whether the later scenarios of the file use the cluster that this one discovers. */
+  readonly opensCluster: boolean;
+}
+
+export function needsLab({ suite }: Pick<SelectableTest, "suite">): boolean {
+  return suite !== "servers" && suite !== "app";
+}
+
+export async function listSelectableTests(engines: readonly string[]): Promise<readonly SelectableTest[]> {
+  const scenarios = await listScenarios();
+  const describeFile = (file: string, suite: SuiteName): readonly SelectableTest[] => {
+    const source = readWithHelpers(file);
+    const isLive = file.startsWith("test/live/");
+    const tests = isLive ? scenarios.filter((one) => one.file === file) : [{ file, title: "", fullName: "", tags: [] }];
+    const sharesCluster = isLive && /\bbeforeAll\(/.test(source);
+    const common = { suite, sources: listWithHelpers(file), ...estimateDuration(file, source, sharesCluster) };
+    return tests.map((test, index) => ({
+      ...test,
+      ...common,
+      area: findArea(test, sharesCluster ? tests : [], engines),
+      opensCluster: sharesCluster && index === 0,
+    }));
+  };
+  return [
+    ...[...new Set(scenarios.map(({ file }) => file))].flatMap((file) =>
+      describeFile(file, isJvmTestFile(file) ? "heavy-lab" : "lab"),
+    ),
+    ...findLabSpecs().flatMap((file) => describeFile(file, "app-lab")),
+    ...findMachineFiles().flatMap((file) => describeFile(file, file.endsWith(".spec.ts") ? "app" : "servers")),
+  ];
+}

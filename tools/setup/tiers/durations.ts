@@ -1,0 +1,56 @@
+// How long a test file takes. The figures are committed, so that a commit selects the same tests on every machine.
+import { writeFileSync } from "node:fs";
+import measured from "./durations.json";
+import type { StageResult } from "./results";
+import { isJvmTestFile } from "./scenario";
+
+export interface FileDuration {
+  /** Spent once per file, mostly on starting its cluster. */
+  readonly startSeconds: number;
+  /** The mean of the file's scenarios, or the whole file outside test/live. */
+  readonly testSeconds: number;
+}
+
+/** `[startSeconds, testSeconds]` by file. */
+const secondsByFile: Readonly<Record<string, readonly number[]>> = measured;
+
+export function estimateDuration(file: string, source: string, sharesCluster: boolean): FileDuration {
+  const [startSeconds = 0, testSeconds = 0] = secondsByFile[file] ?? guessSeconds(file, source, sharesCluster);
+  return { startSeconds, testSeconds };
+}
+
+function guessSeconds(file: string, source: string, sharesCluster: boolean): readonly number[] {
+  if (file.startsWith("test/live/")) {
+    if (isJvmTestFile(file)) return sharesCluster ? [50, 25] : [5, 150];
+    return sharesCluster ? [15, 12] : [5, 45];
+  }
+  // Their few tests build packages, draw every page or repeat a race.
+  if (/packaged|npm-install|every-|views|write-engine|large-fleet|two-instances/.test(file)) return [0, 180];
+  const testCount = source.match(/^\s*(it|test)(\.(each|skipIf)\b|\()/gm)?.length ?? 1;
+  const labSeconds = source.includes("startLab(") ? 60 : 0;
+  return [0, labSeconds + (/\/(app|core)\//.test(file) ? 15 + 7 * testCount : 4 + 2 * testCount)];
+}
+
+/** Returns the time that these tests take one after another. */
+export function sumSeconds(tests: readonly (FileDuration & { readonly file: string })[]): number {
+  const starts = new Map(tests.map(({ file, startSeconds }) => [file, startSeconds]));
+  return [...starts.values(), ...tests.map(({ testSeconds }) => testSeconds)].reduce((sum, one) => sum + one, 0);
+}
+
+/** Updates durations.json from the files that passed without a retry, and returns their number. */
+export function saveDurations(results: readonly StageResult[], files: readonly string[]): number {
+  const clean = results.filter(({ id, outcome }) => files.includes(id) && outcome.notes.length === 0);
+  const lines = files.toSorted().flatMap((file) => {
+    const result = clean.find(({ id }) => id === file);
+    const seconds = result === undefined ? secondsByFile[file] : splitSeconds(result);
+    return seconds === undefined ? [] : [`  "${file}": [${seconds.join(", ")}]`];
+  });
+  if (clean.length > 0) writeFileSync("tools/setup/tiers/durations.json", `{\n${lines.join(",\n")}\n}\n`);
+  return clean.length;
+}
+
+function splitSeconds({ id, seconds, tests }: StageResult): readonly number[] {
+  if (!id.startsWith("test/live/")) return [0, seconds];
+  const inTests = tests.reduce((sum, test) => sum + test.seconds, 0);
+  return [Math.max(0, Math.round(seconds - inTests)), Math.ceil(inTests / tests.length)];
+}
