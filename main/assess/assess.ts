@@ -99,7 +99,7 @@ export function buildAssessment<
     past === undefined || unhealthyHosts.size > 0
       ? []
       : evaluateRules(throughputRules, findThroughputDrops(metrics, past));
-  const failureImpacts = [...engine.ifGone(snapshot, new Set())];
+  const failureImpacts = [...engine.failureImpact(snapshot, new Set())];
   const days = past?.days.get(buildSeriesId({ kind: "no-successor" })) ?? [];
   const readinessFindings =
     unhealthyHosts.size > 0
@@ -153,7 +153,7 @@ export function buildAssessment<
     tolerances: [...engine.tolerance(snapshot)],
     ifGone: failureImpacts,
     ifHostGone: groupCoLocatedMembers(entries).flatMap((own) =>
-      engine.ifGone(snapshot, own).filter(({ member }) => own.has(member)),
+      engine.failureImpact(snapshot, own).filter(({ member }) => own.has(member)),
     ),
     recoveries: buildRecoveryOffers(engine, snapshot).map((offer) => blockUntilConfirmed(offer, found)),
     ...(engine.drawing && { drawing: engine.drawing(snapshot) }),
@@ -309,22 +309,24 @@ function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(
   snapshot: S,
 ): RecoveryActionAvailability[] {
   return engine.recoveries.map((recovery) => {
-    const targets = recovery.targets(snapshot).map(({ target, objections, relieves, bytesPerSecond, objectId }) => ({
-      target,
-      objections: [...objections],
-      ...(relieves !== undefined && { relieves }),
-      ...(bytesPerSecond !== undefined && { bytesPerSecond }),
-      ...(objectId !== undefined && { objectId }),
-    }));
-    const blockers = [...recovery.objections(snapshot)];
+    const targets = recovery
+      .targets(snapshot)
+      .map(({ target, blockers, replacedLeader, bytesPerSecond, objectId }) => ({
+        target,
+        objections: [...blockers],
+        ...(replacedLeader !== undefined && { relieves: replacedLeader }),
+        ...(bytesPerSecond !== undefined && { bytesPerSecond }),
+        ...(objectId !== undefined && { objectId }),
+      }));
+    const blockers = [...recovery.blockers(snapshot)];
     if (targets.length === 0 && blockers.length === 0) blockers.push(createMessage("recovery/nobody-to-act-on"));
-    const { action, risk, answers, byItself, options, textOptions } = recovery;
+    const { action, risk, answers, automatic, options, textOptions } = recovery;
     const canPowerOff = recovery.listHostsToPowerOff?.(snapshot) ?? null;
     return {
       ...{ action, risk, answers: [...answers], targets, objections: blockers },
       ...(options !== undefined && { options: [...options] }),
       ...(textOptions !== undefined && { textOptions: [...textOptions] }),
-      ...(byItself !== undefined && { byItself: { ...byItself, answers: [...byItself.answers] } }),
+      ...(automatic !== undefined && { byItself: { ...automatic, answers: [...automatic.answers] } }),
       ...(canPowerOff !== null && { canPowerOff: [...canPowerOff] }),
     };
   });

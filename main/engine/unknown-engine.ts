@@ -34,7 +34,7 @@ export function createUnsupportedEnginePlaceholder(id: string): AnyEngine {
     balance: () => [],
     consistency: () => ({ witnesses: [], tables: [], maps: [] }),
     tolerance: () => [],
-    ifGone: () => [],
+    failureImpact: () => [],
     logs: null,
     recoveries: [],
     evaluateCondition: createConditionEvaluator({}),

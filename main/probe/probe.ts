@@ -437,7 +437,12 @@ export interface ProbeResultWithRawResponse {
 }
 
 export function buildProbeResultId(node: string, member: string, probe: string): EvidenceId {
-  return `${node}/${member}/${probe}`;
+  return `${node}/${member}/${getStoredProbeName(probe)}`;
+}
+
+/** Returns the name that a probe has in stored evidence, reports and recordings. */
+export function getStoredProbeName(probe: string): string {
+  return probe === "serviceManager" ? "keeper" : probe;
 }
 
 /** Returns true if the failure was a timeout, as opposed to a refusal or any other response. */

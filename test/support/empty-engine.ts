@@ -11,6 +11,6 @@ export const emptyEngineDefaults = {
   balance: () => [],
   consistency: () => ({ witnesses: [], tables: [], maps: [] }),
   tolerance: () => [],
-  ifGone: () => [],
+  failureImpact: () => [],
   logs: null,
 };

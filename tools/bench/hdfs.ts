@@ -32,7 +32,7 @@ export async function benchHdfs(times: number): Promise<void> {
       engine.balance(snapshot);
       engine.consistency(snapshot);
       engine.tolerance(snapshot);
-      engine.ifGone(snapshot, new Set());
+      engine.failureImpact(snapshot, new Set());
       for (const recovery of engine.recoveries) recovery.targets(snapshot);
       return found;
     };

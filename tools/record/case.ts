@@ -9,7 +9,13 @@ import { listHostAddressesScript } from "../../main/engine/shared/host-addresses
 import type { Engine } from "../../main/engine/api/engine";
 import type { MemberProbeResults, SettingFields } from "../../main/engine/api/member";
 import type { Evidence } from "../../contract/model/metric";
-import { buildProbeResultId, type Probes, type Reading, type Readings } from "../../main/probe/probe";
+import {
+  buildProbeResultId,
+  getStoredProbeName,
+  type Probes,
+  type Reading,
+  type Readings,
+} from "../../main/probe/probe";
 import { parseProbeResponse } from "../../main/probe/run-probes";
 import { buildMemberConfig } from "../../main/monitor/gather";
 import { caseExtension, casesRoot, readSections, writeSections, type Sections } from "./case-file";
@@ -67,7 +73,7 @@ export function readCase(engine: string, name: string, prefix = ""): RecordedCas
 
 /** Returns null if the probe got no response. */
 export function findResponse(engine: string, name: string, member: string, probe: string, prefix = ""): string | null {
-  return readSections(engine, name).get(`${prefix}response ${member} ${probe}`) ?? null;
+  return readSections(engine, name).get(`${prefix}response ${member} ${getStoredProbeName(probe)}`) ?? null;
 }
 
 export function readResponse(engine: string, name: string, member: string, probe: string, prefix = ""): string {
@@ -163,7 +169,7 @@ function replayPoll<F extends SettingFields, P extends Probes>(
     const memberConfig = buildMemberConfig(engine, member);
     const readings = Object.entries(engine.probes(memberConfig)).map(
       ([name, probe]): readonly [string, Reading<unknown>] => {
-        const taken = probes[name];
+        const taken = probes[getStoredProbeName(name)];
         if (taken === undefined) return [name, createUnrecordedReading(member.node, member.member, name)];
         const raw =
           taken.reason === undefined

@@ -4,7 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
 import type { AnyEngine } from "../../main/engine/api/engine";
-import type { Reading } from "../../main/probe/probe";
+import { getStoredProbeName, type Reading } from "../../main/probe/probe";
 import { pollClusterMembers } from "../../main/monitor/gather";
 import { createProbeRunner, type ProbePurpose, type ProbeRunner } from "../../main/probe/run-probes";
 import { createServiceClient } from "../../main/probe/wire/wire";
@@ -110,14 +110,13 @@ async function pollCluster(
       ...about,
       recordedAt: new Date().toISOString(),
       members: seen.map(({ memberConfig, reachability, readings }) => {
-        const probes = Object.entries(readings as Readonly<Record<string, Reading<unknown>>>).map(
-          ([probe, reading]) => {
-            const { id, takenAt, tookMs, rawBytes } = reading.evidence;
-            const answered = reading.kind !== "failed" || rawBytes > 0;
-            if (answered) raws.set(`${memberConfig.member} ${probe}`, taken.get(id)?.raw ?? "");
-            return [probe, { takenAt, tookMs, ...(!answered && { reason: reading.reason }) }] as const;
-          },
-        );
+        const probes = Object.entries(readings as Readonly<Record<string, Reading<unknown>>>).map(([name, reading]) => {
+          const probe = getStoredProbeName(name);
+          const { id, takenAt, tookMs, rawBytes } = reading.evidence;
+          const answered = reading.kind !== "failed" || rawBytes > 0;
+          if (answered) raws.set(`${memberConfig.member} ${probe}`, taken.get(id)?.raw ?? "");
+          return [probe, { takenAt, tookMs, ...(!answered && { reason: reading.reason }) }] as const;
+        });
         const member = members.find((one) => one.member === memberConfig.member);
         if (member === undefined) throw new Error(`there is no member ${memberConfig.member}`);
         return { member, reachability, probes: Object.fromEntries(probes) };

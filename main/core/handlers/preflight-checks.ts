@@ -53,11 +53,11 @@ export function chooseRecoveryDryRunScenarios<F extends SettingFields, P extends
     const relevant = outages.flatMap((outage) =>
       outage.recoveries.filter((one) => one.action === action).map(({ targets }) => ({ ...outage, targets })),
     );
-    const allBlockers = recovery.objections(now);
+    const allBlockers = recovery.blockers(now);
     const targets = recovery.targets(now);
     const current = isRoutine
-      ? targets.filter((one) => !one.objections.some(({ code }) => roleBlockers.includes(code)))
-      : targets.filter((one) => allBlockers.length + one.objections.length === 0);
+      ? targets.filter((one) => !one.blockers.some(({ code }) => roleBlockers.includes(code)))
+      : targets.filter((one) => allBlockers.length + one.blockers.length === 0);
     const simulated = relevant.map(({ scenario, snapshot, targets: declaredTargets }) =>
       (declaredTargets ?? recovery.targets(snapshot).map(({ target }) => target)).map((target) => ({
         target,
@@ -67,7 +67,7 @@ export function chooseRecoveryDryRunScenarios<F extends SettingFields, P extends
     );
     const all = [...current.map(({ target }) => ({ target, scenario: null, snapshot: now })), ...simulated.flat()];
     const explainNoTarget = (snapshot: S): readonly Message[] => [
-      ...recovery.objections(snapshot),
+      ...recovery.blockers(snapshot),
       createMessage("discover/preflight.no-target"),
     ];
     const blockers = [
@@ -78,12 +78,12 @@ export function chooseRecoveryDryRunScenarios<F extends SettingFields, P extends
       ...(all.length === 0 ? versionBlockers : []),
     ];
     if (all.length === 0) {
-      const [reason] = [...allBlockers, ...targets.flatMap((one) => one.objections)];
+      const [reason] = [...allBlockers, ...targets.flatMap((one) => one.blockers)];
       const notes =
         blockers.length > 0 ? [] : [createMessage("discover/preflight.not-simulated"), ...(reason ? [reason] : [])];
       return { action, trials: [], blockers, notes };
     }
-    const isTruncated = all.length > maxTrials || (recovery.byItself?.kind === "start" && names.length > maxTrials);
+    const isTruncated = all.length > maxTrials || (recovery.automatic?.kind === "start" && names.length > maxTrials);
     const notes = isTruncated ? [createMessage("discover/preflight.sampled", { count: maxTrials })] : [];
     return { action, trials: all.slice(0, maxTrials), blockers, notes };
   });
@@ -100,7 +100,7 @@ function listStartOutages<S>(
   declared: readonly SimulatedOutage<S>[],
 ): readonly SimulatedOutage<S>[] {
   const covered = new Set(declared.flatMap((outage) => outage.recoveries.map(({ action }) => action)));
-  const starts = recoveries.filter(({ action, byItself }) => byItself?.kind === "start" && !covered.has(action));
+  const starts = recoveries.filter(({ action, automatic }) => automatic?.kind === "start" && !covered.has(action));
   if (starts.length === 0) return [];
   return members.map((member) => {
     const snapshot = simulator.kill([member]);

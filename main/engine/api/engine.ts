@@ -75,7 +75,7 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
    * Predicts, for each server, the impact of that server failing together with the servers in `ended`. Servers that are
    * already down, or whose impact is unknown, are omitted.
    */
-  ifGone(snapshot: S, ended: ReadonlySet<string>): readonly FailureImpact[];
+  failureImpact(snapshot: S, ended: ReadonlySet<string>): readonly FailureImpact[];
   /** Null if the engine has no useful logs. */
   readonly logs: EngineLogs<F> | null;
   readonly recoveries: readonly RecoveryAction<S>[];

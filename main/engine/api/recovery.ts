@@ -40,15 +40,15 @@ export interface StartStopCommandDescription {
 
 /**
  * Something that a command needs and that no poll can show. It is tested on the command's host when the plan is made
- * and again when it is approved. The plan is refused with `objection` only if the test proves that the need is not met.
+ * and again when it is approved. The plan is refused with `blocker` only if the test proves that the need is not met.
  */
-export type HostPrerequisite = { readonly objection: Message } & (
+export type HostPrerequisite = { readonly blocker: Message } & (
   | { readonly kind: "reaches-any"; readonly targets: readonly DialTarget[] }
   /** A read-only command that exits with 0 if it finds the obstacle. */
   | { readonly kind: "finds-nothing"; readonly command: Command }
   /**
    * Like `finds-nothing`, for a command that reads a secret from its standard input. The command's output becomes the
-   * parameter `problem` of the objection. The plan is refused with `withoutSecret` if the secret cannot be read.
+   * parameter `problem` of the blocker. The plan is refused with `withoutSecret` if the secret cannot be read.
    */
   | {
       readonly kind: "logs-in";
@@ -174,7 +174,7 @@ export interface Step extends CommandWithConditions {
    * or a later one fails, the steps already sent are rolled back without further approval, unless the run has reached
    * an irreversible step.
    */
-  readonly takesBack?: true;
+  readonly rollsBackOnFailure?: true;
   /**
    * The maximum time between sending the previous step and sending this one. Use it if the previous step's effect
    * expires, as a write pause does.
@@ -184,7 +184,7 @@ export interface Step extends CommandWithConditions {
    * In a rolling operation, the member that this step applies to. Each member's steps must be independent of those for
    * earlier members.
    */
-  readonly turnOf?: string;
+  readonly rollingMember?: string;
   /** Set if the step reboots its host. The step finishes when the host is back. */
   readonly reboots?: true;
 }
@@ -220,16 +220,16 @@ export interface RecoveryAction<S> {
   readonly answers: readonly FindingCode[];
   /**
    * Lists the targets that this recovery could act on, each with the reasons that block it. If there are no targets,
-   * the `objections` method explains why. Has no side effects.
+   * the `blockers` method explains why. Has no side effects.
    */
   targets(snapshot: S): readonly {
     readonly target: string;
-    readonly objections: readonly Message[];
+    readonly blockers: readonly Message[];
     /**
      * The name of the current leader, if this recovery would move leadership away from that server so that it can be
      * stopped.
      */
-    readonly relieves?: string | undefined;
+    readonly replacedLeader?: string | undefined;
     /**
      * The data transfer rate limit per server. Set only for recoveries whose selectable targets are bandwidth limits
      * rather than servers.
@@ -245,7 +245,7 @@ export interface RecoveryAction<S> {
   readonly options?: readonly RecoveryOption[];
   /** The names of the options whose value is one line of text. */
   readonly textOptions?: readonly string[];
-  objections(snapshot: S, options?: RecoveryOptionValues): readonly Message[];
+  blockers(snapshot: S, options?: RecoveryOptionValues): readonly Message[];
   /** Builds the steps; the same snapshot must always give the same steps. Called only if there are no blockers. */
   plan(snapshot: S, target: string, options?: RecoveryOptionValues, lookUp?: PlanLookup): PlannedSteps;
   /**
@@ -261,7 +261,7 @@ export interface RecoveryAction<S> {
    * Allows this recovery to start automatically; absent if it can only be started manually. `answers` lists the
    * findings that trigger it, and `kind` is the type of automatic recovery that the user must have enabled.
    */
-  readonly byItself?: { readonly kind: AutoRecoveryKind; readonly answers: readonly FindingCode[] };
+  readonly automatic?: { readonly kind: AutoRecoveryKind; readonly answers: readonly FindingCode[] };
 }
 
 export interface PlannedSteps {
@@ -275,7 +275,7 @@ export interface PlannedSteps {
   /** Conditions that must hold when the plan has finished. */
   readonly goal: readonly Condition[];
   /** Blockers that only became apparent while the plan was being built. */
-  readonly objections?: readonly Message[];
+  readonly blockers?: readonly Message[];
   /**
    * The unreachable servers that must be fenced (kept from running) later, when they can be reached again, because each
    * could return as a second leader.

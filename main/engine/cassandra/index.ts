@@ -48,7 +48,7 @@ export const cassandra = defineEngine(
     balance: assessCassandraBalance,
     consistency: assessCassandraConsistency,
     tolerance: assessCassandraTolerance,
-    ifGone: assessCassandraFailureImpact,
+    failureImpact: assessCassandraFailureImpact,
     logs: cassandraLogs,
     recoveries: [
       restartNode,

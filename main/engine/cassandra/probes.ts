@@ -69,7 +69,7 @@ export interface CassandraProbes extends Readonly<Record<string, Probe<unknown>>
   readonly loadByJmx: Probe<NodeLoadByJmx>;
   readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
-  readonly keeper: Probe<ServiceManagerState>;
+  readonly serviceManager: Probe<ServiceManagerState>;
   readonly storage: Probe<NodeStorageState>;
   readonly cleanups: Probe<LastCleanupTimeByTable>;
 }
@@ -183,7 +183,7 @@ export function createCassandraProbes(memberConfig: CassandraMemberConfig): Cass
     },
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
     activity: createActivityProbe(process, port),
-    keeper: createServiceManagerProbe(control),
+    serviceManager: createServiceManagerProbe(control),
     storage: createStorageProbe(memberConfig),
     cleanups: createCleanupHistoryProbe(memberConfig),
   };

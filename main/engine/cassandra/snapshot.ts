@@ -32,7 +32,7 @@ export interface CassandraNode {
   readonly previous: NodeReadings["previous"];
   readonly liveness: NodeReadings["readings"]["liveness"];
   readonly local: NodeReadings["readings"]["local"];
-  readonly keeper: NodeReadings["readings"]["keeper"];
+  readonly serviceManager: NodeReadings["readings"]["serviceManager"];
   /** The `address:port` by which the other nodes identify this node. */
   readonly address: string;
   /** This node's view of each peer (up, down or unknown), keyed by the peer's address. */
@@ -152,7 +152,7 @@ function buildNode(
     previous,
     liveness: readings.liveness,
     local: readings.local,
-    keeper: readings.keeper,
+    serviceManager: readings.serviceManager,
     address,
     memberState: computeNodeState(memberConfig.member, address, readings, previous, members),
     views: computePeerStatuses(address, readings, previous),

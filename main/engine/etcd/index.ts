@@ -44,7 +44,7 @@ export const etcd = defineEngine(
     balance: computeEtcdBalance,
     consistency: assessEtcdConsistency,
     tolerance: computeEtcdTolerance,
-    ifGone: assessEtcdFailureImpact,
+    failureImpact: assessEtcdFailureImpact,
     logs: etcdLogs,
     recoveries: [
       moveLeaderRecovery,

@@ -41,7 +41,7 @@ export const flink = defineEngine(
     balance: assessFlinkBalance,
     consistency: assessFlinkConsistency,
     tolerance: assessFlinkFaultTolerance,
-    ifGone: assessFlinkFailureImpact,
+    failureImpact: assessFlinkFailureImpact,
     logs: flinkLogs,
     recoveries: flinkRecoveries,
     preflight: flinkPreflight,

@@ -222,7 +222,7 @@ interface MemberStatus {
 
 interface ProcessStatus extends MemberStatus {
   readonly liveness: Reading<ProcessRunningState>;
-  readonly keeper: Reading<ServiceManagerState>;
+  readonly serviceManager: Reading<ServiceManagerState>;
   readonly keepsRestarting: boolean;
 }
 

@@ -50,7 +50,7 @@ export interface FlinkProbes extends Probes {
   readonly applications?: Probe<readonly YarnApplication[]>;
   readonly liveness?: Probe<ProcessRunningState>;
   readonly activity?: Probe<ProcessActivityStats>;
-  readonly keeper?: Probe<ServiceManagerState>;
+  readonly serviceManager?: Probe<ServiceManagerState>;
   readonly mounts?: Probe<MountTable>;
   /** The addresses of a TaskManager's host or container. */
   readonly addresses?: Probe<readonly string[]>;
@@ -72,7 +72,7 @@ function createProcessProbes(memberConfig: FlinkMemberConfig): FlinkProbes {
   return {
     liveness: { ask: { kind: "read", script: buildLivenessScript(matcher) }, parse: parseLiveness },
     activity: createActivityProbe(matcher, memberConfig.settings.port),
-    keeper: createServiceManagerProbe(memberConfig.settings.control),
+    serviceManager: createServiceManagerProbe(memberConfig.settings.control),
     mounts: createMountsProbe(matcher),
   };
 }

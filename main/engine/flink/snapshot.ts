@@ -103,19 +103,19 @@ function buildMemberStatus({ memberConfig, reachability, readings }: Results) {
 }
 
 function buildJobManager(results: Results): readonly JobManager[] {
-  const { configuration, election = null, liveness, activity, keeper } = results.readings;
+  const { configuration, election = null, liveness, activity, serviceManager } = results.readings;
   const otherCluster = findOtherClusterReason(configuration);
   const discardIfForeign = <T>(reading: Reading<T> | undefined): Reading<T> | undefined =>
     reading && otherCluster ? { kind: "not-there", reason: otherCluster, evidence: reading.evidence } : reading;
   const [answer, report] = [discardIfForeign(results.readings.answer), discardIfForeign(results.readings.report)];
-  if (!answer || !configuration || !report || !liveness || !activity || !keeper) return [];
+  if (!answer || !configuration || !report || !liveness || !activity || !serviceManager) return [];
   const signals = { liveness, activity, activityBefore: results.previous?.activity, receivers: [] };
   const memberState: JobManager["memberState"] =
     answer.kind === "value"
       ? { kind: answer.value === null ? "electing" : "running" }
       : classifyUnresponsiveMember("flink", results.memberConfig.member, answer.reason, signals);
   const keepsRestarting = isCrashLooping(results.previous?.liveness, liveness);
-  const status = { memberState, answer, configuration, election, report, liveness, keeper, keepsRestarting };
+  const status = { memberState, answer, configuration, election, report, liveness, serviceManager, keepsRestarting };
   return [{ ...buildMemberStatus(results), kind: "jobmanager", ...status }];
 }
 
@@ -140,14 +140,14 @@ function assignRole(jobManager: JobManager, leadership: Leadership): JobManager 
 }
 
 function buildTaskManagerProcess(results: Results): readonly TaskManagerProcess[] {
-  const { liveness, keeper, addresses } = results.readings;
-  if (!liveness || !keeper || !addresses) return [];
+  const { liveness, serviceManager, addresses } = results.readings;
+  if (!liveness || !serviceManager || !addresses) return [];
   return [
     {
       ...buildMemberStatus(results),
       kind: "taskmanager",
       liveness,
-      keeper,
+      serviceManager,
       keepsRestarting: isCrashLooping(results.previous?.liveness, liveness),
       addresses: getReadingValue(addresses) ?? [],
     },

@@ -60,7 +60,7 @@ export const hdfs = defineEngine(
     moves: listRunningHdfsBalancerJobs,
     consistency: assessHdfsConsistency,
     tolerance: assessHdfsFaultTolerance,
-    ifGone: assessHdfsFailureImpact,
+    failureImpact: assessHdfsFailureImpact,
     logs: hdfsLogs,
     recoveries: [
       restartDaemon,

@@ -125,7 +125,7 @@ export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly readiness?: Probe<NameNodeFailoverReadiness>;
   /** Runs the NameNode's HA health check, which is the same check that its failover controller runs every second. */
   readonly health?: Probe<true>;
-  readonly keeper?: Probe<ServiceManagerState>;
+  readonly serviceManager?: Probe<ServiceManagerState>;
   readonly excluded?: Probe<readonly string[]>;
   readonly controller?: Probe<true>;
   /**
@@ -184,7 +184,7 @@ export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {
             readiness: createHaServiceProbe(memberConfig, "getServiceStatus", parseReadiness),
             health: createHaServiceProbe(memberConfig, "monitorHealth", () => true),
           }),
-        keeper: createServiceManagerProbe(memberConfig.settings.control),
+        serviceManager: createServiceManagerProbe(memberConfig.settings.control),
         ...(memberConfig.settings.excludeFile !== "" && {
           excluded: {
             ...createExcludeFileProbe("hdfs", memberConfig.settings.excludeFile),

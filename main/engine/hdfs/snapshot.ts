@@ -26,7 +26,7 @@ export interface NameNode extends Daemon {
   /** The NameNode's report of whether it is ready to become active; null with Kerberos or without high availability. */
   readonly readiness: Reading<NameNodeFailoverReadiness> | null;
   readonly health: Reading<true> | null;
-  readonly keeper: Reading<ServiceManagerState>;
+  readonly serviceManager: Reading<ServiceManagerState>;
   /** The entries of the exclude file; null if no exclude file is configured. */
   readonly excluded: Reading<readonly string[]> | null;
   readonly fencing: Reading<FencingConfig>;
@@ -102,7 +102,7 @@ export function buildHdfsSnapshot(members: readonly Readings[]): HdfsSnapshot {
 
 function buildDaemon(read: Readings, all: readonly Readings[]): HdfsDaemon {
   const { memberConfig, reachability, readings, previous } = read;
-  const { nameNode, controller, journal, dataNode, liveness, activity, keeper, fencing, balancer } = readings;
+  const { nameNode, controller, journal, dataNode, liveness, activity, serviceManager, fencing, balancer } = readings;
   const { readiness = null, health = null, excluded = null, image = null } = readings;
   const { zooKeepers = null, bandwidth = null, freeBytes = null, storedIds = null, secondary } = readings;
   const reading = nameNode ?? controller ?? journal ?? dataNode ?? secondary ?? liveness;
@@ -122,7 +122,7 @@ function buildDaemon(read: Readings, all: readonly Readings[]): HdfsDaemon {
     liveness,
     keepsRestarting: isCrashLooping(previous?.liveness, liveness),
   };
-  if (nameNode !== undefined && keeper !== undefined && fencing !== undefined && balancer !== undefined)
+  if (nameNode !== undefined && serviceManager !== undefined && fencing !== undefined && balancer !== undefined)
     return {
       ...daemon,
       kind: "namenode",
@@ -130,7 +130,7 @@ function buildDaemon(read: Readings, all: readonly Readings[]): HdfsDaemon {
       readiness,
       health,
       excluded,
-      keeper,
+      serviceManager,
       fencing,
       image,
       balancer,

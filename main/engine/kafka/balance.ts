@@ -143,7 +143,7 @@ function previewRebalance(snapshot: KafkaSnapshot): Readonly<Record<"leaders" | 
   if (
     "code" in brokers ||
     checkZooKeeperConfirmsController(snapshot) !== null ||
-    rebalancePartitions.objections(snapshot).length > 0
+    rebalancePartitions.blockers(snapshot).length > 0
   )
     return { leaders: null, replicas: null };
   const partitions = listPartitionPlacements(snapshot);

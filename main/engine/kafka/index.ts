@@ -49,7 +49,7 @@ export const kafka = defineEngine(
     moves: listRunningKafkaReassignments,
     consistency: assessKafkaConsistency,
     tolerance: assessKafkaTolerance,
-    ifGone: assessKafkaFailureImpact,
+    failureImpact: assessKafkaFailureImpact,
     logs: kafkaLogs,
     recoveries: [
       restartServer,

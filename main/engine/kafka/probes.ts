@@ -113,7 +113,7 @@ export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly ownView: Probe<LocalQuorumState>;
   readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
-  readonly keeper: Probe<ServiceManagerState>;
+  readonly serviceManager: Probe<ServiceManagerState>;
 }
 
 /** The threads that serve the requests of clients and followers. Older versions name them without `data-plane`. */
@@ -256,7 +256,7 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
       ? createBlockedThreadsProbe(process, requestThreadNames)
       : createInapplicableProbe("kafka/no-broker"),
     activity: createActivityProbe(process, port),
-    keeper: createServiceManagerProbe(control),
+    serviceManager: createServiceManagerProbe(control),
   };
 }
 

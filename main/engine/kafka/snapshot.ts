@@ -97,7 +97,7 @@ export interface KafkaServer {
   readonly versions: Reading<ServerVersions>;
   readonly ownView: Reading<LocalQuorumState>;
   readonly liveness: Reading<ProcessRunningState>;
-  readonly keeper: Reading<ServiceManagerState>;
+  readonly serviceManager: Reading<ServiceManagerState>;
   readonly keepsRestarting: boolean;
 }
 

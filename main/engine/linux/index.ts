@@ -34,7 +34,7 @@ export const linuxEngine = defineEngine({
   balance: () => [],
   consistency: () => ({ witnesses: [], tables: [], maps: [] }),
   tolerance: () => [],
-  ifGone: () => [],
+  failureImpact: () => [],
   logs: null,
   recoveries: [],
   evaluateCondition: createConditionEvaluator({}),

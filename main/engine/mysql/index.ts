@@ -50,7 +50,7 @@ export const mysql = defineEngine(
         balance: computeMysqlBalance,
         consistency: checkMysqlConsistency,
         tolerance: computeMysqlTolerance,
-        ifGone: assessMysqlFailureImpact,
+        failureImpact: assessMysqlFailureImpact,
         logs: mysqlLogs,
         recoveries: mysqlRecoveries,
         preflight: mysqlPreflight,

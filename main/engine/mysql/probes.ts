@@ -72,7 +72,7 @@ interface OwnProbes extends RecoveryProbes {
   readonly bootOptions: Probe<BootOptions>;
   readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
-  readonly keeper: Probe<ServiceManagerState>;
+  readonly serviceManager: Probe<ServiceManagerState>;
 }
 
 export type MysqlProbes = OwnProbes & Probes;
@@ -146,7 +146,7 @@ export function createMysqlProbes({ settings }: MysqlMemberConfig): MysqlProbes 
     bootOptions: createBootOptionsProbe(settings),
     liveness: { ask: { kind: "read", script: buildLivenessScript(matcher) }, parse: parseLiveness },
     activity: createActivityProbe(matcher, settings.port),
-    keeper: createServiceManagerProbe(settings.control),
+    serviceManager: createServiceManagerProbe(settings.control),
     ...createRecoveryProbes(settings),
   };
 }

@@ -26,10 +26,10 @@ export function predictFailoverImpact(
       : server,
   );
   const simulated = simulateLostPrimary({ ...snapshot, servers }, primary);
-  const [blockers, targets] = [failover.objections(simulated), failover.targets(simulated)];
-  const candidate = findServer(snapshot, targets.find(({ objections }) => objections.length === 0)?.target ?? "");
+  const [blockers, targets] = [failover.blockers(simulated), failover.targets(simulated)];
+  const candidate = findServer(snapshot, targets.find(({ blockers }) => blockers.length === 0)?.target ?? "");
   if (candidate === null || blockers.length > 0) {
-    const notes = blockers.length > 0 ? [...blockers] : targets.flatMap(({ objections }) => objections.slice(0, 1));
+    const notes = blockers.length > 0 ? [...blockers] : targets.flatMap(({ blockers }) => blockers.slice(0, 1));
     return { level: "watch", outcome: createMessage("mysql/gone.refused"), notes };
   }
   const [link] = listLinksOfServer(snapshot, candidate);

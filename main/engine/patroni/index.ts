@@ -57,7 +57,7 @@ export const patroni = defineEngine(
       balance: computePatroniBalance,
       consistency: checkPatroniConsistency,
       tolerance: computePatroniTolerance,
-      ifGone: assessPatroniFailureImpact,
+      failureImpact: assessPatroniFailureImpact,
       logs: patroniLogs,
       recoveries: [
         switchoverAction,

@@ -50,7 +50,7 @@ export const postgresql = defineEngine(
     balance: computePostgresqlBalance,
     consistency: checkPostgresqlConsistency,
     tolerance: computePostgresqlTolerance,
-    ifGone: assessPostgresqlFailureImpact,
+    failureImpact: assessPostgresqlFailureImpact,
     logs: postgresqlLogs,
     recoveries: [
       switchoverAction,

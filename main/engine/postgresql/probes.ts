@@ -372,7 +372,7 @@ export interface PostgresqlProbes extends SharedPostgresProbes, Readonly<Record<
   readonly addresses: Probe<readonly string[]>;
   readonly liveness: Probe<PostmasterLiveness>;
   readonly activity: Probe<ProcessActivity>;
-  readonly keeper: Probe<ServiceManagerState>;
+  readonly serviceManager: Probe<ServiceManagerState>;
   readonly controlFile: Probe<PgControlData>;
   /**
    * The latest timeline for which the server has a history file. The server either wrote that file when it was promoted
@@ -422,7 +422,7 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
       parse: parseActivity,
       asked: "when-silent",
     },
-    keeper: createServiceManagerProbe(control),
+    serviceManager: createServiceManagerProbe(control),
     controlFile: {
       ask: read(quoteShellArgs(["od", "-An", "-v", "-tx8", "-N40", `${dataDirectory}/global/pg_control`])),
       parse: parseControlFile,

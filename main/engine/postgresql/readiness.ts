@@ -19,10 +19,10 @@ export function predictFailoverImpact(
   failedMembers: ReadonlySet<string>,
 ): Omit<FailureImpact, "member"> {
   const simulated = simulateStoppedServers(snapshot, new Set([primary.member, ...failedMembers]));
-  const [blockers, targets] = [failoverAction.objections(simulated), failoverAction.targets(simulated)];
-  const candidate = findServer(snapshot, targets.find((one) => one.objections.length === 0)?.target ?? "");
+  const [blockers, targets] = [failoverAction.blockers(simulated), failoverAction.targets(simulated)];
+  const candidate = findServer(snapshot, targets.find((one) => one.blockers.length === 0)?.target ?? "");
   if (candidate === null || blockers.length > 0) {
-    const notes = blockers.length > 0 ? [...blockers] : targets.flatMap((one) => one.objections.slice(0, 1));
+    const notes = blockers.length > 0 ? [...blockers] : targets.flatMap((one) => one.blockers.slice(0, 1));
     return { level: "watch", outcome: createMessage("postgresql/gone.refused"), notes };
   }
   // Estimate the data loss from the WAL that the candidate has received. Received WAL is safe even if it has not been

@@ -36,7 +36,7 @@ export interface PostgresServerSnapshot extends ReplicationSlotDiskUsage, Server
   readonly replay: Reading<WalReplayState>;
   readonly archiving: Reading<ArchivingStatus>;
   readonly liveness: Reading<PostmasterLiveness>;
-  readonly keeper: Reading<ServiceManagerState>;
+  readonly serviceManager: Reading<ServiceManagerState>;
   readonly controlFile: Reading<PgControlData>;
   readonly latestTimeline: Reading<number>;
   readonly walTimeline: Reading<number>;

@@ -52,7 +52,7 @@ export const redisClusterEngine = defineEngine(
     balance: assessRedisClusterBalance,
     consistency: assessRedisClusterConsistency,
     tolerance: assessRedisClusterTolerance,
-    ifGone: assessRedisClusterFailureImpact,
+    failureImpact: assessRedisClusterFailureImpact,
     logs: redisClusterLogs,
     preflight: redisClusterPreflight,
     evaluateCondition: createConditionEvaluator(redisClusterEvaluators),

@@ -45,7 +45,7 @@ export const redisReplicationEngine = defineEngine(
       balance: assessReplicationLoadBalance,
       consistency: assessReplicationConsistency,
       tolerance: assessReplicationFaultTolerance,
-      ifGone: predictFailureImpact,
+      failureImpact: predictFailureImpact,
       logs: redisLogSourcesAndPatterns,
       preflight: redisReplicationPreflightChecks,
       evaluateCondition: createConditionEvaluator(judges),

@@ -48,7 +48,7 @@ export const redisSentinelEngine = defineEngine(
       balance: assessSentinelBalance,
       consistency: assessSentinelConsistency,
       tolerance: assessSentinelTolerance,
-      ifGone: assessSentinelFailureImpact,
+      failureImpact: assessSentinelFailureImpact,
       logs: redisSentinelLogs,
       preflight: redisSentinelPreflightChecks,
       evaluateCondition: createConditionEvaluator(redisSentinelEvaluators),

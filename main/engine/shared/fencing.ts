@@ -11,7 +11,7 @@ import { parseServiceControl, type ServiceControl } from "./service-control";
 
 /** A member that is about to be replaced, with the state of its service manager. */
 export interface MemberToFence extends MemberWithProcess {
-  readonly keeper: Reading<ServiceManagerState>;
+  readonly serviceManager: Reading<ServiceManagerState>;
 }
 
 /** The steps and conditions that prevent a replaced member from returning in its old role. */
@@ -70,7 +70,7 @@ export function planMemberFencing(
 ): FencingPlan {
   const { member, node } = target;
   const control = parseServiceControl(target.memberConfig.settings.control);
-  const serviceManager = target.keeper?.kind === "value" ? target.keeper.value : null;
+  const serviceManager = target.serviceManager?.kind === "value" ? target.serviceManager.value : null;
   const isPlain = control === null || control.kind === "plain" || control.kind === "script";
   // Use the service manager to stop the server, unless the SSH login user is known to lack permission for that. Trying
   // with unknown permission is harmless, because a failed stop ends the recovery before any replica is promoted.
@@ -115,7 +115,7 @@ function buildTerminateSteps(
   serviceManager: ServiceControl | null,
 ): readonly Step[] {
   const { member, node, memberConfig } = target;
-  const isRead = target.keeper?.kind === "value";
+  const isRead = target.serviceManager?.kind === "value";
   const pid = getHungPid(target);
   const { account } = memberConfig.settings;
   if (pid !== null)

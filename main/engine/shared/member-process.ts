@@ -94,7 +94,7 @@ export interface MemberWithProcess {
    * The state of the member's service manager, such as systemd. Only engines that perform failovers read it, to check
    * that a replaced member stays stopped.
    */
-  readonly keeper?: Reading<ServiceManagerState>;
+  readonly serviceManager?: Reading<ServiceManagerState>;
 }
 
 /** Lists the members whose state is unknown. Stopped and hung members have a known state. */
@@ -131,9 +131,10 @@ export function createProcessStateConditionChecks<S>(
     keptDown: (now: S, { member }: MemberConditionParams) => {
       const found = findMember(now, member);
       if (found?.memberState.kind !== "stopped") return createMessage(`${engine}/not-proven-stopped`, { member });
-      const { keeper } = found;
-      if (keeper?.kind !== "value") return keeper?.reason ?? createMessage(`${engine}/control-unknown`, { member });
-      return keeper.value.isStarting ? createMessage(`${engine}/being-started`, { member }) : null;
+      const { serviceManager } = found;
+      if (serviceManager?.kind !== "value")
+        return serviceManager?.reason ?? createMessage(`${engine}/control-unknown`, { member });
+      return serviceManager.value.isStarting ? createMessage(`${engine}/being-started`, { member }) : null;
     },
     hung: (now: S, { member, pid }: ProcessConditionParams) => {
       const found = findMember(now, member);
@@ -168,7 +169,7 @@ export function buildRolesUnchangedConditions(
  */
 export function listMemberStopStartBlockers(
   engine: ServerEngineId,
-  { member, node, memberConfig, memberState, liveness, keeper }: MemberWithProcess,
+  { member, node, memberConfig, memberState, liveness, serviceManager }: MemberWithProcess,
 ): readonly Message[] {
   const control = parseServiceControl(memberConfig.settings.control);
   if (control === null) return [createMessage(`${engine}/control-unknown`, { member })];
@@ -176,7 +177,7 @@ export function listMemberStopStartBlockers(
   if (blockers.length > 0) return blockers;
   if (liveness.kind !== "value" && !isMemberStateUnknown(memberState))
     return [createMessage(`${engine}/stop-not-seen`, { member, node }), liveness.reason];
-  if (control.kind !== "systemd" || keeper?.kind !== "value" || !keeper.value.isMasked) return [];
+  if (control.kind !== "systemd" || serviceManager?.kind !== "value" || !serviceManager.value.isMasked) return [];
   return [
     createMessage(`${engine}/is-masked`, { member, node, back: quoteShellArgs(["systemctl", "unmask", control.unit]) }),
   ];
@@ -207,8 +208,8 @@ export function createStopStartStepBuilders(
     createStartStepCommand(getControlOrDefault(engine, memberConfig), memberConfig.settings.account);
 
   /** The rollback of a stop or kill is always to start the member again. */
-  const buildRestartRollback = (target: MemberWithProcess): Pick<Step, "takesBack" | "undo"> => ({
-    takesBack: true,
+  const buildRestartRollback = (target: MemberWithProcess): Pick<Step, "rollsBackOnFailure" | "undo"> => ({
+    rollsBackOnFailure: true,
     undo: {
       kind: "by",
       title: createStepTitle("step.start", { member: target.member }),

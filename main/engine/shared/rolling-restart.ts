@@ -10,11 +10,11 @@ const allMembersTarget = "all";
 
 /**
  * The plan for one server (member) in an operation that handles the servers one at a time, such as a rolling restart.
- * `objections` lists the reasons that block this server's turn, and `plan` builds its steps.
+ * `blockers` lists the reasons that block this server's turn, and `plan` builds its steps.
  */
 export interface MemberRollingRestartPlan {
   readonly member: string;
-  readonly objections: readonly Message[];
+  readonly blockers: readonly Message[];
   plan(): PlannedSteps;
 }
 
@@ -35,7 +35,7 @@ interface RollingRecoveryOptions<S> {
  * members and resumed later with the remaining members.
  */
 export function tagStepsWithMember(member: string, steps: readonly Step[]): readonly Step[] {
-  return steps.map((step) => ({ ...step, turnOf: member }));
+  return steps.map((step) => ({ ...step, rollingMember: member }));
 }
 
 /** Builds the per-member parts of a rolling operation by applying a single-member recovery to each target. */
@@ -44,11 +44,11 @@ export function planRollingRestartPerMember<S>(
   snapshot: S,
   targets: readonly { readonly member: string }[],
 ): readonly MemberRollingRestartPlan[] {
-  const general = one.objections(snapshot);
-  const own = new Map(one.targets(snapshot).map(({ target, objections }) => [target, objections]));
+  const general = one.blockers(snapshot);
+  const own = new Map(one.targets(snapshot).map(({ target, blockers }) => [target, blockers]));
   return targets.map(({ member }) => ({
     member,
-    objections: [...general, ...(own.get(member) ?? [createMessage("recovery/target-unknown", { target: member })])],
+    blockers: [...general, ...(own.get(member) ?? [createMessage("recovery/target-unknown", { target: member })])],
     plan: () => one.plan(snapshot, member),
   }));
 }
@@ -63,10 +63,10 @@ export function planLeaderHandoverAndRestart(
   blockers: readonly Message[],
   buildSteps: (handOver: PlannedSteps) => readonly Step[],
 ): MemberRollingRestartPlan {
-  const chosen = handovers.find((one) => one.objections.length === 0) ?? handovers[0];
+  const chosen = handovers.find((one) => one.blockers.length === 0) ?? handovers[0];
   return {
     member,
-    objections: [...(chosen?.objections ?? [createMessage("recovery/nobody-takes-over", { member })]), ...blockers],
+    blockers: [...(chosen?.blockers ?? [createMessage("recovery/nobody-takes-over", { member })]), ...blockers],
     plan: () => {
       const handOver = chosen?.plan() ?? emptyRecoveryPlan;
       return { ...handOver, steps: buildSteps(handOver) };
@@ -88,13 +88,13 @@ export function createRollingRestartAction<S>({
     risk: "R2",
     answers: [],
     verifyWithinMs: 120_000,
-    objections: (snapshot) => {
+    blockers: (snapshot) => {
       const healthBlocker = between?.check(snapshot) ?? null;
       return healthBlocker === null
-        ? dedupeMessages(turns(snapshot).flatMap(({ objections }) => objections))
+        ? dedupeMessages(turns(snapshot).flatMap(({ blockers }) => blockers))
         : [healthBlocker];
     },
-    targets: () => [{ target: allMembersTarget, objections: [] }],
+    targets: () => [{ target: allMembersTarget, blockers: [] }],
     plan: (snapshot) => {
       const plans = turns(snapshot).map(({ member, plan }) => ({ member, ...plan() }));
       const goal = between === undefined ? dedupeMessages(plans.flatMap((plan) => plan.goal)) : [between.holds()];

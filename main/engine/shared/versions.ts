@@ -102,8 +102,8 @@ export function createVersionRule<S>(support: EngineVersionPolicy<S>) {
 
 interface GatedRecovery<S> {
   readonly action: string;
-  targets(snapshot: S): readonly { readonly target: string; readonly objections: readonly Message[] }[];
-  objections(snapshot: S, options?: RecoveryOptionValues): readonly Message[];
+  targets(snapshot: S): readonly { readonly target: string; readonly blockers: readonly Message[] }[];
+  blockers(snapshot: S, options?: RecoveryOptionValues): readonly Message[];
 }
 
 /**
@@ -120,11 +120,11 @@ export function addVersionChecksToRecovery<S, R extends GatedRecovery<S>>(
   const isUnknown = (snapshot: S): boolean => support.reported(snapshot).length === 0;
   return {
     ...recovery,
-    objections: (snapshot: S, options?: RecoveryOptionValues) => {
+    blockers: (snapshot: S, options?: RecoveryOptionValues) => {
       const blockers = isUnknown(snapshot) ? [] : listVersionBlockers(support, snapshot);
       const targets = blockers.length === 0 ? [] : recovery.targets(snapshot);
       const blocksAll = targets.length > 0 && targets.every((target) => isDependent(snapshot, target));
-      return [...(blocksAll ? blockers : []), ...recovery.objections(snapshot, options)];
+      return [...(blocksAll ? blockers : []), ...recovery.blockers(snapshot, options)];
     },
     targets: (snapshot: S) => {
       const blockers = listVersionBlockers(support, snapshot);
@@ -132,12 +132,12 @@ export function addVersionChecksToRecovery<S, R extends GatedRecovery<S>>(
       if (blockers.length === 0) return targets;
       const unknown = isUnknown(snapshot);
       const isRefusedAsWhole = unknown
-        ? recovery.objections(snapshot).length > 0
+        ? recovery.blockers(snapshot).length > 0
         : targets.every((target) => isDependent(snapshot, target));
       if (isRefusedAsWhole) return targets;
       return targets.map((target) =>
-        isDependent(snapshot, target) && !(unknown && target.objections.length > 0)
-          ? { ...target, objections: [...blockers, ...target.objections] }
+        isDependent(snapshot, target) && !(unknown && target.blockers.length > 0)
+          ? { ...target, blockers: [...blockers, ...target.blockers] }
           : target,
       );
     },

@@ -53,7 +53,7 @@ export const yarn = defineEngine(
     balance: assessYarnBalance,
     consistency: assessYarnConsistency,
     tolerance: assessYarnFaultTolerance,
-    ifGone: assessYarnFailureImpact,
+    failureImpact: assessYarnFailureImpact,
     logs: yarnLogs,
     recoveries: [
       restartDaemon,

@@ -25,7 +25,7 @@ import { getDaemonKind, yarnDaemonMainClasses, buildYarnHttpLogin, type YarnMemb
 export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
-  readonly keeper: Probe<ServiceManagerState>;
+  readonly serviceManager: Probe<ServiceManagerState>;
   readonly resourceManager?: Probe<ResourceManagerStatus>;
   readonly info?: Probe<YarnClusterInfo>;
   /** The `host:port` under which a NodeManager registers. Added by `yarnAddressCheck`. */
@@ -79,7 +79,7 @@ export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
   const shared = {
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
     activity: createActivityProbe(process, memberConfig.settings.port),
-    keeper: createServiceManagerProbe(memberConfig.settings.control),
+    serviceManager: createServiceManagerProbe(memberConfig.settings.control),
   } as const;
   switch (kind) {
     case "resourcemanager":

@@ -19,7 +19,7 @@ import { type YarnDaemonKind, type YarnMemberConfig, type yarnSettings } from ".
 import { detectStalledStateStore, type StoreStall } from "./stalled-writes";
 
 interface Daemon extends AnyHadoopDaemon<YarnMemberConfig> {
-  readonly keeper: Reading<ServiceManagerState>;
+  readonly serviceManager: Reading<ServiceManagerState>;
 }
 
 export interface ResourceManager extends Daemon {
@@ -93,7 +93,7 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
     follows,
     liveness,
     activity,
-    keeper,
+    serviceManager,
   } = readings;
   const reading = resourceManager ?? nodeManager ?? liveness;
   const livenessSignals = { liveness, activity, activityBefore: previous?.activity, receivers: [] };
@@ -113,7 +113,7 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
         } as const)
       : getDaemonState("yarn", memberConfig.member, reading, state, livenessSignals),
     liveness,
-    keeper,
+    serviceManager,
     keepsRestarting: isCrashLooping(previous?.liveness, liveness),
   };
   // Only a ResourceManager has all of these probe results. Any other daemon is a NodeManager.

@@ -40,7 +40,7 @@ export const zookeeper = defineEngine(
     balance: assessZookeeperBalance,
     consistency: assessZookeeperConsistency,
     tolerance: assessZookeeperFaultTolerance,
-    ifGone: assessZookeeperFailureImpact,
+    failureImpact: assessZookeeperFailureImpact,
     logs: zookeeperLogs,
     recoveries: [restartServer, transferZookeeperLeadershipAction, rollingRestart, resyncServer],
     preflight: {

@@ -41,8 +41,13 @@ export function supportsCustomCommand(steps: readonly Step[]): boolean {
  * Returns true if the first step stops a server and `next` starts it again. The start is recognized by having the same
  * command as the first step's undo.
  */
-function isStopStartPair({ takesBack, undo, node }: Step, next: Step | undefined): boolean {
-  return takesBack === true && undo.kind === "by" && next?.node === node && isDeepStrictEqual(undo.effect, next.effect);
+function isStopStartPair({ rollsBackOnFailure, undo, node }: Step, next: Step | undefined): boolean {
+  return (
+    rollsBackOnFailure === true &&
+    undo.kind === "by" &&
+    next?.node === node &&
+    isDeepStrictEqual(undo.effect, next.effect)
+  );
 }
 
 /**
@@ -101,7 +106,7 @@ export function listRebootBlockers(
   });
 }
 
-function buildCommandStep({ node, postconditions, turnOf }: Step, command: string): Step {
+function buildCommandStep({ node, postconditions, rollingMember }: Step, command: string): Step {
   return {
     title: createMessage("recovery/step.command", { node }),
     node,
@@ -113,7 +118,7 @@ function buildCommandStep({ node, postconditions, turnOf }: Step, command: strin
     preconditions: postconditions,
     postconditions: [],
     undo: { kind: "needless", reason: createMessage("recovery/command-stays") },
-    ...(turnOf !== undefined && { turnOf }),
+    ...(rollingMember !== undefined && { rollingMember }),
   };
 }
 

@@ -133,10 +133,12 @@ export function draftRecoveryPlan(
         target,
       );
     const { warnings, assumptions, goal, watchMs = 0, risk = recovery.risk, deferredFences = [] } = plannedSteps;
-    const left = plannedSteps.steps.filter(({ turnOf }) => turnOf === undefined || !leftOut.includes(turnOf));
+    const left = plannedSteps.steps.filter(
+      ({ rollingMember }) => rollingMember === undefined || !leftOut.includes(rollingMember),
+    );
     const steps = command === "" ? left : insertCustomCommand(left, command);
     if (steps.length === 0 && left.length > 0) return { objections: [createMessage("recovery/no-place-for-command")] };
-    const late = [...(plannedSteps.objections ?? []), ...listRebootBlockers(steps, command, deps.serversOn)];
+    const late = [...(plannedSteps.blockers ?? []), ...listRebootBlockers(steps, command, deps.serversOn)];
     if (late.length > 0) return { objections: late };
     if (steps.length === 0) return { objections: [createMessage("recovery/nothing-to-do")] };
     const unmetAssumption = createSnapshotConditionChecker(engine, snapshot).missing(assumptions);
@@ -162,7 +164,9 @@ export function draftRecoveryPlan(
       // The custom command that the user may edit, or null if editing is not offered. A plan that restarts no server
       // cannot run a command, and a resumed rolling operation must keep its original command.
       command: supportsCustomCommand(left) && leftOut.length === 0 ? command : null,
-      ...(steps.some(({ turnOf }) => turnOf !== undefined) && { rolling: { leftOut: [...leftOut], command } }),
+      ...(steps.some(({ rollingMember }) => rollingMember !== undefined) && {
+        rolling: { leftOut: [...leftOut], command },
+      }),
       ...((recovery.options ?? recovery.textOptions) !== undefined && { options }),
       assumptions: [...assumptions],
       goal: [...goal],
@@ -183,8 +187,8 @@ function addFenceWarning<S>(
   runs: readonly RunRecord[],
   member: string,
 ): PlannedSteps {
-  const fences = all.filter(({ byItself }) => byItself?.kind === "fence").map(({ action }) => action);
-  const at = recovery.byItself?.kind === "start" ? findMemberFencingTime(runs, fences, member) : null;
+  const fences = all.filter(({ automatic }) => automatic?.kind === "fence").map(({ action }) => action);
+  const at = recovery.automatic?.kind === "start" ? findMemberFencingTime(runs, fences, member) : null;
   return at === null
     ? plannedSteps
     : {
@@ -322,8 +326,8 @@ async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]):
  */
 function computeRollbackFlags(steps: readonly Step[]): readonly boolean[] {
   let isOpen = false;
-  return steps.map(({ takesBack, undo }) => {
-    const does = isOpen || takesBack === true;
+  return steps.map(({ rollsBackOnFailure, undo }) => {
+    const does = isOpen || rollsBackOnFailure === true;
     isOpen = does && undo.kind !== "none";
     return does;
   });
@@ -335,11 +339,11 @@ function listTargetBlockers<S>(
   target: string,
   options: RecoveryOptionValues,
 ): readonly Message[] {
-  const general = recovery.objections(snapshot, options);
+  const general = recovery.blockers(snapshot, options);
   const own = recovery.targets(snapshot).find((one) => one.target === target);
   return own === undefined
     ? [...general, createMessage("recovery/target-unknown", { target })]
-    : [...general, ...own.objections];
+    : [...general, ...own.blockers];
 }
 
 async function showStep(deps: PlanningDeps, cluster: Cluster, step: Step): Promise<Omit<PlanStep, "takesBack">> {
@@ -348,7 +352,7 @@ async function showStep(deps: PlanningDeps, cluster: Cluster, step: Step): Promi
     changes: step.changes,
     undo: await showUndo(deps, cluster, step),
     withinMs: step.withinMs ?? null,
-    ...(step.turnOf !== undefined && { turnOf: step.turnOf }),
+    ...(step.rollingMember !== undefined && { turnOf: step.rollingMember }),
     ...(step.reboots && { reboots: true }),
   };
 }

@@ -41,7 +41,7 @@ it("appears in the assessment of an otherwise healthy cluster, but not alongside
         cluster: fakeCluster,
         engine: {
           ...engine,
-          ifGone: () => ifGone("critical", "ok"),
+          failureImpact: () => ifGone("critical", "ok"),
           health:
             finding === "degraded"
               ? [

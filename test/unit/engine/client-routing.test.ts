@@ -90,7 +90,7 @@ describe("a promotion", () => {
   });
 
   it("is refused if its goal could not be checked", () => {
-    const { objections } = plan(cluster([failure("wire/password-missing")]), "promotion");
-    expect(objections.map(({ code }) => code)).toEqual(["postgresql/client-address-blocks", "wire/password-missing"]);
+    const { blockers } = plan(cluster([failure("wire/password-missing")]), "promotion");
+    expect(blockers.map(({ code }) => code)).toEqual(["postgresql/client-address-blocks", "wire/password-missing"]);
   });
 });

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { listFindingsCausedBy, listRootCauseFindings } from "../../../contract/logic/findings";
 import type { Step } from "../../../main/engine/api/recovery";
 import { engines, hostMonitoringEngine } from "../../../main/engine/registry";
-import { ValueUnavailableError, ParseError } from "../../../main/probe/probe";
+import { getStoredProbeName, ValueUnavailableError, ParseError } from "../../../main/probe/probe";
 import { buildMemberConfig } from "../../../main/monitor/gather";
 import { chooseLength } from "../../../tools/setup/property-runs";
 import {
@@ -92,11 +92,11 @@ describe.each([hostMonitoringEngine, ...engines].map((engine) => ({ id: engine.i
       const evaluatedBefore = engine.open((opened) => {
         const snapshot = opened.snapshot(replayCase(opened, name));
         return opened.recoveries.flatMap((recovery) =>
-          recovery.objections(snapshot).length > 0
+          recovery.blockers(snapshot).length > 0
             ? []
             : recovery
                 .targets(snapshot)
-                .filter(({ objections }) => objections.length === 0)
+                .filter(({ blockers }) => blockers.length === 0)
                 .flatMap(({ target }) => recovery.plan(snapshot, target).steps)
                 .flatMap((step) => [
                   ...(leavesSomething(step) ? [step] : []),
@@ -119,7 +119,8 @@ describe.each([hostMonitoringEngine, ...engines].map((engine) => ({ id: engine.i
         for (const { member, probes } of readCase(id, name).members) {
           engine.open((opened) => {
             for (const [probe, { parse }] of Object.entries(opened.probes(buildMemberConfig(opened, member)))) {
-              if (probes[probe] === undefined || probes[probe].reason !== undefined) continue;
+              const taken = probes[getStoredProbeName(probe)];
+              if (taken === undefined || taken.reason !== undefined) continue;
               const raw = readResponse(id, name, member.member, probe);
               for (const at of cuts(raw.length, (recordings += 1))) parseSafely(parse, raw.slice(0, at));
             }

@@ -12,9 +12,9 @@ const plans = engines.flatMap((engine) =>
   engine.open((one) => {
     const snapshot = one.snapshot(replayCase(one, "healthy"));
     return one.recoveries
-      .filter((recovery) => recovery.objections(snapshot).length === 0)
+      .filter((recovery) => recovery.blockers(snapshot).length === 0)
       .flatMap((recovery) => {
-        const target = recovery.targets(snapshot).find(({ objections }) => objections.length === 0)?.target;
+        const target = recovery.targets(snapshot).find(({ blockers }) => blockers.length === 0)?.target;
         return target === undefined ? [] : [{ ...recovery.plan(snapshot, target), action: recovery.action }];
       });
   }),

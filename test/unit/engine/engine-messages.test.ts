@@ -35,11 +35,11 @@ function collectMessages(value: unknown): readonly Message[] {
 function shown<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>, name: string): unknown {
   const snapshot = engine.snapshot(replayCase(engine, name));
   const plans = engine.recoveries
-    .filter((recovery) => recovery.objections(snapshot).length === 0)
+    .filter((recovery) => recovery.blockers(snapshot).length === 0)
     .flatMap((recovery) =>
       recovery
         .targets(snapshot)
-        .filter(({ objections }) => objections.length === 0)
+        .filter(({ blockers }) => blockers.length === 0)
         .map(({ target }) => recovery.plan(snapshot, target)),
     )
     .map((plan) => ({ ...plan, steps: plan.steps.map((step) => ({ ...step, effect: null })) }));

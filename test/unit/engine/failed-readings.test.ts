@@ -26,8 +26,8 @@ function listBlockersWithout(engineId: string, name: string, action: string, mem
     const snapshot = opened.snapshot(members);
     const recovery = opened.recoveries.find((one) => one.action === `${engineId}/${action}`);
     if (recovery === undefined) throw new Error(`there is no action ${action}`);
-    const general = recovery.objections(snapshot);
-    return new Map(recovery.targets(snapshot).map(({ target, objections }) => [target, [...general, ...objections]]));
+    const general = recovery.blockers(snapshot);
+    return new Map(recovery.targets(snapshot).map(({ target, blockers }) => [target, [...general, ...blockers]]));
   });
 }
 
@@ -105,10 +105,10 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ id
       const listOffered = (from: UntypedValue[]): string[] => {
         const snapshot = opened.snapshot(from);
         return opened.recoveries
-          .filter((recovery: UntypedValue) => recovery.objections(snapshot).length === 0)
+          .filter((recovery: UntypedValue) => recovery.blockers(snapshot).length === 0)
           .flatMap(({ action, targets }: UntypedValue) =>
-            targets(snapshot).flatMap(({ target, objections }: UntypedValue) =>
-              objections.length > 0 ? [] : [`${action} ${target}`],
+            targets(snapshot).flatMap(({ target, blockers }: UntypedValue) =>
+              blockers.length > 0 ? [] : [`${action} ${target}`],
             ),
           );
       };

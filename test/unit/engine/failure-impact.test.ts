@@ -217,7 +217,7 @@ it("reports an outage for every engine if all its servers are lost", () => {
     engine.open((opened) => {
       const snapshot = opened.snapshot(replayCase(opened, "healthy"));
       const all = new Set(opened.members(snapshot).map(({ member }) => member));
-      return getMostSevereLevel(opened.ifGone(snapshot, all));
+      return getMostSevereLevel(opened.failureImpact(snapshot, all));
     });
   expect(engines.filter((one) => without(one) !== "critical").map(({ id }) => id)).toEqual([]);
 });

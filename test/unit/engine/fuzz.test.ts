@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { engines, hostMonitoringEngine } from "../../../main/engine/registry";
 import { buildMemberConfig } from "../../../main/monitor/gather";
 import type { RedisReply } from "../../../main/probe/parse/redis-reply";
-import { ValueUnavailableError, ParseError } from "../../../main/probe/probe";
+import { getStoredProbeName, ValueUnavailableError, ParseError } from "../../../main/probe/probe";
 import { createRespParser } from "../../../main/probe/wire/redis-reply-reader";
 import { listCaseNames, readCase, readResponse } from "../../../tools/record/case";
 
@@ -60,7 +60,11 @@ describe.each([hostMonitoringEngine, ...engines].map((engine) => ({ id: engine.i
         for (const { member, probes } of readCase(id, name).members)
           engine.open((opened) => {
             for (const [probe, { parse }] of Object.entries(opened.probes(buildMemberConfig(opened, member))))
-              if (!recorded.has(probe) && probes[probe] !== undefined && probes[probe].reason === undefined)
+              if (
+                !recorded.has(probe) &&
+                probes[getStoredProbeName(probe)] !== undefined &&
+                probes[getStoredProbeName(probe)].reason === undefined
+              )
                 recorded.set(probe, {
                   raw: readResponse(id, name, member.member, probe),
                   parse,

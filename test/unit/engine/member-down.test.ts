@@ -52,7 +52,7 @@ describe("a replaced member", () => {
     memberConfig: { settings: { control: "systemd:etcd.service", account: "etcd" } },
     memberState: { kind: "stopped" },
     liveness: read({ kind: "not-running" } as const),
-    keeper: read({
+    serviceManager: read({
       restartsAfterMs: 30_000,
       isStarting: false,
       startsAtBoot: true,

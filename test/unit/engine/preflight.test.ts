@@ -22,11 +22,11 @@ function planTrials(
         const results = trials.map(({ target, snapshot }) => {
           const own = recovery?.targets(snapshot).find((one) => one.target === target);
           if (recovery === undefined || own === undefined) return ["not offered"];
-          const objections = [...recovery.objections(snapshot), ...own.objections];
+          const objections = [...recovery.blockers(snapshot), ...own.blockers];
           if (objections.length > 0) return objections.map(({ code }) => code);
           const plan = recovery.plan(snapshot, target, {}, findNothing);
           const unfounded = createSnapshotConditionChecker(opened, snapshot).missing(plan.assumptions);
-          const late = [...(plan.objections ?? []), ...(unfounded === null ? [] : [unfounded])];
+          const late = [...(plan.blockers ?? []), ...(unfounded === null ? [] : [unfounded])];
           return plan.steps.length === 0 ? ["no steps"] : late.map(({ code }) => code);
         });
         return [action, [...results, ...blockers.map(({ code }) => [code])]];
@@ -78,7 +78,7 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("preflight o
   it("plans every start and every failover", () => {
     const trials = planTrials(engine, "healthy");
     const needed = engine.open(({ recoveries }) =>
-      recoveries.filter(({ action, byItself }) => byItself?.kind === "start" || action.endsWith("/failover")),
+      recoveries.filter(({ action, automatic }) => automatic?.kind === "start" || action.endsWith("/failover")),
     );
     expect(needed.map(({ action }) => action).filter((action) => trials[action]?.length === 0)).toEqual([]);
   });

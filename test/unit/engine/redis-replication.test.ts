@@ -31,24 +31,24 @@ describe("a switchover", () => {
   });
 
   it("is refused if the new master would reject writes", () => {
-    const { objections } = plan("healthy", "switchover", "g2", (raw, probe) =>
+    const { blockers } = plan("healthy", "switchover", "g2", (raw, probe) =>
       probe === "replicasNeeded" ? raw.replaceAll('"0"', '"3"') : raw,
     );
-    expect(objections).toMatchObject([{ code: `${id}/too-few-replicas` }]);
+    expect(blockers).toMatchObject([{ code: `${id}/too-few-replicas` }]);
   });
 
   it("is refused if the replica accepts no connections from other hosts", () => {
-    const { objections } = plan("healthy", "switchover", "g2", (raw, probe) =>
+    const { blockers } = plan("healthy", "switchover", "g2", (raw, probe) =>
       probe === "announcedPing" ? '{"error":"DENIED Redis is running in protected mode"}' : raw,
     );
-    expect(objections).toMatchObject([{ code: `${id}/master-unreachable` }]);
+    expect(blockers).toMatchObject([{ code: `${id}/master-unreachable` }]);
   });
 
   it("is refused if the old master would accept writes as a replica", () => {
-    const { objections } = plan("healthy", "switchover", "g2", (raw, probe) =>
+    const { blockers } = plan("healthy", "switchover", "g2", (raw, probe) =>
       probe === "config" ? `set replica-read-only no\n${raw}` : raw,
     );
-    expect(objections).toMatchObject([{ code: `${id}/writable-replica` }]);
+    expect(blockers).toMatchObject([{ code: `${id}/writable-replica` }]);
   });
 
   it("is a critical finding if it is still pending at the second poll", () => {

@@ -32,7 +32,7 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
     const both = buildPostgresClusterSnapshot(
       killed.map((one) => (one.memberConfig.member === "pg-3" ? (crashed ?? one) : one)),
     );
-    expect(failoverAction.objections(both)).toEqual([]);
+    expect(failoverAction.blockers(both)).toEqual([]);
     for (const recovery of [failoverAction, operatorAttestedFailoverAction])
       expect(summarize(recovery.plan(both, "pg-2"))).toEqual([{ member: "pg-2", members: "pg-3" }, "R3"]);
     expect(summarize(failoverAction.plan(buildPostgresClusterSnapshot(killed), "pg-2"))).toEqual([

@@ -58,7 +58,7 @@ const switchover: Step = {
   node: "h1",
   effect: command("stop", "h1"),
   changes: true,
-  takesBack: true,
+  rollsBackOnFailure: true,
   deadlineMs: 5_000,
   preconditions: [is("h1", "primary")],
   postconditions: [is("h1", "stopped")],
@@ -81,8 +81,8 @@ function recovery(action: string, stepsTo: (target: string) => readonly Step[]) 
     risk: "R1",
     answers: [],
     verifyWithinMs: 5_000,
-    objections: () => [],
-    targets: () => ["h2", "h3"].map((target) => ({ target, objections: [] })),
+    blockers: () => [],
+    targets: () => ["h2", "h3"].map((target) => ({ target, blockers: [] })),
     plan: (_now: ObservedServers, target: string) => ({
       steps: stepsTo(target),
       warnings: [],
@@ -105,7 +105,7 @@ const engine: AnyEngine = defineEngine<SettingFields, Probes, ObservedServers>({
     "fake/no-primary": (now) => (Object.values(now).includes("primary") ? createMessage("fake/other") : null),
   }),
   recoveries: [
-    recovery("fake/switchover", (target) => [switchover, promote(target, { takesBack: true })]),
+    recovery("fake/switchover", (target) => [switchover, promote(target, { rollsBackOnFailure: true })]),
     recovery("fake/failover", (target) => [promote(target, { preconditions: [is("h1", "stopped"), noOther] })]),
   ],
 });

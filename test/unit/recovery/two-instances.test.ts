@@ -39,8 +39,8 @@ const engine: AnyEngine = defineEngine<SettingFields, Probes, Primaries>({
       risk: "R1",
       answers: [],
       verifyWithinMs: 5_000,
-      objections: () => [],
-      targets: () => ["h2", "h3"].map((target) => ({ target, objections: [] })),
+      blockers: () => [],
+      targets: () => ["h2", "h3"].map((target) => ({ target, blockers: [] })),
       plan: (_now, target) => ({
         steps: ["prepare", "promote"].map((what): Step => ({
           title: createMessage("fake/turn-on"),

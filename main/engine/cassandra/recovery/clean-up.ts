@@ -24,7 +24,7 @@ export const nodetoolCleanupAction: RecoveryAction<CassandraSnapshot> = {
   answers: [],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const notUpReason = checks.allUp(snapshot);
     const serving = listRingNodes(snapshot).map(({ member }) => member);
     const tables = snapshot.tables.filter(({ keyspace }) =>
@@ -36,7 +36,7 @@ export const nodetoolCleanupAction: RecoveryAction<CassandraSnapshot> = {
       ...listNodetoolBlockers(snapshot, serving),
     ];
   },
-  targets: () => [{ target: allNodesTarget, objections: [] }],
+  targets: () => [{ target: allNodesTarget, blockers: [] }],
 
   plan: (snapshot) => {
     const newestTableAt = snapshot.tables.reduce((newest, { createdAt }) => Math.max(newest, createdAt ?? 0), 0);
@@ -48,7 +48,7 @@ export const nodetoolCleanupAction: RecoveryAction<CassandraSnapshot> = {
       // At the end of the run, verify only the last node's cleanup. Earlier nodes were verified after their own steps,
       // and their logs may have rotated since.
       goal: steps.at(-1)?.postconditions ?? [],
-      objections: listRingNodes(snapshot).flatMap(({ readings: { cleanups } }) =>
+      blockers: listRingNodes(snapshot).flatMap(({ readings: { cleanups } }) =>
         cleanups.kind === "value" ? [] : [cleanups.reason],
       ),
     };

@@ -26,12 +26,12 @@ export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
   answers: [],
   verifyWithinMs: 60_000,
 
-  objections: listUnknownPlacementBlockers,
+  blockers: listUnknownPlacementBlockers,
   targets: (snapshot) =>
     snapshot.nodes.flatMap((node) => {
       const ringMember = findRingMember(snapshot, node.member);
       if (ringMember === null || node.memberState.kind !== "normal") return [];
-      return [{ target: node.member, objections: listBlockers(snapshot, ringMember, node) }];
+      return [{ target: node.member, blockers: listBlockers(snapshot, ringMember, node) }];
     }),
 
   plan: (snapshot, target) => {
@@ -43,7 +43,7 @@ export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
       warnings: [...preview.warnings, createMessage("cassandra/warning.clients-know", { member: target })],
       assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       goal: [conditions.left(getNodeIdentity(ringMember)), conditions.stopped(target)],
-      objections: preview.objections,
+      blockers: preview.blockers,
     };
   },
 };
@@ -81,7 +81,7 @@ function buildDecommissionStep(ringMember: RingMember, target: CassandraNode): S
  * Stops the process, which keeps running after the decommission although it no longer holds data or serves requests.
  */
 function buildStopStep(ringMember: RingMember, node: CassandraNode): Step {
-  const { takesBack: _, ...stop } = cassandraStartStopStepBuilders.stop(node, [
+  const { rollsBackOnFailure: _, ...stop } = cassandraStartStopStepBuilders.stop(node, [
     conditions.left(getNodeIdentity(ringMember)),
   ]);
   return { ...stop, undo: { kind: "none", reason: createMessage("cassandra/no-undo.left", { member: node.member }) } };

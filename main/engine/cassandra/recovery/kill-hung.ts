@@ -11,11 +11,11 @@ export const killHungNode: RecoveryAction<CassandraSnapshot> = {
   answers: ["cassandra/NodeHung"],
   verifyWithinMs: 60_000,
 
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.nodes.map((node) => ({
       target: node.member,
-      objections: getHungPid(node) === null ? [createMessage("cassandra/does-not-hang", { member: node.member })] : [],
+      blockers: getHungPid(node) === null ? [createMessage("cassandra/does-not-hang", { member: node.member })] : [],
     })),
 
   plan: (snapshot, target) => {

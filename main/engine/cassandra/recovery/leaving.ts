@@ -65,7 +65,7 @@ export function listDataLossWarnings(snapshot: CassandraSnapshot, member: string
 export function previewNodeRemoval(
   snapshot: CassandraSnapshot,
   ringMember: RingMember,
-): { readonly warnings: readonly Message[]; readonly objections: readonly Message[] } {
+): { readonly warnings: readonly Message[]; readonly blockers: readonly Message[] } {
   const after = simulateNodeRemoval(snapshot, ringMember);
   const moves = estimateStreaming(snapshot, ringMember, after);
   const weaker = listKeyspacesLosingFaultTolerance(snapshot, after);
@@ -79,7 +79,7 @@ export function previewNodeRemoval(
         ? []
         : [createMessage("cassandra/warning.fewer-may-fail", { levels: weaker.join(", ") })]),
     ],
-    objections: moves.receivers.flatMap(({ name, bytes }) => listDiskSpaceBlockers(snapshot, name, bytes)),
+    blockers: moves.receivers.flatMap(({ name, bytes }) => listDiskSpaceBlockers(snapshot, name, bytes)),
   };
 }
 

@@ -24,11 +24,11 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
   answers: ["cassandra/NodeStopped", "cassandra/NodeNotHeard", "cassandra/NodeUnknownHere"],
   verifyWithinMs: 60_000,
 
-  objections: listUnknownPlacementBlockers,
+  blockers: listUnknownPlacementBlockers,
   targets: (snapshot) =>
     snapshot.ringMembers
       .filter(({ state }) => state === "down")
-      .map((ringMember) => ({ target: ringMember.name, objections: listBlockers(snapshot, ringMember) }))
+      .map((ringMember) => ({ target: ringMember.name, blockers: listBlockers(snapshot, ringMember) }))
       .sort((one, other) => one.target.localeCompare(other.target)),
 
   plan: (snapshot, target) => {
@@ -61,7 +61,7 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
         ...(down?.goal ?? []),
         ...(lock === undefined ? [] : [conditions.barred(target)]),
       ],
-      objections: preview.objections,
+      blockers: preview.blockers,
       ...(isRisk || down?.risk === "R3" ? { risk: "R3" as const } : {}),
       ...(down !== null && { watchMs: down.watchMs }),
     };

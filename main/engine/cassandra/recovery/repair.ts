@@ -26,7 +26,7 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
   answers: ["cassandra/RepairOverdue"],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const notUpReason = checks.allUp(snapshot);
     const unmonitoredNodes = snapshot.ringMembers.filter(({ node }) => node === null).map(({ name }) => name);
     const nodes = listRingNodes(snapshot);
@@ -57,7 +57,7 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
     keyspaces
       .filter(({ isOwn, replication }) => !isOwn && getReplicationFactor(replication) > 1)
       .filter(({ name }) => tables.some(({ keyspace }) => keyspace === name))
-      .map(({ name }) => ({ target: name, objections: [] })),
+      .map(({ name }) => ({ target: name, blockers: [] })),
 
   plan: (snapshot, keyspace) => {
     const all = listSubrangesToRepair(snapshot, keyspace);

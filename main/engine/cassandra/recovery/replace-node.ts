@@ -37,11 +37,11 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
   answers: ["cassandra/NodeStopped"],
   verifyWithinMs: 300_000,
 
-  objections: listUnknownPlacementBlockers,
+  blockers: listUnknownPlacementBlockers,
   targets: (snapshot) =>
     snapshot.nodes
       .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((node) => ({ target: node.member, objections: listBlockers(snapshot, node) })),
+      .map((node) => ({ target: node.member, blockers: listBlockers(snapshot, node) })),
 
   plan: (snapshot, target) => {
     const ringMember = findRingMember(snapshot, target);
@@ -67,7 +67,7 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
       ],
       assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       goal: [...join.postconditions, conditions.serves(target)],
-      objections: listStorageBlockers(node, bytes),
+      blockers: listStorageBlockers(node, bytes),
       ...(lost.length > 0 && { risk: "R3" as const }),
     };
   },

@@ -26,11 +26,11 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
     "cassandra/SchemasDiffer",
   ],
   verifyWithinMs: startupTimeoutMs,
-  byItself: { kind: "start", answers: ["cassandra/NodeStopped"] },
+  automatic: { kind: "start", answers: ["cassandra/NodeStopped"] },
 
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
-    sortByRarestSchema(snapshot).map((node) => ({ target: node.member, objections: listBlockers(snapshot, node) })),
+    sortByRarestSchema(snapshot).map((node) => ({ target: node.member, blockers: listBlockers(snapshot, node) })),
 
   plan: (snapshot, target) => {
     const node = findNode(snapshot, target);

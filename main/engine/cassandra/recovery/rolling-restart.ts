@@ -19,7 +19,7 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   answers: [],
   verifyWithinMs: startupTimeoutMs,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const notUpReason = checks.allUp(snapshot);
     if (notUpReason !== null) return [notUpReason];
     return listRingNodes(snapshot).flatMap((node) => listMemberStopStartBlockers("cassandra", node));
@@ -28,7 +28,7 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
     const isSpread = getConsistencyLevelTolerances(snapshot).some(({ level }) => level.name === "LOCAL_QUORUM");
     return [...(isSpread ? ["LOCAL_QUORUM"] : []), "QUORUM", "ONE"].map((level) => ({
       target: level,
-      objections: snapshot.nodes
+      blockers: snapshot.nodes
         .flatMap(({ member }) => checks.levelWithout(snapshot, { member, level }) ?? [])
         .slice(0, 1),
     }));
@@ -61,9 +61,9 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
 export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
   ...rollingRestart,
   action: "cassandra/rolling-restart-by-rack",
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     groupNodesByRack(snapshot).some(({ length }) => length > 1)
-      ? rollingRestart.objections(snapshot)
+      ? rollingRestart.blockers(snapshot)
       : [createMessage("cassandra/no-shared-rack")],
   plan: (snapshot, level) => {
     const [racks, plan] = [groupNodesByRack(snapshot), rollingRestart.plan(snapshot, level)];
@@ -94,7 +94,7 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
     return {
       ...plan,
       steps,
-      objections: blockers,
+      blockers,
       warnings: [createMessage("cassandra/warning.whole-rack"), ...plan.warnings],
     };
   },

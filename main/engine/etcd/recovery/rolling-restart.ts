@@ -25,7 +25,7 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
   answers: [],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const leader = findEtcdLeader(snapshot);
     if (leader === null) return [createMessage("etcd/no-sole-leader")];
     const risks = [
@@ -40,7 +40,7 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
       blockers.push(createMessage("etcd/no-transfer-target", { member: leader.member }));
     return [...blockers, ...snapshot.members.flatMap(listEtcdStartStopBlockers)];
   },
-  targets: () => [{ target: allMembersTarget, objections: [] }],
+  targets: () => [{ target: allMembersTarget, blockers: [] }],
 
   plan: (snapshot) => {
     const leader = findEtcdLeader(snapshot);

@@ -41,8 +41,8 @@ function checkEndedUnderLeader(now: FlinkSnapshot, job: RememberedJob): Message 
 function checkEndedWithoutLeader(now: FlinkSnapshot, job: RememberedJob): Message | null {
   const { name, outcome } = job;
   const isDown = now.jobManagers.every(
-    ({ memberState, keeper }) =>
-      memberState.kind === "stopped" && !(keeper.kind === "value" && keeper.value.isStarting),
+    ({ memberState, serviceManager }) =>
+      memberState.kind === "stopped" && !(serviceManager.kind === "value" && serviceManager.value.isStarting),
   );
   if (now.deployment.mode !== "application" || !isDown || now.leadership.kind === "unmonitored")
     return createMessage("flink/end-unproven.no-leader", { name });

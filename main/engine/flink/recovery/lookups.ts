@@ -18,14 +18,14 @@ export interface PlanContext {
 }
 
 class PlanRefusal extends Error {
-  constructor(readonly objections: readonly Message[]) {
-    super(objections[0]?.code);
+  constructor(readonly blockers: readonly Message[]) {
+    super(blockers[0]?.code);
   }
 }
 
 /** Ends the building of a plan. Call it only within a function that was passed to `definePlan`. */
-export function refuse(...objections: readonly Message[]): never {
-  throw new PlanRefusal(objections);
+export function refuse(...blockers: readonly Message[]): never {
+  throw new PlanRefusal(blockers);
 }
 
 export function definePlan(
@@ -35,7 +35,7 @@ export function definePlan(
     try {
       return build({ snapshot, options, lookUp }, target);
     } catch (error) {
-      if (error instanceof PlanRefusal) return { ...emptyRecoveryPlan, objections: error.objections };
+      if (error instanceof PlanRefusal) return { ...emptyRecoveryPlan, blockers: error.blockers };
       throw error;
     }
   };
@@ -46,10 +46,10 @@ export function awaitReading<T>({ lookUp }: PlanContext, node: string, probe: Pr
   return lookUp(node, probe) ?? refuse(createMessage("flink/not-looked-up"));
 }
 
-/** Returns the value of a lookup, or refuses the plan with `objection` and the reason for the failure. */
-export function requireValue<T>(context: PlanContext, node: string, probe: Probe<T>, objection: Message): T {
+/** Returns the value of a lookup, or refuses the plan with `blocker` and the reason for the failure. */
+export function requireValue<T>(context: PlanContext, node: string, probe: Probe<T>, blocker: Message): T {
   const reading = awaitReading(context, node, probe);
-  return reading.kind === "value" ? reading.value : refuse(objection, reading.reason);
+  return reading.kind === "value" ? reading.value : refuse(blocker, reading.reason);
 }
 
 export function requireEndpoint({ endpoint, report }: FlinkSnapshot): RestEndpoint {

@@ -37,15 +37,15 @@ export const restartDaemon: RecoveryAction<FlinkSnapshot> = {
     "flink/NoLeader",
   ],
   verifyWithinMs: 300_000,
-  byItself: { kind: "start", answers: ["flink/JobManagerStopped", "flink/TaskManagerStopped"] },
+  automatic: { kind: "start", answers: ["flink/JobManagerStopped", "flink/TaskManagerStopped"] },
 
-  objections: ({ yarn }) => (yarn === null ? [] : [createMessage("flink/yarn-manages-processes")]),
+  blockers: ({ yarn }) => (yarn === null ? [] : [createMessage("flink/yarn-manages-processes")]),
   targets: (snapshot) =>
     [...snapshot.jobManagers, ...snapshot.taskManagers].map((daemon) => {
       const blocker = findRestartBlocker(snapshot, daemon);
       return {
         target: daemon.member,
-        objections: [...listMemberStopStartBlockers("flink", daemon), ...(blocker === null ? [] : [blocker])],
+        blockers: [...listMemberStopStartBlockers("flink", daemon), ...(blocker === null ? [] : [blocker])],
       };
     }),
 

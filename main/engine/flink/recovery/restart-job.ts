@@ -25,7 +25,7 @@ export const restartJob: RecoveryAction<FlinkSnapshot> = {
   verifyWithinMs: 60_000,
   options: [parallelismOption],
   textOptions: [...submitOptionNames, "savepointDirectory"],
-  objections: listUnreadJobsBlockers,
+  blockers: listUnreadJobsBlockers,
   targets: listSavepointTargets,
 
   plan: definePlan((context, target) => {
@@ -58,10 +58,12 @@ export const restartJob: RecoveryAction<FlinkSnapshot> = {
     };
     const isRestartedByManager =
       snapshot.deployment.mode === "application" &&
-      snapshot.jobManagers.some(({ keeper }) => keeper.kind === "value" && keeper.value.restartsAfterMs !== null);
+      snapshot.jobManagers.some(
+        ({ serviceManager }) => serviceManager.kind === "value" && serviceManager.value.restartsAfterMs !== null,
+      );
     return {
       steps: [...start.preparations, stop, ...start.steps],
-      objections: listSavepointDirectoryProblems(context, directory),
+      blockers: listSavepointDirectoryProblems(context, directory),
       warnings: [
         createMessage("flink/warning.job-pauses", { name: job.name }),
         ...(isRestartedByManager ? [createMessage("flink/warning.manager-restarts-job")] : []),

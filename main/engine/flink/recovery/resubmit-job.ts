@@ -34,11 +34,11 @@ export const resubmitJob: RecoveryAction<FlinkSnapshot> = {
   verifyWithinMs: 60_000,
   options: [parallelismOption],
   textOptions: [...submitOptionNames, "checkpoint"],
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     listAbsentJobTargets(snapshot).map(({ target, job }) => {
       const blocker = checkJobEnded(snapshot, job) ?? checkNoCopyRuns(snapshot, job);
-      return { target, objectId: job.id, objections: blocker === null ? [] : [blocker] };
+      return { target, objectId: job.id, blockers: blocker === null ? [] : [blocker] };
     }),
 
   plan: definePlan((context, target) => {
@@ -89,8 +89,8 @@ function requireUnknownToLeader(context: PlanContext, { id, name }: RememberedJo
     deadlineMs: 30_000,
     parse: (text) => parseHttpResponse("the job's details", text).status === 404,
   };
-  const objection = createMessage("flink/end-unproven.not-answering", { name });
-  if (!requireValue(context, endpoint.node, probe, objection)) refuse(objection);
+  const blocker = createMessage("flink/end-unproven.not-answering", { name });
+  if (!requireValue(context, endpoint.node, probe, blocker)) refuse(blocker);
 }
 
 const noSuchZnode = -101;

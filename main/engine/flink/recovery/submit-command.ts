@@ -72,10 +72,10 @@ function listCommandPrerequisites(
 ): readonly HostPrerequisite[] {
   const program = words.find((word) => !/^\w+=/.test(word)) ?? "";
   const isLiteral = (word: string): boolean => /^[\w./+@-]+$/.test(word);
-  const findsNothing = (argv: Command["argv"], objection: HostPrerequisite["objection"]): HostPrerequisite => ({
+  const findsNothing = (argv: Command["argv"], blocker: HostPrerequisite["blocker"]): HostPrerequisite => ({
     kind: "finds-nothing",
     command: asAccount(argv),
-    objection,
+    blocker,
   });
   return [
     findsNothing(["/bin/sh", "-c", '! bash -n -c "$1"', "sh", line], createMessage("flink/command-syntax", { node })),

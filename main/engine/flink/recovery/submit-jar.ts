@@ -153,12 +153,12 @@ function planUpload(context: PlanContext, path: string): Omit<UploadedJar, "name
         {
           kind: "finds-nothing",
           command: asAccount("/bin/sh", "-c", '! { [ -f "$1" ] && [ -r "$1" ]; }', "sh", path),
-          objection: createMessage("flink/jar-unreadable", { node, path }),
+          blocker: createMessage("flink/jar-unreadable", { node, path }),
         },
         {
           kind: "finds-nothing",
           command: asAccount("/bin/sh", "-c", "! command -v curl"),
-          objection: createMessage("flink/program-missing", { node, program: "curl" }),
+          blocker: createMessage("flink/program-missing", { node, program: "curl" }),
         },
       ],
       readResult: readUploadResult,

@@ -20,7 +20,7 @@ export function listSavepointTargets(snapshot: FlinkSnapshot): ReturnType<Recove
     const blocker = job.isBatch
       ? createMessage("flink/is-batch", { name: job.name })
       : checks.jobRuns(snapshot, toJobParams(job));
-    return { target, objectId: job.id, objections: blocker === null ? [] : [blocker] };
+    return { target, objectId: job.id, blockers: blocker === null ? [] : [blocker] };
   });
 }
 
@@ -30,7 +30,7 @@ export const takeSavepoint: RecoveryAction<FlinkSnapshot> = {
   answers: [],
   verifyWithinMs: 60_000,
   textOptions: ["savepointDirectory"],
-  objections: listUnreadJobsBlockers,
+  blockers: listUnreadJobsBlockers,
   targets: listSavepointTargets,
 
   plan: definePlan((context, target) => {

@@ -41,10 +41,10 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
   risk: "R1",
   answers: ["hdfs/DataNodeFull"],
   verifyWithinMs: 30_000,
-  objections: listBalancerBlockers,
+  blockers: listBalancerBlockers,
   options: [thresholdOption],
   targets: () =>
-    Object.entries(bandwidths).map(([target, bytesPerSecond]) => ({ target, objections: [], bytesPerSecond })),
+    Object.entries(bandwidths).map(([target, bytesPerSecond]) => ({ target, blockers: [], bytesPerSecond })),
 
   plan: (snapshot, target, options) => {
     const points = getOptionValue(thresholdOption, options);
@@ -152,9 +152,9 @@ export const stopBalancer: RecoveryAction<HdfsSnapshot> = {
   risk: "R1",
   answers: ["hdfs/BalancerRunning"],
   verifyWithinMs: 30_000,
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
-    listRunningBalancers(snapshot).map(({ nameNode }) => ({ target: nameNode.node, objections: [] })),
+    listRunningBalancers(snapshot).map(({ nameNode }) => ({ target: nameNode.node, blockers: [] })),
 
   plan: (snapshot, target) => {
     const found = listRunningBalancers(snapshot).find(({ nameNode }) => nameNode.node === target);

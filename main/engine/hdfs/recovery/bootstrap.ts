@@ -49,11 +49,11 @@ export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
 
   // Bootstrapping requires an active NameNode to copy the metadata from. Without one, the stopped NameNode's data may
   // be the only copy left.
-  objections: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
+  blockers: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
   targets: (snapshot) =>
     snapshot.nameNodes
       .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((one) => ({ target: one.member, objections: listBootstrapBlockers(one) })),
+      .map((one) => ({ target: one.member, blockers: listBootstrapBlockers(one) })),
 
   plan: (snapshot, target) => {
     const [active, nameNode] = [findActiveNameNode(snapshot), findNameNode(snapshot, target)];

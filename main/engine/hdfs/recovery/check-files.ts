@@ -44,7 +44,7 @@ export const runHdfsFsck: RecoveryAction<HdfsSnapshot> = {
   ],
   verifyWithinMs: 30_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const active = findActiveNameNode(snapshot);
     const files = getActiveNameNodeStatus(snapshot)?.files ?? 0;
     if (files > maxFsckFiles) return [createMessage("hdfs/too-many-files", { files })];
@@ -52,7 +52,7 @@ export const runHdfsFsck: RecoveryAction<HdfsSnapshot> = {
       ? [createMessage("hdfs/no-one-active")]
       : checkHadoopCliAvailable("hdfs", active.memberConfig);
   },
-  targets: () => [{ target: "/", objections: [] }],
+  targets: () => [{ target: "/", blockers: [] }],
 
   plan: (snapshot, target) => {
     const active = findActiveNameNode(snapshot);

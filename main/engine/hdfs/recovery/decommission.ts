@@ -52,7 +52,7 @@ export const decommissionDataNode: RecoveryAction<HdfsSnapshot> = {
   risk: "R1",
   answers: [],
   verifyWithinMs: 60_000,
-  objections: listRefreshNodesBlockers,
+  blockers: listRefreshNodesBlockers,
   targets: (snapshot) => {
     const serving = listDataNodes(snapshot)
       .filter(({ isDead, state }) => !isDead && state === "In Service")
@@ -61,7 +61,7 @@ export const decommissionDataNode: RecoveryAction<HdfsSnapshot> = {
     const others = { left: serving.length - 1, replication: getDefaultReplication(snapshot) };
     return serving.map((one) => ({
       target: getTargetName(snapshot, one),
-      objections: [
+      blockers: [
         ...(one.space === null ? [createMessage("probe/not-told")] : []),
         ...checkErasureCoding(snapshot, serving.length),
         ...listDecommissionCapacityBlockers({
@@ -81,11 +81,11 @@ export const recommissionDataNode: RecoveryAction<HdfsSnapshot> = {
   risk: "R1",
   answers: ["hdfs/DataNodeEmptying"],
   verifyWithinMs: 60_000,
-  objections: listRefreshNodesBlockers,
+  blockers: listRefreshNodesBlockers,
   targets: (snapshot) =>
     listDataNodes(snapshot)
       .filter(({ state }) => state.startsWith("Decommission"))
-      .map((one) => ({ target: getTargetName(snapshot, one), objections: [] })),
+      .map((one) => ({ target: getTargetName(snapshot, one), blockers: [] })),
   plan: (snapshot, target) => planExcludeChange(snapshot, target, recommissionChange),
 };
 
@@ -174,7 +174,7 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
   return {
     steps,
     warnings: [createMessage("hdfs/warning.exclude-file", { files }), createMessage("hdfs/warning.include-file")],
-    objections: checkUnappliedExcludeEdits(
+    blockers: checkUnappliedExcludeEdits(
       "hdfs",
       findActiveNameNode(snapshot)?.excluded ?? null,
       listDataNodeDecommissionStates(snapshot),

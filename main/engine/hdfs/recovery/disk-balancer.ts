@@ -50,7 +50,7 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
   answers: [],
   verifyWithinMs: 30_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const active = findActiveNameNode(snapshot);
     const reason = active === null ? createMessage("hdfs/no-one-active") : checks.safeModeOff(snapshot, active);
     return reason === null ? [] : [reason];
@@ -60,7 +60,7 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
       .filter((one) => computeMaxUtilizationDeviation(listVolumeStorageUsage(one)) > balanceThresholdPercent)
       .map((one) => ({
         target: one.member,
-        objections: [...checkHadoopCliAvailable("hdfs", one.memberConfig), checks.disksIdle(snapshot, one)].filter(
+        blockers: [...checkHadoopCliAvailable("hdfs", one.memberConfig), checks.disksIdle(snapshot, one)].filter(
           (why) => why !== null,
         ),
       })),
@@ -102,11 +102,11 @@ export const stopDiskBalancer: RecoveryAction<HdfsSnapshot> = {
   risk: "R1",
   answers: ["hdfs/DiskBalancerRunning"],
   verifyWithinMs: 30_000,
-  objections: () => [],
+  blockers: () => [],
   targets: ({ dataNodes }) =>
     dataNodes
       .filter((one) => getDiskBalancerPlan(one)?.isRunning === true)
-      .map(({ member }) => ({ target: member, objections: [] })),
+      .map(({ member }) => ({ target: member, blockers: [] })),
 
   plan: (snapshot, target) => {
     const dataNode = findDaemon(snapshot, target);

@@ -32,7 +32,7 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
   answers: [],
   verifyWithinMs: 90_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const active = findActiveNameNode(snapshot);
     if (active === null) return [createMessage("hdfs/no-one-active")];
     const automatic = isAutoFailoverEnabled(snapshot);
@@ -47,13 +47,13 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
       .filter(({ memberState }) => memberState.kind !== "active")
       .map((one) => ({
         target: one.member,
-        objections: collectBlockers(
+        blockers: collectBlockers(
           checks.ready(snapshot, one),
           isAutoFailoverEnabled(snapshot) === true
             ? (checkController(snapshot, one) ?? checkThirdControllers(snapshot, one))
             : null,
         ),
-        relieves: findActiveNameNode(snapshot)?.member,
+        replacedLeader: findActiveNameNode(snapshot)?.member,
       })),
 
   plan: (snapshot, target) => {

@@ -30,7 +30,7 @@ export function blockUnsafeFederatedRecovery(recovery: RecoveryAction<HdfsSnapsh
   if (recovery.action !== "hdfs/restart-daemon")
     return {
       ...recovery,
-      objections: (now, options) => (isFederated(now) ? [refusal] : recovery.objections(now, options)),
+      blockers: (now, options) => (isFederated(now) ? [refusal] : recovery.blockers(now, options)),
     };
   const isSharedAndRunning = (now: HdfsSnapshot, member: string): boolean => {
     const daemon = findDaemon(now, member);
@@ -43,8 +43,6 @@ export function blockUnsafeFederatedRecovery(recovery: RecoveryAction<HdfsSnapsh
   return {
     ...recovery,
     targets: (now) =>
-      recovery
-        .targets(now)
-        .map((one) => (isSharedAndRunning(now, one.target) ? { ...one, objections: [refusal] } : one)),
+      recovery.targets(now).map((one) => (isSharedAndRunning(now, one.target) ? { ...one, blockers: [refusal] } : one)),
   };
 }

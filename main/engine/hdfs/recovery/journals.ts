@@ -48,7 +48,7 @@ export const rollEdits: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/JournalNodesSkipped"],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const active = findActiveNameNode(snapshot);
     if (active === null) return [createMessage("hdfs/no-one-active")];
     return [
@@ -57,7 +57,7 @@ export const rollEdits: RecoveryAction<HdfsSnapshot> = {
       checks.journalMajority(snapshot),
     ].filter((one) => one !== null);
   },
-  targets: (snapshot) => listActiveNameNodes(snapshot).map(({ member }) => ({ target: member, objections: [] })),
+  targets: (snapshot) => listActiveNameNodes(snapshot).map(({ member }) => ({ target: member, blockers: [] })),
 
   plan: (snapshot, target) => {
     const active = findActiveNameNode(snapshot);
@@ -107,17 +107,17 @@ export const reformatJournalNode: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/JournalEmpty"],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     snapshot.journalNodes.some(isJournalUnformatted) ? [] : [createMessage("hdfs/no-journal-empty")],
   targets: (snapshot) =>
     snapshot.journalNodes.filter(isJournalUnformatted).map(({ member, memberConfig }) => {
       // Reformatting is refused with Kerberos. Evenkeel's direct RPC cannot authenticate, and the `hdfs` command has no
       // way to format a single JournalNode.
-      if (memberConfig.settings.kerberos) return { target: member, objections: [createMessage("hdfs/needs-ticket")] };
+      if (memberConfig.settings.kerberos) return { target: member, blockers: [createMessage("hdfs/needs-ticket")] };
       const reason =
         findRollEditsBlocker(snapshot, member) ??
         (findAgreedStorageInfo(snapshot) === null ? createMessage("hdfs/no-mark") : null);
-      return { target: member, objections: reason === null ? [] : [reason] };
+      return { target: member, blockers: reason === null ? [] : [reason] };
     }),
   plan: planJournalFormat,
 };
@@ -128,7 +128,7 @@ function planJournalFormat(snapshot: HdfsSnapshot, target: string): PlannedSteps
   const mark = findAgreedStorageInfo(snapshot);
   if (journalNode === undefined || mark === null || active?.answer.kind !== "value") return emptyRecoveryPlan;
   const { blockPoolId, version } = active.answer.value;
-  if (version === null) return { ...emptyRecoveryPlan, objections: [createMessage("discover/version-unknown")] };
+  if (version === null) return { ...emptyRecoveryPlan, blockers: [createMessage("discover/version-unknown")] };
   const formatStep: Step = {
     title: createMessage("hdfs/step.format", { member: target }),
     node: journalNode.node,

@@ -20,7 +20,7 @@ export const makeNameNodeActive: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/NoActiveNameNode"],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (listActiveNameNodes(snapshot).length > 0) return [createMessage("hdfs/one-is-active")];
     const unreadableBlocker = checks.noneActive(snapshot);
     // Making a NameNode active manually is refused unless automatic failover is known to be disabled, because it could
@@ -34,7 +34,7 @@ export const makeNameNodeActive: RecoveryAction<HdfsSnapshot> = {
       .filter(({ memberState }) => memberState.kind === "standby")
       .map((one) => {
         const reason = checks.ready(snapshot, one);
-        return { target: one.member, objections: reason === null ? [] : [reason] };
+        return { target: one.member, blockers: reason === null ? [] : [reason] };
       }),
 
   plan: (snapshot, target) => {
@@ -65,7 +65,7 @@ export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/NoActiveNameNode"],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const reason =
       checks.noneActive(snapshot) ??
       (isAutoFailoverEnabled(snapshot) === true ? checks.uncontrolled(snapshot) : createMessage("hdfs/not-automatic"));
@@ -108,7 +108,7 @@ export function buildManualFailoverSteps(from: NameNode, to: NameNode): readonly
       ...demotion,
       preconditions: [...demotion.preconditions, conditions.ready(to.member), conditions.rolesTold()],
       changes: true,
-      takesBack: true,
+      rollsBackOnFailure: true,
       undo: { kind: "by", ...buildActivateNameNodeOperation(from) },
     },
     { ...buildActivateNameNodeOperation(to), changes: true, undo: { kind: "by", ...buildTransitionToStandby(to) } },

@@ -23,8 +23,8 @@ export const refreshNodes: RecoveryAction<HdfsSnapshot> = {
   risk: "R2",
   answers: [],
   verifyWithinMs: 60_000,
-  objections: listRefreshNodesBlockers,
-  targets: () => [{ target: "all", objections: [] }],
+  blockers: listRefreshNodesBlockers,
+  targets: () => [{ target: "all", blockers: [] }],
   plan: planRefreshNodes,
 };
 
@@ -32,7 +32,7 @@ function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
   const { nameNodes } = snapshot;
   const excluded = findActiveNameNode(snapshot)?.excluded ?? null;
   if (excluded === null) return emptyRecoveryPlan;
-  if (excluded.kind !== "value") return { ...emptyRecoveryPlan, objections: [excluded.reason] };
+  if (excluded.kind !== "value") return { ...emptyRecoveryPlan, blockers: [excluded.reason] };
   const { leaving, returning, warnings } = previewExcludeFileReload(
     "hdfs",
     excluded.value,
@@ -65,7 +65,7 @@ function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
     steps,
     watchMs: rejectionWatchMs,
     warnings,
-    objections: [
+    blockers: [
       ...lists.flatMap((one) => checks.listIs(snapshot, one) ?? []),
       ...listDecommissionBlockers(snapshot, leaving, returning),
     ],

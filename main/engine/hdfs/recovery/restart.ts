@@ -49,7 +49,7 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
     "hdfs/NoActiveNameNode",
   ],
   verifyWithinMs: 600_000,
-  byItself: {
+  automatic: {
     kind: "start",
     answers: [
       "hdfs/NameNodeStopped",
@@ -60,13 +60,13 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
     ],
   },
 
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.daemons
       .toSorted((one, other) => getStartPriority(one) - getStartPriority(other))
       .map((daemon) => ({
         target: daemon.member,
-        objections: [...listRestartBlockers(snapshot, daemon), ...listStartOrderBlockers(snapshot, daemon)],
+        blockers: [...listRestartBlockers(snapshot, daemon), ...listStartOrderBlockers(snapshot, daemon)],
       })),
 
   plan: (snapshot, target) => {

@@ -36,7 +36,7 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
   answers: [],
   verifyWithinMs: 120_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const { dataNodes } = snapshot;
     if (findActiveNameNode(snapshot) === null) return [createMessage("hdfs/no-one-active")];
     const reasons = [
@@ -48,7 +48,7 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
       ...dataNodes.flatMap((one) => listMemberStopStartBlockers("hdfs", one)),
     ];
   },
-  targets: () => [{ target: allDataNodesTarget, objections: [] }],
+  targets: () => [{ target: allDataNodesTarget, blockers: [] }],
 
   plan: (snapshot) => {
     const steps = snapshot.dataNodes.flatMap((one) =>
@@ -99,7 +99,7 @@ export const rollingRestart = createRollingRestartAction<HdfsSnapshot>({
       planLeaderHandoverAndRestart(
         active.member,
         planRollingRestartPerMember(failover, snapshot, standbys),
-        last.objections,
+        last.blockers,
         ({ steps }) => [...steps, ...last.plan().steps],
       ),
     ];
@@ -117,7 +117,7 @@ function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): MemberRol
   const both = [nameNode, findFailoverController(snapshot, nameNode)].filter((one) => one !== null);
   return {
     member,
-    objections: both.flatMap((one) => listMemberStopStartBlockers("hdfs", one)),
+    blockers: both.flatMap((one) => listMemberStopStartBlockers("hdfs", one)),
     plan: () => ({
       ...emptyRecoveryPlan,
       steps: (isObserver ? both.toReversed() : both).flatMap((one) =>

@@ -22,12 +22,12 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/SafeModeOn", "hdfs/StandbyNotReady"],
   verifyWithinMs: 30_000,
 
-  objections: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
+  blockers: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
   targets: (snapshot) => {
     const active = findActiveNameNode(snapshot);
     const [standby] = snapshot.nameNodes.filter((one) => one !== active && needsManualLeave(one));
     const first = active !== null && !needsManualLeave(active) && standby !== undefined ? standby : active;
-    return first === null ? [] : [{ target: first.member, objections: listLeaveBlockers(snapshot, first) }];
+    return first === null ? [] : [{ target: first.member, blockers: listLeaveBlockers(snapshot, first) }];
   },
 
   plan: (snapshot, target) => {

@@ -20,13 +20,13 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/CheckpointOld", "hdfs/EditsPileUp"],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
+  blockers: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
   targets: (snapshot) =>
     snapshot.nameNodes
       .filter(({ memberState: { kind } }) => kind === "active" || kind === "standby")
       .map(({ member }) => {
         const safeModeBlocker = checks.safeModeOff(snapshot, { member });
-        return { target: member, objections: safeModeBlocker === null ? [] : [safeModeBlocker] };
+        return { target: member, blockers: safeModeBlocker === null ? [] : [safeModeBlocker] };
       }),
 
   plan: (snapshot, target) => {
@@ -78,7 +78,7 @@ function buildEnterStep(nameNode: NameNode): Step {
     deadlineMs,
     preconditions: [buildRoleCondition(nameNode), conditions.safeModeOff(member)],
     postconditions: [conditions.safeModeOn(member)],
-    takesBack: true,
+    rollsBackOnFailure: true,
     undo: { kind: "by", title, node, effect, deadlineMs, preconditions, postconditions },
   };
 }

@@ -38,7 +38,7 @@ export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/NobodyTookOver"],
   verifyWithinMs: 90_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (findUnreachableNameNode(snapshot) === null) return [createMessage("hdfs/none-lost")];
     const members = listUnmonitoredNameNodes(snapshot, false).join(", ");
     return members === "" ? [] : [createMessage("hdfs/not-all-seen", { members })];
@@ -50,7 +50,7 @@ export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
       .filter(({ memberState }) => memberState.kind === "standby")
       .map((one) => ({
         target: one.member,
-        objections: [checks.ready(snapshot, one), ...listTakeoverBlockers(snapshot, lost, one)].filter(
+        blockers: [checks.ready(snapshot, one), ...listTakeoverBlockers(snapshot, lost, one)].filter(
           (why) => why !== null,
         ),
       }));

@@ -19,7 +19,7 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
   answers: ["kafka/TransactionHangs"],
   verifyWithinMs: 60_000,
 
-  objections: ({ transactions, servers }) =>
+  blockers: ({ transactions, servers }) =>
     transactions.length > 0
       ? []
       : [findBrokerProbeError(servers, ({ openWrites }) => openWrites) ?? createMessage("kafka/none-open")],
@@ -27,7 +27,7 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
     const hanging = groupHangingTransactions(transactions);
     return [...new Map(transactions.map((one) => [one.partition, one]))].map(([target, open]) => ({
       target,
-      objections: hanging.has(target) ? [] : listBlockers(open),
+      blockers: hanging.has(target) ? [] : listBlockers(open),
     }));
   },
 

@@ -20,13 +20,13 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
   answers: [],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => [checks.noneMoving(snapshot) ?? checks.noThrottle(snapshot)].filter((one) => one !== null),
+  blockers: (snapshot) => [checks.noneMoving(snapshot) ?? checks.noThrottle(snapshot)].filter((one) => one !== null),
   targets: (snapshot) =>
     snapshot.servers
       .filter(({ memberConfig }) => memberConfig.settings.isBroker)
       .map(({ member, nodeId }) => {
         const isIdle = snapshot.layout !== null && getPartitionCounts(snapshot, nodeId).leaders === 0;
-        return { target: member, objections: isIdle ? [createMessage("kafka/leads-nothing", { member })] : [] };
+        return { target: member, blockers: isIdle ? [createMessage("kafka/leads-nothing", { member })] : [] };
       }),
 
   plan: (snapshot, member) => {
@@ -40,7 +40,7 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
         ? []
         : [createMessage("kafka/warning.leads-alone", { member, ...summarizePartitionCountAndNames(alone) })];
     const all = planBrokerDemotion(snapshot.partitions, server.nodeId);
-    if (all.length === 0) return { ...emptyRecoveryPlan, objections: stays };
+    if (all.length === 0) return { ...emptyRecoveryPlan, blockers: stays };
     const moves = all.filter(({ replicas, to }) => replicas[0] !== to[0]);
     const brokers = snapshot.layout.brokers.map(({ id, rack }) => ({ id, rack, roomBytes: 0 }));
     // If no replica list has to change, a preferred leader election is enough: every partition that this broker leads

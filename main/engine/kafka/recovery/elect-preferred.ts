@@ -18,11 +18,11 @@ export const electPreferredLeaders: RecoveryAction<KafkaSnapshot> = {
   answers: ["kafka/LeadersNotPreferred"],
   verifyWithinMs: 30_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (snapshot.layout === null) return [createMessage("kafka/partitions-untold")];
     return listNonPreferredLeaders(snapshot).length === 0 ? [createMessage("kafka/all-preferred")] : [];
   },
-  targets: () => [{ target: allPartitionsTarget, objections: [] }],
+  targets: () => [{ target: allPartitionsTarget, blockers: [] }],
 
   plan: (snapshot) => {
     const adminBroker = findBrokerForAdminRequests(snapshot);

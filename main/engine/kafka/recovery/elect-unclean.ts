@@ -26,7 +26,7 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
   answers: [],
   verifyWithinMs: 30_000,
 
-  objections: ({ layout, offline }) => {
+  blockers: ({ layout, offline }) => {
     if (layout === null) return [createMessage("kafka/partitions-untold")];
     return offline.length === 0 ? [createMessage("kafka/none-offline")] : [];
   },
@@ -34,7 +34,7 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
     const topics = [...new Set(snapshot.offline.map(({ topic }) => topic))];
     return [...topics, ...(topics.length > 1 ? [allTopicsTarget] : [])].map((target) => ({
       target,
-      objections: listBlockers(snapshot, filterOfflineByTarget(snapshot, target).filter(hasLiveReplica)),
+      blockers: listBlockers(snapshot, filterOfflineByTarget(snapshot, target).filter(hasLiveReplica)),
     }));
   },
 

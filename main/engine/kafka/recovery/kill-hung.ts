@@ -15,10 +15,10 @@ export const killHungServer: RecoveryAction<KafkaSnapshot> = {
   answers: ["kafka/ServerHung"],
   verifyWithinMs: 60_000,
 
-  objections: ({ servers }) =>
+  blockers: ({ servers }) =>
     servers.some((one) => getHungPid(one) !== null) ? [] : [createMessage("kafka/none-hangs")],
   targets: ({ servers }) =>
-    servers.filter((one) => getHungPid(one) !== null).map(({ member }) => ({ target: member, objections: [] })),
+    servers.filter((one) => getHungPid(one) !== null).map(({ member }) => ({ target: member, blockers: [] })),
 
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);

@@ -37,12 +37,12 @@ export const drainBroker: RecoveryAction<KafkaSnapshot> = {
   verifyWithinMs: 60_000,
   options: partitionReassignmentOptions,
 
-  objections: listReassignmentBlockers,
+  blockers: listReassignmentBlockers,
   targets: (snapshot) => {
     const lacking = snapshot.partitions.filter((one) => one.lacking.length > 0).length;
     return snapshot.servers
       .filter(({ memberConfig }) => memberConfig.settings.isBroker)
-      .map((server) => ({ target: server.member, objections: listDrainBlockers(snapshot, server, lacking) }));
+      .map((server) => ({ target: server.member, blockers: listDrainBlockers(snapshot, server, lacking) }));
   },
 
   plan: (snapshot, target, options) => {
@@ -65,7 +65,7 @@ export const moveDataOffBroker: RecoveryAction<KafkaSnapshot> = {
   verifyWithinMs: 60_000,
   options: partitionReassignmentOptions,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const lacking = snapshot.layout === null ? null : checks.noneLacking(snapshot);
     return [...listReassignmentBlockers(snapshot), ...(lacking === null ? [] : [lacking])];
   },
@@ -76,7 +76,7 @@ export const moveDataOffBroker: RecoveryAction<KafkaSnapshot> = {
     const mean = brokers.reduce((sum, server) => sum + getUsedBytes(server), 0) / brokers.length;
     return brokers.map((server) => ({
       target: server.member,
-      objections:
+      blockers:
         getUsedBytes(server) > overloadFactor * mean
           ? []
           : [createMessage("kafka/not-heavier", { member: server.member, heavy: overloadFactor })],
@@ -105,7 +105,7 @@ export const rebalancePartitions: RecoveryAction<KafkaSnapshot> = {
   verifyWithinMs: 60_000,
   options: partitionReassignmentOptions,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const brokers = listBrokerCapacities(snapshot, "offer");
     const sharesRacks = (snapshot.racks?.crowded.length ?? 0) > 0;
     const isEven = !("code" in brokers) && !sharesRacks && !isPartitionDistributionUneven(snapshot.partitions, brokers);
@@ -113,7 +113,7 @@ export const rebalancePartitions: RecoveryAction<KafkaSnapshot> = {
     const even = isEven ? createMessage("kafka/even-already") : null;
     return [...listReassignmentBlockers(snapshot), ...[lacking, even].filter((one) => one !== null)];
   },
-  targets: () => [{ target: allPartitionsTargetName, objections: [] }],
+  targets: () => [{ target: allPartitionsTargetName, blockers: [] }],
   plan: (snapshot, _target, options) => buildPlan(snapshot, planPartitionRebalance, options),
 };
 
@@ -159,13 +159,13 @@ function buildPlan(
   const brokers = listBrokerCapacities(snapshot, "plan");
   const adminBroker = findBrokerForAdminRequests(snapshot);
   if (adminBroker === null) return emptyRecoveryPlan;
-  if ("code" in brokers) return { ...emptyRecoveryPlan, objections: [brokers] };
+  if ("code" in brokers) return { ...emptyRecoveryPlan, blockers: [brokers] };
   const partitions = listPartitionPlacements(snapshot);
   const { moves, stuck } = spread(partitions, brokers);
   const [first] = stuck;
   if (first !== undefined) {
     const params = { count: stuck.length, partition: `${first.topic}-${first.index}` };
-    return { ...emptyRecoveryPlan, objections: [createMessage("kafka/no-place", params)] };
+    return { ...emptyRecoveryPlan, blockers: [createMessage("kafka/no-place", params)] };
   }
   if (moves.length === 0) return emptyRecoveryPlan;
   const complete = leaving === null ? conditions.noneLacking() : conditions.noneLackingElsewhere(leaving.member);

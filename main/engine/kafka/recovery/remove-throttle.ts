@@ -21,7 +21,7 @@ export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
   answers: ["kafka/ThrottleLeft"],
   verifyWithinMs: 30_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const throttles = listThrottles(snapshot);
     const reason: Message | null =
       "code" in throttles
@@ -31,7 +31,7 @@ export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
           : checks.noneMoving(snapshot);
     return reason === null ? [] : [reason];
   },
-  targets: () => [{ target: allResourcesTarget, objections: [] }],
+  targets: () => [{ target: allResourcesTarget, blockers: [] }],
 
   plan: (snapshot) => {
     const throttles = listThrottles(snapshot);

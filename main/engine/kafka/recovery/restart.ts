@@ -20,13 +20,13 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
   risk: "R2",
   answers: ["kafka/ServerStopped", "kafka/ServerHung", "kafka/NoQuorum", "kafka/BrokerFenced", "kafka/HasLastCopies"],
   verifyWithinMs: 120_000,
-  byItself: { kind: "start", answers: ["kafka/ServerStopped"] },
+  automatic: { kind: "start", answers: ["kafka/ServerStopped"] },
 
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.servers
       .toSorted((one, other) => Number(isNeededForQuorum(snapshot, other)) - Number(isNeededForQuorum(snapshot, one)))
-      .map((server) => ({ target: server.member, objections: listBlockers(snapshot, server) })),
+      .map((server) => ({ target: server.member, blockers: listBlockers(snapshot, server) })),
 
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);

@@ -21,21 +21,21 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
   answers: ["kafka/LogDirectoryFailed"],
   verifyWithinMs: 120_000,
 
-  objections: ({ servers }) =>
+  blockers: ({ servers }) =>
     servers.some((one) => listFailedLogDirectories(one).length > 0)
       ? []
       : [findBrokerProbeError(servers, ({ directories }) => directories) ?? createMessage("kafka/none-failed")],
   targets: (snapshot) =>
     snapshot.servers
       .filter((server) => listFailedLogDirectories(server).length > 0)
-      .map((server) => ({ target: server.member, objections: listBlockers(snapshot, server) })),
+      .map((server) => ({ target: server.member, blockers: listBlockers(snapshot, server) })),
 
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
     if (server === null) return emptyRecoveryPlan;
     const { member, onDisk, served } = server;
-    if (onDisk.kind !== "value") return { ...emptyRecoveryPlan, objections: [onDisk.reason] };
-    if (served.kind !== "value") return { ...emptyRecoveryPlan, objections: [served.reason] };
+    if (onDisk.kind !== "value") return { ...emptyRecoveryPlan, blockers: [onDisk.reason] };
+    if (served.kind !== "value") return { ...emptyRecoveryPlan, blockers: [served.reason] };
     const { clusterId } = served.value;
     const paths = listFailedLogDirectories(server).map(({ path }) => path);
     const unknown = paths.filter((path) => !onDisk.value.some((one) => one.path === path));
@@ -45,7 +45,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
       // starting.
       ...onDisk.value.flatMap((one) => checkDirectoryUsable(server, clusterId, one) ?? []),
     ];
-    if (blockers.length > 0) return { ...emptyRecoveryPlan, objections: blockers };
+    if (blockers.length > 0) return { ...emptyRecoveryPlan, blockers };
     const lost = listLostReplicas(snapshot, server) ?? [];
     const works = conditions.directoriesWork(member);
     return {

@@ -32,7 +32,7 @@ export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
   answers: [],
   verifyWithinMs: 120_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (snapshot.layout === null) return [createMessage("kafka/partitions-untold")];
     const lacking = checks.noneLacking(snapshot);
     return [
@@ -46,7 +46,7 @@ export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
       ]),
     ];
   },
-  targets: () => [{ target: allServersTarget, objections: [] }],
+  targets: () => [{ target: allServersTarget, blockers: [] }],
 
   plan: (snapshot) =>
     buildPlan(
@@ -62,9 +62,9 @@ export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
 export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
   ...rollingRestart,
   action: "kafka/rolling-restart-by-rack",
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     groupServersByRack(snapshot).some(({ length }) => length > 1)
-      ? rollingRestart.objections(snapshot)
+      ? rollingRestart.blockers(snapshot)
       : [createMessage("kafka/no-shared-rack")],
   plan: (snapshot) => {
     const racks = groupServersByRack(snapshot);
@@ -74,7 +74,7 @@ export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
       rack.length > 1 ? (checks.rackSpared(snapshot, formatRackMemberNames(rack)) ?? []) : [],
     );
     const plan = buildPlan(snapshot, racks);
-    return { ...plan, objections: blockers, warnings: [createMessage("kafka/warning.whole-rack"), ...plan.warnings] };
+    return { ...plan, blockers, warnings: [createMessage("kafka/warning.whole-rack"), ...plan.warnings] };
   },
 };
 

@@ -25,9 +25,9 @@ export function addZooKeeperModeBlockers(recovery: RecoveryAction<KafkaSnapshot>
   };
   return {
     ...recovery,
-    objections: (now, options) => {
+    blockers: (now, options) => {
       const blocker = findBlocker(now);
-      return blocker === null ? recovery.objections(now, options) : [blocker];
+      return blocker === null ? recovery.blockers(now, options) : [blocker];
     },
   };
 }

@@ -63,8 +63,8 @@ const maxInFlightCount = 16;
 /** Promotes a replica when the primary's host confirms that the server is stopped or hung. */
 export const failover: RecoveryAction<MysqlSnapshot> = {
   ...createFailover("mysql/failover", "R2"),
-  byItself: { kind: "fail-over", answers: ["mysql/NoPrimary"] },
-  objections: (snapshot) => {
+  automatic: { kind: "fail-over", answers: ["mysql/NoPrimary"] },
+  blockers: (snapshot) => {
     const blockers = listCommonBlockers(snapshot);
     if (blockers.length > 0) return blockers;
     const former = listFormerPrimaries(snapshot);
@@ -91,7 +91,7 @@ export const failover: RecoveryAction<MysqlSnapshot> = {
  */
 export const attestedFailover: RecoveryAction<MysqlSnapshot> = {
   ...createFailover("mysql/failover-on-attestation", "R3"),
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const blockers = listCommonBlockers(snapshot);
     if (blockers.length > 0) return blockers;
     const former = listFormerPrimaries(snapshot);
@@ -154,7 +154,7 @@ function listCommonBlockers(snapshot: MysqlSnapshot): readonly Message[] {
   ];
 }
 
-function createFailover(action: string, risk: "R2" | "R3"): Omit<RecoveryAction<MysqlSnapshot>, "objections"> {
+function createFailover(action: string, risk: "R2" | "R3"): Omit<RecoveryAction<MysqlSnapshot>, "blockers"> {
   return {
     action,
     risk,
@@ -163,7 +163,7 @@ function createFailover(action: string, risk: "R2" | "R3"): Omit<RecoveryAction<
     targets: (snapshot) =>
       rankCandidates(snapshot).map((replica) => ({
         target: replica.member,
-        objections: listTargetBlockers(snapshot, replica),
+        blockers: listTargetBlockers(snapshot, replica),
       })),
     plan: (snapshot, targetName) => {
       const target = findServer(snapshot, targetName);
@@ -262,7 +262,7 @@ function planFailover(snapshot: MysqlSnapshot, target: RunningServer, isAttested
     })),
     assumptions: listRoleAssumptions(snapshot.servers),
     goal: [...promotion.goal, ...fences.flatMap(({ goal }) => goal)],
-    objections: relayLog.objections ?? [],
+    blockers: relayLog.blockers ?? [],
     watchMs: Math.max(0, ...fences.map(({ watchMs }) => watchMs)),
     ...(isRisky && { risk: "R3" }),
     ...(!isRisky && lostHost !== undefined && otherLostHosts.length === 0 && { attestedNode: lostHost.node }),
@@ -270,7 +270,7 @@ function planFailover(snapshot: MysqlSnapshot, target: RunningServer, isAttested
 }
 
 function planFence(server: MysqlServer, skipsStopped: boolean): FencingPlan {
-  const { member, node, memberState, keeper } = server;
+  const { member, node, memberState, serviceManager } = server;
   if (memberState.kind === "silent") {
     const plan = planFailoverFence(server, buildFinalStopStep(server, [conditions.noWritablePrimary()]));
     return {
@@ -290,7 +290,7 @@ function planFence(server: MysqlServer, skipsStopped: boolean): FencingPlan {
       ...(mustStop ? [createMessage("mysql/warning.stops-starting-primary", { primary: member })] : []),
       createMessage("mysql/warning.left-alone", { primary: member, node }),
     ],
-    goal: [keeper.kind === "value" ? conditions.keptDown(member) : conditions.stopped(member)],
+    goal: [serviceManager.kind === "value" ? conditions.keptDown(member) : conditions.stopped(member)],
     watchMs: 0,
   };
 }
@@ -322,7 +322,7 @@ function assessLoss(snapshot: MysqlSnapshot, target: RunningServer, other: Mysql
  * Plans how the target applies its relay log, which the promotion discards. Both servers count a transaction as received
  * only when all of it has arrived, so the wait does not include one that the primary's death cut off.
  */
-function planApplyRelayLog(target: RunningServer): Pick<PlannedSteps, "steps" | "objections"> {
+function planApplyRelayLog(target: RunningServer): Pick<PlannedSteps, "steps" | "blockers"> {
   const { member, memberState, channelOptions } = target;
   const { state } = memberState;
   const [channel] = state.channels;
@@ -343,10 +343,10 @@ function planApplyRelayLog(target: RunningServer): Pick<PlannedSteps, "steps" | 
   if (!areThreadsStopped(channel)) return { steps: [buildStep([start], [conditions.threadRuns(member)])] };
   // With GTIDs, MariaDB deletes the relay log when the first of its threads starts. With a position in the relay log it
   // does not, and it still records the GTIDs. Parallel appliers stop at a different position in each domain.
-  if (channelOptions.kind !== "value") return { steps: [], objections: [channelOptions.reason] };
+  if (channelOptions.kind !== "value") return { steps: [], blockers: [channelOptions.reason] };
   const position = channelOptions.value[0]?.relayPosition;
   if (position === undefined || channel.retrieved.includes(","))
-    return { steps: [], objections: [createMessage("mysql/relay-log-has-several-domains", { member })] };
+    return { steps: [], blockers: [createMessage("mysql/relay-log-has-several-domains", { member })] };
   const options = { USE_GTID: "no", RELAY_LOG_FILE: position.file, RELAY_LOG_POS: position.offsetBytes };
   return { steps: [buildStep([buildChangeSourceStatement(state, channel.name, options), start], [])] };
 }

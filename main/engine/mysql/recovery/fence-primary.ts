@@ -29,16 +29,16 @@ export const fencePrimary: RecoveryAction<MysqlSnapshot> = {
   risk: "R2",
   answers: ["mysql/TwoPrimaries"],
   verifyWithinMs: 30_000,
-  byItself: { kind: "fence", answers: ["mysql/TwoPrimaries"] },
+  automatic: { kind: "fence", answers: ["mysql/TwoPrimaries"] },
 
-  objections: (snapshot) => (listPrimaries(snapshot).length > 1 ? [] : [createMessage("mysql/no-second-primary")]),
+  blockers: (snapshot) => (listPrimaries(snapshot).length > 1 ? [] : [createMessage("mysql/no-second-primary")]),
   targets: (snapshot) => {
     const primaries = rankByStaleness(snapshot);
     return primaries.length < 2
       ? []
       : primaries.map((server) => ({
           target: server.member,
-          objections: listMemberStopStartBlockers("mysql", server),
+          blockers: listMemberStopStartBlockers("mysql", server),
         }));
   },
 
@@ -108,14 +108,14 @@ function planFenceOfReturnedServer(snapshot: MysqlSnapshot, member: string): Pla
   if (server === null || hasSource(server) === true) return emptyRecoveryPlan;
   const { memberState } = server;
   if (memberState.kind === "stopped" && isFenced(server)) return emptyRecoveryPlan;
-  if (memberState.kind === "unseen") return { ...emptyRecoveryPlan, objections: [memberState.reason] };
+  if (memberState.kind === "unseen") return { ...emptyRecoveryPlan, blockers: [memberState.reason] };
   // The data directory's disk may not be mounted yet.
   if (
     memberState.kind === "stopped" &&
     server.dataFiles.kind === "not-there" &&
     server.dataFiles.reason.code === "mysql/data-directory-closed"
   )
-    return { ...emptyRecoveryPlan, objections: [server.dataFiles.reason] };
+    return { ...emptyRecoveryPlan, blockers: [server.dataFiles.reason] };
   const others = snapshot.servers.filter((other) => other !== server);
   const own = findKnownGtids(server);
   const isAhead = (other: MysqlServer): boolean =>
@@ -126,5 +126,5 @@ function planFenceOfReturnedServer(snapshot: MysqlSnapshot, member: string): Pla
   if (successor !== undefined) return planFence(server, successor, []);
   return memberState.kind === "primary" && others.every(isRunning)
     ? emptyRecoveryPlan
-    : { ...emptyRecoveryPlan, objections: [createMessage("mysql/not-proven-replaced", { member })] };
+    : { ...emptyRecoveryPlan, blockers: [createMessage("mysql/not-proven-replaced", { member })] };
 }

@@ -95,7 +95,7 @@ export function planFailoverFence(server: MysqlServer, end?: Step): FencingPlan 
   const lock: Step = {
     ...buildOperation(server, "fence", noPrimary),
     changes: true,
-    takesBack: true,
+    rollsBackOnFailure: true,
     undo: { kind: "by", ...buildOperation(server, "unfence", [conditions.noOtherPrimary(member)]) },
   };
   // Regular polls may be unable to read the directory, and their plans are only a forecast.

@@ -15,9 +15,9 @@ import { switchover } from "./switchover";
 function blockIfClustered(recovery: RecoveryAction<MysqlSnapshot>): RecoveryAction<MysqlSnapshot> {
   return {
     ...recovery,
-    objections: (snapshot, options) =>
+    blockers: (snapshot, options) =>
       snapshot.clustering === null
-        ? recovery.objections(snapshot, options)
+        ? recovery.blockers(snapshot, options)
         : [createMessage(`mysql/no-recovery.${snapshot.clustering}`)],
     targets: (snapshot) => (snapshot.clustering === null ? recovery.targets(snapshot) : []),
   };
@@ -29,7 +29,7 @@ function requirePrivileges(recovery: RecoveryAction<MysqlSnapshot>): RecoveryAct
     plan: (snapshot, ...rest) => {
       const plan = recovery.plan(snapshot, ...rest);
       const blockers = listPrivilegeBlockers(snapshot, plan.steps);
-      return blockers.length === 0 ? plan : { ...plan, objections: [...blockers, ...(plan.objections ?? [])] };
+      return blockers.length === 0 ? plan : { ...plan, blockers: [...blockers, ...(plan.blockers ?? [])] };
     },
   };
 }

@@ -169,7 +169,7 @@ export function listLoginPrerequisites(
       kind: "logs-in",
       command: buildProgramCommand(server.memberConfig.settings, state, loginTestScript, args),
       secretInput: secret,
-      objection: borrowsFiles
+      blocker: borrowsFiles
         ? createMessage("mysql/login-fails-with-files", { ...params, holder, problem: "" })
         : createMessage("mysql/login-fails", { ...params, problem: "" }),
       withoutSecret: createMessage("mysql/login-not-read", { user, holder }),

@@ -48,21 +48,21 @@ export const rebuildFromPrimary: RecoveryAction<MysqlSnapshot> = {
   ],
   verifyWithinMs: 60_000,
 
-  objections: listJoinBlockers,
+  blockers: listJoinBlockers,
   targets: (snapshot) =>
     snapshot.servers
       .filter((server) => ["stopped", "replica", "read-only"].includes(server.memberState.kind) || isKeptDown(server))
       .map((server) => ({
         target: server.member,
-        objections: [...listMemberStopStartBlockers("mysql", server), ...listLayoutBlockers(server)],
+        blockers: [...listMemberStopStartBlockers("mysql", server), ...listLayoutBlockers(server)],
       })),
 
   plan: (snapshot, targetName, _options, lookUp = () => null) => {
     const [primary, server] = [findSolePrimary(snapshot), findServer(snapshot, targetName)];
     if (primary === null || server === null) return emptyRecoveryPlan;
     const plan = planRebuild(snapshot, server, primary);
-    const objections = plan.steps.length === 0 ? [] : listVersionedTableBlockers(primary, lookUp);
-    return objections.length === 0 ? plan : { ...emptyRecoveryPlan, objections };
+    const blockers = plan.steps.length === 0 ? [] : listVersionedTableBlockers(primary, lookUp);
+    return blockers.length === 0 ? plan : { ...emptyRecoveryPlan, blockers };
   },
 };
 
@@ -106,7 +106,7 @@ function chooseMethod(
 function planRebuild(snapshot: MysqlSnapshot, server: MysqlServer, primary: RunningServer): PlannedSteps {
   const { member } = server;
   const { copySettings, privileges } = primary;
-  const refuse = (...objections: readonly Message[]): PlannedSteps => ({ ...emptyRecoveryPlan, objections });
+  const refuse = (...blockers: readonly Message[]): PlannedSteps => ({ ...emptyRecoveryPlan, blockers });
   if (primary.memberState.state.hasInnodbBinaryLog)
     return refuse(createMessage("mysql/rebuild.innodb-binary-log", { member: primary.member }));
   if (copySettings.kind !== "value") return refuse(copySettings.reason);
@@ -217,13 +217,13 @@ function planCopyAccount(
     secret: login.secret,
     preconditions: [conditions.solePrimary(member)],
     postconditions: [conditions.copyAccount(member)],
-    takesBack: true,
+    rollsBackOnFailure: true,
     undo: { kind: "by", ...removal, node, effect: buildSqlEffect(primary, drop), deadlineMs: 30_000 },
   });
   const unsafeTables: HostPrerequisite = {
     kind: "finds-nothing",
     command: buildDataDirectoryCommand(memberConfig.settings, hasUnsafeTablesScript),
-    objection: createMessage("mysql/rebuild.unsafe-tables", { primary: member }),
+    blocker: createMessage("mysql/rebuild.unsafe-tables", { primary: member }),
   };
   return [
     { ...step, effect: { ...step.effect, prerequisites: [unsafeTables] } },
@@ -264,12 +264,12 @@ function buildCopyStep(
     {
       kind: "finds-nothing",
       command: buildProgramCommand(settings, isRunning(server) ? "running" : "stopped", missingProgramScript, programs),
-      objection: createMessage("mysql/rebuild.programs-missing", { member, programs: names }),
+      blocker: createMessage("mysql/rebuild.programs-missing", { member, programs: names }),
     },
     {
       kind: "finds-nothing",
       command: buildDataDirectoryCommand(settings, lacksSpaceScript),
-      objection: createMessage("mysql/rebuild.no-space", { member }),
+      blocker: createMessage("mysql/rebuild.no-space", { member }),
     },
   ];
   const args = [settings.dataDirectory, options.join("\n"), ...listCopyArguments(primary, login, method)];

@@ -30,9 +30,9 @@ export const rejoinAsReplica: RecoveryAction<MysqlSnapshot> = {
   risk: "R1",
   answers: ["mysql/ServerStopped", "mysql/ReplicaDetached"],
   verifyWithinMs: 60_000,
-  byItself: { kind: "rejoin", answers: ["mysql/ServerStopped"] },
+  automatic: { kind: "rejoin", answers: ["mysql/ServerStopped"] },
 
-  objections: listJoinBlockers,
+  blockers: listJoinBlockers,
   targets: (snapshot) => {
     const primary = findSolePrimary(snapshot);
     return snapshot.servers
@@ -43,7 +43,7 @@ export const rejoinAsReplica: RecoveryAction<MysqlSnapshot> = {
       )
       .map((server) => ({
         target: server.member,
-        objections: primary === null ? [] : listTargetBlockers(snapshot, server, primary),
+        blockers: primary === null ? [] : listTargetBlockers(snapshot, server, primary),
       }));
   },
 
@@ -107,14 +107,14 @@ export function planJoin(
   if (login === null)
     return {
       ...emptyRecoveryPlan,
-      objections: [createMessage("mysql/login-unknown", { member, primary: primary.member })],
+      blockers: [createMessage("mysql/login-unknown", { member, primary: primary.member })],
     };
   const model = listReplicas(snapshot).find((replica) => replica.member !== member)?.memberState.state ?? null;
   const scheduler = getSchedulerValues(server, primary);
   const values = { ...getReplicaValues(own, model, reference.semiSyncSource?.isEnabled === true), ...scheduler };
   const saveFirst = planSaveRole(server, own, "replica", values, isStopped ? "stopped" : "running");
   if (isStopped && saveFirst === null)
-    return { ...emptyRecoveryPlan, objections: [createMessage("mysql/cannot-start-read-only", { member })] };
+    return { ...emptyRecoveryPlan, blockers: [createMessage("mysql/cannot-start-read-only", { member })] };
   // For a stopped MySQL 8 server, the first step can save only that the server is read-only.
   const saveAgain = isStopped
     ? planSaveRole(server, own, "replica", values, "running")?.filter(({ effect }) => effect.kind === "mysql")
@@ -161,8 +161,8 @@ function planReadOnlyStart(server: MysqlServer, preconditions: Step["preconditio
   const start = processSteps.start(server, [conditions.runs(server.member)]);
   return [
     ...(canWriteFence(server) || isFenced(server)
-      ? [{ ...buildUnfenceStep(server, preconditions), takesBack: true as const }]
+      ? [{ ...buildUnfenceStep(server, preconditions), rollsBackOnFailure: true as const }]
       : []),
-    { ...start, preconditions, takesBack: true, undo: stop },
+    { ...start, preconditions, rollsBackOnFailure: true, undo: stop },
   ];
 }

@@ -22,7 +22,7 @@ import { buildReplicaStatement } from "./sql";
 import { buildMakeReadOnlyStep, buildRepointStep, buildSqlStep, declareIrreversible } from "./steps";
 import { warnOfPrivilegedWriters } from "./switchover";
 
-interface ReplicaRepair extends Pick<RecoveryAction<MysqlSnapshot>, "action" | "answers" | "byItself"> {
+interface ReplicaRepair extends Pick<RecoveryAction<MysqlSnapshot>, "action" | "answers" | "automatic"> {
   readonly applies: (snapshot: MysqlSnapshot, replica: RunningServer, primary: RunningServer) => boolean;
   readonly listBlockers: (
     snapshot: MysqlSnapshot,
@@ -38,7 +38,7 @@ function createReplicaRepair({ applies, listBlockers, plan, ...rest }: ReplicaRe
     ...rest,
     risk: "R1",
     verifyWithinMs: 60_000,
-    objections: listSolePrimaryBlockers,
+    blockers: listSolePrimaryBlockers,
     targets: (snapshot) => {
       const primary = findSolePrimary(snapshot);
       if (primary === null) return [];
@@ -46,7 +46,7 @@ function createReplicaRepair({ applies, listBlockers, plan, ...rest }: ReplicaRe
         .filter((replica) => applies(snapshot, replica, primary))
         .map((replica) => ({
           target: replica.member,
-          objections: listBlockers(snapshot, replica, primary).filter((one) => one !== null),
+          blockers: listBlockers(snapshot, replica, primary).filter((one) => one !== null),
         }));
     },
     plan: (snapshot, targetName) => {

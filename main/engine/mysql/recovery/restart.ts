@@ -27,13 +27,13 @@ export const restartServer: RecoveryAction<MysqlSnapshot> = {
   answers: ["mysql/ServerHung"],
   verifyWithinMs: 60_000,
 
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.servers
       .filter(({ memberState: { kind } }) => kind === "primary" || kind === "replica" || kind === "hung")
       .map((server) => ({
         target: server.member,
-        objections: [...listMemberStopStartBlockers("mysql", server), ...listRoleBlockers(snapshot, server)],
+        blockers: [...listMemberStopStartBlockers("mysql", server), ...listRoleBlockers(snapshot, server)],
       })),
 
   plan: (snapshot, targetName) => {

@@ -50,9 +50,9 @@ export const startPrimary: RecoveryAction<MysqlSnapshot> = {
   risk: "R2",
   answers: ["mysql/NoPrimary", "mysql/PrimaryReadOnly", "mysql/ServerStopped"],
   verifyWithinMs: 60_000,
-  byItself: { kind: "start", answers: ["mysql/ServerStopped"] },
+  automatic: { kind: "start", answers: ["mysql/ServerStopped"] },
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const [primary] = listPrimaries(snapshot);
     if (primary !== undefined) return [createMessage("mysql/is-the-primary-now", { primary: primary.member })];
     const unmonitored = findUnmonitoredSource(snapshot);
@@ -62,7 +62,7 @@ export const startPrimary: RecoveryAction<MysqlSnapshot> = {
   targets: (snapshot) =>
     listStartTargets(snapshot).map((server) => ({
       target: server.member,
-      objections: listPrimaryBlockers(snapshot, server),
+      blockers: listPrimaryBlockers(snapshot, server),
     })),
 
   plan: (snapshot, targetName) => {
@@ -80,7 +80,7 @@ export const startPrimary: RecoveryAction<MysqlSnapshot> = {
       ...resume,
       steps: [...(isRunning(server) ? [] : [start]), ...resume.steps],
       assumptions: listRoleAssumptions(snapshot.servers),
-      objections: isUnreadable ? [createMessage("mysql/role-not-seen", { member, node })] : [],
+      blockers: isUnreadable ? [createMessage("mysql/role-not-seen", { member, node })] : [],
     };
   },
 };
@@ -196,13 +196,13 @@ export const startReplica: RecoveryAction<MysqlSnapshot> = {
   risk: "R1",
   answers: ["mysql/ServerStopped"],
   verifyWithinMs: 60_000,
-  byItself: { kind: "start", answers: ["mysql/ServerStopped"] },
+  automatic: { kind: "start", answers: ["mysql/ServerStopped"] },
 
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.servers
       .filter((server) => server.memberState.kind === "stopped" && hasSource(server) === true && !isFenced(server))
-      .map((server) => ({ target: server.member, objections: listMemberStopStartBlockers("mysql", server) })),
+      .map((server) => ({ target: server.member, blockers: listMemberStopStartBlockers("mysql", server) })),
 
   plan: (snapshot, targetName) => {
     const server = findServer(snapshot, targetName);

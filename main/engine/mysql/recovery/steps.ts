@@ -31,7 +31,7 @@ export function declareIrreversible(code: MessageCode, member: string): StepRoll
 
 export interface SqlStepOptions extends Pick<
   Step,
-  "preconditions" | "postconditions" | "undo" | "awaited" | "takesBack"
+  "preconditions" | "postconditions" | "undo" | "awaited" | "rollsBackOnFailure"
 > {
   readonly secret?: SecretLookupQuery;
 }

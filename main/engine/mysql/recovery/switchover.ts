@@ -48,7 +48,7 @@ export const switchover: RecoveryAction<MysqlSnapshot> = {
   answers: [],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const primary = findSolePrimary(snapshot);
     if (primary === null) return [createMessage("mysql/no-sole-primary")];
     // The statement that stops writes would queue behind the waiting commits.
@@ -61,8 +61,8 @@ export const switchover: RecoveryAction<MysqlSnapshot> = {
       .filter(({ memberState }) => memberState.kind !== "primary")
       .map((server) => ({
         target: server.member,
-        objections: primary === null ? [] : listTargetBlockers(snapshot, server, primary),
-        relieves: primary?.member,
+        blockers: primary === null ? [] : listTargetBlockers(snapshot, server, primary),
+        replacedLeader: primary?.member,
       }));
   },
 
@@ -133,7 +133,7 @@ function planSwitchover(snapshot: MysqlSnapshot, old: RunningServer, target: Run
     const reason = target.dataFiles.kind === "value" ? [] : [target.dataFiles.reason];
     return {
       ...emptyRecoveryPlan,
-      objections: [createMessage("mysql/login-would-be-lost", { member: target.member }), ...reason],
+      blockers: [createMessage("mysql/login-would-be-lost", { member: target.member }), ...reason],
     };
   }
   const ready = [
@@ -181,7 +181,7 @@ function planSwitchover(snapshot: MysqlSnapshot, old: RunningServer, target: Run
       conditions.follows({ member: old.member, primary: target.member }),
       conditions.readOnly(old.member),
     ],
-    objections: longWrite === null ? [] : [longWrite],
+    blockers: longWrite === null ? [] : [longWrite],
     ...(promotion.risk !== undefined && { risk: promotion.risk }),
   };
 }
@@ -223,7 +223,7 @@ function planSaveDemotion(old: RunningServer, target: RunningServer, values: Glo
         ? step
         : {
             ...step,
-            takesBack: true,
+            rollsBackOnFailure: true,
             undo: {
               kind: "by",
               ...back,
@@ -260,7 +260,7 @@ function buildStopWritesStep(old: RunningServer, target: RunningServer, precondi
   return buildSqlStep(old, createMessage("mysql/step.stop-writes", { member }), statements, {
     preconditions,
     postconditions: [conditions.readOnly(member)],
-    takesBack: true,
+    rollsBackOnFailure: true,
     undo: {
       kind: "by",
       title: createMessage("mysql/step.make-writable", { member }),

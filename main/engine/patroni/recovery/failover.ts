@@ -36,7 +36,7 @@ export const failoverAction: RecoveryAction<PatroniSnapshot> = {
   answers: ["patroni/NoLeader"],
   verifyWithinMs: 120_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const reason = checkNoLeader(snapshot);
     const unknownWriterBlockers = listPossiblyWritableMembers(snapshot).map(({ member }) =>
       createMessage("patroni/may-take-writes", { member }),
@@ -52,7 +52,7 @@ export const failoverAction: RecoveryAction<PatroniSnapshot> = {
         const isExcluded = target.listed?.isNoFailover === true;
         return {
           target: target.member,
-          objections: [
+          blockers: [
             ...listRestApiBlockers(target),
             ...(isExcluded ? [createMessage("patroni/tagged-nofailover", { member: target.member })] : []),
             ...(reason === null ? [] : [reason]),

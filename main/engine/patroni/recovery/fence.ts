@@ -26,14 +26,14 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
   risk: "R2",
   answers: ["patroni/TwoPrimaries"],
   verifyWithinMs: 60_000,
-  byItself: { kind: "fence", answers: ["patroni/TwoPrimaries"] },
+  automatic: { kind: "fence", answers: ["patroni/TwoPrimaries"] },
 
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")],
   targets: (snapshot) =>
     listWritableMembers(snapshot)
       .filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung")
-      .map((target) => ({ target: target.member, objections: listTargetBlockers(snapshot, target) })),
+      .map((target) => ({ target: target.member, blockers: listTargetBlockers(snapshot, target) })),
 
   plan: (snapshot, member) => {
     const target = findMember(snapshot, member);
@@ -107,6 +107,6 @@ function buildKillServerStep({ member, node, memberConfig, memberState }: Patron
 function buildKillPatroniSteps(target: PatroniMember): readonly Step[] {
   const pid = getHungPid(target);
   if (pid === null) return [];
-  const { takesBack: _, ...end } = patroniStartStopStepBuilders.endHung(target, pid);
+  const { rollsBackOnFailure: _, ...end } = patroniStartStopStepBuilders.endHung(target, pid);
   return [{ ...end, undo: buildIrreversibleStepNotice("patroni/no-undo.fenced", target.member) }];
 }

@@ -33,7 +33,7 @@ function createPauseAction(action: string, paused: boolean): Omit<RecoveryAction
     action,
     risk: "R1",
     verifyWithinMs: 60_000,
-    objections: (snapshot) => {
+    blockers: (snapshot) => {
       const apiMember = chooseApiMember(snapshot);
       if (apiMember === null) return [createMessage("patroni/nobody-answers")];
       const isPaused = snapshot.view?.isPaused === true;
@@ -43,7 +43,7 @@ function createPauseAction(action: string, paused: boolean): Omit<RecoveryAction
     },
     targets: (snapshot) => {
       const apiMember = chooseApiMember(snapshot);
-      return apiMember === null ? [] : [{ target: apiMember.memberConfig.settings.scope, objections: [] }];
+      return apiMember === null ? [] : [{ target: apiMember.memberConfig.settings.scope, blockers: [] }];
     },
     plan: (snapshot) => {
       const apiMember = chooseApiMember(snapshot);

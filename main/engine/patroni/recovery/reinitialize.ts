@@ -25,7 +25,7 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
   answers: ["patroni/TimelineBehind", "patroni/NotStreaming", "patroni/ServerNotRunning"],
   verifyWithinMs: 120_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const leader = findSoleLeader(snapshot);
     return leader === null
       ? [createMessage("patroni/no-sole-leader")]
@@ -40,7 +40,7 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
       .filter(({ memberState }) => memberState.kind === "replica" || memberState.kind === "serverless")
       .map((target) => ({
         target: target.member,
-        objections: [...listTargetBlockers(target), ...listJustStartedBlockers(snapshot, target)],
+        blockers: [...listTargetBlockers(target), ...listJustStartedBlockers(snapshot, target)],
       })),
 
   plan: (snapshot, targetName) => {

@@ -28,11 +28,11 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
   risk: "R2",
   answers: ["patroni/PatroniStopped", "patroni/PatroniHung", "patroni/PrimaryUnguarded", "patroni/NoLeader"],
   verifyWithinMs: 120_000,
-  byItself: { kind: "start", answers: ["patroni/PatroniStopped"] },
+  automatic: { kind: "start", answers: ["patroni/PatroniStopped"] },
 
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
-    snapshot.members.map((target) => ({ target: target.member, objections: listTargetBlockers(snapshot, target) })),
+    snapshot.members.map((target) => ({ target: target.member, blockers: listTargetBlockers(snapshot, target) })),
 
   plan: (snapshot, targetName) => {
     const target = findMember(snapshot, targetName);
@@ -79,7 +79,7 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
   answers: ["patroni/TwoPrimaries"],
   verifyWithinMs: 180_000,
 
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")],
   targets: (snapshot) =>
     listWritableMembers(snapshot)
@@ -88,7 +88,7 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
         const reason = checkAnotherLeaderAcceptsWrites(snapshot, target.member);
         return {
           target: target.member,
-          objections: [...listMemberStopStartBlockers("patroni", target), ...(reason === null ? [] : [reason])],
+          blockers: [...listMemberStopStartBlockers("patroni", target), ...(reason === null ? [] : [reason])],
         };
       }),
 
@@ -123,8 +123,8 @@ function listDemotionPrerequisites(target: PatroniMember, leader: PatroniMember)
   const isInContainer = findContainer(parseServiceControl(target.memberConfig.settings.control)) !== null;
   if (host === null || port === null || isInContainer) return [];
   const params = { node: target.node, member: target.member, leader: leader.member, address: `${host}:${port}` };
-  const objection = createMessage("patroni/cannot-reach-leader", params);
-  return [{ kind: "reaches-any", targets: [{ kind: "tcp", host, port }], objection }];
+  const blocker = createMessage("patroni/cannot-reach-leader", params);
+  return [{ kind: "reaches-any", targets: [{ kind: "tcp", host, port }], blocker }];
 }
 
 function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {

@@ -22,12 +22,12 @@ export const restartPostgresAction: RecoveryAction<PatroniSnapshot> = {
   answers: ["patroni/PendingRestart", "patroni/ConnectionsNearLimit"],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     findSoleLeader(snapshot) === null ? [createMessage("patroni/no-sole-leader")] : listDcsOutageBlockers(snapshot),
   targets: (snapshot) =>
     listRespondingMembers(snapshot).map((target) => ({
       target: target.member,
-      objections: [
+      blockers: [
         ...listRestApiBlockers(target),
         ...(target.memberState.kind === "leader" ? listUnreadServerBlockers(snapshot) : []),
         ...(target.memberState.kind === "leader" || target.memberState.kind === "replica"

@@ -34,7 +34,7 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
   answers: [],
   verifyWithinMs: 120_000,
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const leader = findSoleLeader(snapshot);
     if (leader === null) return [createMessage("patroni/no-sole-leader")];
     // Block the switchover if it is unknown whether some member accepts writes. Such a member could remain a second
@@ -55,8 +55,8 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
       .filter(({ memberState }) => memberState.kind !== "leader")
       .map((target) => ({
         target: target.member,
-        objections: listTargetBlockers(snapshot, target),
-        relieves: findSoleLeader(snapshot)?.member,
+        blockers: listTargetBlockers(snapshot, target),
+        replacedLeader: findSoleLeader(snapshot)?.member,
       })),
 
   plan: (snapshot, targetName) => {

@@ -27,7 +27,7 @@ function createSynchronousModeAction(action: string, shouldEnable: boolean): Rec
     answers: [],
     // How long to wait for the change to take effect. Patroni needs two HA loops to make a replica synchronous.
     verifyWithinMs: 90_000,
-    objections: (snapshot) => {
+    blockers: (snapshot) => {
       const leader = findSoleLeader(snapshot);
       if (leader === null) return [createMessage("patroni/no-sole-leader")];
       if (snapshot.settings === null) return [createMessage("patroni/settings-unread")];
@@ -43,7 +43,7 @@ function createSynchronousModeAction(action: string, shouldEnable: boolean): Rec
     },
     targets: (snapshot) => {
       const leader = findSoleLeader(snapshot);
-      return leader === null ? [] : [{ target: leader.memberConfig.settings.scope, objections: [] }];
+      return leader === null ? [] : [{ target: leader.memberConfig.settings.scope, blockers: [] }];
     },
     plan: (snapshot) => {
       const leader = findSoleLeader(snapshot);

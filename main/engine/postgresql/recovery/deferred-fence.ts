@@ -47,7 +47,7 @@ export function planFencingOfReturnedPrimary(snapshot: PostgresClusterSnapshot, 
     warnings: [createMessage("postgresql/warning.fences", { member, primary: successor.member })],
     assumptions: [],
     goal: [conditions.stopped(member), conditions.locked(member)],
-    objections: checkSameSystemId(successor, server),
+    blockers: checkSameSystemId(successor, server),
   };
 }
 
@@ -57,5 +57,5 @@ function isSolePrimaryAgain(snapshot: PostgresClusterSnapshot, server: PostgresS
 }
 
 function buildBlockedPlan(blockers: readonly Message[]): PlannedSteps {
-  return { ...emptyRecoveryPlan, objections: blockers };
+  return { ...emptyRecoveryPlan, blockers };
 }

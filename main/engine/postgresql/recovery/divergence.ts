@@ -14,7 +14,7 @@ export function listDivergenceBlockers(
   server: PostgresServerSnapshot,
 ): readonly Message[] {
   const fork = findFork(snapshot, server);
-  return fork !== null && hasAppliedWalBeyond(server, fork.endBytes) ? [fork.objection] : [];
+  return fork !== null && hasAppliedWalBeyond(server, fork.endBytes) ? [fork.blocker] : [];
 }
 
 /**
@@ -34,20 +34,20 @@ export function listDivergencePrerequisites(
   const start = [Math.floor(fork.endBytes / 2 ** 32), fork.endBytes % 2 ** 32].map((half) => half.toString(16));
   const options = ["-p", `${dataDirectory}/pg_wal`, "-t", String(fork.timeline), "-s", start.join("/"), "-n", "1"];
   const command = buildCommandAsPostgresUser(memberConfig, [`${binDirectory}/pg_waldump`, ...options], "stopped");
-  return [{ kind: "finds-nothing", command, objection: fork.objection }];
+  return [{ kind: "finds-nothing", command, blocker: fork.blocker }];
 }
 
-/** Finds where the primary left the server's timeline, with the objection to a server that went beyond that point. */
+/** Finds where the primary left the server's timeline, with the blocker to a server that went beyond that point. */
 function findFork(
   snapshot: PostgresClusterSnapshot,
   { member, walTimeline }: PostgresServerSnapshot,
-): (TimelineSwitch & { readonly objection: Message }) | null {
+): (TimelineSwitch & { readonly blocker: Message }) | null {
   const primary = findSolePrimary(snapshot);
   if (primary?.timelineSwitches.kind !== "value" || walTimeline.kind !== "value") return null;
   const left = primary.timelineSwitches.value.find(({ timeline }) => timeline === walTimeline.value);
   if (left === undefined) return null;
   const params = { member, primary: primary.member, timeline: left.timeline };
-  return { ...left, objection: createMessage("postgresql/has-diverged", params) };
+  return { ...left, blocker: createMessage("postgresql/has-diverged", params) };
 }
 
 function hasAppliedWalBeyond({ memberState, controlFile }: PostgresServerSnapshot, bytes: number): boolean {

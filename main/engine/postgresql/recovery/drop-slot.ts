@@ -29,13 +29,13 @@ export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
   ],
   verifyWithinMs: 30_000,
 
-  objections: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
+  blockers: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
   targets: (snapshot) => [
     ...listInactiveSlots(snapshot).map((slot) => ({
       target: slot.name,
-      objections: listTargetBlockers(snapshot, slot),
+      blockers: listTargetBlockers(snapshot, slot),
     })),
-    ...listLeftoverSlots(snapshot).map(({ target }) => ({ target, objections: [] })),
+    ...listLeftoverSlots(snapshot).map(({ target }) => ({ target, blockers: [] })),
   ],
 
   plan: (snapshot, target) => {

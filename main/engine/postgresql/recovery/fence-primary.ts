@@ -26,16 +26,16 @@ export const fencePrimary: RecoveryAction<PostgresClusterSnapshot> = {
   risk: "R2",
   answers: ["postgresql/TwoPrimaries"],
   verifyWithinMs: 30_000,
-  byItself: { kind: "fence", answers: ["postgresql/TwoPrimaries"] },
+  automatic: { kind: "fence", answers: ["postgresql/TwoPrimaries"] },
 
-  objections: (snapshot) => (listPrimaries(snapshot).length > 1 ? [] : [createMessage("postgresql/no-second-primary")]),
+  blockers: (snapshot) => (listPrimaries(snapshot).length > 1 ? [] : [createMessage("postgresql/no-second-primary")]),
   targets: (snapshot) => {
     const primaries = [...listPrimaries(snapshot)].sort(compareTimelines);
     return primaries.length < 2
       ? []
       : primaries.map((server) => ({
           target: server.member,
-          objections: [
+          blockers: [
             ...listFileAccessBlockers(server),
             ...checkSameSystemId(findSurvivingPrimary(snapshot, server) ?? server, server),
           ],

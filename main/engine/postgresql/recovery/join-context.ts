@@ -64,8 +64,8 @@ export function listUpstreamPrerequisites({
   if (isInContainer(target.memberConfig)) return [];
   const { host, port } = primary.memberConfig.settings;
   const params = { node: target.node, member: target.member, primary: primary.member, address: `${host}:${port}` };
-  const objection = createMessage("postgresql/cannot-reach-primary", params);
-  return [{ kind: "reaches-any", targets: [{ kind: "tcp", host, port }], objection }];
+  const blocker = createMessage("postgresql/cannot-reach-primary", params);
+  return [{ kind: "reaches-any", targets: [{ kind: "tcp", host, port }], blocker }];
 }
 
 export function listStandbySetupBlockers(snapshot: PostgresClusterSnapshot): readonly Message[] {

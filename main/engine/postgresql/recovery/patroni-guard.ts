@@ -12,9 +12,9 @@ export function blockIfPatroniManaged(
 ): RecoveryAction<PostgresClusterSnapshot> {
   return {
     ...recovery,
-    objections: (snapshot) => {
+    blockers: (snapshot) => {
       const patroni = listPatroniBlockers(snapshot);
-      return patroni.length > 0 ? patroni : recovery.objections(snapshot);
+      return patroni.length > 0 ? patroni : recovery.blockers(snapshot);
     },
   };
 }

@@ -24,15 +24,15 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
   risk: "R2",
   answers: ["postgresql/ServerStopped"],
   verifyWithinMs: 60_000,
-  byItself: { kind: "rejoin", answers: ["postgresql/ServerStopped"] },
+  automatic: { kind: "rejoin", answers: ["postgresql/ServerStopped"] },
 
-  objections: listStandbySetupBlockers,
+  blockers: listStandbySetupBlockers,
   targets: (snapshot) =>
     snapshot.servers
       .filter(({ memberState }) => memberState.kind === "stopped")
       .map((server) => ({
         target: server.member,
-        objections: [
+        blockers: [
           ...listFileAccessBlockers(server),
           ...listStartBlockers(server),
           ...listInvalidatedSlotBlockers(snapshot, server),

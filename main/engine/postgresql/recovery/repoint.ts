@@ -31,9 +31,9 @@ export const repointStandby: RecoveryAction<PostgresClusterSnapshot> = {
   risk: "R1",
   answers: ["postgresql/StandbyNotStreaming"],
   verifyWithinMs: 60_000,
-  byItself: { kind: "rejoin", answers: ["postgresql/StandbyNotStreaming"] },
+  automatic: { kind: "rejoin", answers: ["postgresql/StandbyNotStreaming"] },
 
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     findSolePrimary(snapshot) === null
       ? [createMessage("postgresql/no-sole-primary")]
       : // A running server without standby.signal that could not be queried may be a second primary with newer data.
@@ -48,7 +48,7 @@ export const repointStandby: RecoveryAction<PostgresClusterSnapshot> = {
       )
       .map((server) => ({
         target: server.member,
-        objections: [
+        blockers: [
           ...(hasReadableConninfo(server)
             ? []
             : [createMessage("postgresql/connection-not-readable", { member: server.member })]),

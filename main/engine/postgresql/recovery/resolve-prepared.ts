@@ -41,11 +41,11 @@ function createResolveAction(
     answers: ["postgresql/PreparedTransactionOld"],
     verifyWithinMs: 30_000,
 
-    objections: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
+    blockers: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
     targets: (snapshot) =>
       listPreparedTransactions(snapshot).map(({ gid, ageMs }) => ({
         target: gid,
-        objections:
+        blockers:
           ageMs < managersOwnMs ? [createMessage("postgresql/prepared-young", { gid, ageMs, managersOwnMs })] : [],
       })),
 

@@ -26,13 +26,13 @@ export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
   answers: ["postgresql/ConnectionsNearLimit"],
   verifyWithinMs: 60_000,
 
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.servers
       .filter(({ memberState }) => memberState.kind === "primary" || memberState.kind === "standby")
       .map((server) => ({
         target: server.member,
-        objections: [...listStartBlockers(server), ...listRoleBlockers(snapshot, server)],
+        blockers: [...listStartBlockers(server), ...listRoleBlockers(snapshot, server)],
       })),
 
   plan: (snapshot, targetName) => {

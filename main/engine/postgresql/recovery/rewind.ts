@@ -57,13 +57,13 @@ function createResyncAction(
     answers: ["postgresql/ServerStopped", "postgresql/StandbyNotStreaming", "postgresql/TimelineDiffers"],
     verifyWithinMs: 120_000,
 
-    objections: (snapshot) => [...listStandbySetupBlockers(snapshot), ...listSourceBlockers(snapshot)],
+    blockers: (snapshot) => [...listStandbySetupBlockers(snapshot), ...listSourceBlockers(snapshot)],
     targets: (snapshot) =>
       snapshot.servers
         .filter((server) => mayNeedResync(snapshot, server))
         .map((server) => ({
           target: server.member,
-          objections: [
+          blockers: [
             ...listFileAccessBlockers(server),
             ...listStartBlockers(server),
             ...listApplyDelayBlockers(server),

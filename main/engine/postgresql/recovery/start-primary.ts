@@ -37,9 +37,9 @@ export const startPrimary: RecoveryAction<PostgresClusterSnapshot> = {
   risk: "R2",
   answers: ["postgresql/NoPrimary", "postgresql/ServerStopped"],
   verifyWithinMs: 60_000,
-  byItself: { kind: "start", answers: ["postgresql/ServerStopped"] },
+  automatic: { kind: "start", answers: ["postgresql/ServerStopped"] },
 
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const [primary] = listPrimaries(snapshot);
     if (primary !== undefined) return [createMessage("postgresql/is-the-primary-now", { primary: primary.member })];
     const elsewhere = detectUnmonitoredPrimary(snapshot);
@@ -49,7 +49,7 @@ export const startPrimary: RecoveryAction<PostgresClusterSnapshot> = {
   },
   targets: (snapshot) => {
     const last = findLastPrimary(snapshot);
-    return "code" in last ? [] : [{ target: last.member, objections: listTargetBlockers(snapshot, last) }];
+    return "code" in last ? [] : [{ target: last.member, blockers: listTargetBlockers(snapshot, last) }];
   },
 
   plan: (snapshot, targetName) => {
@@ -106,7 +106,7 @@ function findLastPrimary(snapshot: PostgresClusterSnapshot): PostgresServerSnaps
 }
 
 function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresServerSnapshot): readonly Message[] {
-  const { member, node, memberConfig, memberState, liveness, keeper } = last;
+  const { member, node, memberConfig, memberState, liveness, serviceManager } = last;
   if (memberState.kind !== "stopped" || liveness.kind !== "value")
     return [createMessage("postgresql/not-proven-stopped", { member })];
   const { isDirectoryClosed, locks } = liveness.value;
@@ -130,7 +130,7 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresSer
     ...listStartBlockers(last),
     // Also refuse to start the server if systemd reports its unit as masked. The check of the files on disk (`locks`)
     // finds only masks in /etc/systemd/system, and misses `systemctl mask --runtime`.
-    ...(keeper.kind === "value" && keeper.value.isMasked && !locks.includes("masked")
+    ...(serviceManager.kind === "value" && serviceManager.value.isMasked && !locks.includes("masked")
       ? [createMessage("postgresql/kept-down", { member, node, back: masked.back })]
       : []),
     ...(replaced === null ? [] : [replaced]),

@@ -16,13 +16,13 @@ export const startStandby: RecoveryAction<PostgresClusterSnapshot> = {
   risk: "R2",
   answers: ["postgresql/ServerStopped"],
   verifyWithinMs: 60_000,
-  byItself: { kind: "start", answers: ["postgresql/ServerStopped"] },
+  automatic: { kind: "start", answers: ["postgresql/ServerStopped"] },
 
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.servers
       .filter((server) => server.memberState.kind === "stopped" && hasStandbySignalFile(server))
-      .map((server) => ({ target: server.member, objections: listStartBlockers(server) })),
+      .map((server) => ({ target: server.member, blockers: listStartBlockers(server) })),
 
   plan: (snapshot, targetName) => {
     const target = findServer(snapshot, targetName);

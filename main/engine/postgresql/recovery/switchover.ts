@@ -49,14 +49,14 @@ export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
   answers: [],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
+  blockers: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
   targets: (snapshot) =>
     snapshot.servers
       .filter((server) => server.memberState.kind !== "primary")
       .map((server) => ({
         target: server.member,
-        objections: listTargetBlockers(snapshot, server),
-        relieves: findSolePrimary(snapshot)?.member,
+        blockers: listTargetBlockers(snapshot, server),
+        replacedLeader: findSolePrimary(snapshot)?.member,
       })),
 
   plan: (snapshot, targetName) => {

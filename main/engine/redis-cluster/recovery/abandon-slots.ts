@@ -27,7 +27,7 @@ export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
   risk: "R3",
   answers: ["redis-cluster/ShardWithoutMaster"],
   verifyWithinMs: 60_000,
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (listFailedMasters(snapshot).length === 0) return [createMessage("redis-cluster/no-shard-lost")];
     if (listSlotOwningMasters(snapshot).length === 0) return [createMessage("redis-cluster/nobody-tells")];
     const undetermined = snapshot.nodes.filter(
@@ -41,9 +41,7 @@ export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
       : [createMessage("redis-cluster/a-copy-lives", { members: survivingReplicas.join(", ") })];
   },
   targets: (snapshot) =>
-    listFailedMasters(snapshot).length === 0
-      ? []
-      : [{ target: listFailedMasters(snapshot).join(", "), objections: [] }],
+    listFailedMasters(snapshot).length === 0 ? [] : [{ target: listFailedMasters(snapshot).join(", "), blockers: [] }],
   plan: (snapshot, target) => {
     const lost = snapshot.shards.filter((shard) => isShardMasterDown(snapshot, shard)).map(({ master }) => master);
     const assignments = distributeLostSlots(snapshot, lost);

@@ -53,15 +53,15 @@ export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
   risk: "R2",
   answers: ["redis-cluster/VotesOnOneHost"],
   verifyWithinMs: 30_000,
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const reason = checkMajorityOfMastersServing(snapshot);
     return reason === null ? [] : [reason];
   },
   targets: (snapshot) =>
     snapshot.nodes.filter(isClusterReplica).map((node) => ({
       target: node.member,
-      objections: listFailoverBlockers(snapshot, node),
-      relieves: findNodeById(snapshot, node.own?.masterId ?? "")?.member,
+      blockers: listFailoverBlockers(snapshot, node),
+      replacedLeader: findNodeById(snapshot, node.own?.masterId ?? "")?.member,
     })),
   plan: (snapshot, target) => {
     const replica = findClusterNode(snapshot, target);
@@ -158,7 +158,7 @@ function buildFailoverStep(
 export const forcedFailoverAction: RecoveryAction<ClusterSnapshot> = {
   ...createEmergencyFailover("redis-cluster/forced-failover", "FORCE"),
   risk: "R2",
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (listShardsWithFailedMaster(snapshot).length === 0) return [createMessage("redis-cluster/no-shard-lost")];
     const reason = checkMajorityOfMastersServing(snapshot);
     return reason === null ? [] : [reason];
@@ -173,7 +173,7 @@ export const forcedFailoverAction: RecoveryAction<ClusterSnapshot> = {
 export const clusterTakeoverAction: RecoveryAction<ClusterSnapshot> = {
   ...createEmergencyFailover("redis-cluster/takeover", "TAKEOVER"),
   risk: "R3",
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (snapshot.leading === null) return [createMessage("redis-cluster/nobody-tells")];
     if (checkMajorityOfMastersServing(snapshot) === null) return [createMessage("redis-cluster/majority-is-there")];
     if (snapshot.nodes.some((node) => node.state.kind === "value" && node.state.value.isOk))
@@ -211,7 +211,7 @@ function listShardsToFailOver(snapshot: ClusterSnapshot, failoverMode: "FORCE" |
 function createEmergencyFailover(
   action: string,
   failoverMode: "FORCE" | "TAKEOVER",
-): Omit<RecoveryAction<ClusterSnapshot>, "objections" | "risk"> {
+): Omit<RecoveryAction<ClusterSnapshot>, "blockers" | "risk"> {
   return {
     action,
     answers: ["redis-cluster/ShardWithoutMaster", "redis-cluster/ClusterDown"],
@@ -220,7 +220,7 @@ function createEmergencyFailover(
       listShardsToFailOver(snapshot, failoverMode).flatMap((shard) =>
         listCandidateReplicas(snapshot, shard).map((node) => ({
           target: node.member,
-          objections: listEmergencyFailoverBlockers(snapshot, shard, node, failoverMode),
+          blockers: listEmergencyFailoverBlockers(snapshot, shard, node, failoverMode),
         })),
       ),
     plan: (snapshot, target) => {

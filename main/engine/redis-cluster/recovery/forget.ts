@@ -20,7 +20,7 @@ export const forgetNodeAction: RecoveryAction<ClusterSnapshot> = {
   risk: "R2",
   answers: ["redis-cluster/PeerFailed", "redis-cluster/NodeUnwatched"],
   verifyWithinMs: 90_000,
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const unreachable = snapshot.nodes.filter(isServerStateUnknown);
     if (unreachable.length > 0)
       return [createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) })];
@@ -31,7 +31,7 @@ export const forgetNodeAction: RecoveryAction<ClusterSnapshot> = {
   targets: (snapshot) =>
     listFailedNodes(snapshot).map((node) => ({
       target: getNodeName(snapshot, node),
-      objections: listForgetBlockers(snapshot, node),
+      blockers: listForgetBlockers(snapshot, node),
     })),
   plan: (snapshot, target) => {
     const node = listFailedNodes(snapshot).find((one) => getNodeName(snapshot, one) === target);

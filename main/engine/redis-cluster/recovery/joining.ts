@@ -37,7 +37,7 @@ export function listClusterBusPrerequisites(snapshot: ClusterSnapshot, node: Clu
     {
       kind: "reaches-any",
       targets: dialled.map(({ host, busPort }) => ({ kind: "tcp", host, port: busPort })),
-      objection: createMessage("redis-cluster/cannot-reach-peers", {
+      blocker: createMessage("redis-cluster/cannot-reach-peers", {
         node: node.node,
         member: node.member,
         masters: names,

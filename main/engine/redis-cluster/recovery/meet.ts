@@ -18,11 +18,11 @@ export const meetNodeAction: RecoveryAction<ClusterSnapshot> = {
   risk: "R1",
   answers: ["redis-cluster/NodeForgotten"],
   verifyWithinMs: joinTimeoutMs,
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.nodes
       .filter((node) => isForgottenNode(snapshot, node))
-      .map((node) => ({ target: node.member, objections: listMeetBlockers(node) })),
+      .map((node) => ({ target: node.member, blockers: listMeetBlockers(node) })),
   plan: (snapshot, target) => {
     const node = findClusterNode(snapshot, target);
     if (node === null || snapshot.leading === null) return emptyRecoveryPlan;

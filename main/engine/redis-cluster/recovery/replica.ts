@@ -26,12 +26,12 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
   risk: "R1",
   answers: ["redis-cluster/ShardWithoutReplica"],
   verifyWithinMs: 60_000,
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     findMasterWithoutReplica(snapshot) === null ? [createMessage("redis-cluster/every-shard-has-replica")] : [],
   targets: (snapshot) =>
     snapshot.nodes
       .filter((node) => isClusterReplica(node) && !isOutsideCluster(snapshot, node))
-      .map((node) => ({ target: node.member, objections: listMoveReplicaBlockers(snapshot, node) })),
+      .map((node) => ({ target: node.member, blockers: listMoveReplicaBlockers(snapshot, node) })),
   plan: (snapshot, target) => {
     const replica = findClusterNode(snapshot, target);
     const master = findMasterWithoutReplica(snapshot);

@@ -34,11 +34,11 @@ export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
   risk: "R2",
   answers: ["redis-cluster/NodeHung", "redis-cluster/MemoryFragmented"],
   verifyWithinMs: 120_000,
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.nodes
       .filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung")
-      .map((node) => ({ target: node.member, objections: listRestartBlockers(snapshot, node) })),
+      .map((node) => ({ target: node.member, blockers: listRestartBlockers(snapshot, node) })),
   plan: (snapshot, target) => {
     const node = findClusterNode(snapshot, target);
     if (node === null) return emptyRecoveryPlan;
@@ -68,12 +68,12 @@ export const startNodeAction: RecoveryAction<ClusterSnapshot> = {
   // With `PeerFailed`, starting a stopped node is suggested before removing it from the cluster.
   answers: ["redis-cluster/NodeStopped", "redis-cluster/ShardWithoutMaster", "redis-cluster/PeerFailed"],
   verifyWithinMs: 120_000,
-  byItself: { kind: "start", answers: ["redis-cluster/NodeStopped"] },
-  objections: () => [],
+  automatic: { kind: "start", answers: ["redis-cluster/NodeStopped"] },
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.nodes
       .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((node) => ({ target: node.member, objections: listMemberStopStartBlockers("redis-cluster", node) })),
+      .map((node) => ({ target: node.member, blockers: listMemberStopStartBlockers("redis-cluster", node) })),
   plan: (snapshot, target) => {
     const node = findClusterNode(snapshot, target);
     if (node === null) return emptyRecoveryPlan;

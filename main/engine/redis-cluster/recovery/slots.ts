@@ -89,7 +89,7 @@ export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
   risk: "R2",
   answers: ["redis-cluster/SlotsUnowned"],
   verifyWithinMs: 30_000,
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (snapshot.leading === null) return [createMessage("redis-cluster/nobody-tells")];
     if (findUnassignedSlots(snapshot).length === 0) return [createMessage("redis-cluster/no-slot-unowned")];
     const unreachable = snapshot.nodes.filter(isServerStateUnknown);
@@ -97,7 +97,7 @@ export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
       ? []
       : [createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) })];
   },
-  targets: (snapshot) => listRespondingMasters(snapshot).map(({ member }) => ({ target: member, objections: [] })),
+  targets: (snapshot) => listRespondingMasters(snapshot).map(({ member }) => ({ target: member, blockers: [] })),
   plan: (snapshot, target) => {
     const node = findClusterNode(snapshot, target);
     const ranges = findUnassignedSlots(snapshot);
@@ -144,7 +144,7 @@ export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
   risk: "R2",
   answers: ["redis-cluster/SlotOpen"],
   verifyWithinMs: 60_000,
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (!snapshot.nodes.some(({ own }) => (own?.openSlots.length ?? 0) > 0))
       return [createMessage("redis-cluster/no-slot-open")];
     return [
@@ -153,7 +153,7 @@ export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
       checkNoLoginRequired(snapshot, "fix"),
     ].filter((reason) => reason !== null);
   },
-  targets: () => [{ target: allMastersTargetLabel, objections: [] }],
+  targets: () => [{ target: allMastersTargetLabel, blockers: [] }],
   plan: (snapshot) => {
     const node = findAnyMaster(snapshot);
     if (node === null) return emptyRecoveryPlan;
@@ -208,7 +208,7 @@ function createRebalanceAction(balanceBy: SlotBalanceCriterion): RecoveryAction<
     risk: "R2",
     answers: [],
     verifyWithinMs: 60_000,
-    objections: (snapshot) => {
+    blockers: (snapshot) => {
       const moves = planSlotMoves(snapshot, balanceBy);
       const reason =
         moves === null
@@ -225,7 +225,7 @@ function createRebalanceAction(balanceBy: SlotBalanceCriterion): RecoveryAction<
         checkNoLoginRequired(snapshot, "rebalance"),
       ].filter((one) => one !== null);
     },
-    targets: () => [{ target: allMastersTargetLabel, objections: [] }],
+    targets: () => [{ target: allMastersTargetLabel, blockers: [] }],
     plan: (snapshot) => {
       const chunks = (planSlotMoves(snapshot, balanceBy) ?? []).flatMap(splitIntoChunks);
       const batch = chunks.slice(0, maxChunks);

@@ -38,9 +38,9 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/failover",
   risk: "R2",
   answers: ["redis-replication/NoMaster"],
-  byItself: { kind: "fail-over", answers: ["redis-replication/NoMaster"] },
+  automatic: { kind: "fail-over", answers: ["redis-replication/NoMaster"] },
   verifyWithinMs: resyncTimeoutMs,
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (listMasters(snapshot).length > 0) return [createMessage("redis-replication/master-is-up")];
     const undecided = snapshot.servers.filter(
       (one) => isServerStateUnknown(one) && one.reachability.state === "reachable",
@@ -57,7 +57,7 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
   targets: (snapshot) =>
     [...new Set([...rankFailoverCandidates(snapshot), ...listReplicas(snapshot)])].map(({ member }) => ({
       target: member,
-      objections: omitNullBlockers(checks.mostAdvanced(snapshot, { member })),
+      blockers: omitNullBlockers(checks.mostAdvanced(snapshot, { member })),
     })),
   plan: (snapshot, target) => {
     const candidate = findServer(snapshot, target);
@@ -77,7 +77,7 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
       {
         steps: [buildPromoteStep(candidate, [conditions.noLiveSource(), conditions.mostAdvanced(target), ...fenced])],
         goal: [conditions.acceptsWrites(target)],
-        objections: omitNullBlockers(checkMinReplicasToWrite(candidate, followers.length + existingFollowers.length)),
+        blockers: omitNullBlockers(checkMinReplicasToWrite(candidate, followers.length + existingFollowers.length)),
         warnings: omitNullBlockers(...cutOff.values()),
       },
       // Point the replicas at the new master before editing any configuration file, because a failed edit aborts the

@@ -45,7 +45,7 @@ export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
   risk: "R2",
   answers: ["redis-replication/SeveralMasters"],
   verifyWithinMs: commandTimeoutMs,
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     omitNullBlockers(
       checks.noSentinel(snapshot),
       listMasters(snapshot).length < 2 ? createMessage("redis-replication/no-second-master") : null,
@@ -55,7 +55,7 @@ export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
   targets: (snapshot) =>
     listMasters(snapshot)
       .toSorted((one, other) => countReplicas(one) - countReplicas(other))
-      .map(({ member }) => ({ target: member, objections: [] })),
+      .map(({ member }) => ({ target: member, blockers: [] })),
   plan: planMasterFence,
   planDeferredFence,
 };
@@ -84,7 +84,7 @@ function planMasterFence(snapshot: ReplicationSnapshot, member: string): Planned
           },
         ],
         goal: [conditions.fenced(member)],
-        objections: omitNullBlockers(checkReadOnlyAsReplica(server)),
+        blockers: omitNullBlockers(checkReadOnlyAsReplica(server)),
         warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
         ...(!isClearlyStale && { risk: "R3" }),
       },
@@ -111,7 +111,7 @@ function planDeferredFence(snapshot: ReplicationSnapshot, member: string): Plann
   if (sentinel !== null || successor === undefined || !(isStopped || masters.includes(server)))
     return {
       ...emptyRecoveryPlan,
-      objections: [sentinel ?? createMessage("redis-replication/not-proven-replaced", { member })],
+      blockers: [sentinel ?? createMessage("redis-replication/not-proven-replaced", { member })],
     };
   if (!isStopped) return planMasterFence(snapshot, member);
   const assumptions = [conditions.master(successor.member)];
@@ -120,7 +120,7 @@ function planDeferredFence(snapshot: ReplicationSnapshot, member: string): Plann
   // the reasons. The server can then be made read-only only after it has started.
   return {
     assumptions,
-    ...mergePartialRecoveryPlans(saved, { objections: saved.risk === undefined ? [] : (saved.warnings ?? []) }),
+    ...mergePartialRecoveryPlans(saved, { blockers: saved.risk === undefined ? [] : (saved.warnings ?? []) }),
   };
 }
 
@@ -147,9 +147,9 @@ export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/rejoin",
   risk: "R2",
   answers: ["redis-replication/ServerFenced", "redis-replication/ReplicaAstray"],
-  byItself: { kind: "rejoin", answers: ["redis-replication/ReplicaAstray"] },
+  automatic: { kind: "rejoin", answers: ["redis-replication/ReplicaAstray"] },
   verifyWithinMs: resyncTimeoutMs,
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     omitNullBlockers(
       checks.noSentinel(snapshot),
       findSoleMaster(snapshot) === null
@@ -160,7 +160,7 @@ export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
     const master = findSoleMaster(snapshot);
     return snapshot.servers
       .filter((server) => server !== master && ["serving", "stopped"].includes(server.memberState.kind))
-      .map((server) => ({ target: server.member, objections: listRejoinBlockers(snapshot, server, master) }));
+      .map((server) => ({ target: server.member, blockers: listRejoinBlockers(snapshot, server, master) }));
   },
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
@@ -179,7 +179,7 @@ export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
       assumptions,
       ...mergePartialRecoveryPlans(planRepointAndSaveConfig(server, master), {
         warnings: [createMessage("redis-replication/warning.resync", params), ...describeRestartPolicy(server)],
-        objections: omitNullBlockers(checkCanReplicateFrom(server, master)),
+        blockers: omitNullBlockers(checkCanReplicateFrom(server, master)),
         ...(mayLoseData && { risk: "R3" }),
       }),
     };

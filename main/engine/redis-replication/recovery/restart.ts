@@ -41,9 +41,9 @@ export const startServerAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/start-server",
   risk: "R2",
   answers: ["redis-replication/NodeStopped", "redis-replication/NoMaster"],
-  byItself: { kind: "start", answers: ["redis-replication/NodeStopped"] },
+  automatic: { kind: "start", answers: ["redis-replication/NodeStopped"] },
   verifyWithinMs: resyncTimeoutMs,
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     omitNullBlockers(
       checks.noSentinel(snapshot),
       listMasters(snapshot).length > 1 ? createMessage("redis-replication/needs-one-master") : null,
@@ -53,7 +53,7 @@ export const startServerAction: RecoveryAction<ReplicationSnapshot> = {
       .filter(({ memberState }) => memberState.kind === "stopped")
       .map((server) => ({
         target: server.member,
-        objections: listMemberStopStartBlockers("redis-replication", server),
+        blockers: listMemberStopStartBlockers("redis-replication", server),
       })),
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
@@ -75,13 +75,13 @@ export const restartServerAction: RecoveryAction<ReplicationSnapshot> = {
   risk: "R2",
   answers: ["redis-replication/NodeHung", "redis-replication/MemoryFragmented"],
   verifyWithinMs: resyncTimeoutMs,
-  objections: (snapshot) => omitNullBlockers(checks.noSentinel(snapshot)),
+  blockers: (snapshot) => omitNullBlockers(checks.noSentinel(snapshot)),
   targets: (snapshot) =>
     snapshot.servers
       .filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung")
       .map((server) => ({
         target: server.member,
-        objections: [
+        blockers: [
           ...omitNullBlockers(checkRestartable(snapshot, server)),
           ...listMemberStopStartBlockers("redis-replication", server),
         ],
@@ -171,7 +171,7 @@ function describeCascadeRisk(
   const replicas = joinMemberNames(listDirectReplicas(snapshot, server));
   return saved.risk === undefined || replicas === ""
     ? {}
-    : { objections: [createMessage("redis-replication/cascade-unsaved", { member: server.member, replicas })] };
+    : { blockers: [createMessage("redis-replication/cascade-unsaved", { member: server.member, replicas })] };
 }
 
 function listRestartStages(snapshot: ReplicationSnapshot): readonly MemberRollingRestartPlan[] {
@@ -210,7 +210,7 @@ export const replicationRollingRestartAction: RecoveryAction<ReplicationSnapshot
     const unsaved = causes.length > 0 ? [createMessage("redis-replication/rolling-unsaved"), ...causes] : [];
     return {
       ...plan,
-      objections: [...listRestartStages(snapshot).flatMap((turn) => turn.plan().objections ?? []), ...unsaved],
+      blockers: [...listRestartStages(snapshot).flatMap((turn) => turn.plan().blockers ?? []), ...unsaved],
     };
   },
 };

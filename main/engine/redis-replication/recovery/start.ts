@@ -84,7 +84,7 @@ export function planStartAsReplica(
     dataLossPlan,
     {
       warnings: [createMessage("redis-replication/warning.discards", params)],
-      objections: omitNullBlockers(
+      blockers: omitNullBlockers(
         checkCanReplicateFrom(server, master),
         mayStartAsMaster && followers.length > 0
           ? createMessage("redis-replication/rejoin-followers-first", { member, replicas: joinMemberNames(followers) })
@@ -123,7 +123,7 @@ export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: Re
   return mergePartialRecoveryPlans(
     start,
     {
-      objections: blockers,
+      blockers,
       goal: [
         ...(saved === "" || followers.length > 0 ? [conditions.acceptsWrites(member)] : []),
         ...followers.map((replica) => conditions.copies({ member: replica.member, master: member })),
@@ -144,7 +144,7 @@ function describeUnreadablePeers(
 ): PartialRecoveryPlan {
   const params = { member: server.member, replicas: joinMemberNames(unreadable) };
   if (hasDataFiles(server) === false && unreadable.some((other) => hasDataFiles(other) === true))
-    return { objections: [createMessage("redis-replication/start-other-first", params)] };
+    return { blockers: [createMessage("redis-replication/start-other-first", params)] };
   return { warnings: [createMessage("redis-replication/warning.peers-unread", params)], risk: "R3" };
 }
 

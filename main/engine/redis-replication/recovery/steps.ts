@@ -14,7 +14,7 @@ export const commandTimeoutMs = 20_000;
 export const resyncTimeoutMs = 300_000;
 
 /** A partial plan that `mergePartialRecoveryPlans` combines with others. */
-export type PartialRecoveryPlan = Partial<Pick<PlannedSteps, "steps" | "warnings" | "goal" | "objections" | "risk">>;
+export type PartialRecoveryPlan = Partial<Pick<PlannedSteps, "steps" | "warnings" | "goal" | "blockers" | "risk">>;
 
 export function mergePartialRecoveryPlans(
   ...fragments: readonly PartialRecoveryPlan[]
@@ -23,7 +23,7 @@ export function mergePartialRecoveryPlans(
     steps: fragments.flatMap(({ steps = [] }) => steps),
     warnings: fragments.flatMap(({ warnings = [] }) => warnings),
     goal: fragments.flatMap(({ goal = [] }) => goal),
-    objections: fragments.flatMap(({ objections = [] }) => objections),
+    blockers: fragments.flatMap(({ blockers = [] }) => blockers),
     ...(fragments.some(({ risk }) => risk === "R3") && { risk: "R3" }),
   };
 }

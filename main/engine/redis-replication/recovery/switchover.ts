@@ -46,7 +46,7 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
   risk: "R2",
   answers: [],
   verifyWithinMs: resyncTimeoutMs,
-  objections: (snapshot) =>
+  blockers: (snapshot) =>
     omitNullBlockers(
       checks.noSentinel(snapshot),
       findSoleMaster(snapshot) === null
@@ -58,8 +58,8 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
     const master = findSoleMaster(snapshot)?.member;
     return [...new Set([...listSwitchoverCandidates(snapshot), ...listReplicas(snapshot)])].map((replica) => ({
       target: replica.member,
-      relieves: master,
-      objections: omitNullBlockers(
+      replacedLeader: master,
+      blockers: omitNullBlockers(
         findPromotionBlocker(replica),
         checks.copies(snapshot, { member: replica.member, master: master ?? "" }) ??
           checks.near(snapshot, { member: replica.member, allowedBytes }),
@@ -83,7 +83,7 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
       ...mergePartialRecoveryPlans(
         {
           steps: [master, candidate].filter(canRewriteConfig).map((server) => buildRewriteCheck(server, assumptions)),
-          objections: omitNullBlockers(
+          blockers: omitNullBlockers(
             checkCanReplicateFrom(master, candidate),
             checkReadOnlyAsReplica(master),
             checkMinReplicasToWrite(candidate, others.length + 1),
@@ -157,7 +157,7 @@ function planFailoverCommand(
     deadlineMs: catchUpTimeoutMs * 2,
     preconditions,
     postconditions: [conditions.soleMaster(candidate.member), conditions.handedOver(master.member)],
-    takesBack: true,
+    rollsBackOnFailure: true,
     // Roll back with FAILOVER ABORT. The TIMEOUT option of FAILOVER limits only the wait for the replica to catch up,
     // so a master that cannot connect to the replica would otherwise keep writes paused.
     undo: {
@@ -194,7 +194,7 @@ function planWriteBlock(
 ): PartialRecoveryPlan {
   const { member, node, replicasNeeded } = master;
   if (replicasNeeded?.kind !== "value")
-    return { objections: [createMessage("redis-replication/needs-config-command", { member })] };
+    return { blockers: [createMessage("redis-replication/needs-config-command", { member })] };
   const setMinReplicas = (count: number) =>
     buildRedisCall(master, "CONFIG", "SET", "min-replicas-to-write", String(count));
   const restore = {
@@ -215,7 +215,7 @@ function planWriteBlock(
       deadlineMs: catchUpTimeoutMs,
       preconditions,
       postconditions: caughtUp,
-      takesBack: true,
+      rollsBackOnFailure: true,
       undo: { kind: "by", ...restore, preconditions: [conditions.replica(candidate.member)] },
     },
     {

@@ -15,7 +15,7 @@ export interface RaiseAndRestoreTimeoutSteps {
   readonly raise: readonly Step[];
   readonly restore: readonly Step[];
   readonly warnings: readonly Message[];
-  readonly objections: readonly Message[];
+  readonly blockers: readonly Message[];
   /**
    * Passes if `down-after-milliseconds` is high enough that no sentinel mistakes the write pause for a failed master.
    */
@@ -39,7 +39,7 @@ export function planDownAfterTimeoutIncrease(
     raise: [],
     restore: [],
     warnings: [],
-    objections: [],
+    blockers: [],
     longEnoughCondition: conditions.patient({ neededMs }),
   };
   const watching = listSentinelsMonitoringMaster(snapshot);
@@ -59,7 +59,7 @@ export function planDownAfterTimeoutIncrease(
       : getDownAfterMs(member);
   });
   if (peers.length !== watching.length - 1 || peerValues.includes(null))
-    return { ...unchanged, objections: [createMessage("redis-sentinel/down-after-unchangeable", { neededMs })] };
+    return { ...unchanged, blockers: [createMessage("redis-sentinel/down-after-unchangeable", { neededMs })] };
   const buildEffect = (choose: (savedMs: number) => number): RecoveryStepCommand => ({
     kind: "calls",
     calls: [
@@ -83,7 +83,7 @@ export function planDownAfterTimeoutIncrease(
     deadlineMs,
     preconditions,
     postconditions: [unchanged.longEnoughCondition],
-    takesBack: true,
+    rollsBackOnFailure: true,
     undo: { kind: "by", ...restore },
   };
   const command = `SENTINEL SET ${coordinator.memberConfig.settings.masterName} down-after-milliseconds ${Math.min(...saved)}`;

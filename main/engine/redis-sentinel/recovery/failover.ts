@@ -67,7 +67,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
   risk: "R2",
   answers: [],
   verifyWithinMs: 120_000,
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const master = findSoleMaster(snapshot);
     if (master === null) return [createMessage("redis-sentinel/no-sole-master")];
     return [
@@ -79,7 +79,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
     ].filter((reason) => reason !== null);
   },
   targets: (snapshot) =>
-    listMasters(snapshot).map(({ member }) => ({ target: member, objections: [], relieves: member })),
+    listMasters(snapshot).map(({ member }) => ({ target: member, blockers: [], replacedLeader: member })),
   plan: (snapshot, target) => {
     const master = findSoleMaster(snapshot);
     const coordinator =
@@ -123,7 +123,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
     const firstHoldMs = isOnMasterHost ? catchUpTimeoutMs : holdMs;
     const downAfter = planDownAfterTimeoutIncrease(snapshot, coordinator, holdMs, isSafe);
     return {
-      objections: downAfter.objections,
+      blockers: downAfter.blockers,
       steps: [
         ...downAfter.raise,
         {
@@ -138,7 +138,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
             conditions.goodReplica({ allowedBytes: maxFailoverLagBytes }),
           ],
           postconditions: [all],
-          takesBack: true,
+          rollsBackOnFailure: true,
           undo: {
             kind: "by",
             title: createMessage("redis-sentinel/step.resume", { member: target }),
@@ -222,7 +222,7 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
   risk: "R3",
   answers: ["redis-sentinel/NoMaster", "redis-sentinel/NoQuorum"],
   verifyWithinMs: 60_000,
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     if (listMasters(snapshot).length > 0) return [createMessage("redis-sentinel/a-master-is-there")];
     if (listSentinelsMonitoringMaster(snapshot).length === 0) return [createMessage("redis-sentinel/nobody-watches")];
     if (listReplicas(snapshot).length === 0) return [createMessage("redis-sentinel/no-good-replica")];
@@ -239,7 +239,7 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
   },
   targets: (snapshot) => {
     const lost = findAdvertisedMaster(snapshot);
-    return lost === null ? [] : [{ target: lost.member, objections: listMasterDownBlockers(snapshot, lost) }];
+    return lost === null ? [] : [{ target: lost.member, blockers: listMasterDownBlockers(snapshot, lost) }];
   },
   plan: (snapshot, target) => {
     const lost = findAdvertisedMaster(snapshot);

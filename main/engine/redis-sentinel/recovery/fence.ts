@@ -15,14 +15,13 @@ export const fenceMasterAction: RecoveryAction<SentinelSnapshot> = {
   risk: "R2",
   answers: ["redis-sentinel/SplitView"],
   verifyWithinMs: 60_000,
-  objections: (snapshot) =>
-    listMasters(snapshot).length < 2 ? [createMessage("redis-sentinel/no-second-master")] : [],
+  blockers: (snapshot) => (listMasters(snapshot).length < 2 ? [createMessage("redis-sentinel/no-second-master")] : []),
   targets: (snapshot) =>
     listMasters(snapshot).map((one) => {
       const blocker = checks.outvoted(snapshot, { member: one.member });
       return {
         target: one.member,
-        objections: blocker === null ? listMemberStopStartBlockers("redis-sentinel", one) : [blocker],
+        blockers: blocker === null ? listMemberStopStartBlockers("redis-sentinel", one) : [blocker],
       };
     }),
   plan: (snapshot, member) => {

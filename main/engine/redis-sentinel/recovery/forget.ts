@@ -36,7 +36,7 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
   risk: "R2",
   answers: ["redis-sentinel/GhostCounted"],
   verifyWithinMs: 60_000,
-  objections: (snapshot) => {
+  blockers: (snapshot) => {
     const staleEntries = listStaleSentinelEntries(snapshot);
     if (staleEntries.length === 0) return [createMessage("redis-sentinel/nobody-dead")];
     const master = findSoleMaster(snapshot);
@@ -62,7 +62,7 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
     ].filter((reason) => reason !== null);
   },
   targets: (snapshot) =>
-    listStaleSentinelEntries(snapshot).length === 0 ? [] : [{ target: allStaleEntriesTarget, objections: [] }],
+    listStaleSentinelEntries(snapshot).length === 0 ? [] : [{ target: allStaleEntriesTarget, blockers: [] }],
   plan: (snapshot) => {
     const master = findSoleMaster(snapshot);
     const watching = listSentinelsMonitoringMaster(snapshot);

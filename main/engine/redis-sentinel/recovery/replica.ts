@@ -32,8 +32,8 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
   risk: "R2",
   answers: ["redis-sentinel/ReplicaAstray"],
   verifyWithinMs: fullResyncTimeoutMs,
-  byItself: { kind: "rejoin", answers: ["redis-sentinel/ReplicaAstray"] },
-  objections: (snapshot) => {
+  automatic: { kind: "rejoin", answers: ["redis-sentinel/ReplicaAstray"] },
+  blockers: (snapshot) => {
     const master = findSoleMaster(snapshot);
     if (master === null) return [createMessage("redis-sentinel/no-sole-master")];
     return [
@@ -42,7 +42,7 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
     ].filter((reason) => reason !== null);
   },
   targets: (snapshot) =>
-    listReplicas(snapshot).map((one) => ({ target: one.member, objections: listRepointBlockers(snapshot, one) })),
+    listReplicas(snapshot).map((one) => ({ target: one.member, blockers: listRepointBlockers(snapshot, one) })),
   plan: (snapshot, target) => {
     const master = findSoleMaster(snapshot);
     const replica = listReplicas(snapshot).find(({ member }) => member === target);

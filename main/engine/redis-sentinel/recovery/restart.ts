@@ -37,11 +37,11 @@ export const restartMemberAction: RecoveryAction<SentinelSnapshot> = {
   risk: "R2",
   answers: ["redis-sentinel/NodeHung", "redis-sentinel/Tilt"],
   verifyWithinMs: fullResyncTimeoutMs,
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.members
       .filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung")
-      .map((one) => ({ target: one.member, objections: listRestartBlockers(snapshot, one) })),
+      .map((one) => ({ target: one.member, blockers: listRestartBlockers(snapshot, one) })),
   plan: (snapshot, target) => {
     const one = findSentinelMember(snapshot, target);
     if (one === null) return emptyRecoveryPlan;
@@ -74,12 +74,12 @@ export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
     "redis-sentinel/NobodyWatches",
   ],
   verifyWithinMs: fullResyncTimeoutMs,
-  byItself: { kind: "start", answers: ["redis-sentinel/NodeStopped"] },
-  objections: () => [],
+  automatic: { kind: "start", answers: ["redis-sentinel/NodeStopped"] },
+  blockers: () => [],
   targets: (snapshot) =>
     snapshot.members
       .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((one) => ({ target: one.member, objections: listMemberStopStartBlockers("redis-sentinel", one) })),
+      .map((one) => ({ target: one.member, blockers: listMemberStopStartBlockers("redis-sentinel", one) })),
   plan: (snapshot, target) => {
     const one = findSentinelMember(snapshot, target);
     if (one === null) return emptyRecoveryPlan;

@@ -52,8 +52,8 @@ export function addClientRoutingSteps(
       ...(movesClients ? [] : warnClientsNotMoved(engine, members, change.kind, address)),
     ],
     ...(unchecked !== null && {
-      objections: [
-        ...(plan.objections ?? []),
+      blockers: [
+        ...(plan.blockers ?? []),
         createMessage(prefixMessageCodeWithEngine(engine, "client-address-blocks")),
         unchecked,
       ],

@@ -16,7 +16,7 @@ export function addPrerequisites(step: Step, prerequisites: readonly HostPrerequ
 /** Returns the secret followed by a newline, or the reason that it cannot be read. */
 export type SecretFetcher = (query: SecretLookupQuery) => Promise<string | Message>;
 
-/** Returns the objection if the prerequisite is proven not to be met. Throws SshError. */
+/** Returns the blocker if the prerequisite is proven not to be met. Throws SshError. */
 export async function verifyPrerequisite(
   access: HostSshClient,
   needed: HostPrerequisite,
@@ -29,16 +29,16 @@ export async function verifyPrerequisite(
       return [needed.withoutSecret, ...(stdin.code === "probe/secret-missing" ? [] : [stdin])];
     const output = await runIfSudoAllows(access, { ...needed.command, stdin }, limits);
     if (output === null || !hasZeroExitCode(output)) return [];
-    const { code, facts } = needed.objection;
+    const { code, facts } = needed.blocker;
     return [{ code, facts: { ...facts, problem: redact(output.stdout).trim().slice(0, maxProblemLength) } }];
   }
   if (needed.kind === "finds-nothing") {
     const output = await runIfSudoAllows(access, needed.command, limits);
-    return output !== null && hasZeroExitCode(output) ? [needed.objection] : [];
+    return output !== null && hasZeroExitCode(output) ? [needed.blocker] : [];
   }
   // Dial twice, so that a few lost packets do not block a recovery.
   const isCutOff = (await reachesNone(access, needed.targets)) && (await reachesNone(access, needed.targets));
-  return isCutOff ? [needed.objection] : [];
+  return isCutOff ? [needed.blocker] : [];
 }
 
 async function reachesNone(access: HostSshClient, targets: readonly DialTarget[]): Promise<boolean> {

@@ -104,8 +104,8 @@ export function createKerberosPreconditionWrapper<S, T extends HadoopCliConfig>(
         ...plan,
         steps: [...memberConfigs.map(buildTicketCheckStep), ...plan.steps],
         warnings: [...ticketWarnings, ...plan.warnings],
-        objections: [
-          ...(plan.objections ?? []),
+        blockers: [
+          ...(plan.blockers ?? []),
           ...memberConfigs.flatMap((memberConfig) => checkHadoopCliAvailable(engine, memberConfig)),
         ],
       };

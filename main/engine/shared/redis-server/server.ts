@@ -41,7 +41,7 @@ export interface CommonRedisProbes {
   readonly info: Probe<RedisInfo>;
   readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
-  readonly keeper: Probe<ServiceManagerState>;
+  readonly serviceManager: Probe<ServiceManagerState>;
   readonly pausedClients: Probe<readonly BlockedClient[]>;
 }
 
@@ -69,7 +69,7 @@ export function createCommonRedisProbes(memberConfig: RedisServerConfig): Common
     info: createRedisCommandProbe(memberConfig, ["INFO"], parseRedisInfo),
     liveness: createRedisLivenessProbe(memberConfig),
     activity: createRedisProcessActivityProbe(memberConfig),
-    keeper: createServiceManagerProbe(memberConfig.settings.control),
+    serviceManager: createServiceManagerProbe(memberConfig.settings.control),
     pausedClients: createPausedClientsProbe(getRedisLogin(memberConfig), redisResponseTimeoutMs),
   };
 }
@@ -144,7 +144,7 @@ export function buildRedisServerSnapshot(
     info: readings.info,
     writePause: determineWritePause(readings, previous),
     liveness: readings.liveness,
-    keeper: readings.keeper,
+    serviceManager: readings.serviceManager,
     before: before === null ? null : { info: before.value, takenAt: before.evidence.takenAt },
   };
 }

@@ -41,11 +41,11 @@ export const decommissionNodeManager: RecoveryAction<YarnSnapshot> = {
   risk: "R1",
   answers: ["yarn/NodeManagerUnhealthy"],
   verifyWithinMs: 60_000,
-  objections: listRefreshNodesBlockers,
+  blockers: listRefreshNodesBlockers,
   targets: (snapshot) =>
     listNodes(snapshot)
       .filter(({ state }) => state === "RUNNING" || state === "UNHEALTHY")
-      .map((one) => ({ target: getTargetName(snapshot, one), objections: listDecommissionBlockers(snapshot, one) })),
+      .map((one) => ({ target: getTargetName(snapshot, one), blockers: listDecommissionBlockers(snapshot, one) })),
   plan: (snapshot, target) => planExcludeChange(snapshot, target, "exclude"),
 };
 
@@ -55,11 +55,11 @@ export const recommissionNodeManager: RecoveryAction<YarnSnapshot> = {
   risk: "R1",
   answers: ["yarn/NodeManagerEmptying"],
   verifyWithinMs: 120_000,
-  objections: listRefreshNodesBlockers,
+  blockers: listRefreshNodesBlockers,
   targets: (snapshot) =>
     listNodes(snapshot)
       .filter(({ state }) => state.startsWith("DECOMMISSION"))
-      .map((one) => ({ target: getTargetName(snapshot, one), objections: listRecommissionBlockers(snapshot, one) })),
+      .map((one) => ({ target: getTargetName(snapshot, one), blockers: listRecommissionBlockers(snapshot, one) })),
   plan: (snapshot, target) => planExcludeChange(snapshot, target, "include"),
 };
 
@@ -165,7 +165,7 @@ function planExcludeChange(snapshot: YarnSnapshot, target: string, edit: "exclud
         ? [createMessage("yarn/warning.grace", { graceMs: decommissionTimeoutSeconds * 1_000 })]
         : []),
     ],
-    objections: checkUnappliedExcludeEdits("yarn", active.excluded, listNodeManagerDecommissionStates(snapshot), name),
+    blockers: checkUnappliedExcludeEdits("yarn", active.excluded, listNodeManagerDecommissionStates(snapshot), name),
     assumptions: buildRolesUnchangedConditions("yarn", resourceManagers),
     goal: [goal, ...edits.flatMap(({ postconditions }) => postconditions)],
   };

@@ -23,7 +23,7 @@ export const failover: RecoveryAction<YarnSnapshot> = {
   answers: [],
   verifyWithinMs: 90_000,
 
-  objections: (snapshot) => (findActiveResourceManager(snapshot) === null ? [createMessage("yarn/no-one-active")] : []),
+  blockers: (snapshot) => (findActiveResourceManager(snapshot) === null ? [createMessage("yarn/no-one-active")] : []),
   targets: (snapshot) => {
     const active = findActiveResourceManager(snapshot);
     if (active === null) return [];
@@ -33,8 +33,8 @@ export const failover: RecoveryAction<YarnSnapshot> = {
     return [
       {
         target: member,
-        objections: [...listMemberStopStartBlockers("yarn", active), ...reasons, ...lost],
-        relieves: member,
+        blockers: [...listMemberStopStartBlockers("yarn", active), ...reasons, ...lost],
+        replacedLeader: member,
       },
     ];
   },

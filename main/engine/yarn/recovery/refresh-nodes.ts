@@ -26,11 +26,11 @@ export const refreshNodes: RecoveryAction<YarnSnapshot> = {
   risk: "R2",
   answers: [],
   verifyWithinMs: 60_000,
-  objections: listRefreshNodesBlockers,
+  blockers: listRefreshNodesBlockers,
   targets: (snapshot) =>
     listActiveResourceManagers(snapshot).map(({ member }) => ({
       target: member,
-      objections: listKnownNodeManagers(snapshot) === null ? [createMessage("yarn/not-read", { member })] : [],
+      blockers: listKnownNodeManagers(snapshot) === null ? [createMessage("yarn/not-read", { member })] : [],
     })),
   plan: planRefreshNodes,
 };
@@ -39,7 +39,7 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
   const [active, listed] = [findActiveResourceManager(snapshot), listKnownNodeManagers(snapshot)];
   if (active === null || active.excluded === null || listed === null) return emptyRecoveryPlan;
   const { member, node, memberConfig, excluded } = active;
-  if (excluded.kind !== "value") return { ...emptyRecoveryPlan, objections: [excluded.reason] };
+  if (excluded.kind !== "value") return { ...emptyRecoveryPlan, blockers: [excluded.reason] };
   const { leaving, returning, warnings } = previewExcludeFileReload(
     "yarn",
     excluded.value,
@@ -71,7 +71,7 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
   return {
     steps: [step],
     warnings: [...warnings, createMessage("yarn/warning.grace", { graceMs: decommissionTimeoutSeconds * 1_000 })],
-    objections: [
+    blockers: [
       ...lists.flatMap((one) => checks.listIs(snapshot, one) ?? []),
       ...(leaving.length === 0 || isOneLeft ? [] : [createMessage("yarn/nowhere-else")]),
     ],

@@ -38,11 +38,11 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
     "yarn/NoNodeManager",
   ],
   verifyWithinMs: 180_000,
-  byItself: { kind: "start", answers: ["yarn/ResourceManagerStopped", "yarn/NodeManagerStopped"] },
+  automatic: { kind: "start", answers: ["yarn/ResourceManagerStopped", "yarn/NodeManagerStopped"] },
 
-  objections: () => [],
+  blockers: () => [],
   targets: (snapshot) =>
-    snapshot.daemons.map((daemon) => ({ target: daemon.member, objections: listRestartBlockers(snapshot, daemon) })),
+    snapshot.daemons.map((daemon) => ({ target: daemon.member, blockers: listRestartBlockers(snapshot, daemon) })),
 
   plan: (snapshot, target) => {
     const daemon = findDaemon(snapshot, target);

@@ -35,7 +35,7 @@ function offered(name: string): readonly string[] {
   });
   return restartNode
     .targets(buildCassandraSnapshot(members))
-    .flatMap(({ target, objections }) => (objections.length === 0 ? [target] : []));
+    .flatMap(({ target, blockers }) => (blockers.length === 0 ? [target] : []));
 }
 
 it("restarts a node of a keyspace with two replicas unless the other replica is already down", () => {
@@ -143,7 +143,7 @@ describe("removing a node from the ring", () => {
       return { ...one, readings: { ...one.readings, local: failed, liveness: buildKeyspaceRow } };
     });
     const target = removeNode.targets(buildCassandraSnapshot(members)).find((one) => one.target === "cs3");
-    return target?.objections.map((one) => one.code);
+    return target?.blockers.map((one) => one.code);
   }
   const running = { kind: "running", pid: 7, isStopped: false, ageMs: 900_000 } as const;
 
@@ -171,7 +171,7 @@ describe("a node that is connected to its peers but receives no requests from th
     );
 
   it.each(["shutdown,true", "hibernate,true"])("does not count as a live replica and is not removed: %s", (status) => {
-    const codes = ({ objections }: { readonly objections: readonly Message[] }) => objections.map(({ code }) => code);
+    const codes = ({ blockers }: { readonly blockers: readonly Message[] }) => blockers.map(({ code }) => code);
     expect(restartNode.targets(unread(status)).flatMap(codes)).toEqual(Array(2).fill("cassandra/rows-at-risk"));
     expect(removeNode.targets(unread(status)).flatMap(codes)).toEqual(["cassandra/not-proven-down"]);
   });

@@ -47,7 +47,7 @@ describe("actions on all nodes", () => {
   });
 
   it("allow a repair when an inventory node was removed from the ring", () => {
-    expect(repairKeyspace.objections(snapshotOf("node-killed", removed))).toEqual([]);
+    expect(repairKeyspace.blockers(snapshotOf("node-killed", removed))).toEqual([]);
   });
 
   it("report ring nodes that are not among the monitored hosts", () => {
@@ -91,7 +91,7 @@ describe("a node that was down for longer than gc_grace_seconds, while another n
     '[{"host_id": "x", "address": "198.18.0.133", "port": 7000, "files": 3, "oldest": "2026-01-01T00:00:00Z"}]';
   const afterOutage = snapshotOf("rows-refused", (raw, probe) => (probe === "hints" ? hints : raw));
   const objections = (snapshot: CassandraSnapshot): readonly string[] =>
-    codes(restartNode.targets(snapshot).find(({ target }) => target === "cs3")?.objections ?? []);
+    codes(restartNode.targets(snapshot).find(({ target }) => target === "cs3")?.blockers ?? []);
 
   it("can be started with operator confirmation if the whole ring may have been down, because it cannot be replaced", () => {
     expect(objections(afterOutage)).toEqual([]);

@@ -184,7 +184,7 @@ it("does not start a node whose last write is older than gc_grace_seconds", () =
       one.memberConfig.member === "cs3" ? { ...one, readings: node.readings } : one,
     );
     const target = restartNode.targets(buildCassandraSnapshot(members)).find((one) => one.target === "cs3");
-    return target?.objections.map(({ code }) => code);
+    return target?.blockers.map(({ code }) => code);
   };
   expect(offered()).toEqual([]);
   const long = new Date(Date.now() - 11 * 24 * 3_600_000);

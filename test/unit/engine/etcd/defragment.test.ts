@@ -54,7 +54,7 @@ describe("the free space needed for defragmentation", () => {
     defragmentMember
       .targets(snapshot)
       .filter(({ target }) => target !== findEtcdLeader(snapshot)?.member)
-      .flatMap(({ objections: own }) => codes(own));
+      .flatMap(({ blockers: own }) => codes(own));
   const roomy = withFreeSpace("healthy-fragmented", having(2 ** 30));
   const full = withFreeSpace("healthy-fragmented", having(40 * mebibyte));
   const blind = withFreeSpace("healthy-fragmented", null);
@@ -62,7 +62,7 @@ describe("the free space needed for defragmentation", () => {
   it("is checked on the data disk when planning, and again before the step", () => {
     expect(objections(roomy)).toEqual([]);
     expect(objections(full)).toContain("etcd/no-room-to-defragment");
-    const [target] = defragmentMember.targets(roomy).filter(({ objections: own }) => own.length === 0);
+    const [target] = defragmentMember.targets(roomy).filter(({ blockers: own }) => own.length === 0);
     const { steps, warnings } = defragmentMember.plan(roomy, target?.target ?? "");
     expect(evaluate(full, steps[0]?.preconditions ?? [])).toContain("etcd/no-room-to-defragment");
     expect(evaluate(blind, steps[0]?.preconditions ?? [])).toContain("etcd/defragment-room-unknown");
@@ -72,14 +72,14 @@ describe("the free space needed for defragmentation", () => {
 
   it("causes a warning if it is unknown", () => {
     expect(objections(blind)).toEqual([]);
-    const [target] = defragmentMember.targets(blind).filter(({ objections: own }) => own.length === 0);
+    const [target] = defragmentMember.targets(blind).filter(({ blockers: own }) => own.length === 0);
     const { warnings } = defragmentMember.plan(blind, target?.target ?? "");
     expect(codes(warnings)).toContain("etcd/warning.defragment-room-unknown");
   });
 
   it("is checked before each member's step if compaction runs first, because compaction reduces the size in use", () => {
     const short = withFreeSpace("no-space", having(40 * mebibyte));
-    expect(codes(clearNoSpaceAlarmRecovery.objections(short))).toEqual([]);
+    expect(codes(clearNoSpaceAlarmRecovery.blockers(short))).toEqual([]);
     const { steps, warnings } = clearNoSpaceAlarmRecovery.plan(short, "e1");
     expect(codes(warnings)).toContain("etcd/warning.stops-without-room");
     const defragments = steps.filter(({ title }) => title.code === "etcd/step.defragment");
@@ -101,7 +101,7 @@ describe("clearing the NOSPACE alarm of a single-member cluster", () => {
 
   it("is refused with a reason instead of producing an empty plan", () => {
     const snapshot = alone("no-space");
-    expect(codes(clearNoSpaceAlarmRecovery.objections(snapshot))).toEqual(["etcd/nobody-to-hand-over"]);
+    expect(codes(clearNoSpaceAlarmRecovery.blockers(snapshot))).toEqual(["etcd/nobody-to-hand-over"]);
   });
 });
 

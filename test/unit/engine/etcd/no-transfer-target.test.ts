@@ -23,6 +23,6 @@ it("warns if the leader is restarted without a transfer of leadership", () => {
 });
 
 it("gives the reason why a rolling restart cannot be planned", () => {
-  expect(rollingRestart.objections(healthy)).toEqual([]);
-  expect(listCodes(rollingRestart.objections(withoutTarget))).toEqual(["etcd/no-transfer-target"]);
+  expect(rollingRestart.blockers(healthy)).toEqual([]);
+  expect(listCodes(rollingRestart.blockers(withoutTarget))).toEqual(["etcd/no-transfer-target"]);
 });

@@ -52,6 +52,6 @@ it("does not transfer leadership to a member that is not connected to a majority
   const snapshot = buildEtcdSnapshot(cut);
   expect(findEtcdLeader(snapshot)?.member).not.toBe("e2");
   expect(checks.reachesMajority(snapshot, { member: "e2" })?.code).toBe("etcd/reaches-too-few");
-  const offered = moveLeaderRecovery.targets(snapshot).filter(({ objections }) => objections.length === 0);
+  const offered = moveLeaderRecovery.targets(snapshot).filter(({ blockers }) => blockers.length === 0);
   expect(offered.map(({ target }) => target)).not.toContain("e2");
 });

@@ -117,7 +117,7 @@ function evaluate(snapshot: EtcdSnapshot, claims: readonly Condition[]): readonl
 }
 
 const objections = (snapshot: EtcdSnapshot): readonly string[] =>
-  replaceMember.targets(snapshot).flatMap(({ objections: own }) => codes(own));
+  replaceMember.targets(snapshot).flatMap(({ blockers: own }) => codes(own));
 
 describe.each([
   ["leader-killed", ["letLinksSettle", "remove", "keepAside", "add", "startAnew"]],

@@ -53,7 +53,7 @@ export function readServer(server, servers, configuration, nowMs) {
         ? { kind: "not-running", ...onDisk, slotName: server.slotName || null, storedSlots: [...server.slots] }
         : { kind: "running", ...onDisk, pid, isStopped: process === "frozen", ageMs: nowMs - server.startedAt },
     activity: { pid, ranMicroseconds: 1, clientCount: 1 },
-    keeper: {
+    serviceManager: {
       restartsAfterMs: { systemd: null, "systemd with restarts": 20_000, pg_ctl: "unknown" }[configuration.control],
       isStarting: server.restartAt !== undefined,
       startsAtBoot: configuration.control !== "pg_ctl",

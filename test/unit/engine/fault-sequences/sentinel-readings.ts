@@ -21,7 +21,7 @@ export function readMember(member, deployment, configuration, nowMs) {
         ? { kind: "not-running" }
         : { kind: "running", pid, isStopped: process === "frozen", ageMs },
     activity: { pid, ranMicroseconds: 1, clientCount: 1 },
-    keeper: { restartsAfterMs: null, isStarting: false, startsAtBoot: true, isMasked: false, mayStop: "yes" },
+    serviceManager: { restartsAfterMs: null, isStarting: false, startsAtBoot: true, isMasked: false, mayStop: "yes" },
     routers: [],
     ...(member.kind === "sentinel"
       ? { info: { ...sentinelInfo, ...identity }, ...readSentinel(member, deployment, nowMs) }

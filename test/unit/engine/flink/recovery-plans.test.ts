@@ -51,13 +51,13 @@ function plan(
   const snapshot = { ...healthy, ...changes };
   const recovery = engine.recoveries.find((one) => one.action === `flink/${action}`);
   const blockers = [
-    ...recovery.objections(snapshot),
-    ...recovery.targets(snapshot).find((one) => one.target === target).objections,
+    ...recovery.blockers(snapshot),
+    ...recovery.targets(snapshot).find((one) => one.target === target).blockers,
   ];
   const lookUp = (node, probe) =>
     parseProbeResponse(probe, override(probe.ask) ?? respond(probe.ask), () => ({ node }));
-  const planned = blockers.length > 0 ? { objections: blockers } : recovery.plan(snapshot, target, options, lookUp);
-  return { ...planned, refusal: planned.objections?.[0]?.code.replace("flink/", "") };
+  const planned = blockers.length > 0 ? { blockers } : recovery.plan(snapshot, target, options, lookUp);
+  return { ...planned, refusal: planned.blockers?.[0]?.code.replace("flink/", "") };
 }
 
 const readBodies = ({ steps }) =>

@@ -58,7 +58,7 @@ describe("a DataNode that is unresponsive but not yet declared dead", () => {
   const offered = (snapshot: HdfsSnapshot): readonly string[] =>
     restartDaemon
       .targets(snapshot)
-      .flatMap(({ target, objections }) => (target.endsWith("datanode") && objections.length === 0 ? [target] : []));
+      .flatMap(({ target, blockers }) => (target.endsWith("datanode") && blockers.length === 0 ? [target] : []));
 
   it("blocks restarts of the other DataNodes, which may hold the last replicas", () => {
     expect(offered(silent(1_000))).toEqual(["h1:datanode", "h2:datanode", "h3:datanode"]);
@@ -100,7 +100,7 @@ it("blocks a failover if a co-located DataNode shows that the NameNode hosts may
       }),
     );
   const objections = (snapshot: HdfsSnapshot): readonly (readonly string[])[] =>
-    failover.targets(snapshot).map((one) => one.objections.map(({ code }) => code));
+    failover.targets(snapshot).map((one) => one.blockers.map(({ code }) => code));
   expect(objections(withLastContactAgo(1_000))).toEqual([[]]);
   expect(objections(withLastContactAgo(15_000))).toEqual([["hdfs/unheard"]]);
 });
@@ -173,7 +173,7 @@ describe("a decommissioning DataNode", () => {
 
   it("can be recommissioned, however it is written in the exclude file", () => {
     const snapshot = emptied("Decommissioned");
-    expect(recommissionDataNode.targets(snapshot)).toEqual([{ target: "h3:datanode", objections: [] }]);
+    expect(recommissionDataNode.targets(snapshot)).toEqual([{ target: "h3:datanode", blockers: [] }]);
     expect(listAfter(recommissionDataNode, snapshot, "h30\nh3\nh3:9866\nother\n")).toBe("h30\nother\n");
     const handwritten = "# h3 was slow\nh3:9866 # bad disk\n\th3 \r\nh1 h3  h2 # h3\n\n";
     expect(listAfter(recommissionDataNode, snapshot, handwritten)).toBe("# h3 was slow\nh1  h2 # h3\n\n");
@@ -231,7 +231,7 @@ describe("the exclude file", () => {
 
 describe("decommissioning a DataNode requires refreshing every NameNode", () => {
   const objections = (members: Members): readonly string[] =>
-    decommissionDataNode.objections(buildHdfsSnapshot(members)).map(({ code }) => code);
+    decommissionDataNode.blockers(buildHdfsSnapshot(members)).map(({ code }) => code);
 
   it("is blocked if a NameNode is not in the inventory", () => {
     expect(objections(without("h2:namenode"))).toEqual(["hdfs/DaemonNotFound"]);
@@ -321,7 +321,7 @@ describe("failover controllers", () => {
     const both = cutOff(["h1:zkfc", "h2:zkfc"]);
     expect(found(both)).toEqual(["hdfs/NoZooKeeper"]);
     expect(assessHdfsFaultTolerance(both)[0]).toMatchObject({ has: 1, tolerates: 0 });
-    expect(failover.objections(both).map(({ code }) => code)).toEqual(["hdfs/no-session"]);
+    expect(failover.blockers(both).map(({ code }) => code)).toEqual(["hdfs/no-session"]);
   });
 
   it("get a 30-second grace period after their NameNode starts, because they need it to join the election", () => {
@@ -350,16 +350,16 @@ describe("NameNodes without failover controllers", () => {
 
   it("can be made active if all are standby, but not if one is already active", () => {
     const idle = byHand({});
-    expect(makeNameNodeActive.objections(idle)).toEqual([]);
+    expect(makeNameNodeActive.blockers(idle)).toEqual([]);
     expect(methods(makeNameNodeActive.plan(idle, "h2:namenode").steps)).toEqual(["h2 transitionToActive"]);
-    expect(makeNameNodeActive.objections(byHand({ h1: "active" })).map(({ code }) => code)).toContain(
+    expect(makeNameNodeActive.blockers(byHand({ h1: "active" })).map(({ code }) => code)).toContain(
       "hdfs/one-is-active",
     );
   });
 
   it("fail over by demoting one and then promoting the other", () => {
     const led = byHand({ h1: "active" });
-    expect(failover.objections(led)).toEqual([]);
+    expect(failover.blockers(led)).toEqual([]);
     expect(methods(failover.plan(led, "h2:namenode").steps)).toEqual([
       "h1 transitionToStandby",
       "h2 transitionToActive",
@@ -390,7 +390,7 @@ describe("a stopped NameNode without a file system image", () => {
 
   it("is bootstrapped from the active NameNode, with a warning if an existing image would be set aside", () => {
     const [target] = bootstrapStandby.targets(lost(false));
-    expect(target?.objections).toEqual([]);
+    expect(target?.blockers).toEqual([]);
     const plans = [false, true].map((hasImage) => bootstrapStandby.plan(lost(hasImage), target?.target ?? ""));
     expect(plans.map(({ warnings }) => warnings.map(({ code }) => code))).toEqual([[], ["hdfs/warning.has-image"]]);
     const effect = plans[0]?.steps.at(-1)?.effect;

@@ -113,7 +113,7 @@ it("with Kerberos, fails over with the command-line tool, names the ticket's own
     "hdfs haadmin -ns lab -failover nn1 nn2",
   ]);
   expect(warnings[0]).toEqual({ code: "hdfs/warning.ticket", facts: { account: "hdfs", node: "h2" } });
-  expect(planned("").objections).toMatchObject([{ code: "hdfs/no-tool" }]);
+  expect(planned("").blockers).toMatchObject([{ code: "hdfs/no-tool" }]);
 });
 
 describe("without automatic failover", () => {

@@ -89,10 +89,10 @@ describe("an offline log directory", () => {
       "directory formatted cluster=other node=3 mount=": "kafka/directory-of-another",
     };
     for (const [onDisk, code] of Object.entries(refused)) {
-      const { steps, objections } = planned(`${onDisk} ${failed}`);
-      expect([steps, objections?.map((one) => one.code)]).toEqual([[], [code]]);
+      const { steps, blockers } = planned(`${onDisk} ${failed}`);
+      expect([steps, blockers?.map((one) => one.code)]).toEqual([[], [code]]);
     }
-    expect(planned(works).objections).toMatchObject([{ code: "kafka/directory-unknown" }]);
+    expect(planned(works).blockers).toMatchObject([{ code: "kafka/directory-unknown" }]);
   });
 
   it("has its state read correctly from the host's file system", () => {

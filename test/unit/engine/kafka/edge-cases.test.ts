@@ -91,7 +91,7 @@ describe("brokers that are cut off from the controllers", () => {
   it("are not shown as in service and are not restarted", () => {
     const snapshot = buildKafkaSnapshot(cutOff([1, 2, 3]));
     expect(kafkaEvaluators["kafka/holds.serves"]?.(snapshot, { member: "k1" })?.code).toBe("kafka/partitions-untold");
-    const offered = restartServer.targets(snapshot).filter(({ objections }) => objections.length === 0);
+    const offered = restartServer.targets(snapshot).filter(({ blockers }) => blockers.length === 0);
     expect(offered.map(({ target }) => target)).toEqual(["q1", "q2", "q3"]);
   });
 });
@@ -172,7 +172,7 @@ describe("a partition whose last in-sync replica was killed", () => {
   it("is not offered an unclean election while that broker is starting", () => {
     const running = { kind: "running", pid: 7, isStopped: false, ageMs: 900 } as const;
     const starting = killed((all) => ({ ...all, liveness: withValue(all.liveness, () => running) }));
-    expect(electUncleanLeaders.targets(starting)).toMatchObject([{ objections: [{ code: "kafka/may-come-back" }] }]);
+    expect(electUncleanLeaders.targets(starting)).toMatchObject([{ blockers: [{ code: "kafka/may-come-back" }] }]);
   });
 });
 

@@ -158,7 +158,7 @@ describe("Kafka with ZooKeeper", () => {
     const cluster = naming(Number(controller.slice(1)));
     expect(cluster.assess().level).toBe("ok");
     expect(listOfferedActions(cluster.assess())).toContain("kafka/rolling-restart all");
-    expect(cluster.plan("kafka/rolling-restart", "all").steps.at(-1).turnOf).toBe(controller);
+    expect(cluster.plan("kafka/rolling-restart", "all").steps.at(-1).rollingMember).toBe(controller);
   });
 
   it("does not stop a broker while ZooKeeper names a different controller", () => {

@@ -146,7 +146,7 @@ const moves = [
 describe.each(moves)("$action.action", ({ action, target, begin }) => {
   it("reaches its goal, and each step meets its preconditions and postconditions", () => {
     const cluster = begin();
-    expect(action.objections(cluster.seen())).toEqual([]);
+    expect(action.blockers(cluster.seen())).toEqual([]);
     const { steps, goal, assumptions } = action.plan(cluster.seen(), target);
     expect(instead(cluster, assumptions)).toEqual([]);
     for (const { effect, preconditions, awaited = [], postconditions } of steps) {
@@ -180,7 +180,7 @@ describe("moving partitions", () => {
     const reasons = (cluster: Cluster): readonly string[] => {
       const seen = cluster.seen();
       const own = drainBroker.targets(seen).find(({ target }) => target === "k1");
-      return [...drainBroker.objections(seen), ...(own?.objections ?? [])].map(({ code }) => code);
+      return [...drainBroker.blockers(seen), ...(own?.blockers ?? [])].map(({ code }) => code);
     };
     expect(reasons(new Cluster(buildKafkaSnapshot(healthy).partitions))).toEqual(["kafka/on-all-others"]);
     const throttled = clusterOn();
@@ -211,7 +211,7 @@ describe("draining a dead broker", () => {
       () => 1_000,
     );
   const listBlockers = (cluster: Cluster): readonly string[] =>
-    (drainBroker.targets(cluster.seen()).find(({ target }) => target === `k${dead}`)?.objections ?? []).map(
+    (drainBroker.targets(cluster.seen()).find(({ target }) => target === `k${dead}`)?.blockers ?? []).map(
       ({ code }) => code,
     );
   const othersLead = (one: Partition): Partition => {

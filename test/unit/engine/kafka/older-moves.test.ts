@@ -48,13 +48,13 @@ describe("moving partitions on brokers that do not report their disks", () => {
   });
 
   it("is refused if df fails", () => {
-    expect(plan("end\n")).toMatchObject({ steps: [], objections: [{ code: "kafka/df-failed" }] });
+    expect(plan("end\n")).toMatchObject({ steps: [], blockers: [{ code: "kafka/df-failed" }] });
   });
 
   it("is refused if the disks were not read", () => {
     expect(withoutDisks().plan("kafka/spread-partitions", "all")).toMatchObject({
       steps: [],
-      objections: [{ code: "kafka/room-untold" }],
+      blockers: [{ code: "kafka/room-untold" }],
     });
   });
 });

@@ -83,7 +83,7 @@ describe("an unfinished transaction in a partition", () => {
       ["payments-1", "hanging"],
     ]);
     expect(found(snapshot)).toEqual([["kafka/TransactionHangs", "payments-1"]]);
-    expect(abortTransaction.targets(snapshot).map(({ target, objections }) => [target, objections[0]?.code])).toEqual([
+    expect(abortTransaction.targets(snapshot).map(({ target, blockers }) => [target, blockers[0]?.code])).toEqual([
       ["payments-0", "kafka/transaction-open"],
       ["payments-1", undefined],
     ]);
@@ -106,7 +106,7 @@ describe("an unfinished transaction in a partition", () => {
     for (const [why, snapshot] of doubts) {
       expect(snapshot.transactions[1]?.memberState).toMatchObject({ kind: "unsettled", reason: { code: why } });
       expect(found(snapshot)).toEqual([]);
-      expect(abortTransaction.targets(snapshot)[1]?.objections).toHaveLength(1);
+      expect(abortTransaction.targets(snapshot)[1]?.blockers).toHaveLength(1);
     }
   });
 

@@ -70,7 +70,7 @@ it("a dead controller's last saved state does not count as disagreement with the
 });
 
 it("a rolling restart is blocked while a server is unreadable, because its restart could not be verified", () => {
-  expect(rollingRestart.objections(buildKafkaSnapshot(replayCase(engine, "refused")))).toEqual([
+  expect(rollingRestart.blockers(buildKafkaSnapshot(replayCase(engine, "refused")))).toEqual([
     createMessage("kafka/not-read", { member: "k3" }),
   ]);
 });

@@ -37,7 +37,7 @@ function buildMember(id: number, readings: object, extra: object = {}) {
     optionFiles: "/etc/my.cnf",
   };
   const absent =
-    "variables channels gtids sessions status binaryLog groupMembers activity keeper dataFiles stoppedDataFiles storedLogs channelOptions tableChannels purgedGtids events privileges ownAccount grants liveness bootOptions ownBootOptions";
+    "variables channels gtids sessions status binaryLog groupMembers activity serviceManager dataFiles stoppedDataFiles storedLogs channelOptions tableChannels purgedGtids events privileges ownAccount grants liveness bootOptions ownBootOptions";
   return {
     memberConfig: { member: `db${id}`, node: `db${id}`, settings },
     reachability: { state: "reachable" },
@@ -137,11 +137,11 @@ function open(members: UntypedValue[], memory?: unknown) {
   return {
     snapshot,
     find,
-    objections: (action: string) => toNames(find(action).objections(snapshot)),
+    blockers: (action: string) => toNames(find(action).blockers(snapshot)),
     targets: (action: string) =>
       find(action)
         .targets(snapshot)
-        .map(({ target, objections }) => [target, ...toNames(objections)].join(" ")),
+        .map(({ target, blockers }) => [target, ...toNames(blockers)].join(" ")),
     plan: (action: string, target: string) => {
       const plan = find(action).plan(snapshot, target);
       const sql = plan.steps.map(({ effect }) =>
@@ -266,7 +266,7 @@ describe("a failover", () => {
       const ownAccount = read({ user: "monitor", host: "%", privileges, mayHaveRole: grants !== undefined });
       const readings = { ownAccount, ...(grants !== undefined && { grants: read(grants) }) };
       const target = running(2, "0-1-90", { source: 1, readings, variables: { version } });
-      return open([stopped(1, "0-1-90"), target]).plan("failover", "db2").objections?.[0]?.facts["privileges"];
+      return open([stopped(1, "0-1-90"), target]).plan("failover", "db2").blockers?.[0]?.facts["privileges"];
     };
     expect(objectTo(["PROCESS"])).toBe("RELOAD, REPLICATION SLAVE ADMIN, READ_ONLY ADMIN");
     expect(objectTo(["RELOAD"], ["SUPER"])).toBe("READ_ONLY ADMIN");
@@ -302,7 +302,7 @@ describe("a failover", () => {
   it("on attestation stops a primary that does not listen, and writes nothing on its disk", () => {
     const starting = buildMember(1, { liveness: read({ kind: "running", pid: 7 }), dataFiles: read(files) });
     const cluster = open([starting, ...replicas]);
-    expect([cluster.objections("failover")[0], cluster.objections("failover-on-attestation")]).toEqual([
+    expect([cluster.blockers("failover")[0], cluster.blockers("failover-on-attestation")]).toEqual([
       "not-proven-down",
       [],
     ]);
@@ -343,7 +343,7 @@ describe("a failover", () => {
     ],
   ])("is refused with %s", (reason, members) => {
     const memory = { member: "db1", gtids: "0-1-90", semiSyncSource: null };
-    expect(open(members, memory).objections("failover")[0]).toBe(reason);
+    expect(open(members, memory).blockers("failover")[0]).toBe(reason);
   });
 });
 
@@ -358,8 +358,8 @@ it("starts a primary without waiting for a replica that has not noticed the end 
 
 it("refuses to rebuild from a primary whose binary log is in InnoDB", () => {
   const primary = running(1, "0-1-90", { variables: { hasInnodbBinaryLog: true } });
-  const { objections } = open([primary, running(2, "0-1-90", connected)]).plan("rebuild-from-primary", "db2");
-  expect(objections?.map(({ code }) => code)).toEqual(["mysql/rebuild.innodb-binary-log"]);
+  const { blockers } = open([primary, running(2, "0-1-90", connected)]).plan("rebuild-from-primary", "db2");
+  expect(blockers?.map(({ code }) => code)).toEqual(["mysql/rebuild.innodb-binary-log"]);
 });
 
 describe("the last primary", () => {
@@ -450,7 +450,7 @@ describe("a switchover", () => {
 
   it("is refused during a long transaction", () => {
     const old = running(1, "0-1-90", { readings: { longestWrite: read(600) } });
-    expect(open([old, ...members.slice(1)]).plan("switchover", "db2").objections).toEqual([
+    expect(open([old, ...members.slice(1)]).plan("switchover", "db2").blockers).toEqual([
       { code: "mysql/has-long-write", facts: { member: "db1", ageMs: 600_000 } },
     ]);
   });
@@ -461,7 +461,7 @@ it("offers no recovery on Galera", () => {
     [1, 2].map((id) => running(id, "0-1-90", { variables: { galera: { name: "g", addresses: [] } } })),
   );
   for (const action of mysqlRecoveries.map((one) => one.action.replace("mysql/", "")))
-    expect([cluster.objections(action), cluster.targets(action)]).toEqual([["no-recovery.galera"], []]);
+    expect([cluster.blockers(action), cluster.targets(action)]).toEqual([["no-recovery.galera"], []]);
 });
 
 it.each([

@@ -74,8 +74,8 @@ describe("the DCS", () => {
 
   it("blocks every action that needs it when no member's local DCS node responds", () => {
     const lost = buildPatroniSnapshot(withStore(healthy, () => "127.0.0.1"));
-    for (const { objections } of [switchoverAction, pausePatroniAction, failoverAction, reinitializeReplica])
-      expect(objections(lost).map(({ code }) => code)).toContain("patroni/store-has-no-majority");
+    for (const { blockers } of [switchoverAction, pausePatroniAction, failoverAction, reinitializeReplica])
+      expect(blockers(lost).map(({ code }) => code)).toContain("patroni/store-has-no-majority");
   });
 });
 
@@ -97,8 +97,8 @@ describe("a planned switchover", () => {
         },
       };
     });
-    expect(switchoverAction.objections(buildPatroniSnapshot(healthy))).toEqual([]);
-    expect(switchoverAction.objections(buildPatroniSnapshot(unread)).map(({ code }) => code)).toEqual([
+    expect(switchoverAction.blockers(buildPatroniSnapshot(healthy))).toEqual([]);
+    expect(switchoverAction.blockers(buildPatroniSnapshot(unread)).map(({ code }) => code)).toEqual([
       "patroni/not-all-told",
     ]);
   });

@@ -78,7 +78,7 @@ const reasonsOf = (snapshot: PatroniSnapshot, member: string): readonly string[]
   failoverAction
     .targets(snapshot)
     .find(({ target }) => target === member)
-    ?.objections.map(({ code }) => code) ?? ["not a target"];
+    ?.blockers.map(({ code }) => code) ?? ["not a target"];
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 
 describe("a failover", () => {
@@ -236,7 +236,7 @@ describe("a PostgreSQL server that did not respond to its own Patroni", () => {
     expect(patroniHealthRules.filter(({ find }) => find(now).length > 0).map(({ code }) => code)).toEqual([
       "patroni/MemberNotRead",
     ]);
-    const objections = restartPatroni.targets(now).find(({ target }) => target === replica)?.objections ?? [];
+    const objections = restartPatroni.targets(now).find(({ target }) => target === replica)?.blockers ?? [];
     expect(codes(objections)).toEqual(["patroni/not-read"]);
   });
 });
@@ -250,7 +250,7 @@ describe("a planned switchover", () => {
         replication: replication.filter(({ name }) => name !== replica),
       })),
     );
-    const objections = switchoverAction.targets(cut).find(({ target }) => target === replica)?.objections ?? [];
+    const objections = switchoverAction.targets(cut).find(({ target }) => target === replica)?.blockers ?? [];
     expect(codes(objections)).toEqual(["patroni/does-not-stream"]);
     const [step] = switchoverAction.plan(cut, replica).steps;
     expect(step?.preconditions).toContainEqual(conditions.streamsFromLeader(replica));

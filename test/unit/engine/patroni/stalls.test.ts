@@ -83,7 +83,7 @@ it("refuses a switchover to a replica that receives nothing, or that commits are
       .find(({ action }) => action === "patroni/switchover")
       .targets(snapshot)
       .find(({ target }) => target === replica.member)
-      .objections.map(({ code }) => code);
+      .blockers.map(({ code }) => code);
   const withSilence = (receiverIdleMs) =>
     buildSnapshot({
       [leader.member]: { server: { isInRecovery: false, flushBytes: replica.status.value.receivedBytes + 64 } },

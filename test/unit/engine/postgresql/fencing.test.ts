@@ -56,7 +56,7 @@ describe("a fenced server", () => {
   ): unknown =>
     action
       .targets(buildFencedSnapshot(name, locks))
-      .flatMap(({ target, objections: told }) => (target === name ? told : []));
+      .flatMap(({ target, blockers: told }) => (target === name ? told : []));
   const kept = (member: string, back: string): unknown => ({
     code: "postgresql/kept-down",
     facts: { member, node: member, back },
@@ -86,7 +86,7 @@ describe("a fenced server", () => {
       const primary = servers.find(({ memberState }) => memberState.kind === "primary")?.member ?? "";
       const target = servers.find(({ memberState }) => memberState.kind === "standby")?.member ?? "";
       const against = (locks: PostmasterLiveness["locks"]): unknown =>
-        switchoverAction.targets(buildFencedSnapshot(primary, locks)).find((one) => one.target === target)?.objections;
+        switchoverAction.targets(buildFencedSnapshot(primary, locks)).find((one) => one.target === target)?.blockers;
       expect(against([])).not.toContainEqual(kept(primary, back));
       expect(against([lock])).toContainEqual(kept(primary, back));
     },

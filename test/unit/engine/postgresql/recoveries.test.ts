@@ -112,8 +112,8 @@ describe("a failover after the primary was killed", () => {
   const unreachable = buildPostgresClusterSnapshot(without(killed, "pg-3"));
 
   it("is refused while another server is unreachable, because it may already have been promoted", () => {
-    expect(codes(failoverAction.objections(seen))).toEqual([]);
-    expect(failoverAction.objections(unreachable)).toMatchObject([
+    expect(codes(failoverAction.blockers(seen))).toEqual([]);
+    expect(failoverAction.blockers(unreachable)).toMatchObject([
       { code: "postgresql/may-be-primary", facts: { members: "pg-3" } },
     ]);
   });
@@ -122,7 +122,7 @@ describe("a failover after the primary was killed", () => {
     const { host, port } = killed.find(({ memberConfig }) => memberConfig.member === "pg-1")!.memberConfig.settings;
     const receiver = { status: "streaming", senderHost: host, senderPort: port };
     expect(
-      failoverAction.objections(buildPostgresClusterSnapshot(withChangedState(killed, "pg-3", { receiver }))),
+      failoverAction.blockers(buildPostgresClusterSnapshot(withChangedState(killed, "pg-3", { receiver }))),
     ).toEqual([{ code: "postgresql/standby-still-receives", facts: { member: "pg-3", primary: "pg-1" } }]);
   });
 
@@ -139,12 +139,12 @@ describe("a failover after the primary was killed", () => {
             return { ...one, readings: { ...one.readings, addresses: { kind: "value", value, evidence } } };
           }),
       );
-    expect(codes(failoverAction.objections(following(virtual)))).toEqual([]);
+    expect(codes(failoverAction.blockers(following(virtual)))).toEqual([]);
     expect(failoverAction.plan(following(virtual), "pg-2").steps[0]).toMatchObject({ node: "pg-1" });
     // Another server may own that address, or may be streaming to the standbys through it.
     const fed = { status: "streaming", senderHost: "10.9.9.9", senderPort: port };
     for (const snapshot of [following(elsewhere), following(virtual, fed)])
-      expect(codes(failoverAction.objections(snapshot))).toEqual(["postgresql/lost-primary-unknown"]);
+      expect(codes(failoverAction.blockers(snapshot))).toEqual(["postgresql/lost-primary-unknown"]);
   });
 
   it("stops before the promotion if another server became unreachable or was promoted in the meantime", () => {
@@ -196,7 +196,7 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("with operator attestation, leaves the stopped primary's host untouched and warns that the primary may start again", () => {
-    expect(codes(operatorAttestedFailoverAction.objections(seen))).toEqual([]);
+    expect(codes(operatorAttestedFailoverAction.blockers(seen))).toEqual([]);
     const { steps, warnings, goal } = operatorAttestedFailoverAction.plan(seen, "pg-2");
     expect(steps.filter(({ node }) => node === "pg-1")).toEqual([]);
     expect(codes(warnings)).toContain("postgresql/warning.left-alone");
@@ -205,13 +205,13 @@ describe("a failover after the primary was killed", () => {
     const claims = beforePromotion(operatorAttestedFailoverAction, seen, "pg-2");
     expect(claims.map((claim) => evaluate(back, claim))).toContain("postgresql/not-proven-stopped");
     const hung = withReadingsOf(killed, "pg-1", withStalledReplay(recorded("server-hung")), "pg-3");
-    expect(codes(operatorAttestedFailoverAction.objections(buildPostgresClusterSnapshot(hung)))).toEqual([
+    expect(codes(operatorAttestedFailoverAction.blockers(buildPostgresClusterSnapshot(hung)))).toEqual([
       "postgresql/host-answers",
     ]);
   });
 
   it("requires operator attestation if a server is unreachable, and warns of possible data loss", () => {
-    expect(codes(operatorAttestedFailoverAction.objections(unreachable))).toEqual([]);
+    expect(codes(operatorAttestedFailoverAction.blockers(unreachable))).toEqual([]);
     const { warnings } = operatorAttestedFailoverAction.plan(unreachable, "pg-2");
     expect(codes(warnings)).toContain("postgresql/warning.attested-others");
     const claims = beforePromotion(operatorAttestedFailoverAction, unreachable, "pg-2").filter(isNotLock);
@@ -229,7 +229,7 @@ describe("a failover after the primary was killed", () => {
         withReadingsOf(killed, "pg-3", withStalledReplay(recorded(recording)), "pg-3"),
       );
       expect(running.servers.map(({ memberState }) => memberState.kind)).toEqual(["stopped", "standby", kind]);
-      expect(operatorAttestedFailoverAction.objections(running)).toMatchObject([
+      expect(operatorAttestedFailoverAction.blockers(running)).toMatchObject([
         { code: "postgresql/may-be-primary", facts: { members: "pg-3" } },
         { code: "postgresql/stop-it-first", facts: { members: "pg-3" } },
       ]);
@@ -244,10 +244,10 @@ describe("a failover after the primary was killed", () => {
   it("with attestation for another unreachable server, kills a hung primary before the promotion", () => {
     const hung = withReadingsOf(killed, "pg-1", withStalledReplay(recorded("server-hung")), "pg-3");
     const seenAll = buildPostgresClusterSnapshot(hung);
-    expect(codes(failoverAction.objections(seenAll))).toEqual([]);
+    expect(codes(failoverAction.blockers(seenAll))).toEqual([]);
     const blind = buildPostgresClusterSnapshot(without(hung, "pg-3"));
-    expect(codes(failoverAction.objections(blind))).toEqual(["postgresql/may-be-primary"]);
-    expect(codes(operatorAttestedFailoverAction.objections(blind))).toEqual([]);
+    expect(codes(failoverAction.blockers(blind))).toEqual(["postgresql/may-be-primary"]);
+    expect(codes(operatorAttestedFailoverAction.blockers(blind))).toEqual([]);
     const { steps } = operatorAttestedFailoverAction.plan(blind, "pg-2");
     expect(codes(steps.map(({ title }) => title)).slice(0, 3)).toEqual([
       "postgresql/step.lock",
@@ -268,8 +268,8 @@ describe("a failover after the primary was killed", () => {
       readings,
     }));
     const silent = buildPostgresClusterSnapshot(withReadingsOf(killed, "pg-1", once, "pg-3"));
-    expect(codes(failoverAction.objections(silent))).toEqual(["postgresql/primary-may-work", "postgresql/silent.once"]);
-    expect(codes(operatorAttestedFailoverAction.objections(silent))).toEqual([]);
+    expect(codes(failoverAction.blockers(silent))).toEqual(["postgresql/primary-may-work", "postgresql/silent.once"]);
+    expect(codes(operatorAttestedFailoverAction.blockers(silent))).toEqual([]);
     const { steps, warnings } = operatorAttestedFailoverAction.plan(silent, "pg-2");
     expect(codes(steps.map(({ title }) => title)).slice(0, 3)).toEqual([
       "postgresql/step.lock",
@@ -281,7 +281,7 @@ describe("a failover after the primary was killed", () => {
 
   it("is refused even with attestation while it is unknown whether a standby still receives WAL", () => {
     const hidden = buildPostgresClusterSnapshot(withChangedState(without(killed, "pg-1"), "pg-2", { activity: null }));
-    expect(codes(operatorAttestedFailoverAction.objections(hidden))).toEqual(["postgresql/sessions-not-seen"]);
+    expect(codes(operatorAttestedFailoverAction.blockers(hidden))).toEqual(["postgresql/sessions-not-seen"]);
   });
 
   it("uses a standby's replay position if its receive position is lower, as after a restart", () => {
@@ -293,7 +293,7 @@ describe("a failover after the primary was killed", () => {
         replayBytes: replayBytes - 8,
       }),
     );
-    expect(failoverAction.targets(started).map(({ target, objections }) => [target, codes(objections)])).toEqual([
+    expect(failoverAction.targets(started).map(({ target, blockers }) => [target, codes(blockers)])).toEqual([
       ["pg-2", []],
       ["pg-3", ["postgresql/another-has-more"]],
     ]);
@@ -324,7 +324,7 @@ describe("a planned switchover", () => {
     const against = (members: Members): readonly string[] =>
       codes(
         switchoverAction.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === "pg-2")
-          ?.objections ?? [],
+          ?.blockers ?? [],
       );
     const far = withChangedState(healthy, "pg-3", { receiveBytes: 1 << 20, replayBytes: 1 << 20 });
     expect([against(healthy), against(withChangedState(healthy, "pg-3", { replayBytes: 1 << 20 }))]).toEqual([[], []]);
@@ -423,7 +423,7 @@ describe("a planned switchover", () => {
     const against = (members: Members): readonly string[] =>
       codes(
         restartServerAction.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === "pg-1")
-          ?.objections ?? [],
+          ?.blockers ?? [],
       );
     const hung = withReadingsOf(healthy, "pg-3", withStalledReplay(recorded("server-hung")), "pg-3");
     expect([against(healthy), against(hung)]).toEqual([[], ["postgresql/may-be-primary"]]);
@@ -443,7 +443,7 @@ describe("a standby whose replay is paused", () => {
       }),
     );
   const against = (snapshot: PostgresClusterSnapshot): readonly string[] =>
-    codes(failoverAction.targets(snapshot).find(({ target }) => target === "pg-2")?.objections ?? []);
+    codes(failoverAction.targets(snapshot).find(({ target }) => target === "pg-2")?.blockers ?? []);
 
   it("is promoted with a warning, but not before version 13, where it would remain a standby", () => {
     expect(against(paused(130_000))).toEqual([]);
@@ -502,7 +502,7 @@ describe("manually resolving a prepared transaction", () => {
 
   it("is not offered for a recent transaction, which its transaction manager may still resolve", () => {
     const offered = (snapshot: PostgresClusterSnapshot): readonly unknown[] =>
-      commitPreparedAction.targets(snapshot).map(({ objections }) => codes(objections));
+      commitPreparedAction.targets(snapshot).map(({ blockers }) => codes(blockers));
     expect(offered(buildPostgresClusterSnapshot(old))).toEqual([[]]);
     expect(offered(changed({ ageMs: 5_000 }))).toEqual([["postgresql/prepared-young"]]);
   });
@@ -564,7 +564,7 @@ describe("a lost slot with the name that a standby uses", () => {
     codes(recovery.plan(buildPostgresClusterSnapshot(members), "p2").steps.map(({ title }) => title));
   const against = (recovery: typeof repointStandby, members: Members, name: string): readonly string[] =>
     codes(
-      recovery.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === name)?.objections ?? [],
+      recovery.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === name)?.blockers ?? [],
     );
 
   it("is recreated with a warning if the standby streams from another server", () => {

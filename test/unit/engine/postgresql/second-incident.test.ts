@@ -56,7 +56,7 @@ const listSteps = (planned: ReturnType<typeof plan>) =>
 const listTargets = (recovery: typeof failoverAction, members: Members) =>
   recovery
     .targets(buildPostgresClusterSnapshot(members))
-    .map(({ target, objections }) => [target, ...listCodes(objections)].join(" "));
+    .map(({ target, blockers }) => [target, ...listCodes(blockers)].join(" "));
 const detect = (code: string, members: Members) =>
   postgresqlHealthRules
     .find((rule) => rule.code === code)!
@@ -228,7 +228,7 @@ it("treats a WAL receiver as proof of a running primary only if its last message
     const snapshot = buildPostgresClusterSnapshot(
       members.map((one) => (one.memberConfig.member === "p1" ? { ...one, reachability } : one)),
     );
-    return listCodes(operatorAttestedFailoverAction.objections(snapshot));
+    return listCodes(operatorAttestedFailoverAction.blockers(snapshot));
   };
   expect(listBlockers(500, 5_000)).toEqual(["standby-still-receives"]);
   expect(listBlockers(20_000, 60_000)).toEqual(["standby-still-receives"]);

@@ -89,10 +89,10 @@ function offered(members: Members): unknown {
   const snapshot = buildPostgresClusterSnapshot(members);
   const targets = startPrimary
     .targets(snapshot)
-    .flatMap(({ target, objections }) =>
-      objections.length === 0 ? [target] : objections.map(({ code }) => code.replace("postgresql/", "")),
+    .flatMap(({ target, blockers }) =>
+      blockers.length === 0 ? [target] : blockers.map(({ code }) => code.replace("postgresql/", "")),
     );
-  const general = startPrimary.objections(snapshot).map(({ code }) => code.replace("postgresql/", ""));
+  const general = startPrimary.blockers(snapshot).map(({ code }) => code.replace("postgresql/", ""));
   return general.length > 0 ? general : targets;
 }
 
@@ -173,10 +173,10 @@ describe("starting a stopped primary", () => {
     expect(refusals(locked("own"))).toEqual(["still-locked"]);
     const untilBoot = having(killed, ["pg-1"], (readings) => ({
       ...readings,
-      keeper: {
+      serviceManager: {
         kind: "value",
         value: { restartsAfterMs: null, isStarting: false, startsAtBoot: true, isMasked: true, mayStop: "yes" },
-        evidence: readings.keeper.evidence,
+        evidence: readings.serviceManager.evidence,
       },
     }));
     expect(offered(untilBoot)).toEqual(["kept-down"]);

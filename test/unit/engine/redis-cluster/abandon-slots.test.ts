@@ -84,6 +84,6 @@ describe("abandoning the slots of a lost shard", () => {
     expect(evaluate(snapshot, { slots: "0-2730" })).toBeNull();
     const copied = telling("r4", { masterId: idOf("r1") });
     expect(evaluate(copied, { slots: "0-2730" })?.code).toBe("redis-cluster/a-copy-lives");
-    expect(abandonLostSlotsAction.objections(copied).map(({ code }) => code)).toEqual(["redis-cluster/a-copy-lives"]);
+    expect(abandonLostSlotsAction.blockers(copied).map(({ code }) => code)).toEqual(["redis-cluster/a-copy-lives"]);
   });
 });

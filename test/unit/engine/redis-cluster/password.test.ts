@@ -18,7 +18,7 @@ it.each([
       const requiresLogin = { kind: "value", value: one.memberConfig.member === locked, evidence };
       return { ...one, readings: { ...one.readings, requiresLogin } };
     });
-    return action.objections(engine.snapshot(members));
+    return action.blockers(engine.snapshot(members));
   };
   expect(listBlockers(null)).toEqual([]);
   expect(listBlockers("r6")).toMatchObject([{ code: "redis-cluster/tool-needs-password", facts: { members: "r6" } }]);

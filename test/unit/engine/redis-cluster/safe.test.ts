@@ -73,7 +73,7 @@ describe("moving slots to a master with a memory limit", () => {
 
   it("is refused if the incoming data would reach the limit", () => {
     const objections = (snapshot: ClusterSnapshot): readonly string[] =>
-      rebalanceBySlotsAction.objections(snapshot).map(({ code }) => code);
+      rebalanceBySlotsAction.blockers(snapshot).map(({ code }) => code);
     expect(objections(buildRedisClusterSnapshot(unbalanced))).toEqual([]);
     expect(objections(limited(10))).toEqual([]);
     expect(objections(limited(1.1))).toEqual(["redis-cluster/no-room"]);

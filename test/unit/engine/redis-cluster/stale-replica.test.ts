@@ -104,7 +104,7 @@ describe("a forced failover to the only replica of a killed master", () => {
   it("is refused for an empty replica that never connected, and warns of data loss if it loaded data from disk", () => {
     const empty = recorded("replica-never-linked");
     const objections = (snapshot: ClusterSnapshot): readonly string[] =>
-      forcedFailoverAction.targets(snapshot).flatMap((one) => one.objections.map(({ code }) => code));
+      forcedFailoverAction.targets(snapshot).flatMap((one) => one.blockers.map(({ code }) => code));
     expect(objections(buildRedisClusterSnapshot(empty))).toEqual(["redis-cluster/never-copied"]);
     expect(objections(copy(empty, null, 100))).toEqual([]);
     expect(planned(copy(empty, null, 100))).toEqual(["R3", ["redis-cluster/warning.never-linked"]]);

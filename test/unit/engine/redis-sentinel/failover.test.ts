@@ -41,7 +41,7 @@ function withSentinelView(
 
 const codes = (sentences: readonly { readonly code: string }[]): readonly string[] => sentences.map(({ code }) => code);
 const targetCodes = (snapshot: SentinelSnapshot): readonly (readonly string[])[] =>
-  emergencyFailoverAction.targets(snapshot).map(({ objections }) => codes(objections));
+  emergencyFailoverAction.targets(snapshot).map(({ blockers }) => codes(blockers));
 
 describe("a manual failover", () => {
   it("is refused while a sentinel has not seen the last failover, because its result would be overruled", () => {
@@ -49,20 +49,20 @@ describe("a manual failover", () => {
     const behind = withSentinelView(healthy, ({ configEpoch }, node) => ({
       configEpoch: configEpoch + (node === "s3" ? 0 : 1),
     }));
-    expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(healthy)))).toEqual([]);
-    expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(behind)))).toEqual([
+    expect(codes(sentinelFailoverAction.blockers(buildSentinelSnapshot(healthy)))).toEqual([]);
+    expect(codes(sentinelFailoverAction.blockers(buildSentinelSnapshot(behind)))).toEqual([
       "redis-sentinel/knows-earlier",
     ]);
   });
 
   it("is refused while a server that could be promoted is unreachable", () => {
-    expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(recorded("refused"))))).toEqual([
+    expect(codes(sentinelFailoverAction.blockers(buildSentinelSnapshot(recorded("refused"))))).toEqual([
       "redis-sentinel/promotable-unseen",
     ]);
     const unknown = recorded("healthy").filter(
       ({ memberConfig }) => memberConfig.node !== "s3" || memberConfig.settings.kind !== "data",
     );
-    expect(sentinelFailoverAction.objections(buildSentinelSnapshot(unknown))).toMatchObject([
+    expect(sentinelFailoverAction.blockers(buildSentinelSnapshot(unknown))).toMatchObject([
       { code: "redis-sentinel/promotable-unseen", facts: { members: expect.stringMatching(/:6379$/) as string } },
     ]);
   });
@@ -80,10 +80,10 @@ describe("a manual failover", () => {
           return { ...one, readings: { ...one.readings, info: { ...info, value: { ...info.value, replication } } } };
         }),
       );
-    expect(sentinelFailoverAction.objections(preferring(10))).toMatchObject([
+    expect(sentinelFailoverAction.blockers(preferring(10))).toMatchObject([
       { code: "redis-sentinel/preferred-behind", facts: { members: first } },
     ]);
-    expect(codes(sentinelFailoverAction.objections(preferring(200)))).toEqual([]);
+    expect(codes(sentinelFailoverAction.blockers(preferring(200)))).toEqual([]);
   });
 
   it("pauses writes no longer than announced, and resumes them if it stops before the failover", () => {
@@ -96,7 +96,7 @@ describe("a manual failover", () => {
     const { holdMs } = warnings.find(({ code }) => code === "redis-sentinel/warning.writes-held")?.facts ?? {};
     expect(heldMs).toHaveLength(2);
     expect(heldMs.reduce((sum, forMs) => sum + forMs, 0)).toBe(holdMs);
-    expect(steps.map(({ takesBack }) => takesBack === true)).toEqual([true, false, false]);
+    expect(steps.map(({ rollsBackOnFailure }) => rollsBackOnFailure === true)).toEqual([true, false, false]);
     expect(steps[0]?.undo).toMatchObject({ kind: "by", effect: { command: ["CLIENT", "UNPAUSE"] } });
   });
 

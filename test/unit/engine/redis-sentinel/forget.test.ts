@@ -16,7 +16,7 @@ const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: c
 const recorded = (name: string): readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
   replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 const codes = (snapshot: SentinelSnapshot): readonly string[] =>
-  removeDeadMembersAction.objections(snapshot).map(({ code }) => code);
+  removeDeadMembersAction.blockers(snapshot).map(({ code }) => code);
 
 describe("making the sentinels forget dead members", () => {
   const members = recorded("after-master-killed");
@@ -40,7 +40,7 @@ describe("making the sentinels forget dead members", () => {
     if (gone === undefined || serving === undefined) throw new Error("the recording has no dead member");
     const data = snapshot.data.map((one) => (one === gone ? { ...one, memberState: serving } : one));
     const back = { ...snapshot, data: data.filter(({ member }) => member !== master), members: data };
-    expect(removeDeadMembersAction.objections(back)).toMatchObject(
+    expect(removeDeadMembersAction.blockers(back)).toMatchObject(
       expect.arrayContaining([{ code: "redis-sentinel/dead-serves", facts: { members: gone.member } }]) as unknown[],
     );
   });
@@ -59,7 +59,7 @@ describe("a former master that the sentinels forget", () => {
   it("is not forgotten while it is hung, because it may resume", () => {
     const hung = buildSentinelSnapshot(recorded("master-hung"));
     const member = hung.data.find(({ memberState }) => memberState.kind === "hung")?.member;
-    expect(removeDeadMembersAction.objections(hung)).toContainEqual({
+    expect(removeDeadMembersAction.blockers(hung)).toContainEqual({
       code: "redis-sentinel/not-proven-stopped",
       facts: { member },
     });

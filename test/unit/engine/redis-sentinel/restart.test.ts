@@ -118,7 +118,7 @@ it("does not restart the sentinels' hung master, although a former master respon
   const data = split.data.map(hang);
   const hung = { ...split, data, members: [...data, ...split.sentinels] };
   expect(listMasters(hung)).toHaveLength(1);
-  expect(restartMemberAction.targets(hung).find(({ target }) => target === advertised).objections).toMatchObject([
+  expect(restartMemberAction.targets(hung).find(({ target }) => target === advertised).blockers).toMatchObject([
     { code: "redis-sentinel/fail-over-first" },
   ]);
 });

@@ -103,7 +103,7 @@ describe("a NodeManager", () => {
     const emptied = withResponse("excluded", () => ["y3"], undefined, withResponse("resourceManager", withoutY3));
     const snapshot = buildYarnSnapshot(stopped("y3:nodemanager", emptied));
     expect(found(snapshot)).toEqual([]);
-    expect(recommissionNodeManager.targets(snapshot)).toEqual([{ target: "y3:nodemanager", objections: [] }]);
+    expect(recommissionNodeManager.targets(snapshot)).toEqual([{ target: "y3:nodemanager", blockers: [] }]);
     const steps = recommissionNodeManager.plan(snapshot, "y3:nodemanager").steps.map(({ title }) => title.code);
     expect(steps).toEqual(["yarn/step.include", "yarn/step.include", "yarn/step.refreshNodes", "yarn/step.start"]);
   });
@@ -128,7 +128,7 @@ describe("a ResourceManager", () => {
     const snapshot = buildYarnSnapshot(stopped(standby()));
     expect(found(snapshot)).toEqual([`yarn/ResourceManagerStopped ${standby()}`]);
     expect(assessYarnFaultTolerance(snapshot)[0]).toMatchObject({ has: 1, tolerates: 0 });
-    expect(restartDaemon.targets(snapshot).find(({ target }) => target === standby())?.objections).toEqual([]);
+    expect(restartDaemon.targets(snapshot).find(({ target }) => target === standby())?.blockers).toEqual([]);
   });
 
   it("that reports a terminated session is believed only if its host has no ZooKeeper connection", () => {
@@ -159,7 +159,7 @@ describe("a ResourceManager", () => {
         return { ...one, memberConfig: { ...one.memberConfig, settings } };
       });
       return [decommissionNodeManager, recommissionNodeManager].flatMap((action) =>
-        action.objections(buildYarnSnapshot(members)).map(({ code }) => code),
+        action.blockers(buildYarnSnapshot(members)).map(({ code }) => code),
       );
     };
     expect(objections("/etc/hadoop/exclude")).toEqual([]);
@@ -213,7 +213,7 @@ it("recognizes a formerly active ResourceManager as a standby although it has no
 
 it("does not decommission a NodeManager if the exclude file would also decommission another", () => {
   const objections = (names: readonly string[]) =>
-    decommissionNodeManager.plan(buildYarnSnapshot(withResponse("excluded", () => names)), "y3:nodemanager").objections;
+    decommissionNodeManager.plan(buildYarnSnapshot(withResponse("excluded", () => names)), "y3:nodemanager").blockers;
   expect(objections([])).toEqual([]);
   expect(objections(["y2"])).toEqual([{ code: "yarn/others-would-change", facts: { names: "y2" } }]);
 });

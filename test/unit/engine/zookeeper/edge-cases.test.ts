@@ -23,7 +23,7 @@ function withValue<T>(reading: Reading<T>, change: (value: T) => T): Reading<T> 
 }
 
 const offered = (snapshot: EnsembleSnapshot): readonly string[] =>
-  restartServer.targets(snapshot).flatMap(({ target, objections }) => (objections.length === 0 ? [target] : []));
+  restartServer.targets(snapshot).flatMap(({ target, blockers }) => (blockers.length === 0 ? [target] : []));
 
 it("reports the server whose running server list differs from the majority's, and offers to restart only that one", () => {
   const withoutThird = (list: EnsembleMembership): EnsembleMembership => ({

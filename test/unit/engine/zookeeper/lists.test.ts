@@ -45,7 +45,7 @@ function restartOf(snapshot: EnsembleSnapshot): { readonly objections: unknown; 
   const dead = snapshot.servers.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
   const target = restartServer.targets(snapshot).find((one) => one.target === dead);
   return {
-    objections: codes(target?.objections ?? []),
+    objections: codes(target?.blockers ?? []),
     warnings: codes(restartServer.plan(snapshot, dead).warnings),
   };
 }
@@ -65,7 +65,7 @@ describe("starting a server that was down while the server list changed", () => 
   it("also warns if the server is resynced", () => {
     const snapshot = behind(0);
     const dead = snapshot.servers.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
-    expect(codes(resyncServer.targets(snapshot).find(({ target }) => target === dead)?.objections ?? [])).toEqual([]);
+    expect(codes(resyncServer.targets(snapshot).find(({ target }) => target === dead)?.blockers ?? [])).toEqual([]);
     expect(codes(resyncServer.plan(snapshot, dead).warnings)).toContain("zookeeper/warning.configuration-outdated");
   });
 });
