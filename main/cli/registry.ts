@@ -6,21 +6,21 @@ import {
   removeCommand,
   renameCommand,
   settingsCommand,
-} from "./cluster-commands";
-import { alertCommands } from "./alert-commands";
+} from "./subcommands/cluster-commands";
+import { alertCommands } from "./subcommands/alert-commands";
 import { defineCompletionCommand } from "./completion";
 import type { CommandDefinition } from "./definition";
-import { discoverCommand } from "./discover-command";
-import { dismissCommand } from "./dismiss-command";
-import { doctorCommand } from "./doctor-command";
-import { addHostCliCommand, importCommand, loginCommand } from "./host-commands";
-import { maintenanceCommand, hostSafeToStopCommand } from "./maintenance-commands";
-import { actionsCommand, failoverCommand, recoverCommand, switchoverCommand } from "./recover-commands";
-import { reportCommand } from "./report-command";
-import { runsCommands } from "./runs-commands";
-import { checkCommand, statusCommand } from "./status-commands";
+import { discoverCommand } from "./subcommands/discover-command";
+import { dismissCommand } from "./subcommands/dismiss-command";
+import { doctorCommand } from "./subcommands/doctor-command";
+import { addHostCliCommand, importCommand, loginCommand } from "./subcommands/host-commands";
+import { maintenanceCommand, hostSafeToStopCommand } from "./subcommands/maintenance-commands";
+import { actionsCommand, failoverCommand, recoverCommand, switchoverCommand } from "./subcommands/recover-commands";
+import { reportCommand } from "./subcommands/report-command";
+import { runsCommands } from "./subcommands/runs-commands";
+import { checkCommand, statusCommand } from "./subcommands/status-commands";
 import { verifyAuditCommand } from "./verify-audit";
-import { watchCommand } from "./watch-command";
+import { watchCommand } from "./subcommands/watch-command";
 
 /**
  * All commands, in the order shown by help. A new command also needs its name in commands.ts, help messages, and a row

@@ -1,6 +1,6 @@
 import type { ClusterSummary } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
-import { isLoopback } from "../engine/shared/loopback";
+import { isLoopback } from "../engine/shared/network/loopback";
 import { buildMemberConfig } from "../monitor/gather";
 import { findEngine } from "./find-engine";
 

@@ -1,7 +1,7 @@
 import type { Discovery, Login, Node } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { groupMembersIntoClusters } from "./group";
-import { resolveHostNamesRemotely } from "../engine/shared/host-addresses";
+import { resolveHostNamesRemotely } from "../engine/shared/network/host-addresses";
 import { hasAddress, findHostsByAddress } from "./match-address";
 import {
   chooseDiscoveryTarget,

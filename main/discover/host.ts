@@ -1,4 +1,4 @@
-import { listHostAddressesScript, parseAddresses } from "../engine/shared/host-addresses";
+import { listHostAddressesScript, parseAddresses } from "../engine/shared/network/host-addresses";
 import type { HostSshClient } from "../ssh/access";
 
 /** Identifies a host independently of the address at which it was reached. */

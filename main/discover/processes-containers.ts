@@ -8,7 +8,7 @@ import {
 } from "../engine/shared/control/inspect-container";
 import { listAncestors } from "../engine/shared/control/process-table";
 import { findCgroupUnit, isGenericLauncherUnit } from "../engine/shared/control/systemd";
-import type { Container, ExternalOrchestrator, SystemdUnit } from "../engine/shared/service-control";
+import type { Container, ExternalOrchestrator, SystemdUnit } from "../engine/shared/control/service-control";
 import type { CommandLimits, HostSshClient } from "../ssh/access";
 import type { SystemdAndContainerDetails } from "./processes-control";
 import type { ListedProcess, ProcessListing } from "./processes-listing";

@@ -12,7 +12,7 @@ import type {
   DetectedStartStopMethod,
   ExternalOrchestrator,
   SystemdUnit,
-} from "../engine/shared/service-control";
+} from "../engine/shared/control/service-control";
 import type { ListedProcess, ProcessListing } from "./processes-listing";
 
 /** What systemd and the container runtimes report about the listed processes. */

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import type { HostProcess } from "../engine/api/discovery";
 import { hasZeroExitCode, runElevated, runIfSudoAllows } from "../engine/shared/control/host-access";
 import { buildShowUnitCommand } from "../engine/shared/control/systemd";
-import type { Container, SystemdUnit } from "../engine/shared/service-control";
+import type { Container, SystemdUnit } from "../engine/shared/control/service-control";
 import { parseKeyValueLines } from "../probe/parse/key-values";
 import type { CommandLimits, CommandOutput, HostSshClient } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";

@@ -2,7 +2,7 @@ import { createMessage } from "../../contract/i18n/message";
 import { defineEngine, type AnyEngine } from "./api/engine";
 import { createConditionEvaluator } from "./api/recovery";
 import type { MemberProbeResults, SettingFields } from "./api/member";
-import { createMissingMetric } from "./shared/metric-values";
+import { createMissingMetric } from "./shared/views/metric-values";
 
 /**
  * Creates a placeholder for an engine that this version does not support, such as one saved by a newer version. Its

@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
 import { isHostAddress, parseSshAddress } from "./address";
-import { buildValidatedSshLogin } from "./ansible-hosts";
+import { buildValidatedSshLogin } from "./ansible/hosts";
 import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
 import { expandNodeSet, splitNodeSets } from "./node-set";
 import { collectHostsFromRows, maskPasswordInAddress, maxHostRows, type ParsedHostRow } from "./table-hosts";

@@ -1,6 +1,6 @@
 import { basename, resolve } from "node:path";
 import type { ImportColumnMapping, ImportFormat, ImportProblem } from "../../contract/model/hosts";
-import { readAnsibleConfig } from "./ansible-config";
+import { readAnsibleConfig } from "./ansible/config";
 import { readCsvHosts } from "./csv-hosts";
 import { detectHostFileFormat } from "./detect-format";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "./parse-result";

@@ -1,15 +1,15 @@
 import { dirname } from "node:path";
 import type { ImportedHost, ImportFormat, ImportProblem } from "../../contract/model/hosts";
-import { findAnsibleConfig, type AnsibleConfig } from "./ansible-config";
-import { readAnsibleJsonInventory, readAnsibleToml } from "./ansible-groups";
-import { resolveAnsibleHosts } from "./ansible-hosts";
-import { readAnsibleIni } from "./ansible-ini";
-import { createAnsibleInventory, type GroupAndHostVars, type AnsibleInventory } from "./ansible-inventory";
-import { readAnsibleYaml } from "./ansible-yaml";
+import { findAnsibleConfig, type AnsibleConfig } from "./ansible/config";
+import { readAnsibleJsonInventory, readAnsibleToml } from "./ansible/groups";
+import { resolveAnsibleHosts } from "./ansible/hosts";
+import { readAnsibleIni } from "./ansible/ini";
+import { createAnsibleInventory, type GroupAndHostVars, type AnsibleInventory } from "./ansible/inventory";
+import { readAnsibleYaml } from "./ansible/yaml";
 import { detectHostFileFormat } from "./detect-format";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "./parse-result";
 import { describeReadError, listInventoryFiles, readImportFile } from "./read-file";
-import { readGroupAndHostVars, type GroupAndHostVarsResult } from "./variable-folders";
+import { readGroupAndHostVars, type GroupAndHostVarsResult } from "./ansible/variable-folders";
 import { maxYamlBytes } from "./yaml-reader";
 
 /** Reads one inventory file, together with the group_vars and host_vars next to it. */

@@ -8,7 +8,7 @@ import type {
   ImportProblem,
 } from "../../contract/model/hosts";
 import { isHeadingLine, normalizeCell, parseSshAddress } from "./address";
-import { isHostName, buildValidatedSshLogin } from "./ansible-hosts";
+import { isHostName, buildValidatedSshLogin } from "./ansible/hosts";
 import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
 import {
   mapColumnsToHostFields,

@@ -10,7 +10,7 @@ import {
   type Node,
 } from "yaml";
 import type { ImportProblem } from "../../contract/model/hosts";
-import type { AnsibleValue } from "./ansible-value";
+import type { AnsibleValue } from "./ansible/value";
 import { createImportProblem, type FilePosition } from "./parse-result";
 import type { ImportWorkLimit } from "./budget";
 

@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { formatPartitionName } from "../../main/engine/kafka/parsers";
+import { formatPartitionName } from "../../main/engine/kafka/readings/parsers";
 import type { KafkaMessageFields, KafkaRequestName } from "../../main/probe/wire/kafka/codec";
 import { openKafkaSession } from "../../main/probe/wire/kafka/session";
 

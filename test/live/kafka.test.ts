@@ -5,7 +5,11 @@ import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { kafka } from "../../main/engine/kafka";
-import { brokerResourceType, throttledReplicaSettings, throttleRateSettings } from "../../main/engine/kafka/parsers";
+import {
+  brokerResourceType,
+  throttledReplicaSettings,
+  throttleRateSettings,
+} from "../../main/engine/kafka/readings/parsers";
 import { waitForOutput } from "../../tools/lab/clusters/cluster-recipe";
 import { kafkaPassword } from "../../tools/lab/clusters/kafka";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";

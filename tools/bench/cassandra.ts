@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { Engine } from "../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../main/engine/api/member";
 import { cassandra } from "../../main/engine/cassandra";
-import type { CassandraProbes } from "../../main/engine/cassandra/probes";
+import type { CassandraProbes } from "../../main/engine/cassandra/readings/probes";
 import { decommissionNode } from "../../main/engine/cassandra/recovery/decommission";
 import type { cassandraSettings, CassandraMemberConfig } from "../../main/engine/cassandra/settings";
 import type { CassandraSnapshot } from "../../main/engine/cassandra/snapshot";

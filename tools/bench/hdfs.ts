@@ -1,7 +1,7 @@
 import type { Engine } from "../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../main/engine/api/member";
 import { hdfs } from "../../main/engine/hdfs";
-import type { HdfsProbes } from "../../main/engine/hdfs/probes";
+import type { HdfsProbes } from "../../main/engine/hdfs/readings/probes";
 import type { hdfsSettings, HdfsMemberConfig } from "../../main/engine/hdfs/settings";
 import type { HdfsSnapshot } from "../../main/engine/hdfs/snapshot";
 import { readResponse, replayCase } from "../record/case";

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { reachabilitySchema } from "../../contract/model/health";
 import { memberSchema } from "../../contract/model/inventory";
 import { createMessage, messageSchema } from "../../contract/i18n/message";
-import { listHostAddressesScript } from "../../main/engine/shared/host-addresses";
+import { listHostAddressesScript } from "../../main/engine/shared/network/host-addresses";
 import type { Engine } from "../../main/engine/api/engine";
 import type { MemberProbeResults, SettingFields } from "../../main/engine/api/member";
 import type { Evidence } from "../../contract/model/metric";

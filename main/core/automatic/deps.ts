@@ -3,7 +3,7 @@ import type { AutoRecoveryRecord, ScheduledRecovery } from "../../../contract/mo
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import type { ExitReason } from "../../engine/shared/exit-reason";
+import type { ExitReason } from "../../engine/shared/process/exit-reason";
 import type { AutoRecoveryRequest } from "../../recovery/automatic/policy";
 import type { FailoverReadiness } from "../../recovery/automatic/failover-readiness";
 import type { RecoveryRunner } from "../../recovery/runner";

@@ -3,7 +3,7 @@ import { autoRecoveryRecordSchema } from "../../../contract/model/automatic";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { formatMessage, getMessageTemplate } from "../../../contract/i18n/format-message";
 import { getActiveMaintenance } from "../../assess/maintenance";
-import { buildExitReasonCommand, parseExitReason } from "../../engine/shared/exit-reason";
+import { buildExitReasonCommand, parseExitReason } from "../../engine/shared/process/exit-reason";
 import { getUserFacingMessage } from "../ipc/dispatch";
 import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "./scheduler";
 import type { AutoRecoveryDeps } from "./deps";

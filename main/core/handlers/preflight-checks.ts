@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Engine } from "../../engine/api/engine";
 import type { MemberProbeResults, SettingFields } from "../../engine/api/member";
 import type { RecoveryAction } from "../../engine/api/recovery";
-import type { SimulatedOutage, OutageSimulator } from "../../engine/shared/preflight";
+import type { SimulatedOutage, OutageSimulator } from "../../engine/shared/plans/preflight";
 import { listVersionBlockers } from "../../engine/shared/versions";
 import type { Probes, Reading, Readings } from "../../probe/probe";
 

@@ -2,7 +2,7 @@ import type { Member, ServiceLoginCredentials } from "../../../contract/model/in
 import type { Message } from "../../../contract/i18n/message";
 import type { SshForwardedCall } from "../../probe/probe";
 import type { HostSshClient } from "../../ssh/access";
-import type { Container, ServiceControl } from "../shared/service-control";
+import type { Container, ServiceControl } from "../shared/control/service-control";
 
 /** Finds an engine's members on one host, and further hosts to search, using processes, files and service calls. */
 export interface EngineDiscovery {

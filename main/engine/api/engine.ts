@@ -5,8 +5,8 @@ import type { Catalogue, Language, Message } from "../../../contract/i18n/messag
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
 import type { TopologyLayout } from "../../../contract/model/topology";
 import type { Probes } from "../../probe/probe";
-import { customStopStartCommandSettings } from "../shared/service-control";
-import type { EnginePreflightConfig } from "../shared/preflight";
+import { customStopStartCommandSettings } from "../shared/control/service-control";
+import type { EnginePreflightConfig } from "../shared/plans/preflight";
 import { createVersionRule, addVersionChecksToRecovery, type EngineVersionPolicy } from "../shared/versions";
 import type { SettingFields, MemberConfig, MemberProbeResults, EngineMember, ReplicationConnection } from "./member";
 import type { EngineLogs } from "./logs";
@@ -14,7 +14,7 @@ import type { HealthRule } from "./rules";
 import type { Condition, RecoveryAction } from "./recovery";
 import type { EngineDiscovery } from "./discovery";
 
-export { applyCustomStopStartCommands } from "../shared/service-control";
+export { applyCustomStopStartCommands } from "../shared/control/service-control";
 
 /**
  * The interface that every engine implements. `F` is its settings, `P` the probes run on each member, and `S` the

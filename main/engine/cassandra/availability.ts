@@ -1,4 +1,4 @@
-import { isMemberStateUnknown } from "../shared/member-process";
+import { isMemberStateUnknown } from "../shared/process/member-process";
 import {
   getReplicationFactor,
   computeRingFaultTolerance,

@@ -10,13 +10,13 @@ import {
   mapServerAddressToHost,
   mapServerPathsToHost,
   resolveProcessPath,
-} from "../shared/java-process";
-import { isLoopback } from "../shared/loopback";
-import { runReadAsProcessOwner } from "../shared/read-as-owner";
-import { serializeServiceControl } from "../shared/service-control";
-import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
-import { systemLocalQuery, parseSystemLocal, parsePeers, systemPeersQuery } from "./parsers";
-import { findJmxUser } from "./jmx-login";
+} from "../shared/process/java-process";
+import { isLoopback } from "../shared/network/loopback";
+import { runReadAsProcessOwner } from "../shared/process/read-as-owner";
+import { serializeServiceControl } from "../shared/control/service-control";
+import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/network/tls";
+import { systemLocalQuery, parseSystemLocal, parsePeers, systemPeersQuery } from "./readings/parsers";
+import { findJmxUser } from "./readings/jmx-login";
 import { findCassandraServiceControl } from "./launch";
 import { cassandraSettings, buildCqlRequest, getStoragePort, type CassandraMemberConfig } from "./settings";
 

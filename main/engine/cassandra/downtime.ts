@@ -1,4 +1,4 @@
-import { listRepairableTables } from "./repair-status";
+import { listRepairableTables } from "./repair/repair-status";
 import { isServingClients, findRingMember, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
 /**

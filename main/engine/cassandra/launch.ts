@@ -1,7 +1,7 @@
 import type { HostProcess } from "../api/discovery";
 import { createScriptBasedServiceControl } from "../shared/control/launch";
-import { findSystemProperty, omitEnvironmentVariables } from "../shared/java-process";
-import type { ServiceControl } from "../shared/service-control";
+import { findSystemProperty, omitEnvironmentVariables } from "../shared/process/java-process";
+import type { ServiceControl } from "../shared/control/service-control";
 
 /**
  * Matches the JVM system properties to omit when restarting a node. bin/cassandra sets some of them itself, and

@@ -1,7 +1,7 @@
 import type { EngineLogs } from "../api/logs";
-import { createStartFailurePatterns } from "../shared/log-patterns";
+import { createStartFailurePatterns } from "../shared/logs/log-patterns";
 import { listServiceLogSources } from "../shared/control/logs";
-import { createLocalTimeParser } from "../shared/log-time";
+import { createLocalTimeParser } from "../shared/logs/log-time";
 
 import type { cassandraSettings } from "./settings";
 

@@ -1,6 +1,6 @@
 import { getValueReadSinceStart } from "../shared/advertised-addresses/since-start";
 import type { AddressCheckAdapter } from "../shared/advertised-addresses/with-address-check";
-import type { CassandraProbes } from "./probes";
+import type { CassandraProbes } from "./readings/probes";
 import type { cassandraSettings } from "./settings";
 
 export const cassandraAddressCheck: AddressCheckAdapter<typeof cassandraSettings, CassandraProbes> = {

@@ -1,5 +1,5 @@
 import type { Reading } from "../../probe/probe";
-import type { GossipState, OutboundConnection } from "./parsers";
+import type { GossipState, OutboundConnection } from "./readings/parsers";
 
 /** Whether one node sees another as up or down. May be `unknown` until two polls can be compared. */
 export type PeerStatus = "up" | "down" | "unknown";

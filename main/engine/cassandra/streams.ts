@@ -1,4 +1,4 @@
-import { parseJsonRows } from "./parsers";
+import { parseJsonRows } from "./readings/parsers";
 
 /**
  * A streaming session as one node reports it. Streaming occurs during repairs and when a node joins, leaves or is

@@ -1,5 +1,5 @@
 import type { Probe } from "../../probe/probe";
-import { parseJsonRows } from "./parsers";
+import { parseJsonRows } from "./readings/parsers";
 import { buildCqlRequest, type CassandraMemberConfig } from "./settings";
 
 /** The thread pool that applies writes on a replica. */

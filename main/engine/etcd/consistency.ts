@@ -5,10 +5,10 @@ import type {
 } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/detail-table";
-import { extractMetric } from "../shared/metric-values";
+import { buildDetailTable } from "../shared/views/detail-table";
+import { extractMetric } from "../shared/views/metric-values";
 import { findMajorityValue } from "../shared/majority";
-import { checkMembersAgreeOnValue } from "../shared/member-agreement";
+import { checkMembersAgreeOnValue } from "../shared/views/member-agreement";
 import type { KeyValueStoreHash } from "./probes";
 import {
   listAlarms,

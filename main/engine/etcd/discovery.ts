@@ -8,9 +8,9 @@ import { toHostReachableAddress, mapPathToHost } from "../shared/control/contain
 import { resolveProcessPathOnHost, runElevated } from "../shared/control/host-access";
 import { createDirectLaunchServiceControl } from "../shared/control/launch";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
-import { isLoopback } from "../shared/loopback";
-import { serializeServiceControl, type ServiceControl } from "../shared/service-control";
-import { getInitialTlsSettings, type TlsSettings } from "../shared/tls";
+import { isLoopback } from "../shared/network/loopback";
+import { serializeServiceControl, type ServiceControl } from "../shared/control/service-control";
+import { getInitialTlsSettings, type TlsSettings } from "../shared/network/tls";
 import { parseMembers, parseStatus, type EtcdMemberListEntry } from "./probes";
 import { buildEtcdJsonGatewayRequest, getEtcdLogin, type EtcdMemberConfig } from "./settings";
 

@@ -7,8 +7,8 @@ import {
   createMetricWithValue,
   createMissingMetric,
   createNotApplicableValue,
-} from "../shared/metric-values";
-import { anomalyThresholds } from "../shared/anomaly-thresholds";
+} from "../shared/views/metric-values";
+import { anomalyThresholds } from "../shared/health/anomaly-thresholds";
 import type { MemberMetrics, MemberStatus } from "./probes";
 import { getQuotaBytes, type EtcdMember, type EtcdSnapshot, type EtcdStatsSinceLastPoll } from "./snapshot";
 

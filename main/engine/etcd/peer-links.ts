@@ -1,6 +1,6 @@
 import { tryParseUrl } from "../../probe/parse/url";
 import type { ReplicationConnection } from "../api/member";
-import { listLinksToLeader } from "../shared/peer-links";
+import { listLinksToLeader } from "../shared/network/peer-links";
 import type { EtcdSnapshot } from "./snapshot";
 
 export function listEtcdPeerLinks({ members, listed }: EtcdSnapshot): readonly ReplicationConnection[] {

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/preflight";
+import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
 import { listRespondingMembers, findEtcdLeader, type EtcdSnapshot } from "./snapshot";
 
 export const etcdPreflight: EnginePreflightConfig<EtcdSnapshot> = {

@@ -1,10 +1,10 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
+import { createActivityProbe, type ProcessActivityStats } from "../shared/process/process-activity";
 import { parseHttpResponse } from "../../probe/parse/http-response";
 import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { parsePrometheusMetrics, type HistogramBucket, type PrometheusMetrics } from "../../probe/parse/metrics";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
-import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process/process-liveness";
 import { createDirectoryProbes, type DirectoryProbes } from "./directory";
 import { buildEtcdJsonGatewayRequest, getEtcdLogin, getMetricsLogin, type EtcdMemberConfig } from "./settings";
 

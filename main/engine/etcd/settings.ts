@@ -1,8 +1,8 @@
 import type { HttpCall, HttpLogin } from "../../probe/probe";
 import type { SettingFields, MemberConfig } from "../api/member";
 import { mapPathToHost } from "../shared/control/container";
-import { parseServiceControl } from "../shared/service-control";
-import { getTlsOptions, tlsSettings } from "../shared/tls";
+import { parseServiceControl } from "../shared/control/service-control";
+import { getTlsOptions, tlsSettings } from "../shared/network/tls";
 
 /** The settings of one member, filled in by discovery. */
 export const etcdSettings = {

@@ -1,5 +1,5 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
-import { computeQuorumTolerance } from "../shared/voting";
+import { computeQuorumTolerance } from "../shared/quorum/voting";
 import { etcdQuorumAdapter, type EtcdSnapshot } from "./snapshot";
 
 export function computeEtcdTolerance(snapshot: EtcdSnapshot): readonly FaultTolerance[] {

@@ -13,7 +13,7 @@ import {
   getZooKeeperServingState,
   parseIsServing,
   zooKeeperDeadlineMs,
-} from "../shared/zookeeper-status";
+} from "../shared/quorum/zookeeper-status";
 import type { Election } from "./model";
 import { parseRpcAddress } from "./rest/cluster";
 import { createDetailReader } from "./rest/response";

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { FailureImpact } from "../../../contract/model/tolerance";
-import { listMembersInUnknownState } from "../shared/member-process";
+import { listMembersInUnknownState } from "../shared/process/member-process";
 import { computeCheckpointAgeMs, listActiveJobsWithMemory } from "./jobs";
 import type { FlinkSnapshot, TaskManager } from "./model";
 import { listFailoverCandidates, listWorkingTaskManagers } from "./tolerance";

@@ -1,7 +1,7 @@
 import { formatHostAndPort } from "../../probe/parse/connection-outcomes";
 import type { EngineLogs, LogSource } from "../api/logs";
 import { hadoopLogs } from "../shared/hadoop/logs";
-import { createStartFailurePatterns } from "../shared/log-patterns";
+import { createStartFailurePatterns } from "../shared/logs/log-patterns";
 import { getMemberKind, type FlinkMemberConfig, type flinkSettings } from "./settings";
 import { buildApplicationsPath } from "./yarn-application";
 

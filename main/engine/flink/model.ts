@@ -2,9 +2,9 @@ import type { Message } from "../../../contract/i18n/message";
 import type { Reachability } from "../../../contract/model/health";
 import type { EvidenceId } from "../../../contract/model/metric";
 import type { HttpLogin, Reading } from "../../probe/probe";
-import type { UnresponsiveMemberState } from "../shared/member-process";
-import type { ProcessRunningState } from "../shared/process-liveness";
-import type { ServiceManagerState } from "../shared/service-manager";
+import type { UnresponsiveMemberState } from "../shared/process/member-process";
+import type { ProcessRunningState } from "../shared/process/process-liveness";
+import type { ServiceManagerState } from "../shared/control/service-manager";
 import type { CheckpointConfiguration, FlinkMemory, RememberedJob } from "./memory";
 import type { FlinkMemberConfig, NetworkAddress } from "./settings";
 

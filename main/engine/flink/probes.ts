@@ -11,16 +11,16 @@ import {
 } from "../../probe/probe";
 import { hasOwnNetwork } from "../shared/control/container";
 import { splitCommaList } from "../shared/hadoop/configuration";
-import { buildProcessAddressesScript, listHostAddressesScript, parseAddresses } from "../shared/host-addresses";
-import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
+import { buildProcessAddressesScript, listHostAddressesScript, parseAddresses } from "../shared/network/host-addresses";
+import { createActivityProbe, type ProcessActivityStats } from "../shared/process/process-activity";
 import {
   buildForEachProcessScript,
   buildLivenessScript,
   parseLiveness,
   type ProcessRunningState,
-} from "../shared/process-liveness";
-import { parseServiceControl } from "../shared/service-control";
-import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
+} from "../shared/process/process-liveness";
+import { parseServiceControl } from "../shared/control/service-control";
+import { createServiceManagerProbe, type ServiceManagerState } from "../shared/control/service-manager";
 import { buildLeaderCall, combineElection, isSameAddress, listElectionRequests } from "./election";
 import { findOtherClusterReason, isOwnJobManager } from "./identity";
 import type { ClusterReport, Election, JobManagerConfiguration, MountTable, YarnApplication } from "./model";

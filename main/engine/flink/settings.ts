@@ -1,8 +1,8 @@
 import type { HttpLogin } from "../../probe/probe";
 import type { MemberConfig, SettingFields } from "../api/member";
 import { buildSpnegoOption } from "../shared/hadoop/account";
-import type { ProcessMatcher } from "../shared/process-liveness";
-import { getTlsOptions, tlsSettings } from "../shared/tls";
+import type { ProcessMatcher } from "../shared/process/process-liveness";
+import { getTlsOptions, tlsSettings } from "../shared/network/tls";
 
 /**
  * A standalone cluster consists of JobManagers and TaskManagers. On YARN these processes move between hosts, so the

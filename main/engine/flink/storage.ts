@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { ValueUnavailableError, type Probe } from "../../probe/probe";
-import { buildForEachProcessScript, type ProcessMatcher } from "../shared/process-liveness";
+import { buildForEachProcessScript, type ProcessMatcher } from "../shared/process/process-liveness";
 import type { FlinkSnapshot, MountTable } from "./model";
 
 /**

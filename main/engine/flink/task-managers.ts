@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { hasOwnNetwork } from "../shared/control/container";
-import { isLoopback } from "../shared/loopback";
-import { parseServiceControl } from "../shared/service-control";
+import { isLoopback } from "../shared/network/loopback";
+import { parseServiceControl } from "../shared/control/service-control";
 import { isSameHostName } from "./leadership";
 import type { TaskManager, TaskManagerRegistration } from "./model";
 

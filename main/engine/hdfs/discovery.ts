@@ -21,13 +21,13 @@ import {
   mapContainerPortsToHost,
 } from "../shared/hadoop/daemons";
 import { findJsvcUser, secureDataNodeMainClass } from "../shared/hadoop/jsvc";
-import { mapServerPathsToHost } from "../shared/java-process";
-import { isLoopback } from "../shared/loopback";
-import { serializeServiceControl } from "../shared/service-control";
-import { getInitialTlsSettings } from "../shared/tls";
-import { parseDataNodeStatus } from "./data-node";
+import { mapServerPathsToHost } from "../shared/process/java-process";
+import { isLoopback } from "../shared/network/loopback";
+import { serializeServiceControl } from "../shared/control/service-control";
+import { getInitialTlsSettings } from "../shared/network/tls";
+import { parseDataNodeStatus } from "./readings/data-node";
 import { sshFenceKeyFilesSetting } from "./fencing";
-import { parseNameNodeStatus } from "./name-node";
+import { parseNameNodeStatus } from "./readings/name-node";
 import {
   hdfsSettings,
   getDaemonKind,

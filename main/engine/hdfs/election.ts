@@ -3,13 +3,13 @@ import { parseJsonObject } from "../../probe/parse/json";
 import { ValueUnavailableError, ParseError, type Probes, type Reading, type Readings } from "../../probe/probe";
 import { decodeProtobufFields } from "../../probe/parse/protobuf";
 import { parseAddress, splitCommaList } from "../shared/hadoop/configuration";
-import type { ProcessRunningState } from "../shared/process-liveness";
+import type { ProcessRunningState } from "../shared/process/process-liveness";
 import {
   getZooKeeperServingState,
   createZooKeeperProbe,
   zooKeeperDeadlineMs,
   type ZooKeeperState,
-} from "../shared/zookeeper-status";
+} from "../shared/quorum/zookeeper-status";
 import type { HdfsMemberConfig } from "./settings";
 
 /** A ZooKeeper server as seen from a failover controller's host. */

@@ -1,9 +1,9 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { assessFailoverImpact } from "../shared/failover-impact";
+import { assessFailoverImpact } from "../shared/safety/failover-impact";
 import { getOfflineDataNodes } from "./offline-data-nodes";
-import { listDataNodeStorageUsage } from "./utilization";
-import type { NameNodeStatus } from "./name-node";
+import { listDataNodeStorageUsage } from "./views/utilization";
+import type { NameNodeStatus } from "./readings/name-node";
 import {
   findActiveNameNode,
   findFailoverController,

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { ValueUnavailableError, type Probe, type Reading } from "../../probe/probe";
 import { splitCommaList, parseHadoopConfiguration, equalsIgnoreCase } from "../shared/hadoop/configuration";
-import { buildReadFencingConfigScript } from "./fencing-script";
+import { buildReadFencingConfigScript } from "./readings/fencing-script";
 import type { HdfsMemberConfig } from "./settings";
 
 /** The failover and fencing setup, read from the files on one NameNode's host. */

@@ -1,4 +1,4 @@
-import type { ReportedDataNodeStatus } from "./name-node";
+import type { ReportedDataNodeStatus } from "./readings/name-node";
 import {
   findActiveNameNode,
   findDataNodeMemberName,
@@ -7,7 +7,7 @@ import {
   type HdfsSnapshot,
   type DataNode,
 } from "./snapshot";
-import { mayBeDownUnnoticed } from "../shared/failed-readings";
+import { mayBeDownUnnoticed } from "../shared/health/failed-readings";
 
 /**
  * DataNodes whose replicas cannot be read. Decommissioned DataNodes are excluded, because they are safe to shut down.

@@ -1,6 +1,6 @@
 import type { AddressCheckAdapter } from "../shared/advertised-addresses/with-address-check";
 import { parseAddress } from "../shared/hadoop/configuration";
-import type { HdfsProbes } from "./probes";
+import type { HdfsProbes } from "./readings/probes";
 import type { hdfsSettings } from "./settings";
 
 export const hdfsAddressCheck: AddressCheckAdapter<typeof hdfsSettings, HdfsProbes> = {

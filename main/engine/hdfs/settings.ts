@@ -1,7 +1,7 @@
 import type { HadoopLogin, HttpLogin } from "../../probe/probe";
 import type { SettingFields, MemberConfig } from "../api/member";
 import { buildSpnegoOption, getDaemonAccount } from "../shared/hadoop/account";
-import { getTlsOptions, tlsSettings } from "../shared/tls";
+import { getTlsOptions, tlsSettings } from "../shared/network/tls";
 
 /** The Java main class of each kind of HDFS daemon. */
 export const hdfsDaemonMainClasses = {

@@ -1,20 +1,20 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults } from "../api/member";
-import type { ServiceManagerState } from "../shared/service-manager";
+import type { ServiceManagerState } from "../shared/control/service-manager";
 import { parseAddress } from "../shared/hadoop/configuration";
 import { getDaemonState, readReportedRole, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
 import { getProcessAgeMs } from "../shared/hadoop/registration";
-import { isCrashLooping } from "../shared/process-liveness";
-import { findDiskStall, type DiskStall } from "../shared/blocked-threads";
-import type { BalancerProcess } from "./balancer-process";
+import { isCrashLooping } from "../shared/process/process-liveness";
+import { findDiskStall, type DiskStall } from "../shared/process/blocked-threads";
+import type { BalancerProcess } from "./readings/balancer-process";
 import { findMostReportedValue } from "../shared/majority";
-import type { DataNodeStatus } from "./data-node";
+import type { DataNodeStatus } from "./readings/data-node";
 import { listZooKeeperElectionStatuses, type ZooKeeperElectionStatus } from "./election";
 import type { FencingConfig } from "./fencing";
-import type { JournalNodeStatus } from "./journal-node";
-import type { ReportedDataNodeStatus, NameNodeStatus } from "./name-node";
-import { getNameNodeHealthCheckError, type HdfsProbes, type NameNodeFailoverReadiness } from "./probes";
+import type { JournalNodeStatus } from "./readings/journal-node";
+import type { ReportedDataNodeStatus, NameNodeStatus } from "./readings/name-node";
+import { getNameNodeHealthCheckError, type HdfsProbes, type NameNodeFailoverReadiness } from "./readings/probes";
 import type { SecondaryNameNodeStatus } from "./secondary";
 import { getDaemonKind, type HdfsDaemonKind, type HdfsMemberConfig, type hdfsSettings } from "./settings";
 

@@ -3,9 +3,9 @@ import { ValueUnavailableError, ParseError, type Probe, type Readings } from "..
 import { quoteShellArgs } from "../../ssh/quote";
 import { getDaemonAccount } from "../shared/hadoop/account";
 import { splitCommaList } from "../shared/hadoop/configuration";
-import type { NameNodeStatus } from "./name-node";
+import type { NameNodeStatus } from "./readings/name-node";
 import type { HdfsMemberConfig } from "./settings";
-import type { ProcessRunningState } from "../shared/process-liveness";
+import type { ProcessRunningState } from "../shared/process/process-liveness";
 
 /**
  * Measures the free bytes on the fullest disk of a NameNode's directories. The probe starts `df`, so it runs only while

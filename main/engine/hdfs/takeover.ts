@@ -1,7 +1,7 @@
 import { parseAddress } from "../shared/hadoop/configuration";
 import type { ZooKeeperElectionStatus } from "./election";
 import { checkSshFenceKeyAuthorized, findSshFenceProblem, canFenceWithoutSsh, type SshFenceProblem } from "./fencing";
-import { getNameNodeHealthCheckError } from "./probes";
+import { getNameNodeHealthCheckError } from "./readings/probes";
 import {
   findFailoverController,
   listElectableNameNodes,

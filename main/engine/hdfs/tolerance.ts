@@ -1,8 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
-import { listMembersInUnknownState } from "../shared/member-process";
+import { listMembersInUnknownState } from "../shared/process/member-process";
 import { getOfflineDataNodes, listServingDataNodes } from "./offline-data-nodes";
-import type { NameNodeStatus } from "./name-node";
+import type { NameNodeStatus } from "./readings/name-node";
 import {
   findActiveNameNode,
   findFailoverController,

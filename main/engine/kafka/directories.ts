@@ -1,4 +1,4 @@
-import { formatPartitionName, type LogDirectory } from "./parsers";
+import { formatPartitionName, type LogDirectory } from "./readings/parsers";
 import type { KafkaSnapshot, KafkaServer } from "./snapshot";
 
 export function listFailedLogDirectories({ directories }: KafkaServer): readonly LogDirectory[] {

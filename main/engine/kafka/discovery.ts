@@ -5,13 +5,13 @@ import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProces
 import { buildPropertyAllowlistCommand, parseFilteredProperties } from "../shared/config-files/properties";
 import { resolveProcessPathOnHost } from "../shared/control/host-access";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
-import { findSystemProperty, mapServerAddressToHost, mapServerPathsToHost } from "../shared/java-process";
-import { toLocalConnectAddress, isLoopback } from "../shared/loopback";
-import { runReadAsProcessOwner } from "../shared/read-as-owner";
-import { serializeServiceControl } from "../shared/service-control";
-import { getInitialTlsSettings } from "../shared/tls";
+import { findSystemProperty, mapServerAddressToHost, mapServerPathsToHost } from "../shared/process/java-process";
+import { toLocalConnectAddress, isLoopback } from "../shared/network/loopback";
+import { runReadAsProcessOwner } from "../shared/process/read-as-owner";
+import { serializeServiceControl } from "../shared/control/service-control";
+import { getInitialTlsSettings } from "../shared/network/tls";
 import { findKafkaServiceControl, findStartScript, kafkaMainClass } from "./launch";
-import { findMetricsSource } from "./metrics-source";
+import { findMetricsSource } from "./readings/metrics-source";
 import { buildKafkaRequest, type KafkaMemberConfig } from "./settings";
 
 /**

@@ -1,7 +1,7 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { assessQuorumFailureImpact } from "../shared/voting";
-import { formatPartitionName } from "./parsers";
+import { assessQuorumFailureImpact } from "../shared/quorum/voting";
+import { formatPartitionName } from "./readings/parsers";
 import type { ConsumerGroup } from "./groups";
 import type { PartitionWithIsrStatus } from "./partitions";
 import { kafkaQuorumAdapter } from "./quorum";

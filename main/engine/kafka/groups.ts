@@ -1,8 +1,8 @@
 import type { EvidenceId } from "../../../contract/model/metric";
 import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults } from "../api/member";
-import type { ConsumerGroupListing, PartitionOffsets } from "./group-parsers";
-import type { KafkaProbes } from "./probes";
+import type { ConsumerGroupListing, PartitionOffsets } from "./readings/group-parsers";
+import type { KafkaProbes } from "./readings/probes";
 import type { kafkaSettings } from "./settings";
 
 /** A consumer group, as reported by its coordinator. */

@@ -1,7 +1,7 @@
 import type { HostProcess } from "../api/discovery";
 import { createScriptBasedServiceControl } from "../shared/control/launch";
-import { findSystemProperty, listClassPath, resolveProcessPath } from "../shared/java-process";
-import type { ServiceControl } from "../shared/service-control";
+import { findSystemProperty, listClassPath, resolveProcessPath } from "../shared/process/java-process";
+import type { ServiceControl } from "../shared/control/service-control";
 
 export const kafkaMainClass = "kafka.Kafka";
 

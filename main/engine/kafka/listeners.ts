@@ -1,5 +1,5 @@
-import { isLocalOnlyAddress, isLoopback } from "../shared/loopback";
-import { parseKafkaResponse, throwOnErrorCode } from "./parsers";
+import { isLocalOnlyAddress, isLoopback } from "../shared/network/loopback";
+import { parseKafkaResponse, throwOnErrorCode } from "./readings/parsers";
 
 export const clientFacingConfigKeys = ["listeners", "advertised.listeners", "offsets.topic.replication.factor"];
 

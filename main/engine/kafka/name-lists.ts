@@ -1,4 +1,4 @@
-import { formatPartitionName, type Partition } from "./parsers";
+import { formatPartitionName, type Partition } from "./readings/parsers";
 
 const maxListedNames = 5;
 

@@ -1,8 +1,8 @@
 import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults } from "../api/member";
-import { formatPartitionName, type Partition } from "./parsers";
-import type { PartitionOffsets } from "./group-parsers";
-import type { KafkaProbes } from "./probes";
+import { formatPartitionName, type Partition } from "./readings/parsers";
+import type { PartitionOffsets } from "./readings/group-parsers";
+import type { KafkaProbes } from "./readings/probes";
 import type { kafkaSettings } from "./settings";
 
 /** A partition without a leader, with its candidates for a clean and for an unclean election. */

@@ -1,6 +1,6 @@
 import { getValueReadSinceStart } from "../shared/advertised-addresses/since-start";
 import type { AddressCheckAdapter } from "../shared/advertised-addresses/with-address-check";
-import type { KafkaProbes } from "./probes";
+import type { KafkaProbes } from "./readings/probes";
 import type { kafkaSettings } from "./settings";
 
 /** A starting broker opens its listeners one after another, and a failed test would be reported for minutes. */

@@ -1,4 +1,4 @@
-import type { Partition } from "./parsers";
+import type { Partition } from "./readings/parsers";
 
 /** A partition together with its topic's replication requirements. */
 export interface PartitionWithIsrStatus extends Partition {

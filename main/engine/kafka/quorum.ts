@@ -1,6 +1,6 @@
 import type { EvidenceId } from "../../../contract/model/metric";
-import { listMembersInUnknownState } from "../shared/member-process";
-import type { QuorumAdapter } from "../shared/voting";
+import { listMembersInUnknownState } from "../shared/process/member-process";
+import type { QuorumAdapter } from "../shared/quorum/voting";
 import { listControllers, getServerName, normalMetadataLagMs, type KafkaSnapshot } from "./snapshot";
 
 /**

@@ -2,26 +2,26 @@ import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults } from "../api/member";
-import type { ServiceManagerState } from "../shared/service-manager";
-import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
-import { isCrashLooping, type ProcessRunningState } from "../shared/process-liveness";
+import type { ServiceManagerState } from "../shared/control/service-manager";
+import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/process/member-process";
+import { isCrashLooping, type ProcessRunningState } from "../shared/process/process-liveness";
 import { findMajorityValue, findMostReportedValue } from "../shared/majority";
 import { compareVersionToBound } from "../shared/versions";
-import type { LogDisks } from "./disk-space";
-import { countWrittenMessages, type PartitionOffsets, type CommittedOffsets } from "./group-parsers";
+import type { LogDisks } from "./placement/disk-space";
+import { countWrittenMessages, type PartitionOffsets, type CommittedOffsets } from "./readings/group-parsers";
 import { listConsumerGroups, type ConsumerGroup } from "./groups";
-import { isSamePartition, formatPartitionName } from "./parsers";
+import { isSamePartition, formatPartitionName } from "./readings/parsers";
 import type { ClientFacingSettings } from "./listeners";
 import { listLeaderlessPartitions, type OfflinePartition } from "./offline";
-import type { LogDirectoryDiskState } from "./on-disk";
+import type { LogDirectoryDiskState } from "./readings/on-disk";
 import {
   countPartitionsPerBroker,
   emptyPartitionCounts,
   type BrokerPartitionCounts,
   type PartitionWithIsrStatus,
 } from "./partitions";
-import type { BlockedThreads } from "../shared/blocked-threads";
-import type { KafkaProbes } from "./probes";
+import type { BlockedThreads } from "../shared/process/blocked-threads";
+import type { KafkaProbes } from "./readings/probes";
 import type {
   TopicConfigs,
   KafkaClusterMetadata,
@@ -31,16 +31,16 @@ import type {
   ControllerQuorum,
   ClusterDescription,
   ReplicationThrottleSetting,
-} from "./parsers";
-import { computeRackDistribution, type RackDistribution } from "./racks";
+} from "./readings/parsers";
+import { computeRackDistribution, type RackDistribution } from "./placement/racks";
 import type { KafkaMemberConfig, kafkaSettings } from "./settings";
 import { formatTruncatedList } from "./name-lists";
-import type { TransactionSeenByPartitionLeader } from "./transaction-parsers";
+import type { TransactionSeenByPartitionLeader } from "./readings/transaction-parsers";
 import { listOpenTransactions, type OpenTransaction } from "./transactions";
-import type { SentBytesByInterface, TrafficCounters } from "./traffic";
-import { computeRatePerSecond, computeDiskReadDelta, type ProcessResourceUsage } from "./usage";
+import type { SentBytesByInterface, TrafficCounters } from "./views/traffic";
+import { computeRatePerSecond, computeDiskReadDelta, type ProcessResourceUsage } from "./views/usage";
 import type { ServerVersions } from "./versions";
-import { findZooKeeperOutage } from "../shared/zookeeper-status";
+import { findZooKeeperOutage } from "../shared/quorum/zookeeper-status";
 import { listZooKeeperServerStatuses, type ZooKeeperServerStatus } from "./zookeeper";
 
 /**

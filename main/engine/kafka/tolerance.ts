@@ -1,9 +1,9 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
-import { computeQuorumTolerance } from "../shared/voting";
+import { computeQuorumTolerance } from "../shared/quorum/voting";
 import { listLiveInSyncReplicas } from "./partitions";
 import { kafkaQuorumAdapter, listQuorumResponseIds } from "./quorum";
-import type { RackDistribution } from "./racks";
+import type { RackDistribution } from "./placement/racks";
 import { usesZooKeeper, type KafkaSnapshot } from "./snapshot";
 
 /**

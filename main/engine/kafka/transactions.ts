@@ -2,11 +2,11 @@ import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults } from "../api/member";
-import { formatPartitionName } from "./parsers";
+import { formatPartitionName } from "./readings/parsers";
 import type { PartitionWithIsrStatus } from "./partitions";
-import type { KafkaProbes } from "./probes";
+import type { KafkaProbes } from "./readings/probes";
 import type { kafkaSettings } from "./settings";
-import type { TransactionSeenByPartitionLeader } from "./transaction-parsers";
+import type { TransactionSeenByPartitionLeader } from "./readings/transaction-parsers";
 
 /**
  * A transaction that is still open in one partition. Until it ends, `read_committed` consumers receive nothing from its

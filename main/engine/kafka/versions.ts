@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { JsonFieldReader } from "../../probe/parse/json";
 import { ValueUnavailableError } from "../../probe/probe";
-import { parseKafkaResponse } from "./parsers";
+import { parseKafkaResponse } from "./readings/parsers";
 
 /**
  * A server's version. No Kafka request returns the release, so the minor version is inferred from the newest

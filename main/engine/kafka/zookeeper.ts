@@ -6,8 +6,8 @@ import {
   createZooKeeperProbe,
   zooKeeperDeadlineMs,
   type ZooKeeperState,
-} from "../shared/zookeeper-status";
-import type { ClusterDescription } from "./parsers";
+} from "../shared/quorum/zookeeper-status";
+import type { ClusterDescription } from "./readings/parsers";
 import type { KafkaMemberConfig } from "./settings";
 
 /** One ZooKeeper server from `zookeeper.connect`, as seen from one broker's host. */

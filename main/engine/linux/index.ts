@@ -8,7 +8,7 @@ import {
   createMetricWithValue,
   createMissingMetric,
   createNotApplicableValue,
-} from "../shared/metric-values";
+} from "../shared/views/metric-values";
 import { isBootPartition, linuxHealthRules } from "./health";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";

@@ -1,5 +1,5 @@
 import type { AddressCheckAdapter } from "../shared/advertised-addresses/with-address-check";
-import type { MysqlProbes } from "./probes";
+import type { MysqlProbes } from "./readings/probes";
 import type { mysqlSettings } from "./settings";
 
 /** Routers and failover tools learn a server's address from `report_host`, and so do the members of a group. */

@@ -2,8 +2,8 @@ import type { ServerInstanceIdAndRole } from "../shared/client-routing/routing";
 import { fenceSettings, promotionCommandSettings } from "../shared/client-routing/settings";
 import type { ClientRoutingEngineAdapter } from "../shared/client-routing/with-client-routing";
 import { isClusterWriter } from "./groups";
-import type { MysqlProbes } from "./probes";
-import { acceptsWrites, parseVariables, variablesStatement, type ServerVariables } from "./server-state";
+import type { MysqlProbes } from "./readings/probes";
+import { acceptsWrites, parseVariables, variablesStatement, type ServerVariables } from "./readings/server-state";
 import type { mysqlSettings } from "./settings";
 import { findServer, type MysqlSnapshot } from "./snapshot";
 

@@ -1,4 +1,4 @@
-import { compareBinlogPositions } from "./channels";
+import { compareBinlogPositions } from "./readings/channels";
 import { filterGtidsByServer, hasReachedGtids, subtractGtids, type Gtids } from "./gtid";
 import { listLinksOfServer } from "./lag";
 import { getGtidOrigin, type MysqlServer, type MysqlSnapshot, type RunningServer, type ServerState } from "./snapshot";

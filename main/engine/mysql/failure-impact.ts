@@ -1,8 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact } from "../../../contract/model/tolerance";
-import { assessFailoverImpact } from "../shared/failover-impact";
-import { listMembersInUnknownState } from "../shared/member-process";
-import { assessQuorumFailureImpact } from "../shared/voting";
+import { assessFailoverImpact } from "../shared/safety/failover-impact";
+import { listMembersInUnknownState } from "../shared/process/member-process";
+import { assessQuorumFailureImpact } from "../shared/quorum/voting";
 import { listFitReplicas } from "./candidates";
 import { getSemiSync } from "./health/writes";
 import { predictFailoverImpact } from "./readiness";

@@ -1,6 +1,6 @@
-import type { GaleraStatus } from "./activity";
-import type { GroupMember } from "./probes";
-import { acceptsWrites } from "./server-state";
+import type { GaleraStatus } from "./readings/activity";
+import type { GroupMember } from "./readings/probes";
+import { acceptsWrites } from "./readings/server-state";
 import { findServerByAddress, isRunning, type MysqlServer, type MysqlSnapshot } from "./snapshot";
 
 /** What one member of Group Replication or Galera knows about its own part in the cluster. */

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Evidence } from "../../../contract/model/metric";
-import { compareBinlogPositions, type BinlogPosition, type ReplicationChannel } from "./channels";
+import { compareBinlogPositions, type BinlogPosition, type ReplicationChannel } from "./readings/channels";
 import { countMissingTransactions, hasReachedGtids, subtractGtids, type Gtids } from "./gtid";
 import {
   assignsGtids,

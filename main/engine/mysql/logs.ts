@@ -1,8 +1,8 @@
 import type { EngineLogs } from "../api/logs";
 import { mapPathToHost } from "../shared/control/container";
 import { listServiceLogSources } from "../shared/control/logs";
-import { createStartFailurePatterns } from "../shared/log-patterns";
-import { parseServiceControl } from "../shared/service-control";
+import { createStartFailurePatterns } from "../shared/logs/log-patterns";
+import { parseServiceControl } from "../shared/control/service-control";
 import type { mysqlSettings } from "./settings";
 
 /**

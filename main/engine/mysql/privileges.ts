@@ -1,5 +1,5 @@
 import { compareVersionToBound } from "../shared/versions";
-import type { ServerVariables } from "./server-state";
+import type { ServerVariables } from "./readings/server-state";
 
 /** Builds the statements that let an account monitor a server. `account` is `user@host`, as CURRENT_USER() returns it. */
 export function buildMonitoringGrant({ flavor, version, group }: ServerVariables, account: string): string {

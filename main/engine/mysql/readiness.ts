@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact } from "../../../contract/model/tolerance";
-import { describePotentialDataLoss } from "../shared/failover-impact";
+import { describePotentialDataLoss } from "../shared/safety/failover-impact";
 import { uniteGtids } from "./gtid";
 import { listLinksOfServer, measureLagBytes } from "./lag";
 import { failover } from "./recovery/failover";

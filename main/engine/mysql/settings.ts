@@ -3,9 +3,9 @@ import type { DialTarget } from "../../ssh/access";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { MemberConfig, SettingFields } from "../api/member";
 import { findContainer } from "../shared/control/container";
-import { buildForEachProcessScript, type ProcessMatcher } from "../shared/process-liveness";
-import { parseServiceControl } from "../shared/service-control";
-import { getTlsOptions, tlsSettings } from "../shared/tls";
+import { buildForEachProcessScript, type ProcessMatcher } from "../shared/process/process-liveness";
+import { parseServiceControl } from "../shared/control/service-control";
+import { getTlsOptions, tlsSettings } from "../shared/network/tls";
 
 /**
  * The settings of one server. Discovery fills them in. All paths are as the server sees them, which is inside its

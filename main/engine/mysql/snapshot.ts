@@ -1,14 +1,14 @@
 import type { Reachability } from "../../../contract/model/health";
 import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults, ReplicationConnection } from "../api/member";
-import { isLoopback } from "../shared/loopback";
-import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
-import { isCrashLooping } from "../shared/process-liveness";
-import { hasChannelReceived, type ReplicationChannel } from "./channels";
+import { isLoopback } from "../shared/network/loopback";
+import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/process/member-process";
+import { isCrashLooping } from "../shared/process/process-liveness";
+import { hasChannelReceived, type ReplicationChannel } from "./readings/channels";
 import { toGtidPosition, uniteGtids, type Gtids } from "./gtid";
-import type { MysqlProbes, MysqlReadings } from "./probes";
+import type { MysqlProbes, MysqlReadings } from "./readings/probes";
 import { recallPrimary, type RememberedPrimary } from "./recovery/memory";
-import { acceptsWrites, type GtidState, type ServerVariables } from "./server-state";
+import { acceptsWrites, type GtidState, type ServerVariables } from "./readings/server-state";
 import type { MysqlMemberConfig, mysqlSettings } from "./settings";
 
 /** The three readings without which a server's role is unknown. */

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
-import { listMembersInUnknownState } from "../shared/member-process";
-import { computeQuorumTolerance, type QuorumAdapter } from "../shared/voting";
+import { listMembersInUnknownState } from "../shared/process/member-process";
+import { computeQuorumTolerance, type QuorumAdapter } from "../shared/quorum/voting";
 import { listFitReplicas } from "./candidates";
 import { getMembership, hasQuorum, isClusterWriter, listClusteredServers } from "./groups";
 import { getSemiSync } from "./health/writes";

@@ -1,5 +1,5 @@
 import type { EngineVersionPolicy } from "../shared/versions";
-import type { ServerVariables } from "./server-state";
+import type { ServerVariables } from "./readings/server-state";
 import type { MysqlSnapshot } from "./snapshot";
 
 export function getProductName({ flavor }: ServerVariables): "MySQL" | "MariaDB" {

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { listMembersInUnknownState } from "../shared/member-process";
+import { listMembersInUnknownState } from "../shared/process/member-process";
 import { doesPromotionResumeReplay } from "../shared/postgresql-server/probes";
 import { findMajorityValue } from "../shared/majority";
 import type { DcsMemberEntry } from "./parsers";

@@ -1,4 +1,4 @@
-import { isLoopback } from "../shared/loopback";
+import { isLoopback } from "../shared/network/loopback";
 import { findSoleLeader, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 /**

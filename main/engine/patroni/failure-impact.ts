@@ -1,6 +1,6 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { assessFailoverImpact } from "../shared/failover-impact";
+import { assessFailoverImpact } from "../shared/safety/failover-impact";
 import { listFailoverCandidates, listCandidatesWithUnknownState } from "./candidates";
 import {
   listRespondingMembers,

@@ -1,11 +1,11 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
-import { computePatroniBalance } from "./balance";
-import { checkPatroniConsistency } from "./consistency";
+import { computePatroniBalance } from "./views/balance";
+import { checkPatroniConsistency } from "./views/consistency";
 import { patroniDiscovery } from "./discovery";
 import { patroniHealthRules } from "./health";
 import { patroniLogs } from "./logs";
-import { listPatroniMembers } from "./members";
+import { listPatroniMembers } from "./views/members";
 import { listPatroniPeerLinks } from "./peer-links";
 import { withClientRouting } from "../shared/client-routing/with-client-routing";
 import { patroniClientRoutingAdapter } from "./client-routing";

@@ -1,10 +1,10 @@
 import type { EngineLogs } from "../api/logs";
-import { createStartFailurePatterns } from "../shared/log-patterns";
+import { createStartFailurePatterns } from "../shared/logs/log-patterns";
 import { postgresqlStartFailures } from "../shared/postgresql-server/start-failures";
 import { mapPathToHost } from "../shared/control/container";
 import { listServiceLogSources } from "../shared/control/logs";
-import { createLocalTimeParser } from "../shared/log-time";
-import { parseServiceControl } from "../shared/service-control";
+import { createLocalTimeParser } from "../shared/logs/log-time";
+import { parseServiceControl } from "../shared/control/service-control";
 import type { patroniSettings } from "./settings";
 
 /**

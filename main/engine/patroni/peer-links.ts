@@ -1,5 +1,5 @@
 import type { ReplicationConnection } from "../api/member";
-import { listLinksToLeader } from "../shared/peer-links";
+import { listLinksToLeader } from "../shared/network/peer-links";
 import type { PatroniSnapshot } from "./snapshot";
 
 export function listPatroniPeerLinks({ members }: PatroniSnapshot): readonly ReplicationConnection[] {

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/preflight";
+import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
 import type { PatroniClusterView, MemberStatus } from "./parsers";
 import { findSoleLeader, isStreaming, getWalPosition, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 

@@ -1,15 +1,15 @@
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
 import { parseHttpResponse } from "../../probe/parse/http-response";
 import { ValueUnavailableError, ParseError, type ProbeQuery, type Probe } from "../../probe/probe";
-import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
+import { createActivityProbe, type ProcessActivityStats } from "../shared/process/process-activity";
 import { mapPathToHost } from "../shared/control/container";
-import { parseServiceControl } from "../shared/service-control";
+import { parseServiceControl } from "../shared/control/service-control";
 import {
   createSqlProbeFactory,
   createSharedPostgresProbes,
   type SharedPostgresProbes,
 } from "../shared/postgresql-server/probes";
-import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process/process-liveness";
 import {
   parseClusterResponse,
   parseTimelineHistory,

@@ -2,8 +2,8 @@ import type { HttpCall, HttpLogin, PostgresLogin, TlsOptions } from "../../probe
 import type { SettingFields, MemberConfig } from "../api/member";
 import { findContainer, mapPathToHost } from "../shared/control/container";
 import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgresql-server/socket";
-import { parseServiceControl } from "../shared/service-control";
-import { getTlsOptions, tlsSettings } from "../shared/tls";
+import { parseServiceControl } from "../shared/control/service-control";
+import { getTlsOptions, tlsSettings } from "../shared/network/tls";
 
 /**
  * The settings of one member, which is a Patroni process and the PostgreSQL server that it manages. Discovery fills

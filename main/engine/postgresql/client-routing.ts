@@ -1,7 +1,7 @@
 import { createPostgresqlIdentityProbe, getPostgresqlServerIdentity } from "../shared/client-routing/postgresql";
 import { clientDatabaseSettings, promotionCommandSettings, fenceSettings } from "../shared/client-routing/settings";
 import type { ClientRoutingEngineAdapter } from "../shared/client-routing/with-client-routing";
-import type { PostgresqlProbes } from "./probes";
+import type { PostgresqlProbes } from "./readings/probes";
 import type { postgresqlSettings } from "./settings";
 
 export const postgresqlClientRoutingAdapter: ClientRoutingEngineAdapter<typeof postgresqlSettings, PostgresqlProbes> = {

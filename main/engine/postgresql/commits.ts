@@ -1,4 +1,4 @@
-import type { ConnectedReplica, ServerState } from "./probes";
+import type { ConnectedReplica, ServerState } from "./readings/probes";
 import type { PostgresClusterSnapshot, PostgresServerSnapshot } from "./snapshot";
 
 /** The synchronous standbys that a primary's commits wait for. */

@@ -4,9 +4,9 @@ import type { HostSshClient } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult, HostProcess } from "../api/discovery";
 import { findContainer } from "../shared/control/container";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
-import { isLoopback } from "../shared/loopback";
-import { serializeServiceControl, type ProcessLaunchContext } from "../shared/service-control";
-import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
+import { isLoopback } from "../shared/network/loopback";
+import { serializeServiceControl, type ProcessLaunchContext } from "../shared/control/service-control";
+import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/network/tls";
 import { parseConninfo, buildRedactedConninfoSql } from "./conninfo";
 import {
   findServers,

@@ -1,6 +1,6 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { assessFailoverImpact } from "../shared/failover-impact";
+import { assessFailoverImpact } from "../shared/safety/failover-impact";
 import { getSyncStandbyCommitRequirement } from "./commits";
 import { predictFailoverImpact } from "./readiness";
 import { findSettingLowerThanPrimary, rankStandbys } from "./recovery/candidates";
@@ -12,7 +12,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "./snapshot";
-import { listStandbysOfClonedPrimary } from "./system-identifiers";
+import { listStandbysOfClonedPrimary } from "./history/system-identifiers";
 import { hasNoPrimary } from "./tolerance";
 
 /**

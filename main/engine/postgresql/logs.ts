@@ -1,5 +1,5 @@
 import type { EngineLogs } from "../api/logs";
-import { createStartFailurePatterns } from "../shared/log-patterns";
+import { createStartFailurePatterns } from "../shared/logs/log-patterns";
 import { postgresqlStartFailures } from "../shared/postgresql-server/start-failures";
 import { listServiceLogSources } from "../shared/control/logs";
 import { normalizeMemberConfig, type postgresqlSettings } from "./settings";

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/preflight";
-import type { ServerState } from "./probes";
+import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
+import type { ServerState } from "./readings/probes";
 import {
   findSolePrimary,
   listStandbys,

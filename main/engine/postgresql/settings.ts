@@ -2,8 +2,8 @@ import type { SettingFields, MemberConfig } from "../api/member";
 import type { PostgresLogin } from "../../probe/probe";
 import { findContainer, mapPathToHost } from "../shared/control/container";
 import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgresql-server/socket";
-import { parseServiceControl } from "../shared/service-control";
-import { getTlsOptions, tlsSettings } from "../shared/tls";
+import { parseServiceControl } from "../shared/control/service-control";
+import { getTlsOptions, tlsSettings } from "../shared/network/tls";
 
 /**
  * The value of the `control` setting for a server that has no service manager and is started and stopped with pg_ctl.

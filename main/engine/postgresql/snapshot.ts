@@ -4,17 +4,17 @@ import type { MemberProbeResults, ReplicationConnection } from "../api/member";
 import type { Reading } from "../../probe/probe";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { computeBufferCacheDelta, type BufferCacheAccessDelta } from "../shared/postgresql-server/blocks";
-import type { ServiceManagerState } from "../shared/service-manager";
-import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
+import type { ServiceManagerState } from "../shared/control/service-manager";
+import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/process/member-process";
 import { isOutOfConnections } from "../shared/postgresql-server/health";
 import type { ArchivingStatus, PreparedTransaction, ReplicationSlot } from "../shared/postgresql-server/probes";
 import { computeSlotGrowth, type ReplicationSlotDiskUsage } from "../shared/postgresql-server/slots";
-import { isCrashLooping } from "../shared/process-liveness";
+import { isCrashLooping } from "../shared/process/process-liveness";
 import { parseConninfo } from "./conninfo";
-import type { ConfigFileReplicationSettings } from "./stored-settings";
-import type { TimelineSwitch } from "./timeline-switches";
-import type { PgControlData, PostmasterLiveness } from "./on-disk";
-import type { PostgresqlProbes, WalReplayState, ConnectedReplica, ServerState } from "./probes";
+import type { ConfigFileReplicationSettings } from "./readings/stored-settings";
+import type { TimelineSwitch } from "./history/timeline-switches";
+import type { PgControlData, PostmasterLiveness } from "./readings/on-disk";
+import type { PostgresqlProbes, WalReplayState, ConnectedReplica, ServerState } from "./readings/probes";
 import { normalizeMemberConfig, type PostgresqlMemberConfig, type postgresqlSettings } from "./settings";
 
 /** A server's current role, or the reason why it is not serving. */

@@ -1,7 +1,7 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { getSyncStandbyCommitRequirement } from "./commits";
-import { listStandbysOfClonedPrimary } from "./system-identifiers";
+import { listStandbysOfClonedPrimary } from "./history/system-identifiers";
 import { mayBePrimary } from "./recovery/role-checks";
 import {
   isStreamingFrom,

@@ -1,6 +1,6 @@
 import type { Command } from "../../ssh/access";
 import { findContainer, mapPathToHost, buildHostOrContainerCommand } from "../shared/control/container";
-import { parseServiceControl } from "../shared/service-control";
+import { parseServiceControl } from "../shared/control/service-control";
 import type { PostgresqlMemberConfig } from "./settings";
 
 export function isInContainer({ settings }: PostgresqlMemberConfig): boolean {

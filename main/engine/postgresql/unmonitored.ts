@@ -1,5 +1,5 @@
-import { createUnmonitoredMemberRule } from "../shared/unmonitored";
-import type { ConnectedReplica } from "./probes";
+import { createUnmonitoredMemberRule } from "../shared/health/unmonitored";
+import type { ConnectedReplica } from "./readings/probes";
 import { findUpstreamServer, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
 import { getStandbyApplicationName } from "./standby-names";
 

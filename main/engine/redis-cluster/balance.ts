@@ -1,9 +1,9 @@
 import type { ClusterLoadDistribution, BalancePlan } from "../../../contract/model/balance";
 import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../shared/metric-values";
+import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../shared/views/metric-values";
 import { buildRateMetric, buildRedisInfoMetric } from "../shared/redis-server/metrics";
-import { computeDistributionAcrossMembers } from "../shared/shares";
+import { computeDistributionAcrossMembers } from "../shared/views/shares";
 import { getNodeName, findNodeById, type ClusterNode, type ClusterSnapshot } from "./snapshot";
 import { countSlots, type ClusterNodesEntry } from "./topology";
 import type { RedisInfo } from "../../probe/parse/redis-info";

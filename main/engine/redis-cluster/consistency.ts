@@ -6,11 +6,11 @@ import type {
 } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/detail-table";
-import { extractMetric, createNotApplicableValue } from "../shared/metric-values";
+import { buildDetailTable } from "../shared/views/detail-table";
+import { extractMetric, createNotApplicableValue } from "../shared/views/metric-values";
 import { getLagTimeMetric, buildSlowLogTable } from "../shared/redis-server/metrics";
 import { isServerStateUnknown, getReplicationInfo } from "../shared/redis-server/server";
-import { checkMembersAgreeOnValue } from "../shared/member-agreement";
+import { checkMembersAgreeOnValue } from "../shared/views/member-agreement";
 import { formatSlotLayout } from "./health/views";
 import { getClusterReplicaLagMetric } from "./members";
 import {

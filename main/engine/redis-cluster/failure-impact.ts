@@ -1,7 +1,7 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { getMetricNumber } from "../shared/metric-values";
-import { assessFailoverImpact } from "../shared/failover-impact";
+import { getMetricNumber } from "../shared/views/metric-values";
+import { assessFailoverImpact } from "../shared/safety/failover-impact";
 import { getClusterReplicaLagMetric } from "./members";
 import { formatSlotRanges } from "./topology";
 import {

@@ -2,8 +2,8 @@ import type { ObservedMetric } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
-import { extractMetric, createNotApplicableValue } from "../shared/metric-values";
-import { anomalyThresholds } from "../shared/anomaly-thresholds";
+import { extractMetric, createNotApplicableValue } from "../shared/views/metric-values";
+import { anomalyThresholds } from "../shared/health/anomaly-thresholds";
 import {
   getLagBytesMetric,
   getLagTimeMetric,

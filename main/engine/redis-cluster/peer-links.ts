@@ -1,5 +1,5 @@
 import type { ReplicationConnection } from "../api/member";
-import { listLinksToLeader } from "../shared/peer-links";
+import { listLinksToLeader } from "../shared/network/peer-links";
 import type { ClusterSnapshot } from "./snapshot";
 
 /** Every node is linked to every other, so a large cluster would otherwise list a huge number of links. */

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/preflight";
+import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
 import { getReplicationInfo } from "../shared/redis-server/server";
 import { findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
 

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { rankPromotionCandidates } from "../shared/candidate-ranking";
+import { rankPromotionCandidates } from "../shared/safety/candidate-ranking";
 import { getServerInfo } from "../shared/redis-server/server";
 import { getReplicaState, isFenced, listReplicas, type ReplicationSnapshot, type ReplicationServer } from "./snapshot";
 

@@ -3,8 +3,8 @@ import { parseClientList } from "../../probe/parse/redis-lists";
 import type { HostSshClient } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
-import { findNearestAddress } from "../shared/host-addresses";
-import { isLoopback } from "../shared/loopback";
+import { findNearestAddress } from "../shared/network/host-addresses";
+import { isLoopback } from "../shared/network/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import {
   tryOptionalQuery,

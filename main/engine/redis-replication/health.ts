@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { DetectedProblem, HealthRule } from "../api/rules";
-import { getMetricNumber } from "../shared/metric-values";
+import { getMetricNumber } from "../shared/views/metric-values";
 import { formatAddress } from "../shared/redis-server/address";
 import { toAffectedMember, createRedisServerRules } from "../shared/redis-server/health";
 import { detectReplicaLag, detectReplicationLinkDown } from "../shared/redis-server/replica-health";
@@ -28,7 +28,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "./snapshot";
-import { createUnmonitoredMemberRule } from "../shared/unmonitored";
+import { createUnmonitoredMemberRule } from "../shared/health/unmonitored";
 
 type Rule = HealthRule<ReplicationSnapshot>;
 type Detect = (

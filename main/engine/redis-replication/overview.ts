@@ -3,9 +3,9 @@ import type { ClusterConsistencyReport } from "../../../contract/model/consisten
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
-import { buildDetailTable } from "../shared/detail-table";
-import { extractMetric, createMetricWithValue, createNotApplicableValue } from "../shared/metric-values";
-import { anomalyThresholds } from "../shared/anomaly-thresholds";
+import { buildDetailTable } from "../shared/views/detail-table";
+import { extractMetric, createMetricWithValue, createNotApplicableValue } from "../shared/views/metric-values";
+import { anomalyThresholds } from "../shared/health/anomaly-thresholds";
 import {
   getLagTimeMetric,
   buildRateMetric,
@@ -15,8 +15,8 @@ import {
   buildWorkloadMetrics,
 } from "../shared/redis-server/metrics";
 import { isServerStateUnknown } from "../shared/redis-server/server";
-import { computeDistributionAcrossMembers } from "../shared/shares";
-import { checkMembersAgreeOnValue } from "../shared/member-agreement";
+import { computeDistributionAcrossMembers } from "../shared/views/shares";
+import { checkMembersAgreeOnValue } from "../shared/views/member-agreement";
 import {
   getReplicaState,
   isReplicatingFrom,

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { RedisReplicationInfo } from "../../probe/parse/redis-info";
-import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/preflight";
+import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
 import { getServerInfo } from "../shared/redis-server/server";
 import { rankFailoverCandidates } from "./candidates";
 import { findSoleMaster, getReplicaState, listDirectReplicas, type ReplicationSnapshot } from "./snapshot";

@@ -19,7 +19,7 @@ import {
 } from "../shared/redis-server/server";
 import type { ReplicationMemberConfig } from "./settings";
 import { findContainer } from "../shared/control/container";
-import { parseServiceControl } from "../shared/service-control";
+import { parseServiceControl } from "../shared/control/service-control";
 
 export interface ReplicationProbes extends CommonRedisProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly slowCalls: Probe<readonly SlowLogEntry[]>;

@@ -2,7 +2,7 @@ import type { ObservedMetric } from "../../../contract/model/metric";
 import type { RedisReplicationInfo, ConnectedReplica } from "../../probe/parse/redis-info";
 import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults, ReplicationConnection } from "../api/member";
-import { isLoopback } from "../shared/loopback";
+import { isLoopback } from "../shared/network/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import type { RedisConfigFile } from "../shared/redis-server/config-file";
 import { getLagBytesMetric } from "../shared/redis-server/metrics";

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
-import { getMetricNumber } from "../shared/metric-values";
+import { getMetricNumber } from "../shared/views/metric-values";
 import { isServerStateUnknown } from "../shared/redis-server/server";
-import { describePotentialDataLoss, assessFailoverImpact } from "../shared/failover-impact";
+import { describePotentialDataLoss, assessFailoverImpact } from "../shared/safety/failover-impact";
 import { listSwitchoverCandidates } from "./candidates";
 import { findSoleMaster, listReplicas, measureReplicaLagBytes, type ReplicationSnapshot } from "./snapshot";
 

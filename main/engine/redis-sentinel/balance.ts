@@ -1,7 +1,7 @@
 import type { ClusterLoadDistribution } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildRateMetric, buildRedisInfoMetric } from "../shared/redis-server/metrics";
-import { computeDistributionAcrossMembers } from "../shared/shares";
+import { computeDistributionAcrossMembers } from "../shared/views/shares";
 import type { SentinelSnapshot } from "./snapshot";
 
 /**

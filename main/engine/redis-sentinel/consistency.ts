@@ -5,11 +5,11 @@ import type {
 } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/detail-table";
-import { extractMetric } from "../shared/metric-values";
+import { buildDetailTable } from "../shared/views/detail-table";
+import { extractMetric } from "../shared/views/metric-values";
 import { getLagTimeMetric, buildSlowLogTable } from "../shared/redis-server/metrics";
 import { isServerStateUnknown, getReplicationInfo } from "../shared/redis-server/server";
-import { checkMembersAgreeOnValue } from "../shared/member-agreement";
+import { checkMembersAgreeOnValue } from "../shared/views/member-agreement";
 import { listStaleSentinelEntries, getMemberNameByAddress } from "./health/sentinels";
 import { getReplicaLagMetric } from "./members";
 import {

@@ -3,7 +3,7 @@ import type { HostSshClient } from "../../ssh/access";
 import { parseRedisMapList, parseClientList } from "../../probe/parse/redis-lists";
 import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
-import { isLoopback } from "../shared/loopback";
+import { isLoopback } from "../shared/network/loopback";
 import {
   tryOptionalQuery,
   buildRedisDiscoveryCommand,

@@ -1,8 +1,8 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { getMetricNumber } from "../shared/metric-values";
+import { getMetricNumber } from "../shared/views/metric-values";
 import { isServerStateUnknown } from "../shared/redis-server/server";
-import { assessFailoverImpact } from "../shared/failover-impact";
+import { assessFailoverImpact } from "../shared/safety/failover-impact";
 import { getReplicaLagMetric } from "./members";
 import {
   isQuorumUnknown,

@@ -1,5 +1,5 @@
 import type { ReplicationConnection } from "../api/member";
-import { listLinksToLeader } from "../shared/peer-links";
+import { listLinksToLeader } from "../shared/network/peer-links";
 import { parseAddress } from "../shared/redis-server/address";
 import { findDataServerByAddress, type SentinelSnapshot } from "./snapshot";
 

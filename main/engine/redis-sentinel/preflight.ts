@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/preflight";
+import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
 import { findDataServerByAddress, type Sentinel, type SentinelSnapshot } from "./snapshot";
 
 export const redisSentinelPreflightChecks: EnginePreflightConfig<SentinelSnapshot> = {

@@ -1,7 +1,7 @@
 import type { ClusterLoadDistribution } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
-import { createMetricWithValue, createMissingMetric } from "../shared/metric-values";
-import { computeDistributionAcrossMembers } from "../shared/shares";
+import { createMetricWithValue, createMissingMetric } from "../shared/views/metric-values";
+import { computeDistributionAcrossMembers } from "../shared/views/shares";
 import {
   findActiveResourceManager,
   getActiveResourceManagerStatus,

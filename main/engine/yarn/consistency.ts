@@ -1,8 +1,8 @@
 import type { ClusterConsistencyReport, ConsistencyDetailsTable } from "../../../contract/model/consistency";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/detail-table";
-import { extractMetric, createMetricWithValue } from "../shared/metric-values";
-import { checkMembersAgreeOnValue } from "../shared/member-agreement";
+import { buildDetailTable } from "../shared/views/detail-table";
+import { extractMetric, createMetricWithValue } from "../shared/views/metric-values";
+import { checkMembersAgreeOnValue } from "../shared/views/member-agreement";
 import {
   listActiveResourceManagers,
   findActiveResourceManager,

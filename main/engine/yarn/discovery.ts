@@ -21,10 +21,10 @@ import {
   mapContainerPortsToHost,
 } from "../shared/hadoop/daemons";
 import { findOwnResourceManager, parseYarnLayout, type YarnLayout } from "../shared/hadoop/yarn-layout";
-import { mapServerPathsToHost } from "../shared/java-process";
-import { isLoopback } from "../shared/loopback";
-import { serializeServiceControl } from "../shared/service-control";
-import { getInitialTlsSettings } from "../shared/tls";
+import { mapServerPathsToHost } from "../shared/process/java-process";
+import { isLoopback } from "../shared/network/loopback";
+import { serializeServiceControl } from "../shared/control/service-control";
+import { getInitialTlsSettings } from "../shared/network/tls";
 import { parseNodeManagerHostName } from "./node-manager";
 import { parseResourceManagerStatus } from "./resource-manager";
 import {

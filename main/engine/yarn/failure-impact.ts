@@ -1,7 +1,7 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { listMembersInUnknownState } from "../shared/member-process";
-import { assessFailoverImpact } from "../shared/failover-impact";
+import { listMembersInUnknownState } from "../shared/process/member-process";
+import { assessFailoverImpact } from "../shared/safety/failover-impact";
 import {
   findActiveResourceManager,
   listFailoverCandidates,

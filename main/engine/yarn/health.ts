@@ -8,9 +8,9 @@ import {
 } from "../shared/hadoop/health";
 import { detectUnregisteredWorkers } from "../shared/hadoop/registration";
 import { rewordRuleForSingleMaster } from "../shared/hadoop/single-master";
-import { isLoopback } from "../shared/loopback";
-import { listMembersInUnknownState } from "../shared/member-process";
-import { createUnmonitoredMemberRule } from "../shared/unmonitored";
+import { isLoopback } from "../shared/network/loopback";
+import { listMembersInUnknownState } from "../shared/process/member-process";
+import { createUnmonitoredMemberRule } from "../shared/health/unmonitored";
 import type { NodeManagerReport, ResourceManagerStatus } from "./resource-manager";
 import { yarnDaemonDisplayNames } from "./settings";
 import {

@@ -1,5 +1,5 @@
 import type { EngineLogs } from "../api/logs";
-import { createStartFailurePatterns } from "../shared/log-patterns";
+import { createStartFailurePatterns } from "../shared/logs/log-patterns";
 import { hadoopLogs } from "../shared/hadoop/logs";
 import type { yarnSettings } from "./settings";
 

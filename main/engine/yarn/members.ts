@@ -7,11 +7,11 @@ import {
   createMetricWithValue,
   createNotApplicableValue,
   type MetricScalarValue,
-} from "../shared/metric-values";
+} from "../shared/views/metric-values";
 import { buildRpcMetrics } from "../shared/hadoop/rpc-metrics";
 import { buildRoleMetric } from "../shared/hadoop/daemon-state";
-import { getValueOrNotReportedMessage } from "../shared/not-reported";
-import { anomalyThresholds } from "../shared/anomaly-thresholds";
+import { getValueOrNotReportedMessage } from "../shared/views/not-reported";
+import { anomalyThresholds } from "../shared/health/anomaly-thresholds";
 import type { ResourceManagerStatus } from "./resource-manager";
 import { yarnDaemonDisplayNames } from "./settings";
 import { findNodeManagerReport, type NodeManager, type ResourceManager, type YarnSnapshot } from "./snapshot";

@@ -2,10 +2,10 @@ import type { HttpCall, Probe } from "../../probe/probe";
 import { createTcpConnectionsProbe } from "../shared/hadoop/connections";
 import { buildJmxRequest } from "../shared/hadoop/beans";
 import { createExcludeFileProbe } from "../shared/hadoop/exclude-file";
-import { listHostAddressesScript, parseAddresses } from "../shared/host-addresses";
-import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
-import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
-import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
+import { listHostAddressesScript, parseAddresses } from "../shared/network/host-addresses";
+import { createServiceManagerProbe, type ServiceManagerState } from "../shared/control/service-manager";
+import { createActivityProbe, type ProcessActivityStats } from "../shared/process/process-activity";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process/process-liveness";
 import { parseNodeManagerStatus, type NodeManagerStatus } from "./node-manager";
 import {
   parseClusterInfo,

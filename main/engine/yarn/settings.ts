@@ -2,7 +2,7 @@ import type { HadoopLogin, HttpLogin } from "../../probe/probe";
 import type { SettingFields, MemberConfig } from "../api/member";
 import { buildSpnegoOption } from "../shared/hadoop/account";
 import { resourceManagerMainClass } from "../shared/hadoop/yarn-layout";
-import { getTlsOptions, tlsSettings } from "../shared/tls";
+import { getTlsOptions, tlsSettings } from "../shared/network/tls";
 
 /** The Java main class of each kind of YARN daemon. */
 export const yarnDaemonMainClasses = {

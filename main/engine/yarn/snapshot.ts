@@ -3,9 +3,9 @@ import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults } from "../api/member";
 import { parseAddress } from "../shared/hadoop/configuration";
 import { getDaemonState, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
-import type { ServiceManagerState } from "../shared/service-manager";
-import { isLoopback } from "../shared/loopback";
-import { isCrashLooping } from "../shared/process-liveness";
+import type { ServiceManagerState } from "../shared/control/service-manager";
+import { isLoopback } from "../shared/network/loopback";
+import { isCrashLooping } from "../shared/process/process-liveness";
 import type { NodeManagerStatus } from "./node-manager";
 import type { YarnProbes } from "./probes";
 import type {

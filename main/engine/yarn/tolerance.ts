@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
-import { listMembersInUnknownState } from "../shared/member-process";
-import { countSpareServers } from "../shared/spare-capacity";
+import { listMembersInUnknownState } from "../shared/process/member-process";
+import { countSpareServers } from "../shared/views/spare-capacity";
 import type { ResourceManagerStatus } from "./resource-manager";
 import {
   findActiveResourceManager,

@@ -1,7 +1,7 @@
 import type { ClusterLoadDistribution } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
-import { extractMetric } from "../shared/metric-values";
-import { computeDistributionAcrossMembers } from "../shared/shares";
+import { extractMetric } from "../shared/views/metric-values";
+import { computeDistributionAcrossMembers } from "../shared/views/shares";
 import { readServerMetric } from "./members";
 import type { EnsembleSnapshot } from "./snapshot";
 

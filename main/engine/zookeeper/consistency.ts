@@ -5,9 +5,9 @@ import type {
 } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/detail-table";
-import { extractMetric, createMetricWithValue, createMissingMetric } from "../shared/metric-values";
-import { checkMembersAgreeOnValue } from "../shared/member-agreement";
+import { buildDetailTable } from "../shared/views/detail-table";
+import { extractMetric, createMetricWithValue, createMissingMetric } from "../shared/views/metric-values";
+import { checkMembersAgreeOnValue } from "../shared/views/member-agreement";
 import {
   getConfiguredServerList,
   findLeader,

@@ -5,9 +5,9 @@ import { buildPropertyAllowlistCommand, parseFilteredProperties } from "../share
 import { toHostReachableAddress } from "../shared/control/container";
 import { resolveProcessPathOnHost, runElevated } from "../shared/control/host-access";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
-import { toLocalConnectAddress, isLoopback } from "../shared/loopback";
-import { serializeServiceControl } from "../shared/service-control";
-import { getInitialTlsSettings } from "../shared/tls";
+import { toLocalConnectAddress, isLoopback } from "../shared/network/loopback";
+import { serializeServiceControl } from "../shared/control/service-control";
+import { getInitialTlsSettings } from "../shared/network/tls";
 import { parseConfCommandOutput, parseSrvrCommandOutput } from "./probes";
 import { type EnsembleMembership, parseServerLines, type EnsembleServerEntry } from "./server-lines";
 import { unknownServerId, buildFourLetterCommand, zookeeperSettings, type ZookeeperMemberConfig } from "./settings";

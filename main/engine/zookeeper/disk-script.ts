@@ -1,8 +1,8 @@
 import type { ProbeQuery } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import { findContainer, mapPathToHost } from "../shared/control/container";
-import { buildForEachProcessScript, type ProcessMatcher } from "../shared/process-liveness";
-import { parseServiceControl } from "../shared/service-control";
+import { buildForEachProcessScript, type ProcessMatcher } from "../shared/process/process-liveness";
+import { parseServiceControl } from "../shared/control/service-control";
 import type { ZookeeperMemberConfig } from "./settings";
 
 /**

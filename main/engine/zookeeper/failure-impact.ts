@@ -1,5 +1,5 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
-import { assessQuorumFailureImpact } from "../shared/voting";
+import { assessQuorumFailureImpact } from "../shared/quorum/voting";
 import { zookeeperQuorumAdapter, type EnsembleSnapshot } from "./snapshot";
 
 export function assessZookeeperFailureImpact(

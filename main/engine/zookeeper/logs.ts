@@ -1,9 +1,9 @@
 import type { EngineLogs, LogSource } from "../api/logs";
-import { createStartFailurePatterns } from "../shared/log-patterns";
+import { createStartFailurePatterns } from "../shared/logs/log-patterns";
 import { mapPathToHost } from "../shared/control/container";
 import { listServiceLogSources } from "../shared/control/logs";
-import { createLocalTimeParser } from "../shared/log-time";
-import { parseServiceControl } from "../shared/service-control";
+import { createLocalTimeParser } from "../shared/logs/log-time";
+import { parseServiceControl } from "../shared/control/service-control";
 import type { zookeeperSettings } from "./settings";
 
 /**

@@ -7,8 +7,8 @@ import {
   createMetricWithValue,
   createMissingMetric,
   createNotApplicableValue,
-} from "../shared/metric-values";
-import { anomalyThresholds } from "../shared/anomaly-thresholds";
+} from "../shared/views/metric-values";
+import { anomalyThresholds } from "../shared/health/anomaly-thresholds";
 import { computeRequestCountAndDuration, type EnsembleSnapshot, type ZookeeperServer } from "./snapshot";
 
 /** Returns one member per server, with the metrics shown in the members table. */

@@ -1,5 +1,5 @@
 import type { ReplicationConnection } from "../api/member";
-import { listLinksToLeader } from "../shared/peer-links";
+import { listLinksToLeader } from "../shared/network/peer-links";
 import type { EnsembleSnapshot } from "./snapshot";
 
 /** Lists the links to the leader's quorum port. A firewall may close its client port to the other servers. */

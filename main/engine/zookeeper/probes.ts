@@ -1,9 +1,9 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
+import { createActivityProbe, type ProcessActivityStats } from "../shared/process/process-activity";
 import { parseHttpResponse } from "../../probe/parse/http-response";
 import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { ValueUnavailableError, ParseError, type Probe, type Readings } from "../../probe/probe";
-import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process-liveness";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process/process-liveness";
 import { buildDataDirectoryInspectionQuery } from "./disk-script";
 import {
   parseServerLines,

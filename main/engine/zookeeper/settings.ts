@@ -1,6 +1,6 @@
 import type { HttpLogin, FourLetterWordCall } from "../../probe/probe";
 import type { SettingFields, MemberConfig } from "../api/member";
-import { getTlsOptions, tlsSettings } from "../shared/tls";
+import { getTlsOptions, tlsSettings } from "../shared/network/tls";
 
 /** The settings of one server, filled in by discovery. */
 export const zookeeperSettings = {

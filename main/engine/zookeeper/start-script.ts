@@ -2,7 +2,7 @@ import type { HostSshClient } from "../../ssh/access";
 import type { HostProcess } from "../api/discovery";
 import { resolveProcessPathOnHost, runElevated } from "../shared/control/host-access";
 import { createScriptBasedServiceControl } from "../shared/control/launch";
-import type { ServiceControl } from "../shared/service-control";
+import type { ServiceControl } from "../shared/control/service-control";
 
 /**
  * A shell script that prints the path of zkServer.sh if that script started the server. The evidence is a PID file with

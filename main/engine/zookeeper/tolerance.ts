@@ -1,5 +1,5 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
-import { computeQuorumTolerance } from "../shared/voting";
+import { computeQuorumTolerance } from "../shared/quorum/voting";
 import { zookeeperQuorumAdapter, type EnsembleSnapshot } from "./snapshot";
 
 /** Computes how many more voters can fail. Observers do not count toward the quorum. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { metadataResponseFields } from "../../../main/engine/kafka/parsers";
+import { metadataResponseFields } from "../../../main/engine/kafka/readings/parsers";
 import { decodeResponse, decodeResponseToJson } from "../../../main/probe/wire/kafka/codec";
 import { encodeMetadataResponse, metadataVersion } from "../../../tools/bench/kafka-frames";
 

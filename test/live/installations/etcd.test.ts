@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { buildFenceCommand, buildServiceStartCommand } from "../../../main/engine/shared/service";
-import { parseServiceControl } from "../../../main/engine/shared/service-control";
+import { buildFenceCommand, buildServiceStartCommand } from "../../../main/engine/shared/control/service";
+import { parseServiceControl } from "../../../main/engine/shared/control/service-control";
 import { quoteShellArgs } from "../../../main/ssh/quote";
 import { summarizeRun, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
 import { findLeader, getRefusalText, waitUntilHealthy, waitUntilStopped } from "./etcd-zookeeper";

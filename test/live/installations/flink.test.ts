@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { parseServiceControl } from "../../../main/engine/shared/service-control";
+import { parseServiceControl } from "../../../main/engine/shared/control/service-control";
 import { createYarnFlinkClient, listYarnApplications } from "../../../tools/lab/clusters/flink-yarn";
 import { listAvailableTargets, openLabConsole, summarizeFindings, type LabConsole } from "../../../tools/lab/console";
 import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { doctorCommand } from "../../../main/cli/doctor-command";
-import { actionsCommand } from "../../../main/cli/recover-commands";
+import { doctorCommand } from "../../../main/cli/subcommands/doctor-command";
+import { actionsCommand } from "../../../main/cli/subcommands/recover-commands";
 import { catalogues } from "../../../main/core/catalogue";
 import { assessAltered } from "../../support/altered";
 

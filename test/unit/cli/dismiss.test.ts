@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { dismissCommand } from "../../../main/cli/dismiss-command";
-import { checkCommand } from "../../../main/cli/status-commands";
+import { dismissCommand } from "../../../main/cli/subcommands/dismiss-command";
+import { checkCommand } from "../../../main/cli/subcommands/status-commands";
 import { catalogues } from "../../../main/core/catalogue";
 import { findEngine } from "../../../main/core/find-engine";
 import { applyDismissals } from "../../../main/core/handlers/member-settings";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
 import { createOutput } from "../../../main/cli/output";
-import { checkCommand, statusCommand } from "../../../main/cli/status-commands";
+import { checkCommand, statusCommand } from "../../../main/cli/subcommands/status-commands";
 import { kafka } from "../../../main/engine/kafka";
 import { parseLogLines } from "../../../main/logs/explain-lines";
 import { editCase } from "../../support/field-cases";

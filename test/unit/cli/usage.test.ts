@@ -7,7 +7,7 @@ import { runCommand } from "../../../main/cli/command";
 import { commandNames } from "../../../main/cli/commands";
 import { createOutput, printTable } from "../../../main/cli/output";
 import { parseCommandLine, splitArguments } from "../../../main/cli/parse";
-import { chooseRecoveryTarget, findFailoverOrSwitchover } from "../../../main/cli/recover-commands";
+import { chooseRecoveryTarget, findFailoverOrSwitchover } from "../../../main/cli/subcommands/recover-commands";
 import { commandRegistry } from "../../../main/cli/registry";
 import { allowsColour } from "../../../main/cli/terminal";
 import { engines } from "../../../main/engine/registry";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { DiscoveryContext, HostProcess } from "../../../main/engine/api/discovery";
 import { cassandraDiscovery } from "../../../main/engine/cassandra/discovery";
-import { parseServiceControl } from "../../../main/engine/shared/service-control";
+import { parseServiceControl } from "../../../main/engine/shared/control/service-control";
 import type { CqlCall } from "../../../main/probe/probe";
 import type { Command, HostSshClient } from "../../../main/ssh/access";
 import { readResponse } from "../../../tools/record/case";

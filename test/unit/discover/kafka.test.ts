@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { DiscoveryContext, HostProcess } from "../../../main/engine/api/discovery";
 import { kafkaDiscovery } from "../../../main/engine/kafka/discovery";
-import { createKafkaProbes } from "../../../main/engine/kafka/probes";
+import { createKafkaProbes } from "../../../main/engine/kafka/readings/probes";
 import type { KafkaMemberConfig } from "../../../main/engine/kafka/settings";
 import type { Command, HostSshClient } from "../../../main/ssh/access";
 import { readResponse } from "../../../tools/record/case";

@@ -8,7 +8,7 @@ import {
   applyCustomStopStartCommands,
   parseServiceControl,
   serializeServiceControl,
-} from "../../../main/engine/shared/service-control";
+} from "../../../main/engine/shared/control/service-control";
 
 /** Builds process table rows for one unit. Each row is given as `pid parent name [worker]`. */
 function listRows(cgroup: string, ...rows: string[]): string {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { etcd } from "../../../main/engine/etcd";
 import { patroni } from "../../../main/engine/patroni";
-import { isLocalOnlyAddress } from "../../../main/engine/shared/loopback";
+import { isLocalOnlyAddress } from "../../../main/engine/shared/network/loopback";
 import { editCase } from "../../support/field-cases";
 
 it("recognizes every address that leads a client to its own host", () => {

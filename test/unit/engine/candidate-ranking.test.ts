@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { rankPromotionCandidates } from "../../../main/engine/shared/candidate-ranking";
+import { rankPromotionCandidates } from "../../../main/engine/shared/safety/candidate-ranking";
 
 it("ranks candidates by whether they can be promoted, then by data, then by penalties in order", () => {
   const replicas = [

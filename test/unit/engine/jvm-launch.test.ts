@@ -8,7 +8,7 @@ import { findCassandraServiceControl } from "../../../main/engine/cassandra/laun
 import type { HostProcess } from "../../../main/engine/api/discovery";
 import { findKafkaServiceControl, findStartScript } from "../../../main/engine/kafka/launch";
 import { detectHadoopServiceControl } from "../../../main/engine/shared/hadoop/launch";
-import { mapServerAddressToHost, mapServerPathsToHost } from "../../../main/engine/shared/java-process";
+import { mapServerAddressToHost, mapServerPathsToHost } from "../../../main/engine/shared/process/java-process";
 import { editCase } from "../../support/field-cases";
 
 function startByHand(words: string, environment: Record<string, string> = {}): HostProcess {

@@ -1,13 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
-import { planMemberFencing, type MemberToFence } from "../../../main/engine/shared/fencing";
-import { parseServiceManagerState, type ServiceManagerState } from "../../../main/engine/shared/service-manager";
+import { planMemberFencing, type MemberToFence } from "../../../main/engine/shared/safety/fencing";
+import {
+  parseServiceManagerState,
+  type ServiceManagerState,
+} from "../../../main/engine/shared/control/service-manager";
 import {
   listMemberStopStartBlockers,
   classifyUnresponsiveMember,
   type ProcessLivenessSignals,
-} from "../../../main/engine/shared/member-process";
-import type { ProcessActivityStats } from "../../../main/engine/shared/process-activity";
+} from "../../../main/engine/shared/process/member-process";
+import type { ProcessActivityStats } from "../../../main/engine/shared/process/process-activity";
 import type { Reading } from "../../../main/probe/probe";
 
 function read<T>(value: T, takenAt = 0): Reading<T> {

@@ -9,7 +9,7 @@ import {
 } from "../../../main/engine/shared/redis-server/config-file";
 import { reconstructRedisStartOptions } from "../../../main/engine/shared/redis-server/launch-options";
 import { migrateLegacyStartCommand } from "../../../main/engine/shared/redis-server/settings";
-import { parseServiceControl } from "../../../main/engine/shared/service-control";
+import { parseServiceControl } from "../../../main/engine/shared/control/service-control";
 import { ValueUnavailableError } from "../../../main/probe/probe";
 
 function readConfig(files) {

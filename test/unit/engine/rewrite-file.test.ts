@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildExcludeEditStep } from "../../../main/engine/shared/hadoop/exclude-file";
-import { buildRewriteFileArgv } from "../../../main/engine/shared/rewrite-file";
+import { buildRewriteFileArgv } from "../../../main/engine/shared/plans/rewrite-file";
 
 let directory: string;
 let file: string;

@@ -9,7 +9,7 @@ import { cassandra } from "../../../main/engine/cassandra";
 import { etcd } from "../../../main/engine/etcd";
 import { hdfs } from "../../../main/engine/hdfs";
 import { kafka } from "../../../main/engine/kafka";
-import { createBlockedThreadsProbe } from "../../../main/engine/shared/blocked-threads";
+import { createBlockedThreadsProbe } from "../../../main/engine/shared/process/blocked-threads";
 import { yarn } from "../../../main/engine/yarn";
 import { zookeeper } from "../../../main/engine/zookeeper";
 import { parseProbeResponse } from "../../../main/probe/run-probes";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../main/engine/api/member";
 import type { PlannedSteps } from "../../../main/engine/api/recovery";
-import { createPostgresqlProbes, type PostgresqlProbes } from "../../../main/engine/postgresql/probes";
+import { createPostgresqlProbes, type PostgresqlProbes } from "../../../main/engine/postgresql/readings/probes";
 import { failoverAction, operatorAttestedFailoverAction } from "../../../main/engine/postgresql/recovery/failover";
 import { postgresqlSettings } from "../../../main/engine/postgresql/settings";
 import { buildPostgresClusterSnapshot } from "../../../main/engine/postgresql/snapshot";

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import type { Assessment, ClusterSummary } from "../../../contract/model/assessment";
 import type { AutoRecoveryPolicy, AutoRecoveryRecord } from "../../../contract/model/automatic";
 import { engines } from "../../../main/engine/registry";
-import type { ExitReason } from "../../../main/engine/shared/exit-reason";
+import type { ExitReason } from "../../../main/engine/shared/process/exit-reason";
 import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "../../../main/core/automatic/scheduler";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { buildClusterSummary } from "../../../main/core/summary";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { listBlockersForChosenOptions } from "../../../contract/logic/recovery-options";
 import { UsageError } from "../../../main/cli/context";
-import { parseRecoveryOptions } from "../../../main/cli/recover-commands";
+import { parseRecoveryOptions } from "../../../main/cli/subcommands/recover-commands";
 import { catalogues } from "../../../main/core/catalogue";
 import { hdfs } from "../../../main/engine/hdfs";
 import { recordedHandlers } from "../../../tools/gallery/recorded-core";

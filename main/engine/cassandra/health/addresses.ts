@@ -1,7 +1,7 @@
 import type { DetectedProblem, HealthRule } from "../../api/rules";
-import { detectDuplicateAddresses } from "../../shared/duplicate-addresses";
-import { isLocalOnlyAddress } from "../../shared/loopback";
-import type { RingNodeDetails } from "../parsers";
+import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
+import { isLocalOnlyAddress } from "../../shared/network/loopback";
+import type { RingNodeDetails } from "../readings/parsers";
 import { isServingClients, type CassandraNode, type CassandraSnapshot } from "../snapshot";
 
 const listPeers = ({ readings: { peers } }: CassandraNode): readonly RingNodeDetails[] =>

@@ -1,6 +1,6 @@
 import type { HealthRule } from "../../api/rules";
-import { createMemberHealthRuleFactory } from "../../shared/member-rule";
-import { computeGcPauseShare } from "../jvm";
+import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
+import { computeGcPauseShare } from "../readings/jvm";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 
 /** The number of pending tasks per thread above which a thread pool is reported as backlogged. */

@@ -1,5 +1,5 @@
 import type { DetectedProblem, HealthRule } from "../../api/rules";
-import { isLoopback } from "../../shared/loopback";
+import { isLoopback } from "../../shared/network/loopback";
 import { findGossipState } from "../peer-status";
 import { cassandraSettings } from "../settings";
 import {

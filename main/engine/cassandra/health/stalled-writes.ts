@@ -1,6 +1,6 @@
 import type { Reading, Readings } from "../../../probe/probe";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
-import type { CassandraProbes } from "../probes";
+import type { CassandraProbes } from "../readings/probes";
 import type { CassandraNode, CassandraSnapshot } from "../snapshot";
 import { mutationPool, type WriteProgress } from "../write-progress";
 

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { buildRolesUnchangedConditions } from "../../shared/member-process";
+import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { listKeyspacesUsedByClients, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";

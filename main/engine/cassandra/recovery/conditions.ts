@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
-import { createProcessStateConditionChecks } from "../../shared/member-process";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
+import { createProcessStateConditionChecks } from "../../shared/process/member-process";
 import { getReplicasForConsistencyLevel } from "../availability";
 import { isPeerStatusKnown } from "../peer-status";
-import { listSuccessfulRepairs } from "../repair-status";
+import { listSuccessfulRepairs } from "../repair/repair-status";
 import { isServingClients, findNode, findRingMember, type CassandraSnapshot } from "../snapshot";
-import { formatTokenSpan } from "../subranges";
+import { formatTokenSpan } from "../repair/subranges";
 import { ringMembershipChecks } from "./ring-checks";
 import {
   listFaultTolerancePerKeyspace,
@@ -15,7 +15,7 @@ import {
 } from "./level-tolerance";
 import { listUnknownPlacementBlockers } from "./leaving";
 import { checkRingStable } from "./whole-ring";
-import { createUnreadBlocker, mayBeDownUnnoticed } from "../../shared/failed-readings";
+import { createUnreadBlocker, mayBeDownUnnoticed } from "../../shared/health/failed-readings";
 
 /** The parameters for checking that a node has completed a new repair of the given token subranges. */
 interface RepairParams extends MemberConditionParams {

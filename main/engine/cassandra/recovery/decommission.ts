@@ -4,7 +4,7 @@ import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { findRingMember, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
 import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import {

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { planMemberFencing } from "../../shared/fencing";
-import { getHungPid, buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import { planMemberFencing } from "../../shared/safety/fencing";
+import { getHungPid, buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { findNode, type CassandraSnapshot } from "../snapshot";
 
 /** Kills a hung node and leaves it stopped, so that clients and other nodes stop waiting for it immediately. */

@@ -1,6 +1,6 @@
 import type { RecoveryStepCommand } from "../../api/recovery";
 import { buildHostOrContainerCommand } from "../../shared/control/container";
-import { parseServiceControl } from "../../shared/service-control";
+import { parseServiceControl } from "../../shared/control/service-control";
 import { buildJmxRequest } from "../settings";
 import type { CassandraNode } from "../snapshot";
 

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { planMemberFencing } from "../../shared/fencing";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import { planMemberFencing } from "../../shared/safety/fencing";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { isServingClients, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
 import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import {

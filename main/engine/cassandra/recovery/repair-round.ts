@@ -1,9 +1,9 @@
-import { getMetricNumber } from "../../shared/metric-values";
-import type { CassandraRepair } from "../parsers";
-import { getDataSizeMetric } from "../members";
-import { listSuccessfulRepairs } from "../repair-status";
+import { getMetricNumber } from "../../shared/views/metric-values";
+import type { CassandraRepair } from "../readings/parsers";
+import { getDataSizeMetric } from "../views/members";
+import { listSuccessfulRepairs } from "../repair/repair-status";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
-import { isTokenSpanWithin, splitIntoSubranges, type TokenSpan } from "../subranges";
+import { isTokenSpanWithin, splitIntoSubranges, type TokenSpan } from "../repair/subranges";
 
 /** The token range repaired by one nodetool call, and the node that coordinates the repair. */
 export interface RepairSubrange extends TokenSpan {

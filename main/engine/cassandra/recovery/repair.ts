@@ -1,10 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { buildRolesUnchangedConditions } from "../../shared/member-process";
-import { listSuccessfulRepairs } from "../repair-status";
+import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
+import { listSuccessfulRepairs } from "../repair/repair-status";
 import { getReplicationFactor } from "../ring";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
-import { formatTokenSpan } from "../subranges";
+import { formatTokenSpan } from "../repair/subranges";
 import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { buildNodetoolScript } from "./nodetool";
 import { listRemainingSubranges, listSubrangesToRepair, type RepairSubrange } from "./repair-round";

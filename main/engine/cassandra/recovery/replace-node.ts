@@ -1,13 +1,13 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { planMemberFencing } from "../../shared/fencing";
+import { planMemberFencing } from "../../shared/safety/fencing";
 import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
-import { createServiceControlStepCommand } from "../../shared/service";
-import { parseServiceControl } from "../../shared/service-control";
+} from "../../shared/process/member-process";
+import { createServiceControlStepCommand } from "../../shared/control/service";
+import { parseServiceControl } from "../../shared/control/service-control";
 import { isRemovedFromRing } from "../downtime";
 import { findGossipDataSizeBytes } from "../moves";
 import { findRingMember, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";

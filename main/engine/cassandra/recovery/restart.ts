@@ -4,7 +4,7 @@ import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { findDowntimeBeyondGcGrace, isAnyNodeUpFor, isRemovedFromRing, getOldestHintAgeMs } from "../downtime";
 import { findNode, countNodesWithSameSchema, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 import { checks, conditions, checkGossipReadable } from "./conditions";

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { MemberConditionParams } from "../../shared/conditions";
-import { doesErrorProvePortOpen } from "../../shared/member-process";
+import type { MemberConditionParams } from "../../shared/plans/conditions";
+import { doesErrorProvePortOpen } from "../../shared/process/member-process";
 import { isPossiblyPartitioned, listConsistencyLevels, computeFaultToleranceForLevel } from "../availability";
 import { getReplicationFactor } from "../ring";
 import {

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/member-process";
-import { groupMembersByRack, formatRackMemberNames, tagStepsWithMember } from "../../shared/rolling-restart";
+import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
+import { groupMembersByRack, formatRackMemberNames, tagStepsWithMember } from "../../shared/plans/rolling-restart";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { getConsistencyLevelTolerances, formatKeyspacesNeedingAllReplicas } from "./level-tolerance";

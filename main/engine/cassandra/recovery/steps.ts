@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition, Step } from "../../api/recovery";
-import { getHungPid, createStopStartStepBuilders } from "../../shared/member-process";
+import { getHungPid, createStopStartStepBuilders } from "../../shared/process/member-process";
 import type { CassandraNode } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";

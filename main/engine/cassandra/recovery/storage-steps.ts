@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, CommandWithConditions, Step } from "../../api/recovery";
-import { buildRewriteFileArgv } from "../../shared/rewrite-file";
+import { buildRewriteFileArgv } from "../../shared/plans/rewrite-file";
 import type { CassandraNode } from "../snapshot";
 import { startupBlockingConfigLine, type NodeStorageState } from "../storage";
 import { conditions } from "./conditions";

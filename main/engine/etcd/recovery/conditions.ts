@@ -1,8 +1,8 @@
 import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
-import * as memberProcess from "../../shared/member-process";
-import { parseServiceControl } from "../../shared/service-control";
-import { createQuorumChecks } from "../../shared/voting";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
+import * as memberProcess from "../../shared/process/member-process";
+import { parseServiceControl } from "../../shared/control/service-control";
+import { createQuorumChecks } from "../../shared/quorum/voting";
 import { listDivergentMembers } from "../consistency";
 import type { DataDirectory } from "../directory";
 import {

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
-import { tagStepsWithMember } from "../../shared/rolling-restart";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { tagStepsWithMember } from "../../shared/plans/rolling-restart";
 import { findEtcdLeader, type EtcdMember, type EtcdSnapshot } from "../snapshot";
 import {
   checks,

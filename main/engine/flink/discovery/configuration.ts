@@ -5,8 +5,8 @@ import type { HostProcess } from "../../api/discovery";
 import { selectLabelledLines } from "../../shared/config-files/properties";
 import { parseFilteredYaml } from "../../shared/config-files/yaml";
 import { buildYamlFilter } from "../../shared/config-files/yaml-filter";
-import { listClassPath, resolveProcessPath } from "../../shared/java-process";
-import { runReadAsProcessOwner } from "../../shared/read-as-owner";
+import { listClassPath, resolveProcessPath } from "../../shared/process/java-process";
+import { runReadAsProcessOwner } from "../../shared/process/read-as-owner";
 import { optionNames, type FlinkOptions } from "../options";
 
 export interface ProcessConfiguration {

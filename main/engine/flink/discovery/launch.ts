@@ -1,7 +1,7 @@
 import type { HostProcess } from "../../api/discovery";
 import { createDirectLaunchServiceControl, createScriptBasedServiceControl } from "../../shared/control/launch";
-import { findSystemProperty, omitEnvironmentVariables } from "../../shared/java-process";
-import type { ServiceControl } from "../../shared/service-control";
+import { findSystemProperty, omitEnvironmentVariables } from "../../shared/process/java-process";
+import type { ServiceControl } from "../../shared/control/service-control";
 import { flinkMainClasses } from "../settings";
 import { findArgument, listProgramArguments, type ProcessConfiguration } from "./configuration";
 

@@ -5,8 +5,8 @@ import type { DiscoveryContext, HostDiscoveryResult } from "../../api/discovery"
 import { equalsIgnoreCase, formatAddress, getConnectHost } from "../../shared/hadoop/configuration";
 import { filterLocalHostNames, findHadoopDaemons, type HadoopDaemon } from "../../shared/hadoop/daemons";
 import { findOwnResourceManager, parseYarnLayout, resourceManagerMainClass } from "../../shared/hadoop/yarn-layout";
-import { mapServerAddressToHost } from "../../shared/java-process";
-import { getInitialTlsSettings, getTlsOptions, type TlsSettings } from "../../shared/tls";
+import { mapServerAddressToHost } from "../../shared/process/java-process";
+import { getInitialTlsSettings, getTlsOptions, type TlsSettings } from "../../shared/network/tls";
 import type { YarnApplication } from "../model";
 import { parseConfiguration } from "../rest/cluster";
 import { isTlsRedirect } from "../rest/response";

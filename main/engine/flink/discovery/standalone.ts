@@ -4,10 +4,10 @@ import type { DiscoveryContext, HostDiscoveryResult, HostProcess } from "../../a
 import { hasOwnNetwork } from "../../shared/control/container";
 import { splitCommaList } from "../../shared/hadoop/configuration";
 import { decodeHexAddress } from "../../shared/hadoop/connections";
-import { findSystemProperty, mapServerAddressToHost, mapServerPathsToHost } from "../../shared/java-process";
-import { isLocalOnlyAddress, toLocalConnectAddress } from "../../shared/loopback";
-import { serializeServiceControl } from "../../shared/service-control";
-import { getInitialTlsSettings, getTlsOptions } from "../../shared/tls";
+import { findSystemProperty, mapServerAddressToHost, mapServerPathsToHost } from "../../shared/process/java-process";
+import { isLocalOnlyAddress, toLocalConnectAddress } from "../../shared/network/loopback";
+import { serializeServiceControl } from "../../shared/control/service-control";
+import { getInitialTlsSettings, getTlsOptions } from "../../shared/network/tls";
 import { buildLeaderCall, parseLeaderZnode } from "../election";
 import { isOwnJobManager, type ClusterIdentity } from "../identity";
 import { getOption, readHighAvailability } from "../options";

@@ -3,7 +3,7 @@ import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { EvidenceId } from "../../../../contract/model/metric";
 import type { HealthRule } from "../../api/rules";
 import { formatAddress } from "../../shared/hadoop/configuration";
-import { isMemberStateUnknown } from "../../shared/member-process";
+import { isMemberStateUnknown } from "../../shared/process/member-process";
 import { isSameAddress } from "../election";
 import { createJobNamer } from "../jobs";
 import { selectElection } from "../leadership";

@@ -1,13 +1,13 @@
 import type { HealthRule, SuspectedProblem } from "../../api/rules";
 import { formatAddress } from "../../shared/hadoop/configuration";
-import { hasReadingFailed } from "../../shared/failed-readings";
-import { isMemberStateUnknown } from "../../shared/member-process";
+import { hasReadingFailed } from "../../shared/health/failed-readings";
+import { isMemberStateUnknown } from "../../shared/process/member-process";
 import {
   createDisagreementRule,
   createMemberHealthRuleFactory,
   createProbeFailureRule,
-} from "../../shared/member-rule";
-import { createUnmonitoredMemberRule, type UnmonitoredMember } from "../../shared/unmonitored";
+} from "../../shared/health/member-rule";
+import { createUnmonitoredMemberRule, type UnmonitoredMember } from "../../shared/health/unmonitored";
 import type { FlinkSnapshot, JobManager, TaskManager } from "../model";
 import { findLastingState, jobManagerJvmName } from "../ongoing";
 import { getDetailValue } from "../rest/response";

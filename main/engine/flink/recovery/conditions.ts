@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
-import { createProcessStateConditionChecks } from "../../shared/member-process";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
+import { createProcessStateConditionChecks } from "../../shared/process/member-process";
 import { formatJobNames } from "../jobs";
 import type { RememberedJob } from "../memory";
 import type { CheckpointStatistics, FlinkSnapshot, Job } from "../model";

@@ -1,5 +1,5 @@
 import type { RecoveryAction } from "../../api/recovery";
-import type { EnginePreflightConfig } from "../../shared/preflight";
+import type { EnginePreflightConfig } from "../../shared/plans/preflight";
 import type { FlinkSnapshot } from "../model";
 import { restartDaemon } from "./restart-daemon";
 import { restartJob } from "./restart-job";

@@ -5,8 +5,8 @@ import { ParseError, ValueUnavailableError, type HttpCall, type Probe, type Read
 import type { Command } from "../../../ssh/access";
 import type { PlanLookup, PlannedSteps, RecoveryAction, StepResult } from "../../api/recovery";
 import { buildHostOrContainerCommand, findContainer } from "../../shared/control/container";
-import { emptyRecoveryPlan } from "../../shared/member-process";
-import { parseServiceControl } from "../../shared/service-control";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { parseServiceControl } from "../../shared/control/service-control";
 import type { FlinkMember, FlinkSnapshot, RestEndpoint } from "../model";
 import { parseRestResponse } from "../rest/response";
 

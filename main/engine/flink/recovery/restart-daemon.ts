@@ -4,7 +4,7 @@ import {
   createStopStartStepBuilders,
   isMemberStateUnknown,
   listMemberStopStartBlockers,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { findOtherClusterReason } from "../identity";
 import { formatJobNames } from "../jobs";
 import type { FlinkSnapshot, Job, JobManager, TaskManager } from "../model";

@@ -3,7 +3,7 @@ import { getOptionValue, getTextOptionValue } from "../../../../contract/logic/r
 import type { Command } from "../../../ssh/access";
 import type { HostPrerequisite } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
-import { parseServiceControl } from "../../shared/service-control";
+import { parseServiceControl } from "../../shared/control/service-control";
 import { allowsNonRestoredState, isAttachedRun, parseSubmitCommand, usesVariable } from "./command-words";
 import { refuse, type PlanContext } from "./lookups";
 import {

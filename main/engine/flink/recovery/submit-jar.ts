@@ -5,7 +5,7 @@ import type { JsonFieldReader } from "../../../probe/parse/json";
 import type { HttpCall, Probe, Reading } from "../../../probe/probe";
 import type { Command } from "../../../ssh/access";
 import { uniqueIdPlaceholder, type Step, type StepResult } from "../../api/recovery";
-import { isLoopback } from "../../shared/loopback";
+import { isLoopback } from "../../shared/network/loopback";
 import type { RestEndpoint } from "../model";
 import { parseRestResponse } from "../rest/response";
 import { buildRestLogin } from "../settings";

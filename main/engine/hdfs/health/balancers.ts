@@ -1,4 +1,4 @@
-import { listRunningBalancers, getDiskBalancerPlan, estimateBytesToMove } from "../utilization";
+import { listRunningBalancers, getDiskBalancerPlan, estimateBytesToMove } from "../views/utilization";
 import { findActiveNameNode } from "../snapshot";
 import { each, type HdfsHealthRule } from "./rules";
 

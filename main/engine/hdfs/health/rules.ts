@@ -1,7 +1,7 @@
 import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { createHadoopDaemonHealthRules } from "../../shared/hadoop/health";
-import type { ReportedDataNodeStatus, NameNodeStatus } from "../name-node";
+import type { ReportedDataNodeStatus, NameNodeStatus } from "../readings/name-node";
 import { hdfsDaemonDisplayNames } from "../settings";
 import {
   findActiveNameNode,

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseAddress } from "../../shared/hadoop/configuration";
-import { isLoopback } from "../../shared/loopback";
-import { createUnmonitoredMemberRule } from "../../shared/unmonitored";
+import { isLoopback } from "../../shared/network/loopback";
+import { createUnmonitoredMemberRule } from "../../shared/health/unmonitored";
 import { getOfflineDataNodes, findMismatchedClusterId, listServingDataNodes } from "../offline-data-nodes";
 import {
   findActiveNameNode,

@@ -1,6 +1,6 @@
 import { splitCommaList } from "../../shared/hadoop/configuration";
 import { detectUnregisteredWorkers, getProcessAgeMs } from "../../shared/hadoop/registration";
-import type { ReportedDataNodeStatus } from "../name-node";
+import type { ReportedDataNodeStatus } from "../readings/name-node";
 import { listServingDataNodes } from "../offline-data-nodes";
 import { findActiveNameNode, findDataNodeMemberName, getActiveNameNodeStatus } from "../snapshot";
 import { wholeClusterResource, each, type HdfsHealthRule } from "./rules";

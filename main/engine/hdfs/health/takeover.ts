@@ -7,7 +7,7 @@ import {
   type SshFenceProblem,
 } from "../fencing";
 import { findUnreachableNameNode } from "../lost-name-node";
-import { getNameNodeHealthCheckError } from "../probes";
+import { getNameNodeHealthCheckError } from "../readings/probes";
 import {
   findDataNodesUnknownToStandby,
   findStandbyLag,

@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { MemberConditionParams, ProcessConditionParams } from "../../shared/conditions";
+import type { MemberConditionParams, ProcessConditionParams } from "../../shared/plans/conditions";
 import {
   listRunningBalancers,
   getDiskBalancerPlan,
   estimateBytesToMove,
   listDataNodeStorageUsage,
-} from "../utilization";
+} from "../views/utilization";
 import { findDaemon, findNameNode, type HdfsSnapshot } from "../snapshot";
 
 /** The preconditions and postconditions of the recovery actions for the HDFS balancer and the disk balancer. */

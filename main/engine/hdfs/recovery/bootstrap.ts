@@ -3,13 +3,13 @@ import type { RecoveryAction, Step } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
 import { checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import { splitCommaList } from "../../shared/hadoop/configuration";
-import { planMemberFencing } from "../../shared/fencing";
+import { planMemberFencing } from "../../shared/safety/fencing";
 import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
-import { parseServiceControl } from "../../shared/service-control";
+} from "../../shared/process/member-process";
+import { parseServiceControl } from "../../shared/control/service-control";
 import {
   findActiveNameNode,
   isStoppedWithoutFsImage,

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildHadoopCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 

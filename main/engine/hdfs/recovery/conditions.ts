@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import {
   createExcludeFileChecks,
@@ -7,9 +7,9 @@ import {
   type ExcludeFileEntries,
   type ExcludedHostConditionParams,
 } from "../../shared/hadoop/exclude-file";
-import { isMemberStateUnknown, createProcessStateConditionChecks } from "../../shared/member-process";
+import { isMemberStateUnknown, createProcessStateConditionChecks } from "../../shared/process/member-process";
 import { getOfflineDataNodes } from "../offline-data-nodes";
-import type { ReportedDataNodeStatus } from "../name-node";
+import type { ReportedDataNodeStatus } from "../readings/name-node";
 import { listUnmonitoredNameNodes } from "../unmonitored";
 import {
   listActiveNameNodes,
@@ -30,7 +30,7 @@ import {
 import { lacksZooKeeperSession } from "../takeover";
 import { balancerConditionChecks } from "./balancer-checks";
 import { nameNodeTakeoverChecks } from "./take-over-checks";
-import { createUnreadBlocker } from "../../shared/failed-readings";
+import { createUnreadBlocker } from "../../shared/health/failed-readings";
 
 function getDataNodeAdminState(now: HdfsSnapshot, member: string, name: string): string | undefined {
   const status = findNameNode(now, member)?.answer;

@@ -2,8 +2,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { buildExcludeEditStep, type ExcludeFileEdit } from "../../shared/hadoop/exclude-file";
 import { checkUnappliedExcludeEdits, type WorkerDecommissionState } from "../../shared/hadoop/refresh";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
-import type { ReportedDataNodeStatus } from "../name-node";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
+import type { ReportedDataNodeStatus } from "../readings/name-node";
 import { listUnmonitoredNameNodes } from "../unmonitored";
 import { hdfsDaemonDisplayNames } from "../settings";
 import {

@@ -6,7 +6,7 @@ import {
   checkHadoopCliAvailable,
 } from "../../shared/hadoop/command-line";
 import { parseAddress, formatAddress } from "../../shared/hadoop/configuration";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import {
   balanceThresholdPercent,
   sumMovedBytes,
@@ -14,8 +14,8 @@ import {
   planHdfsBlockMoves,
   computeMaxUtilizationDeviation,
   listVolumeStorageUsage,
-} from "../utilization";
-import { dataNodeRpcProtocolName } from "../probes";
+} from "../views/utilization";
+import { dataNodeRpcProtocolName } from "../readings/probes";
 import { buildHdfsRpcLogin, type HdfsMemberConfig } from "../settings";
 import { findActiveNameNode, findDaemon, type HdfsSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";

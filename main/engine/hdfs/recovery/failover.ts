@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, RecoveryAction } from "../../api/recovery";
 import { buildHadoopRpcOrCliOperation } from "../../shared/hadoop/command-line";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { buildHdfsRpcLogin } from "../settings";
 import {
   findActiveNameNode,
@@ -14,7 +14,7 @@ import {
 import { isAutoFailoverEnabled } from "../takeover";
 import { buildManualFailoverSteps } from "./manual-failover";
 import { checks, conditions } from "./conditions";
-import { checkReadingSucceeded } from "../../shared/failed-readings";
+import { checkReadingSucceeded } from "../../shared/health/failed-readings";
 
 /**
  * The timeout of a failover step. It allows for the ten-second timeouts between the two failover controllers and for a

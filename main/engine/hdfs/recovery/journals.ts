@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
-import type { JournalStorageInfo } from "../journal-node";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
+import type { JournalStorageInfo } from "../readings/journal-node";
 import { getJournalId, buildHdfsRpcLogin } from "../settings";
 import {
   listActiveNameNodes,

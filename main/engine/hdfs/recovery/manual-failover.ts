@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, CommandWithConditions, RecoveryAction, Step } from "../../api/recovery";
 import { buildHadoopCliOperation } from "../../shared/hadoop/command-line";
-import { planMemberFencing } from "../../shared/fencing";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import { planMemberFencing } from "../../shared/safety/fencing";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { buildHdfsRpcLogin } from "../settings";
 import { listActiveNameNodes, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { isAutoFailoverEnabled } from "../takeover";

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { formatExcludeList } from "../../shared/hadoop/exclude-file";
 import { previewExcludeFileReload } from "../../shared/hadoop/refresh";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { findActiveNameNode, getActiveNameNodeStatus, getDefaultReplication, type HdfsSnapshot } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";

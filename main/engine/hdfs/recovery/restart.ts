@@ -7,7 +7,7 @@ import {
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
   createStopStartStepBuilders,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { findMismatchedClusterId } from "../offline-data-nodes";
 import { findExcessiveEditLogBacklog } from "../health/service";
 import {

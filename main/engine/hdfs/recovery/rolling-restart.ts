@@ -4,14 +4,14 @@ import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import {
   planLeaderHandoverAndRestart,
   createRollingRestartAction,
   tagStepsWithMember,
   planRollingRestartPerMember,
   type MemberRollingRestartPlan,
-} from "../../shared/rolling-restart";
+} from "../../shared/plans/rolling-restart";
 import {
   findActiveNameNode,
   findFailoverController,

@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, RecoveryAction, Step } from "../../api/recovery";
-import { buildRolesUnchangedConditions } from "../../shared/member-process";
-import { getNameNodeHealthCheckError } from "../probes";
+import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
+import { getNameNodeHealthCheckError } from "../readings/probes";
 import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
-import { createUnreadBlocker } from "../../shared/failed-readings";
+import { createUnreadBlocker } from "../../shared/health/failed-readings";
 
 const deadlineMs = 30_000;
 /** The values of SafeModeAction in the client protocol. */

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { MemberConditionParams } from "../../shared/conditions";
+import type { MemberConditionParams } from "../../shared/plans/conditions";
 import { findUnreachableNameNode } from "../lost-name-node";
 import { findActiveNameNode, findNameNode, type HdfsSnapshot } from "../snapshot";
 

@@ -6,7 +6,7 @@ import {
   isMemberStateUnknown,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { canFenceWithoutSsh } from "../fencing";
 import { findUnreachableNameNode, type UnreachableNameNode } from "../lost-name-node";
 import { listUnmonitoredNameNodes } from "../unmonitored";

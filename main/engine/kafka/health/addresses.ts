@@ -1,9 +1,9 @@
 import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { detectOutdatedPeerAddresses } from "../../shared/advertised-addresses/outdated-views";
-import { detectDuplicateAddresses } from "../../shared/duplicate-addresses";
-import { isLocalOnlyAddress } from "../../shared/loopback";
+import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
+import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import { formatTruncatedList, summarizePartitionCountAndNames } from "../name-lists";
-import { formatPartitionName, type Partition } from "../parsers";
+import { formatPartitionName, type Partition } from "../readings/parsers";
 import { getServerName, type KafkaServer, type KafkaSnapshot } from "../snapshot";
 
 const cluster = { kind: "cluster" } as const;

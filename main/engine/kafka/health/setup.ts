@@ -1,7 +1,7 @@
 import type { FindingCode } from "../../../../contract/model/health";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
-import { createDisagreementRule } from "../../shared/member-rule";
-import { markAsUnmonitoredMemberRule } from "../../shared/unmonitored";
+import { createDisagreementRule } from "../../shared/health/member-rule";
+import { markAsUnmonitoredMemberRule } from "../../shared/health/unmonitored";
 import { listQuorumResponseIds } from "../quorum";
 import {
   getServerName,

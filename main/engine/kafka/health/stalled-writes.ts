@@ -1,5 +1,5 @@
 import type { DetectedProblem, HealthRule } from "../../api/rules";
-import { findDiskStall } from "../../shared/blocked-threads";
+import { findDiskStall } from "../../shared/process/blocked-threads";
 import type { KafkaSnapshot } from "../snapshot";
 
 /**

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { buildKafkaRequest } from "../settings";
 import { findServer, findBrokerProbeError, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";

@@ -1,12 +1,16 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
-import { createProcessStateConditionChecks } from "../../shared/member-process";
-import { createQuorumChecks } from "../../shared/voting";
-import { formatPartitionName, type ReplicationThrottleSetting } from "../parsers";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
+import { createProcessStateConditionChecks } from "../../shared/process/member-process";
+import { createQuorumChecks } from "../../shared/quorum/voting";
+import { formatPartitionName, type ReplicationThrottleSetting } from "../readings/parsers";
 import { listFailedLogDirectories } from "../directories";
-import type { LogDirectoryDiskState } from "../on-disk";
-import { computeReplicaCopyProgress, listMisplacedPartitions, checkDiskSpaceForPlacement } from "../placement";
-import { checkThrottlesRemoved, checkThrottlesSet } from "../throttle";
+import type { LogDirectoryDiskState } from "../readings/on-disk";
+import {
+  computeReplicaCopyProgress,
+  listMisplacedPartitions,
+  checkDiskSpaceForPlacement,
+} from "../placement/placement";
+import { checkThrottlesRemoved, checkThrottlesSet } from "../placement/throttle";
 import type { OpenTransaction } from "../transactions";
 import { kafkaQuorumAdapter, isMetadataCaughtUp } from "../quorum";
 import {

@@ -1,10 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
-import { listPartitionPlacements, formatReplicaPlacement } from "../placement";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { listPartitionPlacements, formatReplicaPlacement } from "../placement/placement";
 import { listLiveInSyncReplicas } from "../partitions";
 import { getPartitionCounts, findServer, findBrokerForAdminRequests, type KafkaSnapshot } from "../snapshot";
-import { planBrokerDemotion } from "../rebalance";
+import { planBrokerDemotion } from "../placement/rebalance";
 import { summarizePartitionCountAndNames } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildReassignmentPlan } from "./moves";

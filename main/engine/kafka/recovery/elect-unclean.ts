@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import type { OfflinePartition } from "../offline";
-import { formatReplicaPlacement } from "../placement";
+import { formatReplicaPlacement } from "../placement/placement";
 import { getServerName, findServer, findBrokerForAdminRequests, type KafkaSnapshot } from "../snapshot";
 import { summarizePartitionCountAndNames } from "../name-lists";
 import { checks, conditions } from "./conditions";

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { planMemberFencing } from "../../shared/fencing";
-import { getHungPid, buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import { planMemberFencing } from "../../shared/safety/fencing";
+import { getHungPid, buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { getPartitionCounts, findServer, type KafkaSnapshot } from "../snapshot";
 import { checks } from "./conditions";
 

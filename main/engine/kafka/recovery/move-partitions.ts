@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryOptionValues } from "../../../../contract/model/recovery";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
-import { listPartitionPlacements, listBrokerCapacities } from "../placement";
-import { describeStockReassignmentCost } from "../preview";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { listPartitionPlacements, listBrokerCapacities } from "../placement/placement";
+import { describeStockReassignmentCost } from "../placement/preview";
 import {
   getPartitionCounts,
   findServer,
@@ -11,15 +11,15 @@ import {
   type KafkaSnapshot,
   type KafkaServer,
 } from "../snapshot";
-import { maxPartitionMovesPerRun, type BrokerCapacity, type PartitionPlacement } from "../placement-model";
+import { maxPartitionMovesPerRun, type BrokerCapacity, type PartitionPlacement } from "../placement/placement-model";
 import {
   planBrokerDrain,
   planPartitionRebalance,
   isPartitionDistributionUneven,
   planMovesOffOverloadedBroker,
   type RebalanceResult,
-} from "../rebalance";
-import { checkThrottlesVerifiable } from "../throttle";
+} from "../placement/rebalance";
+import { checkThrottlesVerifiable } from "../placement/throttle";
 import { checks, conditions } from "./conditions";
 import { buildReassignmentPlan, partitionReassignmentOptions } from "./moves";
 

@@ -6,7 +6,7 @@ import {
   isMemberStateUnknown,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { findServer, type KafkaSnapshot, type KafkaServer, isControllerConfirmedByZooKeeper } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { kafkaStartStopStepBuilders } from "./steps";

@@ -4,9 +4,9 @@ import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { listFailedLogDirectories, listLostReplicas } from "../directories";
-import type { LogDirectoryDiskState } from "../on-disk";
+import type { LogDirectoryDiskState } from "../readings/on-disk";
 import { findServer, findBrokerProbeError, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";
 import { checks, conditions } from "./conditions";

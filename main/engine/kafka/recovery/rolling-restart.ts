@@ -5,8 +5,8 @@ import {
   isMemberStateUnknown,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
-import { groupMembersByRack, formatRackMemberNames, tagStepsWithMember } from "../../shared/rolling-restart";
+} from "../../shared/process/member-process";
+import { groupMembersByRack, formatRackMemberNames, tagStepsWithMember } from "../../shared/plans/rolling-restart";
 import {
   listControllers,
   findBrokerForAdminRequests,

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { KafkaCall } from "../../../probe/probe";
 import type { Step } from "../../api/recovery";
-import { createStopStartStepBuilders } from "../../shared/member-process";
-import type { Partition } from "../parsers";
+import { createStopStartStepBuilders } from "../../shared/process/member-process";
+import type { Partition } from "../readings/parsers";
 import { buildKafkaRequest } from "../settings";
 import type { KafkaServer } from "../snapshot";
 import { conditions } from "./conditions";

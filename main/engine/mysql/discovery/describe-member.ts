@@ -1,12 +1,12 @@
 import type { HostSshClient } from "../../../ssh/access";
 import type { DiscoveryContext, HostDiscoveryResult } from "../../api/discovery";
 import { findContainer } from "../../shared/control/container";
-import { findNearestAddress, resolveHostNamesRemotely } from "../../shared/host-addresses";
-import { isLocalOnlyAddress, isLoopback } from "../../shared/loopback";
+import { findNearestAddress, resolveHostNamesRemotely } from "../../shared/network/host-addresses";
+import { isLocalOnlyAddress, isLoopback } from "../../shared/network/loopback";
 import { resolveHostPath } from "../../shared/paths";
-import { parseServiceControl, type Container } from "../../shared/service-control";
-import { isOptionOn } from "../option-files";
-import { parseHostList, removePort } from "../server-state";
+import { parseServiceControl, type Container } from "../../shared/control/service-control";
+import { isOptionOn } from "../readings/option-files";
+import { parseHostList, removePort } from "../readings/server-state";
 import type { MysqlSettings } from "../settings";
 import type { Installation } from "./inspect-process";
 import type { ServerReport } from "./log-in";

@@ -3,11 +3,16 @@ import type { DiscoveryContext, HostProcess } from "../../api/discovery";
 import { toHostReachableAddress } from "../../shared/control/container";
 import { isAccountSwitchRefused } from "../../shared/control/host-access";
 import { createDirectLaunchServiceControl, createScriptBasedServiceControl } from "../../shared/control/launch";
-import { toLocalConnectAddress } from "../../shared/loopback";
+import { toLocalConnectAddress } from "../../shared/network/loopback";
 import { getFileName, resolveHostPath } from "../../shared/paths";
-import { serializeServiceControl, type ServiceControl } from "../../shared/service-control";
-import { getInitialTlsSettings } from "../../shared/tls";
-import { buildOptionScanScript, parseBootOptions, selectLaunchOptions, type BootOptions } from "../option-files";
+import { serializeServiceControl, type ServiceControl } from "../../shared/control/service-control";
+import { getInitialTlsSettings } from "../../shared/network/tls";
+import {
+  buildOptionScanScript,
+  parseBootOptions,
+  selectLaunchOptions,
+  type BootOptions,
+} from "../readings/option-files";
 import type { MysqlSettings } from "../settings";
 
 const serverNames = ["mysqld", "mariadbd", "mysqld-debug"];

@@ -3,9 +3,15 @@ import { isTimeoutMessage, type MysqlLogin } from "../../../probe/probe";
 import type { HostSshClient } from "../../../ssh/access";
 import type { DiscoveryContext } from "../../api/discovery";
 import { isAccountSwitchRefused } from "../../shared/control/host-access";
-import { tryPlaintextThenTls } from "../../shared/tls";
-import { parseSessions, parseStatus, sessionsStatements, statusStatement, type ServerStatus } from "../activity";
-import { channelStatements, parseChannels, type ReplicationChannel } from "../channels";
+import { tryPlaintextThenTls } from "../../shared/network/tls";
+import {
+  parseSessions,
+  parseStatus,
+  sessionsStatements,
+  statusStatement,
+  type ServerStatus,
+} from "../readings/activity";
+import { channelStatements, parseChannels, type ReplicationChannel } from "../readings/channels";
 import { buildMonitoringGrant } from "../privileges";
 import {
   groupMembersStatement,
@@ -13,8 +19,8 @@ import {
   parseRegisteredReplicas,
   registeredReplicasStatements,
   type GroupMember,
-} from "../probes";
-import { parseOnlyRow, parseVariables, variablesStatement, type ServerVariables } from "../server-state";
+} from "../readings/probes";
+import { parseOnlyRow, parseVariables, variablesStatement, type ServerVariables } from "../readings/server-state";
 import { buildMysqlLogin, isInContainer, type MysqlSettings } from "../settings";
 import type { Installation } from "./inspect-process";
 

@@ -8,8 +8,8 @@ import {
   isClusterWriter,
   listClusteredServers,
 } from "../groups";
-import { measureFlowControlShare, measureIncrease } from "../members";
-import { acceptsWrites } from "../server-state";
+import { measureFlowControlShare, measureIncrease } from "../views/members";
+import { acceptsWrites } from "../readings/server-state";
 import { isDown, isDownstreamOf, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
 import { createRunningServerRule, joinNames, type Rule } from "./rules";
 import { listUnmonitoredClusterMembers } from "./unmonitored";

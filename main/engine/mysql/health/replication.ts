@@ -1,8 +1,8 @@
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { FindingCode } from "../../../../contract/model/health";
 import type { DetectedProblem } from "../../api/rules";
-import { isMemberStateUnknown } from "../../shared/member-process";
-import { compareBinlogPositions, hasChannelReceived, type ReplicationError } from "../channels";
+import { isMemberStateUnknown } from "../../shared/process/member-process";
+import { compareBinlogPositions, hasChannelReceived, type ReplicationError } from "../readings/channels";
 import { findErrantGtids, findGtidsLostByPrimary, listSourcesWithPurgedLogs } from "../divergence";
 import { abbreviateGtids } from "../gtid";
 import {

@@ -1,5 +1,5 @@
 import type { HealthRule } from "../../api/rules";
-import { createMemberHealthRuleFactory } from "../../shared/member-rule";
+import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
 import { listRunningServers, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
 
 export type Rule = HealthRule<MysqlSnapshot>;

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { SuspectedProblem } from "../../api/rules";
-import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/member-process";
+import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
 import { listLinks, listLinksOfServer } from "../lag";
 import { buildMonitoringGrant } from "../privileges";
 import { isFenced } from "../recovery/history";

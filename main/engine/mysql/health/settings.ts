@@ -1,9 +1,9 @@
 import type { FindingCode } from "../../../../contract/model/health";
 import type { DetectedProblem } from "../../api/rules";
-import { createDisagreementRule } from "../../shared/member-rule";
+import { createDisagreementRule } from "../../shared/health/member-rule";
 import { findUnfitSetting, usesGtids } from "../candidates";
-import { startsReadOnly } from "../option-files";
-import { acceptsWrites } from "../server-state";
+import { startsReadOnly } from "../readings/option-files";
+import { acceptsWrites } from "../readings/server-state";
 import { findSolePrimary, listReplicas, listRunningServers, type MysqlSnapshot, type ServerState } from "../snapshot";
 import { getProductName } from "../versions";
 import { createRunningServerRule, joinNames, listStateEvidence, type Rule } from "./rules";

@@ -1,7 +1,7 @@
-import { createUnmonitoredMemberRule, type UnmonitoredMember } from "../../shared/unmonitored";
+import { createUnmonitoredMemberRule, type UnmonitoredMember } from "../../shared/health/unmonitored";
 import { findGroupMemberServer, getGaleraStatus, getGroupView, listClusteredServers } from "../groups";
 import { listLinks } from "../lag";
-import { removePort } from "../server-state";
+import { removePort } from "../readings/server-state";
 import {
   findServerByAddress,
   formatSourceName,

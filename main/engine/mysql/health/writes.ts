@@ -1,7 +1,7 @@
-import type { Sessions } from "../activity";
+import type { Sessions } from "../readings/activity";
 import { getGaleraStatus, getMembership, isClusterWriter } from "../groups";
-import { measureIncrease } from "../members";
-import { acceptsWrites } from "../server-state";
+import { measureIncrease } from "../views/members";
+import { acceptsWrites } from "../readings/server-state";
 import { findSolePrimary, listReplicas, listRunningServers, type MysqlSnapshot, type RunningServer } from "../snapshot";
 import { createRunningServerRule, type Rule } from "./rules";
 

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { rankPromotionCandidates } from "../../shared/candidate-ranking";
-import { isLoopback } from "../../shared/loopback";
+import { rankPromotionCandidates } from "../../shared/safety/candidate-ranking";
+import { isLoopback } from "../../shared/network/loopback";
 import { compareVersionToBound } from "../../shared/versions";
 import { abbreviateGtids, hasReachedGtids, uniteGtids } from "../gtid";
 import {

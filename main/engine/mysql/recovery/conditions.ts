@@ -1,15 +1,15 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition } from "../../api/recovery";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import {
   buildRolesUnchangedConditions,
   createProcessStateConditionChecks,
   isMemberStateUnknown,
-} from "../../shared/member-process";
-import type { ReplicationChannel } from "../channels";
+} from "../../shared/process/member-process";
+import type { ReplicationChannel } from "../readings/channels";
 import { abbreviateGtids, countMissingTransactions, type Gtids } from "../gtid";
-import { startsReadOnly } from "../option-files";
-import { acceptsWrites } from "../server-state";
+import { startsReadOnly } from "../readings/option-files";
+import { acceptsWrites } from "../readings/server-state";
 import {
   findChannelSource,
   findServer,

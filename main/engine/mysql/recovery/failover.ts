@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
-import type { FencingPlan } from "../../shared/fencing";
-import { doesErrorProvePortOpen, emptyRecoveryPlan } from "../../shared/member-process";
-import { warnAboutUnreachableReplicas } from "../../shared/unreadable-replicas";
+import type { FencingPlan } from "../../shared/safety/fencing";
+import { doesErrorProvePortOpen, emptyRecoveryPlan } from "../../shared/process/member-process";
+import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
 import { hasReachedGtids } from "../gtid";
 import {
   findServer,

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/member-process";
-import { canFence } from "../../shared/service";
-import { parseServiceControl } from "../../shared/service-control";
+import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/process/member-process";
+import { canFence } from "../../shared/control/service";
+import { parseServiceControl } from "../../shared/control/service-control";
 import {
   findServer,
   isRunning,

@@ -1,9 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { CommandWithConditions, Condition, Step } from "../../api/recovery";
-import { planMemberFencing, type FencingPlan } from "../../shared/fencing";
-import { canFence, createFenceStepCommand } from "../../shared/service";
-import { parseServiceControl } from "../../shared/service-control";
+import { planMemberFencing, type FencingPlan } from "../../shared/safety/fencing";
+import { canFence, createFenceStepCommand } from "../../shared/control/service";
+import { parseServiceControl } from "../../shared/control/service-control";
 import type { MysqlServer } from "../snapshot";
 import { conditions } from "./conditions";
 import { findDataFiles, isKeptDown } from "./history";

@@ -1,5 +1,5 @@
 import type { EngineMemory } from "../../api/engine";
-import { doesErrorProvePortOpen } from "../../shared/member-process";
+import { doesErrorProvePortOpen } from "../../shared/process/member-process";
 import {
   countMissingTransactions,
   filterGtidsByServer,
@@ -8,8 +8,8 @@ import {
   uniteGtids,
   type Gtids,
 } from "../gtid";
-import { startsReadOnly } from "../option-files";
-import type { DataFiles } from "../recovery-probes";
+import { startsReadOnly } from "../readings/option-files";
+import type { DataFiles } from "../readings/recovery-probes";
 import {
   findChannelSource,
   findSolePrimary,

@@ -1,6 +1,6 @@
 import type { Command } from "../../../ssh/access";
 import { buildHostOrContainerCommand, mapPathToHost } from "../../shared/control/container";
-import { parseServiceControl } from "../../shared/service-control";
+import { parseServiceControl } from "../../shared/control/service-control";
 import { isInContainer, type MysqlSettings } from "../settings";
 
 /**

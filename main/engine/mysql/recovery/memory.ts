@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { EngineMemory } from "../../api/engine";
-import type { SemiSyncSourceSettings } from "../server-state";
+import type { SemiSyncSourceSettings } from "../readings/server-state";
 import type { Gtids } from "../gtid";
 
 /** What a failover needs to know of a primary whose host is off, even if Evenkeel has restarted since it saw it. */

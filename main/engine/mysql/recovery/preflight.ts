@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { EnginePreflightConfig } from "../../shared/preflight";
+import type { EnginePreflightConfig } from "../../shared/plans/preflight";
 import { simulateLostPrimary } from "../readiness";
 import { findSolePrimary, listReplicas, type MysqlSnapshot } from "../snapshot";
 

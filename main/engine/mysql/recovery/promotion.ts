@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps, Step } from "../../api/recovery";
-import { isOptionOn } from "../option-files";
+import { isOptionOn } from "../readings/option-files";
 import { isRunning, listReplicas, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
 import { listOlderServers } from "./candidates";
 import { conditions, findSource } from "./conditions";

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
-import { emptyRecoveryPlan, getHungPid, listMemberStopStartBlockers } from "../../shared/member-process";
-import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/rolling-restart";
+import { emptyRecoveryPlan, getHungPid, listMemberStopStartBlockers } from "../../shared/process/member-process";
+import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/plans/rolling-restart";
 import {
   findServer,
   findSolePrimary,

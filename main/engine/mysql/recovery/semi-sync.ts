@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
-import { isOptionOn } from "../option-files";
-import type { SemiSyncSourceSettings, ServerVariables } from "../server-state";
+import { isOptionOn } from "../readings/option-files";
+import type { SemiSyncSourceSettings, ServerVariables } from "../readings/server-state";
 import type { MysqlServer, RunningServer } from "../snapshot";
 import { conditions } from "./conditions";
 import type { GlobalValues } from "./sql";

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
-import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/member-process";
+import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { filterGtidsByServer, type Gtids } from "../gtid";
 import {
   findServer,

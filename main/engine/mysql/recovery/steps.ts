@@ -1,8 +1,8 @@
 import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
 import type { Condition, SecretLookupQuery, Step, StepRollback } from "../../api/recovery";
 import { addPrerequisites } from "../../shared/control/prerequisites";
-import { createStopStartStepBuilders } from "../../shared/member-process";
-import type { ReplicationChannel } from "../channels";
+import { createStopStartStepBuilders } from "../../shared/process/member-process";
+import type { ReplicationChannel } from "../readings/channels";
 import type { MysqlServer, RunningServer } from "../snapshot";
 import { conditions } from "./conditions";
 import { getHeartbeatOption, listLoginPrerequisites, type ReplicationLogin } from "./logins";

@@ -2,9 +2,9 @@ import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { SuspectedProblem } from "../../api/rules";
 import type { MemberStatus } from "../parsers";
-import { detectDuplicateAddresses } from "../../shared/duplicate-addresses";
-import { isLocalOnlyAddress } from "../../shared/loopback";
-import { isMemberStateUnknown } from "../../shared/member-process";
+import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
+import { isLocalOnlyAddress } from "../../shared/network/loopback";
+import { isMemberStateUnknown } from "../../shared/process/member-process";
 import { createMemberRule, type PatroniHealthRule } from "./rule";
 import {
   listRespondingMembers,

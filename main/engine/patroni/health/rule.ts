@@ -1,6 +1,6 @@
 import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
 import type { DetectedProblem, SuspectedProblemCode, ConfirmedOrSuspectedProblem, HealthRule } from "../../api/rules";
-import { createMemberHealthRuleFactory } from "../../shared/member-rule";
+import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";
 
 export type PatroniHealthRule = HealthRule<PatroniSnapshot>;

@@ -4,8 +4,8 @@ import {
   defineRecoveryConditions,
   type MemberConditionParams,
   type ProcessConditionParams,
-} from "../../shared/conditions";
-import { buildRolesUnchangedConditions, createProcessStateConditionChecks } from "../../shared/member-process";
+} from "../../shared/plans/conditions";
+import { buildRolesUnchangedConditions, createProcessStateConditionChecks } from "../../shared/process/member-process";
 import { isSynchronousStandby, listSynchronousStandbys, listPromotionBlockers } from "../candidates";
 import { assessDcsAvailability } from "../dcs";
 import {
@@ -27,7 +27,7 @@ import {
   type PatroniMember,
   type PatroniSnapshot,
 } from "../snapshot";
-import { createUnreadBlocker, hasReadingFailed } from "../../shared/failed-readings";
+import { createUnreadBlocker, hasReadingFailed } from "../../shared/health/failed-readings";
 import { findReplicaSilence } from "../silent-replica";
 import { checkHasReceived } from "./replication-test";
 

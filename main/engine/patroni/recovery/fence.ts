@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listMemberStopStartBlockers, getHungPid, emptyRecoveryPlan } from "../../shared/member-process";
+import { listMemberStopStartBlockers, getHungPid, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { findContainer } from "../../shared/control/container";
-import { createKillStepCommand } from "../../shared/service";
-import { parseServiceControl } from "../../shared/service-control";
+import { createKillStepCommand } from "../../shared/control/service";
+import { parseServiceControl } from "../../shared/control/service-control";
 import {
   findMember,
   getPostmasterPid,

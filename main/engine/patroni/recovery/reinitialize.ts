@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { listRespondingMembers, findSoleLeader, type RespondingMember, type PatroniSnapshot } from "../snapshot";
 import { listFailoverCandidates, listCloneSourceBlockers } from "../candidates";
 import {

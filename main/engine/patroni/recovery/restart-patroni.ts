@@ -2,8 +2,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, HostPrerequisite, RecoveryAction } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
 import { addPrerequisites } from "../../shared/control/prerequisites";
-import { parseServiceControl } from "../../shared/service-control";
-import { listMemberStopStartBlockers, emptyRecoveryPlan } from "../../shared/member-process";
+import { parseServiceControl } from "../../shared/control/service-control";
+import { listMemberStopStartBlockers, emptyRecoveryPlan } from "../../shared/process/member-process";
 import {
   isPaused,
   findMember,

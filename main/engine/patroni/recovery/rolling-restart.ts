@@ -1,9 +1,9 @@
-import { listMemberStopStartBlockers } from "../../shared/member-process";
+import { listMemberStopStartBlockers } from "../../shared/process/member-process";
 import {
   planLeaderHandoverAndRestart,
   createRollingRestartAction,
   planRollingRestartPerMember,
-} from "../../shared/rolling-restart";
+} from "../../shared/plans/rolling-restart";
 import { isSynchronousStandby } from "../candidates";
 import { findSoleLeader, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";

@@ -1,6 +1,6 @@
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
-import { createStopStartStepBuilders } from "../../shared/member-process";
+import { createStopStartStepBuilders } from "../../shared/process/member-process";
 import { buildRestRequest } from "../settings";
 import { getTimeline, type RespondingMember, type PatroniMember } from "../snapshot";
 import { conditions } from "./conditions";

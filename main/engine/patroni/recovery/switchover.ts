@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { listLogicalSlotWarnings, listUnloggedTableWarnings } from "../../shared/postgresql-server/not-replicated";
 import { listPromotionBlockers } from "../candidates";
 import {
@@ -21,7 +21,7 @@ import {
   listDcsOutageBlockers,
 } from "./conditions";
 import { buildSwitchoverSteps } from "./steps";
-import { createUnreadBlocker } from "../../shared/failed-readings";
+import { createUnreadBlocker } from "../../shared/health/failed-readings";
 
 /**
  * Moves the leader role to the chosen replica in a healthy cluster, and can be rolled back. The old leader shuts down

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
 import {
   listRestApiBlockers,

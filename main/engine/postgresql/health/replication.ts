@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { DetectedProblem, ConfirmedOrSuspectedProblem, HealthRule } from "../../api/rules";
 import { countSynchronousStandbys, getSyncStandbyCommitRequirement } from "../commits";
-import { listStandbysOfClonedPrimary } from "../system-identifiers";
+import { listStandbysOfClonedPrimary } from "../history/system-identifiers";
 import {
   isLogShippingStandby,
   isDelayedStandby,

@@ -1,8 +1,8 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../../../contract/i18n/message";
 import type { SuspectedProblem, HealthRule } from "../../api/rules";
-import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/member-process";
-import { buildPreventStartupCommands } from "../recovery/start-lock";
+import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
+import { buildPreventStartupCommands } from "../recovery/fencing/start-lock";
 import { isOutOfConnections } from "../../shared/postgresql-server/health";
 import {
   isPrimaryAtConnectionLimit,
@@ -12,7 +12,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { findSystemIdMismatches } from "../system-identifiers";
+import { findSystemIdMismatches } from "../history/system-identifiers";
 import { wholeClusterResource, applyCheckToEveryServer, toAffectedMember } from "./subjects";
 
 const joinServerNames = (servers: readonly PostgresServerSnapshot[]): string =>

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { rankPromotionCandidates } from "../../shared/candidate-ranking";
-import { isLoopback } from "../../shared/loopback";
+import { rankPromotionCandidates } from "../../shared/safety/candidate-ranking";
+import { isLoopback } from "../../shared/network/loopback";
 import {
   isDelayedStandby,
   isReplayPaused,
@@ -9,7 +9,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { compareTimelines } from "../timelines";
+import { compareTimelines } from "../history/timelines";
 
 /**
  * Returns true if the standby's WAL replay is paused or has an apply delay. Such a standby is never promoted

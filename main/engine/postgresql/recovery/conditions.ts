@@ -4,9 +4,9 @@ import {
   defineRecoveryConditions,
   type MemberConditionParams,
   type ProcessConditionParams,
-} from "../../shared/conditions";
-import { buildRolesUnchangedConditions, createProcessStateConditionChecks } from "../../shared/member-process";
-import type { StartupBlocker } from "../on-disk";
+} from "../../shared/plans/conditions";
+import { buildRolesUnchangedConditions, createProcessStateConditionChecks } from "../../shared/process/member-process";
+import type { StartupBlocker } from "../readings/on-disk";
 import {
   isDelayedStandby,
   isReplayPaused,

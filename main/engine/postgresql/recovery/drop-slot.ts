@@ -11,7 +11,7 @@ import {
 } from "../snapshot";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { buildDropSlotStep, getSlotName, buildDropInactiveSlotStep } from "./steps";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 
 /**
  * Drops an inactive replication slot to free the WAL that it retains. If the slot is on the primary, its consumer must

@@ -6,7 +6,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { findTimeline } from "../timelines";
+import { findTimeline } from "../history/timelines";
 import { isMajorVersionBelow } from "../versions";
 import { mayBePrimary } from "./role-checks";
 

@@ -1,8 +1,12 @@
 import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { RecoveryStepCommand } from "../../api/recovery";
-import { createServiceControlStepCommand, createStartStepCommand, createStopStepCommand } from "../../shared/service";
-import { parseServiceControl, type ServiceControl } from "../../shared/service-control";
+import {
+  createServiceControlStepCommand,
+  createStartStepCommand,
+  createStopStepCommand,
+} from "../../shared/control/service";
+import { parseServiceControl, type ServiceControl } from "../../shared/control/service-control";
 import type { PostgresqlMemberConfig } from "../settings";
 import type { PostgresServerSnapshot } from "../snapshot";
 import { buildCommandAsPostgresUser, isInContainer } from "../tools";

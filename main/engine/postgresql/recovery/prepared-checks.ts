@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { MemberConditionParams } from "../../shared/conditions";
+import type { MemberConditionParams } from "../../shared/plans/conditions";
 import type { PreparedTransaction } from "../../shared/postgresql-server/probes";
 import type { PostgresClusterSnapshot } from "../snapshot";
 import { findServer } from "../server-lookup";

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
 import { isDelayedStandby, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { isPausedOrDelayed } from "./candidates";
-import { buildRepointSteps, listStandbyReplicatingPostconditions } from "./follow";
+import { buildRepointSteps, listStandbyReplicatingPostconditions } from "./rejoining/follow";
 import { hasReadableConninfo } from "../server-lookup";
 import { conditions } from "./conditions";
 import { isCascadingStandby } from "./lost-primary";

@@ -9,7 +9,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { compareTimelines } from "../timelines";
+import { compareTimelines } from "../history/timelines";
 import { isMajorVersionBelow } from "../versions";
 
 /** A generous upper bound for the size of a checkpoint record, which is a few hundred bytes plus a page header. */

@@ -9,8 +9,8 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
-import { checkSameSystemId } from "../system-identifiers";
-import { compareTimelines } from "../timelines";
+import { checkSameSystemId } from "../history/system-identifiers";
+import { compareTimelines } from "../history/timelines";
 import { isPausedOrDelayed } from "./candidates";
 import { maxCheckpointRecordBytes } from "./replacement-checks";
 import { findServer } from "../server-lookup";

@@ -5,7 +5,7 @@ import { buildPostgresLogin } from "../settings";
 import { findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { quoteSqlLiteral } from "./steps";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 
 /**
  * The recovery action that commits a prepared transaction manually, for use when its transaction manager is

@@ -13,11 +13,11 @@ import { checkNoOtherReachablePrimary } from "./role-checks";
 import { findServer } from "../server-lookup";
 import { getStandbyApplicationName } from "../standby-names";
 import { isPausedOrDelayed } from "./candidates";
-import { listStartBlockers } from "./join-context";
+import { listStartBlockers } from "./rejoining/join-context";
 import { getPrimaryRestartConditions, buildPreStopCheckpointStep, buildStartStep, buildStopStep } from "./steps";
 import { planSyncCommitPostcondition, planSyncReplicationCheck } from "./synchronous";
 import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 
 /** Restarts a responding server. A primary stays a primary, and a standby stays a standby. */
 export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/rolling-restart";
+import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/plans/rolling-restart";
 import { getSyncStandbyCommitRequirement } from "../commits";
 import { findSolePrimary, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";

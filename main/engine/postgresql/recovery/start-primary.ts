@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import {
   listPrimaries,
   getReceivedWalPosition,
@@ -14,14 +14,14 @@ import {
 import { getStandbyApplicationName } from "../standby-names";
 import { isPausedOrDelayed } from "./candidates";
 import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
-import { listStandbyReplicatingPostconditions } from "./follow";
-import { listStartBlockers } from "./join-context";
+import { listStandbyReplicatingPostconditions } from "./rejoining/follow";
+import { listStartBlockers } from "./rejoining/join-context";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { findServer } from "../server-lookup";
 import { findFailedPrimary, joinServerNames, listOtherPossiblePrimaries } from "./lost-primary";
 import { assessUnmonitoredSlotRisk } from "./unknown-slots";
 import { findEvidenceOfLaterPromotion } from "./replacement-checks";
-import { buildPreventStartupCommands } from "./start-lock";
+import { buildPreventStartupCommands } from "./fencing/start-lock";
 import { buildStartStep } from "./steps";
 import { planSyncReplicationCheck } from "./synchronous";
 

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { hasStandbySignalFile, type PostgresClusterSnapshot } from "../snapshot";
-import { listStartBlockers } from "./join-context";
+import { listStartBlockers } from "./rejoining/join-context";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { findServer } from "../server-lookup";
 import { buildStartStep } from "./steps";

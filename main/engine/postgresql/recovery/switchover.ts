@@ -13,14 +13,18 @@ import { hasReadableConninfo, findServer } from "../server-lookup";
 import { checkNoLaterTimeline } from "./role-checks";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { checkReceiveLag, checkReplayLag } from "./replication-checks";
-import { listFileAccessBlockers, listStartBlockers } from "./join-context";
+import { listFileAccessBlockers, listStartBlockers } from "./rejoining/join-context";
 import { chooseStandbyApplicationName, getStandbyApplicationName } from "../standby-names";
 import { findSettingLowerThanPrimary, checkListensBeyondLoopback } from "./candidates";
-import { listStandbyReplicatingPostconditions, buildConfigureStandbyStep, buildSettingsSavedMarker } from "./follow";
+import {
+  listStandbyReplicatingPostconditions,
+  buildConfigureStandbyStep,
+  buildSettingsSavedMarker,
+} from "./rejoining/follow";
 import { planStandbyRepoint, listDelayedStandbyWarnings } from "./promotion";
 import { listLogicalSlotWarnings, listUnloggedTableWarnings } from "../../shared/postgresql-server/not-replicated";
 import { findSyncStandbyShortage, listAsyncReplicationWarnings } from "./synchronous";
-import { buildUpstreamConnection } from "./upstream";
+import { buildUpstreamConnection } from "./rejoining/upstream";
 import {
   buildPreStopCheckpointStep,
   buildPromoteStep,
@@ -30,11 +34,11 @@ import {
   buildStopStep,
   planDropLeftoverSlots,
 } from "./steps";
-import { listStandbysOfClonedPrimary } from "../system-identifiers";
-import { buildDisableStoppedPrimaryStep, buildAllowServerStartupStep } from "./start-lock";
+import { listStandbysOfClonedPrimary } from "../history/system-identifiers";
+import { buildDisableStoppedPrimaryStep, buildAllowServerStartupStep } from "./fencing/start-lock";
 import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
-import { emptyRecoveryPlan } from "../../shared/member-process";
-import { createUnreadBlocker, hasReadingFailed } from "../../shared/failed-readings";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { createUnreadBlocker, hasReadingFailed } from "../../shared/health/failed-readings";
 
 /**
  * The maximum standby lag when the primary's shutdown starts. The standby receives the remaining WAL during the

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { DetectedProblem } from "../../api/rules";
-import { getMetricNumber } from "../../shared/metric-values";
+import { getMetricNumber } from "../../shared/views/metric-values";
 import { isFullSyncInProgress, buildLinkDownMessageParams, toAffectedMember } from "../../shared/redis-server/health";
 import { detectReplicaLag } from "../../shared/redis-server/replica-health";
 import { getReplicationInfo } from "../../shared/redis-server/server";

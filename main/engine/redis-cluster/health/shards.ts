@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { DetectedProblem } from "../../api/rules";
-import { isLostToPeers } from "../../shared/peer-links";
+import { isLostToPeers } from "../../shared/network/peer-links";
 import { listServerProbeResultIds, isServerDown, isServerStateUnknown } from "../../shared/redis-server/server";
 import {
   listSlotOwningMasters,

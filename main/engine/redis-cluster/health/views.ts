@@ -1,8 +1,8 @@
 import type { AffectedResource } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
-import { isLoopback } from "../../shared/loopback";
-import { createProbeFailureRule } from "../../shared/member-rule";
+import { isLoopback } from "../../shared/network/loopback";
+import { createProbeFailureRule } from "../../shared/health/member-rule";
 import { toAffectedMember } from "../../shared/redis-server/health";
 import { isServerStateUnknown, joinMemberNames, isServerDown } from "../../shared/redis-server/server";
 import {
@@ -15,7 +15,7 @@ import {
   type ClusterSnapshot,
 } from "../snapshot";
 import { formatSlotRanges, type ClusterNodesEntry } from "../topology";
-import { markAsUnmonitoredMemberRule } from "../../shared/unmonitored";
+import { markAsUnmonitoredMemberRule } from "../../shared/health/unmonitored";
 
 export const wholeClusterResource: AffectedResource = { kind: "cluster" };
 

@@ -1,14 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition } from "../../api/recovery";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
-import { getMetricNumber } from "../../shared/metric-values";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
+import { getMetricNumber } from "../../shared/views/metric-values";
 import {
   getServerInfo,
   isServerStateUnknown,
   joinMemberNames,
   getReplicationInfo,
 } from "../../shared/redis-server/server";
-import { buildRolesUnchangedConditions } from "../../shared/member-process";
+import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
 import { isShardMasterDown } from "../health/shards";
 import { getClusterReplicaLagMetric } from "../members";

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction, Step } from "../../api/recovery";
-import { warnAboutUnreachableReplicas } from "../../shared/unreadable-replicas";
-import { planMemberFencing } from "../../shared/fencing";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
+import { planMemberFencing } from "../../shared/safety/fencing";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { getServerInfo, isServerDown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import {

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { listFailedNodes, getNodeName, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import type { ClusterNodesEntry } from "../topology";
 import { conditions, checkNodeStopped } from "./conditions";

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { HostPrerequisite } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
-import { parseServiceControl } from "../../shared/service-control";
+import { parseServiceControl } from "../../shared/control/service-control";
 import { findNodeById, getNodeName, isUnknownToPeers, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import type { ClusterNodesEntry } from "../topology";
 

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { findClusterNode, isForgottenNode, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { countSlots } from "../topology";

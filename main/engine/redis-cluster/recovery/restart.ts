@@ -6,7 +6,7 @@ import {
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
   createStopStartStepBuilders,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { couldLoseDataOnRestart, redisServerTimeouts } from "../../shared/redis-server/steps";
 import {
   canAutoFailOver,

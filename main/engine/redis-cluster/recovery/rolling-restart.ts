@@ -1,10 +1,10 @@
-import { listMemberStopStartBlockers } from "../../shared/member-process";
+import { listMemberStopStartBlockers } from "../../shared/process/member-process";
 import {
   planLeaderHandoverAndRestart,
   createRollingRestartAction,
   planRollingRestartPerMember,
   type MemberRollingRestartPlan,
-} from "../../shared/rolling-restart";
+} from "../../shared/plans/rolling-restart";
 import { isClusterReplica, getNodeTimeoutMs, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { clusterFailoverAction } from "./failover";
 import { checks, conditions } from "./conditions";

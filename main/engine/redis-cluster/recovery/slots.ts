@@ -3,7 +3,7 @@ import type { Condition, RecoveryStepCommand, RecoveryAction, Step } from "../..
 import type { RedisCall } from "../../../probe/probe";
 import { isServerStateUnknown, getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisServiceControl, getRedisLogin } from "../../shared/redis-server/settings";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import {
   planSlotMoves,
   roundDownSlotCount,

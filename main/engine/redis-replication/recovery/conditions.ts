@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
-import { getMetricNumber } from "../../shared/metric-values";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
+import { getMetricNumber } from "../../shared/views/metric-values";
 import { detectPersistenceFailure, detectTooFewReplicas } from "../../shared/redis-server/health";
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
@@ -26,7 +26,7 @@ import {
 } from "../snapshot";
 import { getConfiguredMasterAddress } from "./saved-role";
 import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
-import { checkReadingSucceeded } from "../../shared/failed-readings";
+import { checkReadingSucceeded } from "../../shared/health/failed-readings";
 
 type Snapshot = ReplicationSnapshot;
 type WithMaster = MemberConditionParams & { readonly master: string };

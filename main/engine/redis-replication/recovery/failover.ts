@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { warnAboutUnreachableReplicas } from "../../shared/unreadable-replicas";
-import { planMemberFencing } from "../../shared/fencing";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
+import { planMemberFencing } from "../../shared/safety/fencing";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { formatAddress } from "../../shared/redis-server/address";
 import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getReplicaOffsetBytes, hasNeverSynced, rankFailoverCandidates, hasSameReplicationId } from "../candidates";

@@ -4,7 +4,7 @@ import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { getServerInfo, getReplicationInfo } from "../../shared/redis-server/server";
 import {
   unreachableMasterAddressForFencing,

@@ -4,13 +4,13 @@ import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import {
   planLeaderHandoverAndRestart,
   createRollingRestartAction,
   planRollingRestartPerMember,
   type MemberRollingRestartPlan,
-} from "../../shared/rolling-restart";
+} from "../../shared/plans/rolling-restart";
 import { getServerInfo, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import { listSwitchoverCandidates } from "../candidates";
 import {

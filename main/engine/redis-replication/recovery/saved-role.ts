@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../../api/recovery";
 import { formatAddress, type Address } from "../../shared/redis-server/address";
-import { buildRewriteFileArgv } from "../../shared/rewrite-file";
+import { buildRewriteFileArgv } from "../../shared/plans/rewrite-file";
 import type { ReplicationServer } from "../snapshot";
 
 /**

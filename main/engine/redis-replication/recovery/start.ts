@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps } from "../../api/recovery";
-import { createStopStartStepBuilders } from "../../shared/member-process";
+import { createStopStartStepBuilders } from "../../shared/process/member-process";
 import { formatAddress, parseAddress } from "../../shared/redis-server/address";
 import { getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
 import { redisServerTimeouts } from "../../shared/redis-server/steps";

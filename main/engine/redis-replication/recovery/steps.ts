@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
 import type { Condition, PlannedSteps, Step } from "../../api/recovery";
-import { isLoopback } from "../../shared/loopback";
+import { isLoopback } from "../../shared/network/loopback";
 import { formatAddress, parseAddress, type Address } from "../../shared/redis-server/address";
 import { getServerInfo } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";

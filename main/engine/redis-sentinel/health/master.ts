@@ -1,7 +1,7 @@
 import type { AffectedResource } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
-import { isLoopback } from "../../shared/loopback";
+import { isLoopback } from "../../shared/network/loopback";
 import { toAffectedMember } from "../../shared/redis-server/health";
 import {
   listServerProbeResultIds,

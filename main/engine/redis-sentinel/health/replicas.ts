@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { DetectedProblem } from "../../api/rules";
-import { getMetricNumber } from "../../shared/metric-values";
+import { getMetricNumber } from "../../shared/views/metric-values";
 import { toAffectedMember } from "../../shared/redis-server/health";
 import { detectReplicaLag, detectReplicationLinkDown } from "../../shared/redis-server/replica-health";
 import { isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";

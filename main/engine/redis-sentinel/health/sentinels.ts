@@ -1,6 +1,6 @@
 import { createMessage, type MessageParam } from "../../../../contract/i18n/message";
 import type { DetectedProblem, ConfirmedOrSuspectedProblem } from "../../api/rules";
-import { createProbeFailureRule } from "../../shared/member-rule";
+import { createProbeFailureRule } from "../../shared/health/member-rule";
 import { toAffectedMember } from "../../shared/redis-server/health";
 import {
   listServerProbeResultIds,

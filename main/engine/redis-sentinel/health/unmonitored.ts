@@ -1,6 +1,6 @@
 import { formatAddress } from "../../shared/redis-server/address";
 import { isServerDown, getReplicationInfo } from "../../shared/redis-server/server";
-import { createUnmonitoredMemberRule, type UnmonitoredMember } from "../../shared/unmonitored";
+import { createUnmonitoredMemberRule, type UnmonitoredMember } from "../../shared/health/unmonitored";
 import {
   findDataServerByAddress,
   getReplicationSource,

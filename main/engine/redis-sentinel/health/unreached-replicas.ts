@@ -1,4 +1,4 @@
-import { isLoopback } from "../../shared/loopback";
+import { isLoopback } from "../../shared/network/loopback";
 import { formatAddress } from "../../shared/redis-server/address";
 import { getReplicationInfo } from "../../shared/redis-server/server";
 import type { SentinelReplicaEntry } from "../parsers";

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
-import { getMetricNumber } from "../../shared/metric-values";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
+import { getMetricNumber } from "../../shared/views/metric-values";
 import {
   getServerInfo,
   isServerStateUnknown,
@@ -28,7 +28,7 @@ import {
 } from "../snapshot";
 import { formatAddress } from "../../shared/redis-server/address";
 import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
-import { checkReadingSucceeded } from "../../shared/failed-readings";
+import { checkReadingSucceeded } from "../../shared/health/failed-readings";
 
 interface AllowedLagParams {
   readonly allowedBytes: number;

@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { warnAboutUnreachableReplicas } from "../../shared/unreadable-replicas";
-import { planMemberFencing } from "../../shared/fencing";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/member-process";
+import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
+import { planMemberFencing } from "../../shared/safety/fencing";
+import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import {

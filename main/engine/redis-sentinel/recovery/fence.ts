@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/member-process";
+import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { couldLoseDataOnRestart } from "../../shared/redis-server/steps";
 import { listMasters, type RedisDataServer, type SentinelSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";

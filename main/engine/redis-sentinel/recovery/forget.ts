@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { planMemberFencing } from "../../shared/fencing";
+import { planMemberFencing } from "../../shared/safety/fencing";
 import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { listStaleSentinelEntries, getMemberNameByAddress } from "../health/sentinels";
 import {
   findDataServerByAddress,

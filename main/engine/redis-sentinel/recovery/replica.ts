@@ -3,7 +3,7 @@ import type { RedisCall } from "../../../probe/probe";
 import type { Condition, RecoveryAction, Step } from "../../api/recovery";
 import { getServerInfo } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { emptyRecoveryPlan } from "../../shared/member-process";
+import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import {
   findDataServerByAddress,
   isChainedReplica,

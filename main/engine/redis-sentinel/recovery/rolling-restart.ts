@@ -1,11 +1,11 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Step } from "../../api/recovery";
-import { listMemberStopStartBlockers } from "../../shared/member-process";
+import { listMemberStopStartBlockers } from "../../shared/process/member-process";
 import {
   planLeaderHandoverAndRestart,
   createRollingRestartAction,
   planRollingRestartPerMember,
-} from "../../shared/rolling-restart";
+} from "../../shared/plans/rolling-restart";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { listReplicas, findSoleMaster, type RedisDataServer, type SentinelSnapshot } from "../snapshot";
 import { sentinelFailoverAction } from "./failover";

@@ -1,7 +1,7 @@
 import type { Reading } from "../../../probe/probe";
 import { findContainer } from "../control/container";
-import { isLocalOnlyAddress } from "../loopback";
-import { parseServiceControl } from "../service-control";
+import { isLocalOnlyAddress } from "../network/loopback";
+import { parseServiceControl } from "../control/service-control";
 
 /**
  * Returns true if `address` is an IPv4 address that a member's host is known not to have. The addresses of a container

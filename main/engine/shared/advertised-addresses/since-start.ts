@@ -1,5 +1,5 @@
 import type { Reading } from "../../../probe/probe";
-import type { ProcessRunningState } from "../process-liveness";
+import type { ProcessRunningState } from "../process/process-liveness";
 
 /** Returns a cached value only if the running process reported it, because a restart may have changed the value. */
 export function getValueReadSinceStart<T>(

@@ -9,10 +9,10 @@ import type { Engine } from "../../api/engine";
 import type { MemberConfig, MemberProbeResults, SettingFields } from "../../api/member";
 import type { DetectedProblem } from "../../api/rules";
 import { findContainer } from "../control/container";
-import { listHostAddressesScript, parseAddresses } from "../host-addresses";
-import { isLocalOnlyAddress } from "../loopback";
+import { listHostAddressesScript, parseAddresses } from "../network/host-addresses";
+import { isLocalOnlyAddress } from "../network/loopback";
 import type { ServerEngineId } from "../messages";
-import { parseServiceControl } from "../service-control";
+import { parseServiceControl } from "../control/service-control";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 

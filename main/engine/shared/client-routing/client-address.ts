@@ -4,7 +4,7 @@ import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isTimeoutMessage } from "../../../probe/probe";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
-import { isLoopback } from "../loopback";
+import { isLoopback } from "../network/loopback";
 import {
   findSoleLeaderForRouting,
   prefixMessageCodeWithEngine,

@@ -1,7 +1,7 @@
 import { parseRedisInfoFields, type RedisInfo } from "../../../probe/parse/redis-info";
 import { parseStringReply } from "../../../probe/parse/redis-reply";
 import type { Probe, Reading } from "../../../probe/probe";
-import { getTlsOptions, type TlsSettings } from "../tls";
+import { getTlsOptions, type TlsSettings } from "../network/tls";
 import type { MemberClientRoutingStatus, ServerInstanceIdAndRole } from "./routing";
 import type { RoutingSettings } from "./settings";
 

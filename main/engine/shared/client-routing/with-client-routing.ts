@@ -3,7 +3,7 @@ import { ValueUnavailableError, ParseError, type Probe, type Probes, type Readin
 import type { Engine } from "../../api/engine";
 import type { MemberProbeResults, SettingFields, MemberConfig } from "../../api/member";
 import type { RecoveryAction } from "../../api/recovery";
-import { listHostAddressesScript, parseAddresses } from "../host-addresses";
+import { listHostAddressesScript, parseAddresses } from "../network/host-addresses";
 import { checkClientsReachLeader, createClientAddressRules } from "./client-address";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { ServiceControl } from "../service-control";
+import type { ServiceControl } from "./service-control";
 import { getStartArguments } from "./launch-commands";
 import { findOrchestratorForUnit, isGenericLauncherUnit } from "./systemd";
 

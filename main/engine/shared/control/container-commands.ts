@@ -1,6 +1,6 @@
 import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
-import type { Container, SystemdUnit } from "../service-control";
+import type { Container, SystemdUnit } from "./service-control";
 import { buildContainerRuntimeCommand, getContainerRuntimeArgv } from "./container";
 import { buildSystemctlCommand, buildSystemctlScriptCommand } from "./systemd";
 

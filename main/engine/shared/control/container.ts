@@ -1,6 +1,6 @@
 import type { Command } from "../../../ssh/access";
-import { isLoopback } from "../loopback";
-import { getUnderlyingProcessControl, type Container, type ServiceControl } from "../service-control";
+import { isLoopback } from "../network/loopback";
+import { getUnderlyingProcessControl, type Container, type ServiceControl } from "./service-control";
 
 /** Returns the container in which the member runs, regardless of how it is stopped and started. */
 export function findContainer(control: ServiceControl | null): Container | null {

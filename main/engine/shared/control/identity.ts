@@ -1,5 +1,5 @@
 import { quoteShellArgs } from "../../../ssh/quote";
-import { getUnderlyingProcessControl, type ServiceControl } from "../service-control";
+import { getUnderlyingProcessControl, type ServiceControl } from "./service-control";
 import { isGenericLauncherUnit } from "./systemd";
 
 /**

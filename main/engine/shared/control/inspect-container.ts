@@ -1,5 +1,5 @@
 import type { Command } from "../../../ssh/access";
-import type { Container } from "../service-control";
+import type { Container } from "./service-control";
 import { buildContainerRuntimeCommand } from "./container";
 
 /**

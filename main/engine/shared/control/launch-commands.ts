@@ -1,6 +1,6 @@
 import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
-import type { ServiceControl } from "../service-control";
+import type { ServiceControl } from "./service-control";
 import { listProcessIdentifyingArguments } from "./identity";
 
 /**

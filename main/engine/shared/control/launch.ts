@@ -1,7 +1,7 @@
 import { redact } from "../../../../contract/logic/redact";
 import type { Command } from "../../../ssh/access";
 import type { HostProcess } from "../../api/discovery";
-import type { ProcessLaunchContext, ServiceControl } from "../service-control";
+import type { ProcessLaunchContext, ServiceControl } from "./service-control";
 
 type Environment = Readonly<Record<string, string>>;
 

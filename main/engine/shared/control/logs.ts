@@ -1,5 +1,5 @@
 import type { LogSource } from "../../api/logs";
-import { parseServiceControl, getUnderlyingProcessControl, type SystemdUnit } from "../service-control";
+import { parseServiceControl, getUnderlyingProcessControl, type SystemdUnit } from "./service-control";
 import { buildContainerRuntimeCommand } from "./container";
 import { isGenericLauncherUnit } from "./systemd";
 

@@ -1,7 +1,7 @@
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, CommandLimits, HostSshClient } from "../../../ssh/access";
 import type { RecoveryStepCommand } from "../../api/recovery";
-import { parseServiceControl, type Container, type SystemdUnit } from "../service-control";
+import { parseServiceControl, type Container, type SystemdUnit } from "./service-control";
 import { buildContainerRuntimeCommand } from "./container";
 import { runIfSudoAllows } from "./host-access";
 import { buildInspectCommand, parseContainerInspection } from "./inspect-container";

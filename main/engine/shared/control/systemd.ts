@@ -1,5 +1,5 @@
 import type { Command } from "../../../ssh/access";
-import type { ExternalOrchestrator, SystemdUnit } from "../service-control";
+import type { ExternalOrchestrator, SystemdUnit } from "./service-control";
 
 /** Builds a `systemctl` command that runs as root or, for a user unit, as the unit's owner. */
 export function buildSystemctlCommand({ user }: SystemdUnit, ...args: readonly string[]): Command {

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command } from "../../../ssh/access";
-import type { SystemdUnit } from "../service-control";
+import type { SystemdUnit } from "./service-control";
 import { findUnitBystanders, listUnitProcesses, formatProcessList, type ProcessRow } from "./process-table";
 import { hasPacemakerDropIn, buildSystemctlScriptCommand } from "./systemd";
 

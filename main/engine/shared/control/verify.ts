@@ -3,8 +3,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, CommandLimits, HostSshClient, CommandOutput } from "../../../ssh/access";
 import type { RecoveryStepCommand } from "../../api/recovery";
-import { chooseAccountForCustomCommands, buildServiceStartCommand } from "../service";
-import { parseServiceControl, type Container, type ServiceControl, type SystemdUnit } from "../service-control";
+import { chooseAccountForCustomCommands, buildServiceStartCommand } from "./service";
+import { parseServiceControl, type Container, type ServiceControl, type SystemdUnit } from "./service-control";
 import { isUnknownContainerRuntimeCommand } from "./container";
 import {
   describeMissingSudoRules,

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { HadoopCall } from "../../../probe/probe";
 import type { RecoveryStepCommand, CommandWithConditions, RecoveryAction, Step } from "../../api/recovery";
 import { buildHostOrContainerCommand } from "../control/container";
-import { parseServiceControl } from "../service-control";
+import { parseServiceControl } from "../control/service-control";
 import { getDaemonAccount, type HadoopAccountSettings } from "./account";
 import type { HadoopEngine } from "./messages";
 

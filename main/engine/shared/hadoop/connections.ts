@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe } from "../../../probe/probe";
-import { parseAddresses } from "../host-addresses";
+import { parseAddresses } from "../network/host-addresses";
 import type { HadoopEngine } from "./messages";
 
 /**

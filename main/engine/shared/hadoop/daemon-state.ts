@@ -1,13 +1,13 @@
 import type { ObservedMetric } from "../../../../contract/model/metric";
 import type { Reachability } from "../../../../contract/model/health";
 import type { Reading } from "../../../probe/probe";
-import { createMetricWithValue, createMissingMetric } from "../metric-values";
+import { createMetricWithValue, createMissingMetric } from "../views/metric-values";
 import {
   classifyUnresponsiveMember,
   type UnresponsiveMemberState,
   type ProcessLivenessSignals,
-} from "../member-process";
-import type { ProcessRunningState } from "../process-liveness";
+} from "../process/member-process";
+import type { ProcessRunningState } from "../process/process-liveness";
 import type { HadoopEngine } from "./messages";
 
 /**

@@ -2,9 +2,14 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { HostSshClient } from "../../../ssh/access";
 import type { DiscoveryContext, HostProcess } from "../../api/discovery";
 import { findContainer } from "../control/container";
-import { findSystemProperty, mapServerAddressToHost, mapServerPathsToHost, resolveProcessPath } from "../java-process";
-import { runReadAsProcessOwner } from "../read-as-owner";
-import type { ServiceControl } from "../service-control";
+import {
+  findSystemProperty,
+  mapServerAddressToHost,
+  mapServerPathsToHost,
+  resolveProcessPath,
+} from "../process/java-process";
+import { runReadAsProcessOwner } from "../process/read-as-owner";
+import type { ServiceControl } from "../control/service-control";
 import {
   parseHadoopConfiguration,
   type HadoopConfiguration,

@@ -2,8 +2,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, type Probe, type Reading } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { Condition, Step } from "../../api/recovery";
-import type { MemberConditionParams } from "../conditions";
-import { buildRewriteFileArgv } from "../rewrite-file";
+import type { MemberConditionParams } from "../plans/conditions";
+import { buildRewriteFileArgv } from "../plans/rewrite-file";
 import type { HadoopEngine } from "./messages";
 
 /**

@@ -1,9 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { HealthRule } from "../../api/rules";
-import { listMembersInUnknownState, type MemberWithProcess } from "../member-process";
-import { createMemberHealthRuleFactory, createProbeFailureRule } from "../member-rule";
+import { listMembersInUnknownState, type MemberWithProcess } from "../process/member-process";
+import { createMemberHealthRuleFactory, createProbeFailureRule } from "../health/member-rule";
 import type { Reading } from "../../../probe/probe";
-import { markAsUnmonitoredMemberRule } from "../unmonitored";
+import { markAsUnmonitoredMemberRule } from "../health/unmonitored";
 import type { HadoopEngine } from "./messages";
 import type { DaemonStatus } from "./daemon-state";
 

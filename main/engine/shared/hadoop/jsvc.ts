@@ -1,5 +1,5 @@
 import type { HostProcess } from "../../api/discovery";
-import { parseLiveness, type ProcessRunningState } from "../process-liveness";
+import { parseLiveness, type ProcessRunningState } from "../process/process-liveness";
 
 /** The class with which jsvc starts a DataNode on privileged ports. */
 export const secureDataNodeMainClass = "org.apache.hadoop.hdfs.server.datanode.SecureDataNodeStarter";

@@ -1,7 +1,7 @@
 import type { HostProcess } from "../../api/discovery";
 import { createScriptBasedServiceControl } from "../control/launch";
-import { findSystemProperty, omitEnvironmentVariables } from "../java-process";
-import type { ServiceControl } from "../service-control";
+import { findSystemProperty, omitEnvironmentVariables } from "../process/java-process";
+import type { ServiceControl } from "../control/service-control";
 
 /** The Hadoop scripts that discovery found on a daemon's host. */
 export interface DiscoveredHadoopScriptPaths {

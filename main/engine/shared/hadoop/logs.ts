@@ -1,7 +1,7 @@
 import type { EngineLogs } from "../../api/logs";
 import type { SettingFields } from "../../api/member";
 import { listServiceLogSources } from "../control/logs";
-import { createLocalTimeParser } from "../log-time";
+import { createLocalTimeParser } from "../logs/log-time";
 
 interface LogSettings extends SettingFields {
   readonly logFile: { readonly kind: "text"; readonly default: string };

@@ -2,9 +2,9 @@ import type { MetricUnit } from "../../../../contract/model/metric";
 import type { NamedMetric } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
-import { extractMetric } from "../metric-values";
-import { getValueOrNotReportedMessage } from "../not-reported";
-import { anomalyThresholds } from "../anomaly-thresholds";
+import { extractMetric } from "../views/metric-values";
+import { getValueOrNotReportedMessage } from "../views/not-reported";
+import { anomalyThresholds } from "../health/anomaly-thresholds";
 import type { HadoopLoadMetrics } from "./beans";
 import type { HadoopEngine } from "./messages";
 

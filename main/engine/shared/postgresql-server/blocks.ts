@@ -1,7 +1,7 @@
 import type { ObservedMetric } from "../../../../contract/model/metric";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
-import { extractMetric, createNotApplicableValue } from "../metric-values";
+import { extractMetric, createNotApplicableValue } from "../views/metric-values";
 
 /**
  * Block counters from pg_stat_database, summed over all databases since the last statistics reset, with the server's

@@ -5,9 +5,9 @@ import { parseRedisInfo, type RedisInfo } from "../../../probe/parse/redis-info"
 import { parseRedisMap } from "../../../probe/parse/redis-lists";
 import { ValueUnavailableError, type RedisCall } from "../../../probe/probe";
 import type { HostSshClient } from "../../../ssh/access";
-import { toLocalConnectAddress } from "../loopback";
-import { serializeServiceControl } from "../service-control";
-import { getInitialTlsSettings, tryPlaintextThenTls, getTlsOptions, type TlsSettings } from "../tls";
+import { toLocalConnectAddress } from "../network/loopback";
+import { serializeServiceControl } from "../control/service-control";
+import { getInitialTlsSettings, tryPlaintextThenTls, getTlsOptions, type TlsSettings } from "../network/tls";
 import type { redisServerSettings } from "./settings";
 import { findRedisServiceControl } from "./launch";
 import { parseRedisReplyOrThrow } from "../../../probe/parse/redis-reply";

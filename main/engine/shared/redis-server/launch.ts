@@ -3,7 +3,7 @@ import type { RedisInfo } from "../../../probe/parse/redis-info";
 import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 import type { HostSshClient } from "../../../ssh/access";
 import type { HostProcess } from "../../api/discovery";
-import type { ServiceControl } from "../service-control";
+import type { ServiceControl } from "../control/service-control";
 import { buildRedisConfigScanCommand, parseRedisConfigScan, type RedisConfigFile } from "./config-file";
 import { redisLaunchSettingNames, reconstructRedisStartOptions } from "./launch-options";
 import { runElevated } from "../control/host-access";

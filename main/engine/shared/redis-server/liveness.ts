@@ -1,12 +1,12 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type ProbeQuery, type Probe } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
-import { buildCpuAndConnectionsScript, parseActivity, type ProcessActivityStats } from "../process-activity";
-import type { ProcessRunningState } from "../process-liveness";
+import { buildCpuAndConnectionsScript, parseActivity, type ProcessActivityStats } from "../process/process-activity";
+import type { ProcessRunningState } from "../process/process-liveness";
 import { getRedisServiceControl, getRedisListenPort, type RedisServerConfig } from "./settings";
 import { findContainer } from "../control/container";
 import { buildProcessInServiceTest } from "../control/identity";
-import { getUnderlyingProcessControl } from "../service-control";
+import { getUnderlyingProcessControl } from "../control/service-control";
 
 /**
  * Shell test that succeeds if a process runs directly on the host and not in a container. Such a process has only one

@@ -1,6 +1,6 @@
 import type { HealthLevel } from "../../../../contract/model/health";
 import type { LogPattern, LogSource } from "../../api/logs";
-import { createStartFailurePatterns } from "../log-patterns";
+import { createStartFailurePatterns } from "../logs/log-patterns";
 import type { ServerEngineId } from "../messages";
 import { listServiceLogSources } from "../control/logs";
 import type { RedisServerConfig } from "./settings";

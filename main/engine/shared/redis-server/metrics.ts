@@ -3,15 +3,15 @@ import type { ObservedMetric, MetricUnit } from "../../../../contract/model/metr
 import type { NamedMetric } from "../../../../contract/model/health";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
-import { buildDetailTable } from "../detail-table";
+import { buildDetailTable } from "../views/detail-table";
 import {
   extractMetric,
   createMetricWithValue,
   createMissingMetric,
   createNotApplicableMetric,
   createNotApplicableValue,
-} from "../metric-values";
-import { anomalyThresholds } from "../anomaly-thresholds";
+} from "../views/metric-values";
+import { anomalyThresholds } from "../health/anomaly-thresholds";
 import { getCounterIncrease, getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 
 /** Builds a metric from a value in the server's INFO output. `missingReason` is shown if the value is absent. */

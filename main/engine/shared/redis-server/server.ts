@@ -4,11 +4,15 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { parseRedisInfo, type RedisInfo, type RedisReplicationInfo } from "../../../probe/parse/redis-info";
 import { parseRedisMap, parseSlowLog, type BlockedClient, type SlowLogEntry } from "../../../probe/parse/redis-lists";
 import { ValueUnavailableError, ParseError, type Probe, type Reading, type Readings } from "../../../probe/probe";
-import type { MemberToFence } from "../fencing";
-import { createServiceManagerProbe, type ServiceManagerState } from "../service-manager";
-import { isMemberStateUnknown, classifyUnresponsiveMember, type UnresponsiveMemberState } from "../member-process";
-import type { ProcessActivityStats } from "../process-activity";
-import type { ProcessRunningState } from "../process-liveness";
+import type { MemberToFence } from "../safety/fencing";
+import { createServiceManagerProbe, type ServiceManagerState } from "../control/service-manager";
+import {
+  isMemberStateUnknown,
+  classifyUnresponsiveMember,
+  type UnresponsiveMemberState,
+} from "../process/member-process";
+import type { ProcessActivityStats } from "../process/process-activity";
+import type { ProcessRunningState } from "../process/process-liveness";
 import { createRedisLivenessProbe, createRedisProcessActivityProbe } from "./liveness";
 import { getRedisLogin, type RedisServerConfig } from "./settings";
 import { createPausedClientsProbe, determineWritePause, type WritePause } from "./write-pause";

@@ -1,7 +1,7 @@
 import type { RedisLogin } from "../../../probe/probe";
 import type { SettingFields, MemberConfig } from "../../api/member";
-import { getTlsOptions, tlsSettings } from "../tls";
-import { parseServiceControl, serializeServiceControl, type ServiceControl } from "../service-control";
+import { getTlsOptions, tlsSettings } from "../network/tls";
+import { parseServiceControl, serializeServiceControl, type ServiceControl } from "../control/service-control";
 import { findContainer } from "../control/container";
 
 /** The settings common to all Redis servers and sentinels, filled in by discovery. */

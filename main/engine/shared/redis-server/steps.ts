@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { MemberConditionParams } from "../conditions";
-import { createProcessStateConditionChecks } from "../member-process";
+import type { MemberConditionParams } from "../plans/conditions";
+import { createProcessStateConditionChecks } from "../process/member-process";
 import { getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 
 /** How long to wait for a Redis server to stop and to start. Saving or loading a large dataset can take minutes. */

@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import {
   createExcludeFileChecks,
   splitExcludeEntriesByHost,
   type ExcludeFileEntries,
   type ExcludedHostConditionParams,
 } from "../../shared/hadoop/exclude-file";
-import { isMemberStateUnknown, createProcessStateConditionChecks } from "../../shared/member-process";
+import { isMemberStateUnknown, createProcessStateConditionChecks } from "../../shared/process/member-process";
 import {
   listActiveResourceManagers,
   findActiveResourceManager,

@@ -8,7 +8,7 @@ import {
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
   createStopStartStepBuilders,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { compareVersionToBound } from "../../shared/versions";
 import type { NodeManagerReport } from "../resource-manager";
 import { buildYarnRpcLogin, yarnDaemonDisplayNames } from "../settings";
@@ -22,7 +22,7 @@ import {
   type YarnSnapshot,
 } from "../snapshot";
 import { checks, conditions, readNodeManagerExcludeEntries } from "./conditions";
-import { createUnreadBlocker, mayBeDownUnnoticed } from "../../shared/failed-readings";
+import { createUnreadBlocker, mayBeDownUnnoticed } from "../../shared/health/failed-readings";
 
 const deadlineMs = 30_000;
 /** Running containers get this long to finish. After that they are killed and restarted on other nodes. */

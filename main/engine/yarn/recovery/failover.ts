@@ -5,7 +5,7 @@ import {
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
   createStopStartStepBuilders,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import { findActiveResourceManager, getActiveResourceManagerStatus, type YarnSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { isApplicationRecoveryEnabled } from "./restart";

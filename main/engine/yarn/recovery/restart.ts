@@ -7,7 +7,7 @@ import {
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
   createStopStartStepBuilders,
-} from "../../shared/member-process";
+} from "../../shared/process/member-process";
 import {
   findActiveResourceManager,
   findDaemon,
@@ -17,7 +17,7 @@ import {
   type YarnSnapshot,
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { checkReadingSucceeded } from "../../shared/failed-readings";
+import { checkReadingSucceeded } from "../../shared/health/failed-readings";
 
 /**
  * The builders of the steps that stop, start and restart a YARN daemon. The start timeout allows for a ResourceManager

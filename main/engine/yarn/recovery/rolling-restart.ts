@@ -1,4 +1,4 @@
-import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/rolling-restart";
+import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/plans/rolling-restart";
 import { findActiveResourceManager, type YarnSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { failover } from "./failover";

@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/conditions";
+import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import { mapPathToHost } from "../../shared/control/container";
-import { parseServiceControl } from "../../shared/service-control";
-import * as memberProcess from "../../shared/member-process";
-import { createQuorumChecks } from "../../shared/voting";
+import { parseServiceControl } from "../../shared/control/service-control";
+import * as memberProcess from "../../shared/process/member-process";
+import { createQuorumChecks } from "../../shared/quorum/voting";
 import {
   getConfiguredServerList,
   hasHierarchicalQuorum,

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand, Step } from "../../api/recovery";
 import { buildHostOrContainerCommand } from "../../shared/control/container";
-import { createStopStartStepBuilders } from "../../shared/member-process";
-import { parseServiceControl } from "../../shared/service-control";
+import { createStopStartStepBuilders } from "../../shared/process/member-process";
+import { parseServiceControl } from "../../shared/control/service-control";
 import type { ZookeeperServer } from "../snapshot";
 import { conditions } from "./conditions";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { cassandra } from "../../../../main/engine/cassandra";
-import { createJvmProbe } from "../../../../main/engine/cassandra/jvm";
-import { listCassandraMembers } from "../../../../main/engine/cassandra/members";
+import { createJvmProbe } from "../../../../main/engine/cassandra/readings/jvm";
+import { listCassandraMembers } from "../../../../main/engine/cassandra/views/members";
 import { buildCassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
 import { readResponse, replayCase } from "../../../../tools/record/case";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { parseSystemLocal } from "../../../../main/engine/cassandra/parsers";
+import { parseSystemLocal } from "../../../../main/engine/cassandra/readings/parsers";
 import { isRemovedFromRing } from "../../../../main/engine/cassandra/downtime";
-import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
+import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/readings/probes";
 import { nodetoolCleanupAction } from "../../../../main/engine/cassandra/recovery/clean-up";
 import { repairKeyspace } from "../../../../main/engine/cassandra/recovery/repair";
 import { replaceNode } from "../../../../main/engine/cassandra/recovery/replace-node";

@@ -16,8 +16,8 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createCleanupHistoryProbe } from "../../../../main/engine/cassandra/cleanups";
-import { createHintFilesProbe } from "../../../../main/engine/cassandra/hint-files";
-import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
+import { createHintFilesProbe } from "../../../../main/engine/cassandra/readings/hint-files";
+import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/readings/probes";
 import {
   buildPreventNodeStartupStep,
   buildDataDirectoryBackupSteps,

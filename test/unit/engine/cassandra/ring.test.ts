@@ -12,7 +12,7 @@ import {
 import { estimateStreaming, simulateNodeRemoval } from "../../../../main/engine/cassandra/moves";
 import type { CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
 import { parseNodeStorageState } from "../../../../main/engine/cassandra/storage";
-import { findLastCompleteRepairTime } from "../../../../main/engine/cassandra/repair-history";
+import { findLastCompleteRepairTime } from "../../../../main/engine/cassandra/repair/repair-history";
 
 /** Up to seven nodes in up to four racks of two data centres, with up to four tokens each. */
 const rings = fc

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
-import { maxBalancerIterations, balancerLoopScript } from "../../../../main/engine/hdfs/balancer-process";
-import { planHdfsBlockMoves } from "../../../../main/engine/hdfs/utilization";
+import { maxBalancerIterations, balancerLoopScript } from "../../../../main/engine/hdfs/readings/balancer-process";
+import { planHdfsBlockMoves } from "../../../../main/engine/hdfs/views/utilization";
 import type { ResponseModifier } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/evaluate-case";
 

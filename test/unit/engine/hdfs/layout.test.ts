@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseHdfsTopologyConfig } from "../../../../main/engine/hdfs/discovery";
-import { createHdfsProbes } from "../../../../main/engine/hdfs/probes";
+import { createHdfsProbes } from "../../../../main/engine/hdfs/readings/probes";
 import type { HdfsMemberConfig } from "../../../../main/engine/hdfs/settings";
 import { hdfs } from "../../../../main/engine/hdfs";
 import { parseHadoopConfiguration } from "../../../../main/engine/shared/hadoop/configuration";

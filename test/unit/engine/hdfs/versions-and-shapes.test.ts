@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
-import { createHdfsProbes } from "../../../../main/engine/hdfs/probes";
+import { createHdfsProbes } from "../../../../main/engine/hdfs/readings/probes";
 import { parseJsvcLiveness } from "../../../../main/engine/shared/hadoop/jsvc";
 import { yarn } from "../../../../main/engine/yarn";
 import { replayCase } from "../../../../tools/record/case";

@@ -6,12 +6,12 @@ import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { listLostReplicas } from "../../../../main/engine/kafka/directories";
-import { createDiskInspectionProbe, parseLogDirectoryDiskStates } from "../../../../main/engine/kafka/on-disk";
-import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { createDiskInspectionProbe, parseLogDirectoryDiskStates } from "../../../../main/engine/kafka/readings/on-disk";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/readings/probes";
 import { restoreLogDirectories } from "../../../../main/engine/kafka/recovery/restore-directories";
 import { kafkaSettings, type KafkaMemberConfig } from "../../../../main/engine/kafka/settings";
 import { findServer, buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
-import { getMetricNumber } from "../../../../main/engine/shared/metric-values";
+import { getMetricNumber } from "../../../../main/engine/shared/views/metric-values";
 import { assessAltered } from "../../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 

@@ -3,7 +3,7 @@ import { listSuggestedActions } from "../../../../contract/logic/suggested-actio
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { kafkaHealthRules } from "../../../../main/engine/kafka/health";
-import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/readings/probes";
 import { electUncleanLeaders } from "../../../../main/engine/kafka/recovery/elect-unclean";
 import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/conditions";
 import { restartServer } from "../../../../main/engine/kafka/recovery/restart";

@@ -6,7 +6,7 @@ import {
   computeAffectedPartitionsPerBroker,
   type PartitionsAffectedByBrokerStop,
 } from "../../../../main/engine/kafka/failure-impact";
-import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/readings/probes";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
 import { buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import { replayCase } from "../../../../tools/record/case";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { kafka } from "../../../../main/engine/kafka";
-import { parseCommittedOffsets } from "../../../../main/engine/kafka/group-parsers";
+import { parseCommittedOffsets } from "../../../../main/engine/kafka/readings/group-parsers";
 import { ServiceProtocolError } from "../../../../main/probe/wire-error";
 import { decodeResponse, encodeRequest } from "../../../../main/probe/wire/kafka/codec";
 import { queryAllKafkaResources } from "../../../../main/probe/wire/kafka/lists";

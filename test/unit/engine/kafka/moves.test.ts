@@ -6,9 +6,13 @@ import {
 } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
-import type { LogDirectory, Partition, ReplicationThrottleSetting } from "../../../../main/engine/kafka/parsers";
+import type {
+  LogDirectory,
+  Partition,
+  ReplicationThrottleSetting,
+} from "../../../../main/engine/kafka/readings/parsers";
 import { kafkaHealthRules } from "../../../../main/engine/kafka/health";
-import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/readings/probes";
 import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/conditions";
 import {
   drainBroker,

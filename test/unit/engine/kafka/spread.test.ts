@@ -1,14 +1,18 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { PartitionMove, BrokerCapacity, PartitionPlacement } from "../../../../main/engine/kafka/placement-model";
-import { computeRackDistribution as judgeRacks } from "../../../../main/engine/kafka/racks";
+import type {
+  PartitionMove,
+  BrokerCapacity,
+  PartitionPlacement,
+} from "../../../../main/engine/kafka/placement/placement-model";
+import { computeRackDistribution as judgeRacks } from "../../../../main/engine/kafka/placement/racks";
 import {
   planBrokerDemotion,
   planBrokerDrain,
   planPartitionRebalance,
   isPartitionDistributionUneven,
   planMovesOffOverloadedBroker,
-} from "../../../../main/engine/kafka/rebalance";
+} from "../../../../main/engine/kafka/placement/rebalance";
 
 const lots = 1e15;
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
 import { kafka } from "../../../../main/engine/kafka";
-import { findMetricsSource } from "../../../../main/engine/kafka/metrics-source";
+import { findMetricsSource } from "../../../../main/engine/kafka/readings/metrics-source";
 import {
   countBytesSentByBusiestInterface,
   createTrafficProbe,
   networkProbe,
-} from "../../../../main/engine/kafka/traffic";
+} from "../../../../main/engine/kafka/views/traffic";
 import { editCase } from "../../../support/field-cases";
 
 const listMetric = ({ members }: Assessment, name: string) =>

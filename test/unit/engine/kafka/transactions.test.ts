@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { consumerGroupRules } from "../../../../main/engine/kafka/health/groups";
-import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
+import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/readings/probes";
 import { abortTransaction } from "../../../../main/engine/kafka/recovery/abort-transaction";
 import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/conditions";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";

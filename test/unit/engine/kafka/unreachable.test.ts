@@ -4,7 +4,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { kafka } from "../../../../main/engine/kafka";
-import type { KafkaProbes } from "../../../../main/engine/kafka/probes";
+import type { KafkaProbes } from "../../../../main/engine/kafka/readings/probes";
 import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/conditions";
 import { rollingRestart } from "../../../../main/engine/kafka/recovery/rolling-restart";
 import type { kafkaSettings } from "../../../../main/engine/kafka/settings";

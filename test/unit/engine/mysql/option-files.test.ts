@@ -9,7 +9,7 @@ import {
   parseBootOptions,
   selectLaunchOptions,
   startsReadOnly,
-} from "../../../../main/engine/mysql/option-files";
+} from "../../../../main/engine/mysql/readings/option-files";
 
 /** Runs the real script on a directory that stands for a container's root. A value that starts with `->` is a link. */
 function scan(files: Record<string, string>, launchOptions = "") {

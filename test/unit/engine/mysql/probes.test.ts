@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { mysql } from "../../../../main/engine/mysql";
-import { createMysqlProbes } from "../../../../main/engine/mysql/probes";
+import { createMysqlProbes } from "../../../../main/engine/mysql/readings/probes";
 import { replayCase } from "../../../../tools/record/case";
 
 /** The kernel adds the page faults of every finished child to the shell's count, so even a subshell shows there. */

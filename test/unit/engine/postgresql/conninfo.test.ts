@@ -8,7 +8,7 @@ import { formatConninfo, parseConninfo } from "../../../../main/engine/postgresq
 import {
   buildReadConfigSettingsScript,
   parseConfigFileSettings,
-} from "../../../../main/engine/postgresql/stored-settings";
+} from "../../../../main/engine/postgresql/readings/stored-settings";
 
 it.each([
   [String.raw`host = a user='re \'pl' password=x host=b`, { host: "b", user: "re 'pl" }],

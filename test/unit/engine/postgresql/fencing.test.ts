@@ -10,13 +10,13 @@ import {
   buildLivenessScript,
   parseLiveness,
   type PostmasterLiveness,
-} from "../../../../main/engine/postgresql/on-disk";
-import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
-import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";
+} from "../../../../main/engine/postgresql/readings/on-disk";
+import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/readings/probes";
+import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoining/rejoin";
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
-import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
+import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rejoining/rewind";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
-import { buildDisableFailedPrimaryStep } from "../../../../main/engine/postgresql/recovery/start-lock";
+import { buildDisableFailedPrimaryStep } from "../../../../main/engine/postgresql/recovery/fencing/start-lock";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
 import {

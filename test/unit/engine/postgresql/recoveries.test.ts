@@ -2,20 +2,20 @@ import { describe, expect, it } from "vitest";
 import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
-import { checkPostgresqlConsistency } from "../../../../main/engine/postgresql/consistency";
+import { checkPostgresqlConsistency } from "../../../../main/engine/postgresql/views/consistency";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { parseRequiredStandbyCount } from "../../../../main/engine/postgresql/commits";
 import {
   createPostgresqlProbes,
   type PostgresqlProbes,
   type ServerState,
-} from "../../../../main/engine/postgresql/probes";
+} from "../../../../main/engine/postgresql/readings/probes";
 import { failoverAction, operatorAttestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";
 import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/conditions";
-import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";
-import { repointStandby } from "../../../../main/engine/postgresql/recovery/repoint";
+import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoining/rejoin";
+import { repointStandby } from "../../../../main/engine/postgresql/recovery/rejoining/repoint";
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
-import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
+import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rejoining/rewind";
 import { commitPreparedAction } from "../../../../main/engine/postgresql/recovery/resolve-prepared";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";

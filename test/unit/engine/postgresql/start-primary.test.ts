@@ -7,17 +7,17 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
-import type { PostmasterLiveness } from "../../../../main/engine/postgresql/on-disk";
+import type { PostmasterLiveness } from "../../../../main/engine/postgresql/readings/on-disk";
 import {
   buildTimelineHistoryScript,
   parseControlFile,
   parseLatestTimeline,
-} from "../../../../main/engine/postgresql/on-disk";
+} from "../../../../main/engine/postgresql/readings/on-disk";
 import {
   createPostgresqlProbes,
   type PostgresqlProbes,
   type ServerState,
-} from "../../../../main/engine/postgresql/probes";
+} from "../../../../main/engine/postgresql/readings/probes";
 import { failoverAction } from "../../../../main/engine/postgresql/recovery/failover";
 import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/conditions";
 import { startPrimary } from "../../../../main/engine/postgresql/recovery/start-primary";

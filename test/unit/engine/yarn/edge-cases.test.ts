@@ -15,7 +15,7 @@ import {
 } from "../../../../main/engine/yarn/resource-manager";
 import { yarnSettings } from "../../../../main/engine/yarn/settings";
 import { buildYarnSnapshot, type YarnSnapshot } from "../../../../main/engine/yarn/snapshot";
-import { countSpareServers } from "../../../../main/engine/shared/spare-capacity";
+import { countSpareServers } from "../../../../main/engine/shared/views/spare-capacity";
 import { assessYarnFaultTolerance } from "../../../../main/engine/yarn/tolerance";
 import { ValueUnavailableError, type Reading, type Readings } from "../../../../main/probe/probe";
 import { readResponse, replayCase } from "../../../../tools/record/case";

@@ -1,0 +1,161 @@
+import {
+  alertLevels,
+  alertChannelDefaults,
+  alertChannelKinds,
+  channelNameSchema,
+  type AlertChannel,
+  type AlertChannelStatus,
+} from "../../../contract/model/alerts";
+import { environments } from "../../../contract/model/inventory";
+import { createMessage } from "../../../contract/i18n/message";
+import {
+  sendCoreRequest,
+  parseChoice,
+  resolveClusterId,
+  failCommand,
+  rejectInvalidValue,
+  type CommandContext,
+} from "../context";
+import type { CliCommandUsingBackend, OptionName, ParsedCliOptions } from "../definition";
+import { parseDurationMs } from "../duration";
+import { addTranslatedText } from "../output";
+
+const channelOptions: readonly OptionName[] = [
+  ...(["url", "key", "proxy", "from", "to"] as const),
+  ...(["level", "cluster", "environment", "quiet-hours", "heartbeat"] as const),
+];
+
+/**
+ * Converts the options of `alerts add` and `alerts change` into alert channel fields. The value `all` clears a filter,
+ * and an empty string clears a secret.
+ */
+async function readChannelOptions(context: CommandContext, options: ParsedCliOptions): Promise<Partial<AlertChannel>> {
+  const { url, key, proxy, from, to, level, cluster, environment, heartbeat, "quiet-hours": quietHours } = options;
+  const withoutAll = (values: readonly string[]): readonly string[] => (values.join() === "all" ? [] : values);
+  return {
+    ...(url !== undefined && { url }),
+    ...(key !== undefined && { key }),
+    ...(proxy !== undefined && { proxy }),
+    ...(from !== undefined && { from }),
+    ...(to !== undefined && { to: to.flatMap((list) => list.split(",")).map((address) => address.trim()) }),
+    ...(level !== undefined && { minLevel: parseChoice("--level", level, alertLevels) }),
+    ...(cluster !== undefined && {
+      clusterIds: await Promise.all(withoutAll(cluster).map((name) => resolveClusterId(context, name))),
+    }),
+    ...(environment !== undefined && {
+      environments: withoutAll(environment).map((name) => parseChoice("--environment", name, environments)),
+    }),
+    ...(quietHours !== undefined && {
+      ignoresQuietHours: parseChoice("--quiet-hours", quietHours, ["hold", "send"]) === "send",
+    }),
+    ...(heartbeat !== undefined && {
+      heartbeatMinutes:
+        heartbeat === "off" ? 0 : parseDurationMs("--heartbeat", heartbeat, 7, "cli/expected.heartbeat") / 60_000,
+    }),
+  };
+}
+
+async function saveChannel(context: CommandContext, channel: AlertChannel, replace: boolean): Promise<number> {
+  await sendCoreRequest(context, "alerts:save", { channel, replace });
+  context.deps.out(context.translate(createMessage("alerts/saved", { name: channel.name })));
+  return 0;
+}
+
+function printStatus({ deps, translate }: CommandContext, status: AlertChannelStatus): void {
+  const { channel, failure, queuedCount, lastDeliveredAt: at, dropped } = status;
+  const delivery =
+    at === null ? createMessage("alerts/status.unused") : createMessage("alerts/status.delivered", { at });
+  deps.out([channel.name, channel.kind, channel.minLevel, translate(delivery)].join("\t"));
+  if (failure !== null) deps.out(`  ${describeChannelFailure(translate, status, queuedCount)}`);
+  for (const { reason, ...params } of dropped)
+    deps.out(`  ${translate(createMessage("alerts/status.dropped", params))} ${translate(reason)}`);
+}
+
+export function describeChannelFailure(
+  translate: CommandContext["translate"],
+  { channel, failure }: AlertChannelStatus,
+  count: number,
+): string {
+  if (failure === null) return translate(createMessage("alerts/status.working", { name: channel.name }));
+  return `${translate(createMessage("alerts/status.failing", { name: channel.name, count }))}: ${translate(failure.reason)}`;
+}
+
+export const alertCommands: readonly CliCommandUsingBackend[] = [
+  {
+    name: "alerts",
+    arguments: "",
+    options: [],
+    examples: ["alerts"],
+    access: "read",
+    run: async (context) => {
+      const statuses = await sendCoreRequest(context, "alerts:list", undefined);
+      const channels = statuses.map(({ channel, queuedCount, lastDeliveredAt, failure, dropped }) => ({
+        ...channel,
+        queuedCount,
+        lastDeliveredAt,
+        failure: failure && { at: failure.at, reason: addTranslatedText(context, failure.reason) },
+        dropped: dropped.map((one) => ({ ...one, reason: addTranslatedText(context, one.reason) })),
+      }));
+      context.data({ channels });
+      for (const status of statuses) printStatus(context, status);
+      if (statuses.length === 0) context.deps.out(context.translate(createMessage("alerts/none")));
+      return statuses.some(({ failure }) => failure !== null) ? 1 : 0;
+    },
+  },
+  {
+    name: "alerts add",
+    arguments: "<name> <kind>",
+    options: channelOptions,
+    examples: [
+      "alerts add ops slack --url file:/etc/evenkeel/slack-url",
+      "alerts add pager pagerduty --key env:ROUTING_KEY --level critical --quiet-hours send",
+      "alerts add dba email --url smtp://localhost --from evenkeel@example.com --to dba@example.com",
+    ],
+    access: "read",
+    createsDirectory: true,
+    run: async (context, [name = "", kind = ""], options) => {
+      if (!channelNameSchema.safeParse(name).success) rejectInvalidValue("<name>", name, "cli/expected.channel-name");
+      const channel = { ...alertChannelDefaults, name, kind: parseChoice("<kind>", kind, alertChannelKinds) };
+      return saveChannel(context, { ...channel, ...(await readChannelOptions(context, options)) }, false);
+    },
+  },
+  {
+    name: "alerts change",
+    arguments: "<name>",
+    options: channelOptions,
+    examples: ["alerts change ops --environment production --heartbeat 1d"],
+    access: "read",
+    run: async (context, [name = ""], options) => {
+      const found = (await sendCoreRequest(context, "alerts:list", undefined)).find(
+        ({ channel }) => channel.name === name,
+      );
+      const { channel } = found ?? failCommand(context, createMessage("alerts/channel-unknown", { name }));
+      return saveChannel(context, { ...channel, ...(await readChannelOptions(context, options)) }, true);
+    },
+  },
+  {
+    name: "alerts test",
+    arguments: "<name>",
+    options: [],
+    examples: ["alerts test ops"],
+    access: "read",
+    run: async (context, [name = ""]) => {
+      const { problem } = await sendCoreRequest(context, "alerts:test", { name });
+      context.data({ isDelivered: problem === null, problem: problem && addTranslatedText(context, problem) });
+      context.deps.out(context.translate(problem ?? createMessage("alerts/test-delivered", { name })));
+      return problem === null ? 0 : 2;
+    },
+  },
+  {
+    name: "alerts remove",
+    arguments: "<name>",
+    options: [],
+    examples: ["alerts remove ops"],
+    access: "read",
+    run: async (context, [name = ""]) => {
+      await sendCoreRequest(context, "alerts:remove", { name });
+      context.deps.out(context.translate(createMessage("alerts/removed", { name })));
+      return 0;
+    },
+  },
+];

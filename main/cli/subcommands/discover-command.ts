@@ -1,0 +1,96 @@
+import { randomUUID } from "node:crypto";
+import type {
+  AddressToHostMap,
+  Discovery,
+  DiscoveryProgress,
+  MemberChangeSinceDiscovery,
+  ServiceLoginCredentials,
+} from "../../../contract/model/inventory";
+import { createMessage } from "../../../contract/i18n/message";
+import { sendCoreRequest, resolveClusterId, failCommand, type CommandContext } from "../context";
+import type { CliCommandUsingBackend, ParsedCliOptions } from "../definition";
+import { addTranslatedText } from "../output";
+
+export const discoverCommand: CliCommandUsingBackend = {
+  name: "discover",
+  arguments: "<cluster>",
+  options: ["add", "remove", "user", "host-for", "service-user", "client-cert", "client-key", "dry-run"],
+  examples: ["discover orders --dry-run", "discover orders --add db-4 --remove db-1"],
+  access: "read",
+  run: (context, [name = ""], options) => rediscoverCluster(context, name, options),
+};
+
+export function readServiceCredentialsFromOptions(options: ParsedCliOptions): ServiceLoginCredentials {
+  const { "service-user": user = "", "client-cert": certFile = "", "client-key": keyFile = "" } = options;
+  return { user, certFile, keyFile };
+}
+
+/**
+ * Rediscovers a cluster's members. Returns exit code 1 if the discovery was incomplete, or 3 if no member was found.
+ */
+async function rediscoverCluster(context: CommandContext, name: string, options: ParsedCliOptions): Promise<number> {
+  const { deps, translate } = context;
+  const { add = [], remove = [], user, "dry-run": isDryRun = false } = options;
+  const service = readServiceCredentialsFromOptions(options);
+  const discoveryId = randomUUID();
+  const addressHosts = parseAddressHostPairs(context, options["host-for"] ?? []);
+  printHostsBeingScanned(context, discoveryId);
+  const found = await sendCoreRequest(context, "discovery:again", {
+    discoveryId,
+    clusterId: await resolveClusterId(context, name),
+    logins: add.map((host) => ({ host, ...(user && { user }) })),
+    addressHosts,
+    ...(Object.values(service).some((value) => value !== "") && { service }),
+  });
+  printDiscoveryProblems(context, found);
+  const hasChanges = remove.length > 0 || found.changes.some(({ kind }) => kind === "added" || kind === "updated");
+  if (!isDryRun) await sendCoreRequest(context, "discovery:apply", { discoveryId, remove: [...remove] });
+  const problems = found.problems.map((one) => addTranslatedText(context, one));
+  context.data({ changes: found.changes, removed: remove, problems, isApplied: !isDryRun });
+  for (const change of found.changes) printChange(context, change, remove.includes(change.member));
+  const outcome = isDryRun ? "discover/dry-run" : hasChanges ? "discover/saved" : "discover/up-to-date";
+  deps.out(translate(createMessage(outcome, { name })));
+  if (found.changes.every(({ kind }) => kind === "not-found")) return 3;
+  const isMissing = found.changes.some(({ kind, member }) => kind === "not-found" && !remove.includes(member));
+  return found.problems.length > 0 || isMissing ? 1 : 0;
+}
+
+function printChange(
+  { deps, translate }: CommandContext,
+  { member, kind, settings }: MemberChangeSinceDiscovery,
+  isRemoved: boolean,
+): void {
+  deps.out(translate(createMessage(`discover/change.${isRemoved ? "removed" : kind}`, { member })));
+  for (const { name, before, after } of settings) deps.out(`  ${name}: ${before ?? ""} -> ${after ?? ""}`);
+}
+
+/**
+ * Parses `--host-for ADDRESS=HOST` values into a map from address to SSH host. Fails the command if a value is
+ * malformed.
+ */
+export function parseAddressHostPairs(context: CommandContext, values: readonly string[]): AddressToHostMap {
+  const pairs = values.map((value) => {
+    const [, address, host] = /^([^=\s]+)=([^=\s]+)$/.exec(value) ?? [];
+    if (address !== undefined && host !== undefined) return [address, host] as const;
+    return failCommand(context, createMessage("discover/host-for-invalid", { value }));
+  });
+  return Object.fromEntries(pairs);
+}
+
+/** Prints to standard error each host that discovery found on its own, before connecting to that host. */
+export function printHostsBeingScanned({ core, deps, translate }: CommandContext, discoveryId: string): void {
+  core.onEvent((name, payload) => {
+    if (name !== "discovery:progress") return;
+    const progress = payload as DiscoveryProgress;
+    if (
+      progress.discoveryId === discoveryId &&
+      ["discover/asking-reported", "discover/asking-candidate"].includes(progress.line.code)
+    )
+      deps.err(translate(progress.line));
+  });
+}
+
+export function printDiscoveryProblems({ deps, translate }: CommandContext, found: Omit<Discovery, "clusters">): void {
+  const hints = found.unresolved.map(({ address }) => createMessage("discover/host-for-hint", { address }));
+  for (const line of [...found.notes, ...found.problems, ...hints, ...found.survey]) deps.err(translate(line));
+}

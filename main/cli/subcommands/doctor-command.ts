@@ -1,0 +1,91 @@
+import {
+  countPreflightResults,
+  groupPreflightBlockers,
+  listTargetsPassingPreflight,
+  type RecoveryActionPreflightResult,
+} from "../../../contract/model/preflight";
+import { createMessage } from "../../../contract/i18n/message";
+import { readPasswordFile } from "../../core/credentials/password-file";
+import { sendCoreRequest, resolveClusterId, type CommandContext } from "../context";
+import type { CliCommandUsingBackend } from "../definition";
+import { addTranslatedText } from "../output";
+
+export const doctorCommand: CliCommandUsingBackend = {
+  name: "doctor",
+  arguments: "<cluster>",
+  options: [],
+  examples: ["doctor orders"],
+  access: "read",
+  promptsForSecrets: true,
+  run: (context, [name = ""]) => runDoctor(context, name),
+};
+
+/**
+ * Checks the prerequisites for recovery. Returns exit code 0 if all are met, 1 if any is missing, or 3 if none could be
+ * checked.
+ */
+async function runDoctor(context: CommandContext, name: string): Promise<number> {
+  const { deps, translate } = context;
+  const preflight = await sendCoreRequest(context, "preflight:run", {
+    clusterId: await resolveClusterId(context, name),
+  });
+  const counts = countPreflightResults(preflight);
+  // Validate the password file even if these checks needed no password, because `evenkeel watch` refuses to start if
+  // the file is unusable.
+  const passwords = await readPasswordFile(process.env);
+  const problems = [...("problem" in passwords ? [passwords.problem] : []), ...preflight.problems];
+  const code = counts.blocked + problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;
+  const status = { 0: "OK", 1: "WARNING", 3: "UNKNOWN" }[code];
+  context.data({
+    status,
+    cluster: preflight.name,
+    problems: problems.map((one) => addTranslatedText(context, one)),
+    recoveries: preflight.recoveries.map((recovery) => ({
+      action: recovery.action,
+      status: recovery.status,
+      targets: listTargetsPassingPreflight(recovery),
+      blockers: groupPreflightBlockers(recovery).map(({ blocker, targets }) => ({
+        ...addTranslatedText(context, blocker),
+        targets,
+      })),
+      reasons: recovery.reasons.map((one) => addTranslatedText(context, one)),
+    })),
+  });
+  deps.out(
+    `EVENKEEL ${status} - ${translate(createMessage("discover/preflight.summary", { name: preflight.name, ...counts }))}`,
+  );
+  for (const problem of problems) deps.out(translate(problem));
+  for (const line of preflight.recoveries.flatMap((recovery) => formatRecovery(context, recovery))) deps.out(line);
+  return code;
+}
+
+/**
+ * Prints which recoveries would work on a newly added cluster. Writes only to standard error and never fails, because
+ * scripts rely on the output and exit code of `evenkeel add`.
+ */
+export async function printPreflightSummary(context: CommandContext, clusterId: string): Promise<void> {
+  const { core, deps, translate } = context;
+  const reply = await core.handle("preflight:run", { clusterId });
+  if (!reply.ok) return deps.err(translate(reply.sentence));
+  const { name, recoveries, problems } = reply.value;
+  deps.err(translate(createMessage("discover/preflight.summary", { name, ...countPreflightResults(reply.value) })));
+  const blocked = recoveries.filter(({ status }) => status === "blocked" || status === "partly");
+  for (const line of [...problems.map(translate), ...blocked.flatMap((one) => formatRecovery(context, one))])
+    deps.err(line);
+}
+
+function formatRecovery({ translate }: CommandContext, recovery: RecoveryActionPreflightResult): readonly string[] {
+  const { action, status, checks, reasons } = recovery;
+  const working = listTargetsPassingPreflight(recovery);
+  const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [translate(scenario)])));
+  const details = [
+    ...(working.length > 0
+      ? [translate(createMessage("discover/preflight.planned-for", { targets: working.join(", ") }))]
+      : []),
+    ...scenarios,
+    ...groupPreflightBlockers(recovery).map(({ blocker, targets }) => `[${targets.join(", ")}] ${translate(blocker)}`),
+    ...reasons.map(translate),
+  ];
+  const title = `${translate(createMessage(`discover/preflight.${status}`))}\t${action}`;
+  return [title, ...details.flatMap((text) => text.split("\n")).map((line) => `  ${line}`)];
+}

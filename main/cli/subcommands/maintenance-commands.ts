@@ -1,0 +1,109 @@
+import {
+  assessHostShutdownImpact,
+  decideIfHostCanStop,
+  type HostShutdownSafety,
+} from "../../../contract/logic/host-stop";
+import { createMessage } from "../../../contract/i18n/message";
+import { sendCoreRequest, fetchFreshAssessment, failCommand, UsageError } from "../context";
+import type { CliCommandUsingBackend } from "../definition";
+import { parseDurationMs } from "../duration";
+import { addTranslatedText } from "../output";
+import { nagiosStatusNames } from "./status-commands";
+import { suggestCorrections } from "../suggest";
+
+/**
+ * Maps each result of `may-stop` to a Nagios-style exit code. Code 1 means that action is needed before or right after
+ * stopping the host.
+ */
+const verdictExitCodes: Readonly<Record<HostShutdownSafety, number>> = {
+  ok: 0,
+  after: 1,
+  watch: 1,
+  critical: 2,
+  unknown: 3,
+};
+const maxMaintenanceDays = 30;
+
+/** Reports whether a host can be stopped safely. Intended for scripts that reboot hosts one at a time. */
+export const hostSafeToStopCommand: CliCommandUsingBackend = {
+  name: "may-stop",
+  arguments: "<host>",
+  options: [],
+  examples: ["may-stop db-1 && ssh db-1 sudo reboot"],
+  access: "read",
+  run: async (context, [node = ""]) => {
+    const { deps, translate } = context;
+    const fleet = await sendCoreRequest(context, "fleet:read", undefined);
+    // Poll all clusters in parallel, so that the first result is not stale when the last one arrives.
+    const assessments = await Promise.all(
+      fleet
+        .filter(({ nodes }) => nodes.includes(node))
+        .map(({ clusterId }) => fetchFreshAssessment(context, clusterId)),
+    );
+    if (assessments.length === 0) {
+      const hosts = [...new Set(fleet.flatMap(({ nodes }) => nodes))];
+      return failCommand(
+        context,
+        createMessage("cli/host-unknown", { host: node }),
+        ...suggestCorrections(node, hosts),
+      );
+    }
+    const stops = assessHostShutdownImpact(assessments, node, Math.max(...assessments.map(({ takenAt }) => takenAt)));
+    const verdict = decideIfHostCanStop(stops);
+    const status = nagiosStatusNames[verdictExitCodes[verdict]] ?? "";
+    context.data({
+      status,
+      host: node,
+      clusters: stops.map(({ name, members, first }) => ({
+        name,
+        first: first.map(({ action, target }) => ({ action, target })),
+        members: members.map(({ member, level, outcome }) => ({
+          member,
+          level,
+          outcome: addTranslatedText(context, outcome),
+        })),
+      })),
+    });
+    deps.out(`EVENKEEL ${status} - ${node}: ${translate(createMessage(`assess/may-stop.${verdict}`))}`);
+    for (const { name, members, first } of stops) {
+      for (const { action, target } of first)
+        deps.out(`${name}: ${translate(createMessage("cli/may-stop.first", { act: `${action}.on`, target }))}`);
+      for (const { member, level, outcome } of members)
+        deps.out(`[${level}] ${name}: ${member}: ${translate(outcome)}`);
+    }
+    deps.out(translate(createMessage("assess/may-stop.by-name")));
+    return verdictExitCodes[verdict];
+  },
+};
+
+export const maintenanceCommand: CliCommandUsingBackend = {
+  name: "maintenance",
+  arguments: "[host]",
+  options: ["for", "reason", "end"],
+  examples: ['maintenance db-1 --for 30m --reason "kernel update"', "maintenance db-1 --end", "maintenance"],
+  access: "read",
+  run: async (context, [node], options) => {
+    const { deps, translate } = context;
+    const { reason = "", end } = options;
+    if (node === undefined) {
+      if (end || reason !== "" || options.for !== undefined)
+        throw new UsageError([createMessage("cli/missing-argument", { name: "HOST" })]);
+    } else if (end) await sendCoreRequest(context, "maintenance:end", { node });
+    else {
+      const forMs = parseDurationMs("--for", options.for ?? "1h", maxMaintenanceDays, "cli/expected.duration");
+      if (reason === "") throw new UsageError([createMessage("cli/missing-option", { name: "--reason" })]);
+      // Poll the host's clusters first, to record the roles that should be restored after the maintenance.
+      const fleet = await sendCoreRequest(context, "fleet:read", undefined);
+      const affectedClusters = fleet.filter(({ nodes }) => nodes.includes(node));
+      await Promise.all(affectedClusters.map(({ clusterId }) => fetchFreshAssessment(context, clusterId)));
+      await sendCoreRequest(context, "maintenance:begin", { node, forMs, reason });
+    }
+    const all = await sendCoreRequest(context, "maintenance:list", undefined);
+    context.data({ maintenance: all.map((one) => ({ host: one.node, untilMs: one.untilMs, reason: one.reason })) });
+    for (const one of all)
+      deps.out(
+        translate(createMessage("assess/InMaintenance", { node: one.node, untilMs: one.untilMs, reason: one.reason })),
+      );
+    return 0;
+  },
+};

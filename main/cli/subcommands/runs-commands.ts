@@ -1,0 +1,150 @@
+import { formatValueWithUnit } from "../../../contract/i18n/format";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { createMessage } from "../../../contract/i18n/message";
+import { isUndoing } from "../../recovery/journal/run-state";
+import {
+  approvalOptions,
+  approveAndRunPlan,
+  checkApprovalOptions,
+  getRunExitCode,
+  requireWritableJournal,
+} from "../approve-plan";
+import { sendCoreRequest, resolveClusterId, rejectInvalidValue, type CommandContext } from "../context";
+import type { CliCommandUsingBackend } from "../definition";
+import { printTable } from "../output";
+import { findRun, readAllRuns, readRuns } from "../read-runs";
+import {
+  describeAction,
+  formatRunHeadline,
+  formatRunFollowUpHints,
+  formatRun,
+  healthLevelByRunState,
+  shortenRunId,
+  toRunJson,
+  toRunSummaryJson,
+} from "../run-text";
+
+const listRuns: CliCommandUsingBackend["run"] = async (context, [cluster], { limit = "20" }) => {
+  const { deps, translate, language } = context;
+  if (!/^[1-9]\d*$/.test(limit)) rejectInvalidValue("--limit", limit, "cli/expected.count");
+  const all = await (cluster === undefined
+    ? readAllRuns(context)
+    : readRuns(context, await resolveClusterId(context, cluster)));
+  const runs = all.toReversed().slice(0, Number(limit));
+  context.data({ runs: runs.map((run) => toRunSummaryJson(context, run)), total: all.length });
+  const columns = ["id", "started", "cluster", "state", "operator", "what"] as const;
+  const rows = runs.map((run) => [
+    shortenRunId(run.runId),
+    formatValueWithUnit(run.approvedAt, "instant", language),
+    run.clusterName,
+    { text: run.needsAcknowledgement ? `${run.state}*` : run.state, level: healthLevelByRunState[run.state] },
+    run.operator,
+    describeAction(translate, run),
+  ]);
+  if (rows.length > 0)
+    printTable(context, [columns.map((one) => translate(createMessage(`cli/column.${one}`))), ...rows]);
+  if (runs.some((run) => run.needsAcknowledgement)) deps.out(translate(createMessage("cli/runs.unacknowledged")));
+  if (all.length > runs.length)
+    deps.err(translate(createMessage("cli/runs.more", { count: all.length - runs.length })));
+  const { problem } = await sendCoreRequest(context, "recovery:journal", undefined);
+  if (problem !== null) deps.err(translate(problem));
+  else if (rows.length === 0) deps.out(translate(createMessage("cli/runs.none")));
+  return problem === null ? 0 : 3;
+};
+
+function printOutcome(context: CommandContext, run: RunRecord): void {
+  context.data({ run: toRunJson(context, run) });
+  for (const line of [formatRunHeadline(context.translate, run), ...formatRunFollowUpHints(context.translate, run)])
+    context.deps.out(line);
+}
+
+function defineFollowUpCommand(
+  name: string,
+  request: "recovery:plan-undo" | "recovery:plan-rest",
+): CliCommandUsingBackend {
+  return {
+    name,
+    arguments: "<run>",
+    options: approvalOptions,
+    examples: [`${name} 3f9c2a71`, `${name} 3f9c2a71 --dry-run`],
+    access: "recover",
+    promptsForSecrets: true,
+    run: async (context, [id = ""], options) => {
+      checkApprovalOptions(options);
+      await requireWritableJournal(context);
+      const { runId, clusterId, clusterName } = await findRun(context, id);
+      // Poll the cluster first, because planning is refused if this computer has been asleep since the last poll.
+      await sendCoreRequest(context, "cluster:refresh", { clusterId });
+      return approveAndRunPlan(context, clusterName, await context.core.handle(request, { runId }), options);
+    },
+  };
+}
+
+const listCommandBase = { arguments: "[cluster]", options: ["limit"], access: "read", run: listRuns } as const;
+
+export const runsCommands: readonly CliCommandUsingBackend[] = [
+  { name: "runs", ...listCommandBase, examples: ["runs", "runs orders --limit 5", "runs show 3f9c2a71"] },
+  { name: "runs list", ...listCommandBase, examples: ["runs list orders --json"] },
+  {
+    name: "runs show",
+    arguments: "<run>",
+    options: [],
+    examples: ["runs show 3f9c2a71"],
+    access: "read",
+    run: async (context, [id = ""]) => {
+      const run = await findRun(context, id);
+      context.data({ run: toRunJson(context, run) });
+      for (const line of formatRun(context.translate, run)) context.deps.out(line);
+      return 0;
+    },
+  },
+  {
+    name: "runs stop",
+    arguments: "<run>",
+    options: [],
+    examples: ["runs stop 3f9c2a71"],
+    access: "recover",
+    run: async (context, [id = ""]) => {
+      await requireWritableJournal(context);
+      const { runId } = await findRun(context, id);
+      context.data({ run: toRunJson(context, await sendCoreRequest(context, "recovery:stop", { runId })) });
+      context.deps.out(context.translate(createMessage("cli/run.stop-asked", { id: shortenRunId(runId) })));
+      return 0;
+    },
+  },
+  {
+    name: "runs acknowledge",
+    arguments: "<run>",
+    options: ["note"],
+    examples: ['runs acknowledge 3f9c2a71 --note "clients reconnected"'],
+    access: "recover",
+    run: async (context, [id = ""], options) => {
+      const { deps, translate } = context;
+      if (options.note?.trim() === "") rejectInvalidValue("--note", options.note, "cli/expected.text");
+      const { runId, verdict, state } = await findRun(context, id);
+      const note = options.note ?? translate(verdict ?? createMessage(`cli/run.${state}`)).slice(0, 2_000);
+      context.data({
+        run: toRunJson(context, await sendCoreRequest(context, "recovery:acknowledge", { runId, note })),
+      });
+      deps.out(translate(createMessage("cli/run.acknowledged", { id: shortenRunId(runId) })));
+      return 0;
+    },
+  },
+  {
+    name: "runs resolve",
+    arguments: "<run>",
+    options: [],
+    examples: ["runs resolve 3f9c2a71"],
+    access: "recover",
+    promptsForSecrets: true,
+    run: async (context, [id = ""]) => {
+      const { runId } = await findRun(context, id);
+      const run = await sendCoreRequest(context, "recovery:resolve", { runId });
+      printOutcome(context, run);
+      const wasUndoRequested = isUndoing(run) && run.acts.some(({ kind }) => kind === "undo-approved");
+      return getRunExitCode(run, wasUndoRequested ? "undone" : "done");
+    },
+  },
+  defineFollowUpCommand("runs undo", "recovery:plan-undo"),
+  defineFollowUpCommand("runs continue", "recovery:plan-rest"),
+];

@@ -1,0 +1,262 @@
+import type { Assessment, ClusterSummary } from "../../../contract/model/assessment";
+import {
+  getAlarmLevel,
+  getFindingCause,
+  getFindingMessage,
+  listRootCauseFindings,
+} from "../../../contract/logic/findings";
+import type { Finding, HealthLevel } from "../../../contract/model/health";
+import { compareSeverity, getMostSevereLevel } from "../../../contract/logic/level";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { createMessage } from "../../../contract/i18n/message";
+import { clusterStatusCategories } from "../../../contract/model/status";
+import {
+  getStatusAtLastPoll,
+  evaluateBalance,
+  evaluateConsistency,
+  getVerdictHeadline,
+} from "../../../contract/logic/verdicts";
+import { sendCoreRequest, resolveClusterId, failCommand, joinSentences, type CommandContext } from "../context";
+import type { CliCommandUsingBackend } from "../definition";
+import { formatExitCauses, readExitCauses, toExitCauseJson } from "../exit-causes";
+import { isKnownMessageCode, printTable, addTranslatedText, type TableCell } from "../output";
+import { readRuns } from "../read-runs";
+import { formatRunHeadline, doesRunNeedAttention, shortenRunId, toRunSummaryJson } from "../run-text";
+
+/** The monitoring-plugin exit code for each health level. `nagiosStatusNames` lists the status name for each code. */
+const pluginExitCodes: Readonly<Record<HealthLevel, number>> = {
+  ok: 0,
+  watch: 1,
+  degraded: 1,
+  critical: 2,
+  unknown: 3,
+};
+export const nagiosStatusNames: readonly string[] = ["OK", "WARNING", "CRITICAL", "UNKNOWN"];
+
+interface PolledCluster {
+  readonly row: ClusterSummary;
+  readonly assessment: Assessment;
+  /** Runs that are in progress or need an operator's attention. */
+  readonly openRuns: readonly RunRecord[];
+}
+
+/** Polls one cluster, or all clusters in parallel, and returns them ordered from most to least severe. */
+async function pollClusters(context: CommandContext, name: string | undefined): Promise<readonly PolledCluster[]> {
+  const requestedId = name === undefined ? null : await resolveClusterId(context, name);
+  const readRows = async (): Promise<readonly ClusterSummary[]> =>
+    (await sendCoreRequest(context, "fleet:read", undefined)).filter(
+      ({ clusterId }) => requestedId === null || clusterId === requestedId,
+    );
+  const ids = new Set((await readRows()).map(({ clusterId }) => clusterId));
+  await Promise.all([...ids].map((clusterId) => sendCoreRequest(context, "cluster:refresh", { clusterId })));
+  const polled = (await readRows())
+    .filter(({ clusterId }) => ids.has(clusterId))
+    .map(async (row) => ({
+      row,
+      assessment:
+        (await sendCoreRequest(context, "cluster:read", { clusterId: row.clusterId })) ??
+        failCommand(context, createMessage("request/nothing-read-yet", { cluster: row.name })),
+      openRuns: (await readRuns(context, row.clusterId)).filter(doesRunNeedAttention),
+    }));
+  return (await Promise.all(polled)).toSorted((one, other) => compareSeverity(one.row.level, other.row.level));
+}
+
+/**
+ * Returns a finding's text followed by its remedy. For an unconfirmed finding, the reason why it is unconfirmed
+ * replaces the remedy.
+ */
+function describeFinding({ translate }: CommandContext, finding: Finding): string {
+  return joinSentences(
+    translate(getFindingMessage(finding, isKnownMessageCode)),
+    translate(finding.reason ?? getFindingMessage(finding, isKnownMessageCode, "remedy")),
+  );
+}
+
+function summariseAssessment(context: CommandContext, { name, findings, members, unknowns }: Assessment): string {
+  const { translate } = context;
+  const [worst] = listRootCauseFindings(findings);
+  const text = worst
+    ? describeFinding(context, worst)
+    : translate(createMessage("cli/all-well", { name, count: members.length }));
+  return unknowns === 0 ? text : `${text} (${translate(createMessage("assess/unknowns", { count: unknowns }))})`;
+}
+
+/**
+ * Returns one status line per recovery run that is in progress or needs attention. The operator must see these lines
+ * before acting on any other advice, because an interrupted run may have left a server stopped or fenced.
+ */
+function formatOpenRuns({ translate }: CommandContext, { openRuns }: PolledCluster): readonly string[] {
+  return openRuns.map((run) => {
+    const hint = translate(createMessage("cli/next.show", { id: shortenRunId(run.runId) }));
+    return `[${run.state}] ${joinSentences(formatRunHeadline(translate, run), hint)}`;
+  });
+}
+
+function formatDetails(context: CommandContext, polled: PolledCluster): readonly string[] {
+  const findings = listRootCauseFindings(polled.assessment.findings);
+  return [
+    ...findings.flatMap((one) => {
+      const cause = getFindingCause(one, isKnownMessageCode);
+      return [`[${one.level}] ${describeFinding(context, one)}`, ...(cause ? [`  ${context.translate(cause)}`] : [])];
+    }),
+    ...formatOpenRuns(context, polled),
+  ];
+}
+
+function toClusterData(context: CommandContext, { row, assessment, openRuns }: PolledCluster): object {
+  const { clusterId, name, engine, environment, tolerates, takenAt } = row;
+  return {
+    ...{ clusterId, name, engine, environment, ...getStatusAtLastPoll(assessment), tolerates, takenAt },
+    hosts: row.nodes.length,
+    hostsReachable: row.reachableNodeCount,
+    members: assessment.members.map(({ member, node, level, role }) => ({
+      ...{ member, node, level },
+      role: role.state === "known" ? String(role.value).replace(/^.*\/role\./, "") : null,
+    })),
+    findings: listRootCauseFindings(assessment.findings).map((finding) => ({
+      ...addTranslatedText(context, getFindingMessage(finding, isKnownMessageCode)),
+      ...{ code: finding.code, level: finding.level, subject: finding.subject },
+      remedy: context.translate(finding.reason ?? getFindingMessage(finding, isKnownMessageCode, "remedy")),
+    })),
+    openRuns: openRuns.map((run) => toRunSummaryJson(context, run)),
+  };
+}
+
+/**
+ * Formats performance data as `label=value;warn;crit;min;max`, following the Monitoring Plugins guidelines. `U` means
+ * that the value is unknown.
+ */
+function formatPerformanceValue(label: string, value: number | null, max?: number): string {
+  return `${label}=${value ?? "U"};;;0${max === undefined ? "" : `;${max}`}`;
+}
+
+function formatPerformanceData({ row, assessment: { members, findings } }: PolledCluster): readonly string[] {
+  const count = (items: readonly { level: HealthLevel }[], level: HealthLevel): number =>
+    items.filter((one) => one.level === level).length;
+  return [
+    formatPerformanceValue("members", members.length),
+    formatPerformanceValue("members_ok", count(members, "ok"), members.length),
+    formatPerformanceValue("hosts_reachable", row.reachableNodeCount, row.nodes.length),
+    `failures_tolerated=${row.tolerates ?? "U"}`,
+    ...(["critical", "degraded", "watch", "unknown"] as const).map((level) =>
+      formatPerformanceValue(`findings_${level}`, count(findings, level)),
+    ),
+  ];
+}
+
+export const checkCommand: CliCommandUsingBackend = {
+  name: "check",
+  arguments: "[cluster]",
+  options: [],
+  examples: ["check orders", "check"],
+  access: "read",
+  run: async (context, [name]) => {
+    const { deps, translate } = context;
+    const all = (await pollClusters(context, name))
+      .map((one) => ({ ...one, level: getAlarmLevel(one.assessment) }))
+      .toSorted((one, other) => compareSeverity(one.level, other.level));
+    const [worst] = all;
+    if (worst === undefined) return failCommand(context, createMessage("cli/no-clusters"));
+    const exitCode = pluginExitCodes[getMostSevereLevel(all)];
+    const status = nagiosStatusNames[exitCode] ?? "";
+    context.data({ status, clusters: all.map((one) => toClusterData(context, one)) });
+    const counts = nagiosStatusNames.map(
+      (_name, code) => all.filter(({ level }) => pluginExitCodes[level] === code).length,
+    );
+    const summariseCluster = ({ row, assessment }: PolledCluster): string =>
+      `${row.name}: ${summariseAssessment(context, assessment)}`;
+    const fleetText = translate(createMessage("cli/check.fleet", { ok: counts[0] ?? 0, count: all.length }));
+    const { text, metrics, details } =
+      name === undefined
+        ? {
+            text: exitCode === 0 ? fleetText : joinSentences(fleetText, summariseCluster(worst)),
+            metrics: [
+              formatPerformanceValue("clusters", all.length),
+              ...nagiosStatusNames.map((word, code) =>
+                formatPerformanceValue(`clusters_${word.toLowerCase()}`, counts[code] ?? 0, all.length),
+              ),
+            ],
+            details: all.flatMap((one) => [`[${one.level}] ${summariseCluster(one)}`, ...formatOpenRuns(context, one)]),
+          }
+        : {
+            text: `${name}: ${summariseAssessment(context, worst.assessment)}`,
+            metrics: formatPerformanceData(worst),
+            details: formatDetails(context, worst),
+          };
+    // Replace `|` in the text, because monitoring systems treat the first `|` as the start of the performance data.
+    const escape = (line: string): string => line.replaceAll("|", "\u00a6");
+    deps.out(`EVENKEEL ${status} - ${escape(text)} | ${metrics.join(" ")}`);
+    for (const line of details) deps.out(escape(line));
+    return exitCode;
+  },
+};
+
+function printMembers(context: CommandContext, { assessment }: PolledCluster): void {
+  const { deps, translate } = context;
+  const columns = ["member", "host", "role", "health"] as const;
+  const rows = assessment.members.map(({ member, node, role, level }): readonly TableCell[] => {
+    const code = role.state === "known" ? String(role.value) : "?";
+    return [member, node, isKnownMessageCode(code) ? translate({ code, facts: {} }) : code, { text: level, level }];
+  });
+  deps.out("");
+  printTable(context, [columns.map((one) => translate(createMessage(`cli/column.${one}`))), ...rows]);
+  deps.out("");
+  const verdicts = [
+    ["balance", evaluateBalance(assessment)] as const,
+    ["consistency", evaluateConsistency(assessment)] as const,
+  ];
+  for (const [aspect, verdict] of verdicts) {
+    deps.out(
+      translate(
+        createMessage(`cli/status.${aspect}`, { text: translate(getVerdictHeadline(verdict, isKnownMessageCode)) }),
+      ),
+    );
+    for (const detail of verdict.details) deps.out(`  ${translate(detail)}`);
+  }
+}
+
+export const statusCommand: CliCommandUsingBackend = {
+  name: "status",
+  arguments: "[cluster]",
+  options: [],
+  examples: ["status", "status orders --json"],
+  access: "read",
+  promptsForSecrets: true,
+  run: async (context, [name]) => {
+    const { deps, translate } = context;
+    const all = await pollClusters(context, name);
+    const [first] = all;
+    if (first === undefined) {
+      context.data({ clusters: [] });
+      deps.out(translate(createMessage("cli/no-clusters")));
+      return 0;
+    }
+    const columns = ["cluster", "engine", ...clusterStatusCategories, "members", "tolerates", "finding"] as const;
+    const rows = all.map(({ row, assessment }): readonly TableCell[] => {
+      const status = getStatusAtLastPoll(assessment);
+      return [
+        row.name,
+        row.engine,
+        ...clusterStatusCategories.map((aspect) => ({ text: status[aspect], level: status[aspect] })),
+        String(row.memberCount),
+        row.tolerates === null ? "?" : String(Math.max(0, row.tolerates)),
+        row.worstFinding === null ? "-" : translate(getFindingMessage(row.worstFinding, isKnownMessageCode)),
+      ];
+    });
+    printTable(context, [columns.map((one) => translate(createMessage(`cli/column.${one}`))), ...rows]);
+    if (name !== undefined) printMembers(context, first);
+    const details =
+      name === undefined ? all.flatMap((one) => formatOpenRuns(context, one)) : formatDetails(context, first);
+    for (const line of details) deps.out(line);
+    const clusters = all.map((one) => toClusterData(context, one));
+    if (name === undefined) {
+      context.data({ clusters });
+      return 0;
+    }
+    // The logs are read last, so that a slow host does not delay the findings.
+    const causes = await readExitCauses(context, first.assessment);
+    for (const line of formatExitCauses(context, causes, first.assessment)) deps.out(line);
+    context.data({ clusters, exitCauses: causes.map((one) => toExitCauseJson(context, one)) });
+    return 0;
+  },
+};

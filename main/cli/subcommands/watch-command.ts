@@ -1,0 +1,151 @@
+import { findSuccessCaveat } from "../../../contract/logic/run-caveat";
+import { setTimeout as pause } from "node:timers/promises";
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import type { EventPayload } from "../../../contract/ipc/channels";
+import type { CorruptFile } from "../../../contract/model/corrupt-file";
+import { getFindingMessage } from "../../../contract/logic/findings";
+import type { HealthLevel } from "../../../contract/model/health";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { createMessage } from "../../../contract/i18n/message";
+import { readPasswordFile } from "../../core/credentials/password-file";
+import { describeChannelFailure } from "./alert-commands";
+import { publishMetrics } from "../publish-metrics";
+import { requireWritableJournal } from "../approve-plan";
+import { sendCoreRequest, failCommand, type CommandContext } from "../context";
+import type { CliCommandUsingBackend } from "../definition";
+import { isKnownMessageCode } from "../output";
+import { readAllRuns } from "../read-runs";
+import {
+  describeAction,
+  formatRunHeadline,
+  formatRunFollowUpHints,
+  formatStep,
+  doesRunNeedAttention,
+  toRunSummaryJson,
+} from "../run-text";
+
+/**
+ * How often `evenkeel watch` checks for newly added clusters while it has none to monitor. Once there is a cluster,
+ * regular polling also detects new clusters.
+ */
+const inventoryIntervalMs = 2_000;
+
+/**
+ * Polls all clusters until a signal arrives, prints a line for each change, and starts the enabled automatic
+ * recoveries.
+ */
+export const watchCommand: CliCommandUsingBackend = {
+  name: "watch",
+  arguments: "",
+  options: ["metrics-listen", "metrics-file"],
+  examples: ["watch", "watch --metrics-listen 9464", "watch --json"],
+  access: "watch",
+  createsDirectory: true,
+  run: async (context, _args, options) => {
+    const { deps, translate } = context;
+    const ended = (deps.untilEnded?.() ?? Promise.resolve()).then(() => true);
+    await requireWritableJournal(context);
+    const names = new Map<string, string>();
+    const readFleet = async (): Promise<void> => {
+      for (const { clusterId, name } of await sendCoreRequest(context, "fleet:read", undefined))
+        names.set(clusterId, name);
+    };
+    const passwords = await readPasswordFile(process.env);
+    if ("problem" in passwords) failCommand(context, passwords.problem);
+    const stopMetrics = await publishMetrics(context, options);
+    try {
+      printChanges(context, names);
+      await readFleet();
+      printEvent(context, "started", translate(createMessage("cli/watching", { count: names.size })), {
+        clusters: names.size,
+      });
+      printNotices(context, await sendCoreRequest(context, "damage:read", undefined));
+      for (const run of (await readAllRuns(context)).filter(doesRunNeedAttention)) printUnfinishedRun(context, run);
+      while (names.size === 0 && !(await Promise.race([ended, pause(inventoryIntervalMs, false)]))) await readFleet();
+      await ended;
+    } finally {
+      stopMetrics();
+    }
+    return 0;
+  },
+};
+
+function printEvent({ deps, data }: CommandContext, event: string, text: string, details: object = {}): void {
+  data({ event, at: Date.now(), text, ...details });
+  deps.out(text);
+}
+
+/**
+ * Prints an urgent warning for each corrupt data file. Automatic recovery stays paused until the user acknowledges
+ * these warnings.
+ */
+function printNotices(context: CommandContext, notices: readonly CorruptFile[]): void {
+  for (const notice of notices) printEvent(context, "urgent", `[urgent] ${context.translate(notice.sentence)}`);
+}
+
+/**
+ * Prints an unfinished recovery run and the state of each step. The operator needs the steps to see whether a server is
+ * still fenced or a replica was not repointed.
+ */
+function printUnfinishedRun(context: CommandContext, run: RunRecord): void {
+  const { deps, translate } = context;
+  const details = { cluster: run.clusterName, run: toRunSummaryJson(context, run) };
+  printEvent(context, "unfinished-run", `[urgent] ${formatRunHeadline(translate, run)}`, details);
+  const steps = run.steps.map((step, index) => formatStep(translate, step, index));
+  for (const line of [...steps, ...formatRunFollowUpHints(translate, run).map((next) => `  ${next}`)]) deps.out(line);
+}
+
+/** Prints a line for each change that the core reports. Also updates `names`, which maps cluster IDs to names. */
+function printChanges(context: CommandContext, names: Map<string, string>): void {
+  const { core, translate } = context;
+  const levels = new Map<string, HealthLevel>();
+  const printLevel = ({ clusterId, name, level, worstFinding }: ClusterSummary): void => {
+    if (levels.get(clusterId) === level) return;
+    levels.set(clusterId, level);
+    const why = worstFinding === null ? "" : translate(getFindingMessage(worstFinding, isKnownMessageCode));
+    printEvent(context, "level", `[${level}] ${name}: ${why}`, {
+      cluster: name,
+      level,
+      finding: worstFinding?.code ?? null,
+    });
+  };
+  const printUpcoming = ({ clusterId, upcoming }: EventPayload<"automatic:changed">): void => {
+    if (upcoming === null) return;
+    const { action, target, heldBy, mode, startsAt } = upcoming;
+    const afterMs = Math.max(0, Math.round((startsAt - Date.now()) / 1_000)) * 1_000;
+    const cluster = names.get(clusterId) ?? "";
+    const print = (event: string, text: string): void => printEvent(context, event, text, { cluster, action, target });
+    const suggestion = describeAction(translate, upcoming);
+    if (heldBy !== null) print("waits", `[waits] ${cluster}: ${suggestion}: ${translate(heldBy)}`);
+    else if (mode === "dry-run") print("dry-run", `[dry run] ${cluster}: ${suggestion}`);
+    else
+      print(
+        "upcoming",
+        `${cluster}: ${translate(createMessage("request/by-itself-soon", { act: `${action}.on`, target, afterMs }))}`,
+      );
+  };
+  const printRun = (run: RunRecord): void => {
+    const { clusterName: cluster, state, endedAt, verdict, acts } = run;
+    if (endedAt === null || acts.at(-1)?.kind === "acknowledged") return;
+    const shown = state === "done" ? findSuccessCaveat(run) : verdict;
+    const why = shown === null ? "" : `: ${translate(shown)}`;
+    const details = { cluster, run: toRunSummaryJson(context, run) };
+    printEvent(context, "run", `[${state}] ${cluster}: ${describeAction(translate, run)}${why}`, details);
+  };
+  const printUrgent = ({ isUrgent, title, body }: EventPayload<"alarm:raised">): void => {
+    if (isUrgent === true) printEvent(context, "urgent", `[urgent] ${title}: ${body}`, { cluster: title });
+  };
+  const printChannel = (status: EventPayload<"alerts:changed">): void => {
+    const text = `[alerts] ${describeChannelFailure(translate, status, status.queuedCount)}`;
+    printEvent(context, "alerts", text, { channel: status.channel.name, isFailing: status.failure !== null });
+  };
+  core.onEvent((name, payload) => {
+    if (name === "alerts:changed") printChannel(payload as EventPayload<"alerts:changed">);
+    if (name === "fleet:changed") (payload as ClusterSummary[]).forEach((row) => names.set(row.clusterId, row.name));
+    if (name === "cluster:changed") printLevel(payload as ClusterSummary);
+    if (name === "automatic:changed") printUpcoming(payload as EventPayload<"automatic:changed">);
+    if (name === "run:changed") printRun(payload as RunRecord);
+    if (name === "alarm:raised") printUrgent(payload as EventPayload<"alarm:raised">);
+    if (name === "damage:changed") printNotices(context, payload as CorruptFile[]);
+  });
+}

@@ -1,0 +1,208 @@
+import type { ClusterLoadDistribution, BalancePlan, RunningDataTransfer } from "../../../../contract/model/balance";
+import type { ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
+import { createMessage } from "../../../../contract/i18n/message";
+import { createMetricWithValue, createMissingMetric, getMetricNumber } from "../../shared/views/metric-values";
+import { computeDistributionAcrossMembers } from "../../shared/views/shares";
+import { formatPartitionName, type LogDirectory } from "../readings/parsers";
+import { getDataSizeMetric, getPartitionCountMetric, getMessageRateMetric } from "./members";
+import { computeReplicaCopyProgress, listPartitionPlacements, listBrokerCapacities } from "../placement/placement";
+import { allPartitionsTargetName, rebalancePartitions } from "../recovery/move-partitions";
+import { checkZooKeeperConfirmsController } from "../recovery/zookeeper-mode";
+import { getServerName, type KafkaSnapshot, type KafkaServer } from "../snapshot";
+import type { PartitionMove } from "../placement/placement-model";
+import { planPartitionRebalance } from "../placement/rebalance";
+
+const tolerance = 1.2;
+
+export function assessKafkaBalance(snapshot: KafkaSnapshot): readonly ClusterLoadDistribution[] {
+  const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
+  const plans = previewRebalance(snapshot);
+  const leaders = (server: KafkaServer): ObservedMetric => getPartitionCountMetric(snapshot, server, "leaders");
+  const replicas = (server: KafkaServer): ObservedMetric => getPartitionCountMetric(snapshot, server, "replicas");
+  const listAllDirectoryShares = (unit: MetricUnit, getAmount: (directory: LogDirectory) => number): Shares =>
+    brokers.flatMap((server) => listDirectoryShares(server, unit, getAmount));
+  const disks = listAllDirectoryShares("bytes", ({ usedBytes }) => usedBytes);
+  const balances = [
+    computeDistributionAcrossMembers("kafka/balance.leaders", "count", brokers, leaders, {
+      tolerance,
+      plan: plans.leaders,
+    }),
+    computeDistributionAcrossMembers("kafka/balance.replicas", "count", brokers, replicas, {
+      tolerance,
+      plan: plans.replicas,
+    }),
+    assessLoadBalance("kafka/balance.bytes", "bytes", listBrokerShares(brokers, getDataSizeMetric)),
+    assessLoadBalance("kafka/balance.messages", "per-second", listBrokerShares(brokers, getMessageRateMetric)),
+    ...(disks.length > brokers.length
+      ? [
+          assessLoadBalance("kafka/balance.directories", "bytes", disks),
+          assessCountBalance("kafka/balance.directory-replicas", listAllDirectoryShares("count", countReplicas)),
+        ]
+      : []),
+    ...(snapshot.racks === null
+      ? []
+      : [
+          assessCountBalance("kafka/balance.rack-leaders", sumByRack(snapshot, leaders)),
+          assessCountBalance("kafka/balance.rack-replicas", sumByRack(snapshot, replicas)),
+          assessLoadBalance("kafka/balance.rack-bytes", "bytes", sumByRack(snapshot, getDataSizeMetric)),
+          assessLoadBalance("kafka/balance.rack-messages", "per-second", sumByRack(snapshot, getMessageRateMetric)),
+        ]),
+  ];
+  const racks = new Map(snapshot.layout?.brokers.map(({ id, rack }) => [getServerName(snapshot, id), rack]));
+  return balances.map((balance) => ({
+    ...balance,
+    shares: balance.shares.map((share) => {
+      const group = racks.get(share.member);
+      return group == null ? share : { ...share, group };
+    }),
+  }));
+}
+
+export function listRunningKafkaReassignments(snapshot: KafkaSnapshot): readonly RunningDataTransfer[] {
+  const moving = snapshot.layout?.from.moving;
+  if (moving?.kind !== "value" || moving.value.size === 0) return [];
+  const { copiedBytes, bytes } = computeReplicaCopyProgress(snapshot, [...moving.value.keys()]);
+  // Show the remaining bytes only if the size of every moving partition was read from its leader, because missing sizes
+  // would make the reassignment look finished.
+  const isMeasured = snapshot.partitions.every(
+    (one) =>
+      !moving.value.has(formatPartitionName(one)) ||
+      snapshot.servers.find(({ nodeId }) => nodeId === one.leader)?.directories.kind === "value",
+  );
+  const title = createMessage("kafka/move.reassignment", { count: moving.value.size });
+  return [{ id: "reassignment", title, leftBytes: isMeasured ? bytes - copiedBytes : null, pause: null }];
+}
+
+type Shares = ClusterLoadDistribution["shares"];
+
+/**
+ * The minimum data size and message rate for reporting an imbalance between brokers. If every broker is below the
+ * minimum, an uneven spread is ignored.
+ */
+const minLoadForImbalance = { bytes: 2 ** 30, "per-second": 1_000 } satisfies Partial<Record<MetricUnit, number>>;
+
+function assessLoadBalance(
+  measure: string,
+  unit: keyof typeof minLoadForImbalance,
+  shares: Shares,
+): ClusterLoadDistribution {
+  const isSignificant = shares.some(({ amount }) => (getMetricNumber(amount) ?? 0) >= minLoadForImbalance[unit]);
+  return computeDistributionAcrossMembers(measure, unit, shares, ({ amount }) => amount, {
+    tolerance: isSignificant ? tolerance : null,
+  });
+}
+
+/**
+ * Shows how replica or leader counts are spread over racks or disks. The result is never flagged as an imbalance,
+ * because racks and brokers differ in size and uneven counts are normal.
+ */
+const assessCountBalance = (measure: string, shares: Shares): ClusterLoadDistribution =>
+  computeDistributionAcrossMembers(measure, "count", shares, ({ amount }) => amount);
+
+const countReplicas = ({ sizes }: LogDirectory): number => [...sizes.values()].reduce((sum, { size }) => sum + size, 0);
+
+const listBrokerShares = (
+  brokers: readonly KafkaServer[],
+  getAmount: (server: KafkaServer) => ObservedMetric,
+): Shares => brokers.map((server) => ({ member: server.member, amount: getAmount(server) }));
+
+function listDirectoryShares(
+  { member, directories }: KafkaServer,
+  unit: MetricUnit,
+  getAmount: (directory: LogDirectory) => number,
+): Shares {
+  const { id } = directories.evidence;
+  if (directories.kind !== "value") return [{ member, amount: createMissingMetric(directories.reason, id) }];
+  return directories.value.map((directory) => ({
+    member: `${member}:${directory.path}`,
+    amount: directory.hasFailed
+      ? createMissingMetric(createMessage("kafka/directory-unread"), id)
+      : createMetricWithValue(getAmount(directory), unit, id),
+  }));
+}
+
+/** Sums a metric over each rack's active brokers. A rack's sum is missing if any of its brokers' values is missing. */
+function sumByRack({ layout, servers }: KafkaSnapshot, getAmount: (server: KafkaServer) => ObservedMetric): Shares {
+  const sums = new Map<string, ObservedMetric>();
+  for (const { id, host, rack } of layout?.brokers ?? []) {
+    const server = servers.find(({ nodeId }) => nodeId === id);
+    const own =
+      server === undefined
+        ? createMissingMetric(createMessage("kafka/not-in-inventory", { host }), null)
+        : getAmount(server);
+    const sum = sums.get(rack ?? "");
+    if (sum !== undefined && sum.state !== "known") continue;
+    sums.set(rack ?? "", own.state === "known" ? { ...own, value: Number(own.value) + Number(sum?.value ?? 0) } : own);
+  }
+  return [...sums].map(([member, amount]) => ({ member, amount }));
+}
+
+/** Previews the effect of the partition rebalancing action on the leader and replica counts. */
+function previewRebalance(snapshot: KafkaSnapshot): Readonly<Record<"leaders" | "replicas", BalancePlan | null>> {
+  const brokers = listBrokerCapacities(snapshot, "offer");
+  if (
+    "code" in brokers ||
+    checkZooKeeperConfirmsController(snapshot) !== null ||
+    rebalancePartitions.blockers(snapshot).length > 0
+  )
+    return { leaders: null, replicas: null };
+  const partitions = listPartitionPlacements(snapshot);
+  const { moves } = planPartitionRebalance(partitions, brokers, (snapshot.racks?.crowded.length ?? 0) > 0);
+  const seen = { snapshot, moves, ids: brokers.map(({ id }) => id) };
+  return {
+    leaders: buildBalancePlan(seen, "kafka/moved.leaders", (replicas) => replicas.slice(0, 1)),
+    replicas: buildBalancePlan(seen, "kafka/moved.replicas", (replicas) => replicas),
+  };
+}
+
+interface PlannedMoves {
+  readonly snapshot: KafkaSnapshot;
+  readonly ids: readonly number[];
+  readonly moves: readonly PartitionMove[];
+}
+
+/**
+ * Summarizes how the planned partition moves change the leader or replica count of each broker. `selectReplicas` picks
+ * the replicas to count: all of them, or only the preferred leader.
+ */
+function buildBalancePlan(
+  { snapshot, ids, moves }: PlannedMoves,
+  what: string,
+  selectReplicas: (replicas: readonly number[]) => readonly number[],
+): BalancePlan | null {
+  const counts = new Map(ids.map((id) => [id, 0]));
+  const count = (id: number, change: number): void => void counts.set(id, (counts.get(id) ?? 0) + change);
+  for (const { replicas } of snapshot.partitions) for (const id of selectReplicas(replicas)) count(id, 1);
+  const skewBefore = computeSkew([...counts.values()]);
+  const transfers = new Map<string, { from: number; to: number; count: number; bytes: number }>();
+  for (const { replicas, to: replicasAfter, bytes } of moves) {
+    const [before, after] = [selectReplicas(replicas), selectReplicas(replicasAfter)];
+    const removed = before.filter((id) => !after.includes(id));
+    for (const [at, to] of after.filter((id) => !before.includes(id)).entries()) {
+      const from = removed[at] ?? to;
+      const transfer = transfers.get(`${from} ${to}`) ?? { from, to, count: 0, bytes: 0 };
+      transfer.count += 1;
+      transfer.bytes += replicas.includes(to) ? 0 : bytes;
+      transfers.set(`${from} ${to}`, transfer);
+      count(from, -1);
+      count(to, 1);
+    }
+  }
+  if (transfers.size === 0) return null;
+  const evidence = snapshot.layout?.from.directories.evidence.id ?? "";
+  const moveSummaries = [...transfers.values()].map(({ from, to, bytes, ...transfer }) => ({
+    ...{ from: getServerName(snapshot, from), to: getServerName(snapshot, to), what, count: transfer.count },
+    bytes: createMetricWithValue(bytes, "bytes", evidence),
+  }));
+  const { action } = rebalancePartitions;
+  return {
+    moves: moveSummaries,
+    skewBefore,
+    skewAfter: computeSkew([...counts.values()]),
+    action,
+    target: allPartitionsTargetName,
+  };
+}
+
+const computeSkew = (counts: readonly number[]): number =>
+  (Math.max(...counts) * counts.length) / counts.reduce((sum, one) => sum + one, 0);

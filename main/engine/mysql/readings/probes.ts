@@ -1,0 +1,210 @@
+import { createMessage } from "../../../../contract/i18n/message";
+import { parseSqlRows } from "../../../probe/parse/rows";
+import { ValueUnavailableError, type Probe, type Probes, type Readings } from "../../../probe/probe";
+import { createActivityProbe, type ProcessActivityStats } from "../../shared/process/process-activity";
+import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../../shared/process/process-liveness";
+import { createServiceManagerProbe, type ServiceManagerState } from "../../shared/control/service-manager";
+import {
+  parseSessions,
+  parseStatus,
+  sessionsStatements,
+  statusStatement,
+  type ServerStatus,
+  type Sessions,
+} from "./activity";
+import { channelStatements, parseChannels, type BinlogPosition, type ReplicationChannel } from "./channels";
+import { createBootOptionsProbe, type BootOptions } from "./option-files";
+import { createRecoveryProbes, type RecoveryProbes } from "./recovery-probes";
+import {
+  gtidStatement,
+  parseGtidState,
+  parseOnlyRow,
+  parseVariables,
+  variablesStatement,
+  type GtidState,
+  type ServerVariables,
+} from "./server-state";
+import { buildMysqlLogin, getProcessMatcher, type MysqlMemberConfig, type MysqlSettings } from "../settings";
+
+export interface BinaryLogStatus extends BinlogPosition {
+  /** The filters that keep changes out of the binary log, such as `Binlog_Do_DB=shop`. */
+  readonly filters: readonly string[];
+}
+
+export interface BinaryLogFile {
+  readonly file: string;
+  readonly sizeBytes: number;
+}
+
+/** A replica as its source lists it. `host` is empty in MySQL unless the replica sets `report_host`. */
+export interface RegisteredReplica {
+  readonly serverId: string;
+  readonly host: string;
+  readonly port: number;
+}
+
+/** A member of a replication group, as the queried server sees it. */
+export interface GroupMember {
+  readonly uuid: string;
+  readonly host: string;
+  readonly port: number | null;
+  /** `ONLINE`, `RECOVERING`, `UNREACHABLE`, `OFFLINE` or `ERROR`. */
+  readonly state: string;
+  /** The transactions that wait for certification and for the applier. Null if the server does not report them. */
+  readonly certifierQueueLength: number | null;
+  readonly applierQueueLength: number | null;
+}
+
+interface OwnProbes extends RecoveryProbes {
+  readonly variables: Probe<ServerVariables>;
+  readonly channels: Probe<readonly ReplicationChannel[]>;
+  readonly gtids: Probe<GtidState>;
+  readonly sessions: Probe<Sessions>;
+  readonly status: Probe<ServerStatus>;
+  readonly binaryLog: Probe<BinaryLogStatus>;
+  readonly binaryLogFiles: Probe<readonly BinaryLogFile[]>;
+  readonly registeredReplicas: Probe<readonly RegisteredReplica[]>;
+  /** The number of transactions whose undo records have not been purged. */
+  readonly historyLength: Probe<number>;
+  readonly groupMembers: Probe<readonly GroupMember[]>;
+  /** The account that Evenkeel is logged in as, as `user@host`. It is read only to word a missing GRANT. */
+  readonly account: Probe<string>;
+  readonly bootOptions: Probe<BootOptions>;
+  readonly liveness: Probe<ProcessRunningState>;
+  readonly activity: Probe<ProcessActivityStats>;
+  readonly serviceManager: Probe<ServiceManagerState>;
+}
+
+export type MysqlProbes = OwnProbes & Probes;
+export type MysqlReadings = Readings<Pick<OwnProbes, keyof OwnProbes>>;
+
+/** Creates a probe that sends the first of `statements` that the server's version understands. */
+export function createSqlProbe<T>(
+  settings: MysqlSettings,
+  [statement, ...fallbackStatements]: readonly [string, ...string[]],
+  parse: (text: string) => T,
+): Probe<T> {
+  const login = buildMysqlLogin(settings);
+  return {
+    ask: { kind: "mysql", login, statement, ...(fallbackStatements.length > 0 && { fallbackStatements }) },
+    parse,
+  };
+}
+
+export const registeredReplicasStatements = ["SHOW REPLICAS", "SHOW SLAVE HOSTS"] as const;
+
+/** MySQL 5.7 has no applier queue column, and has statistics only for the queried member. */
+export const groupMembersStatement = `SELECT * FROM performance_schema.replication_group_members
+ LEFT JOIN performance_schema.replication_group_member_stats USING (CHANNEL_NAME, MEMBER_ID)`;
+
+const historyLengthStatement =
+  "SELECT `COUNT` AS history_length FROM information_schema.INNODB_METRICS WHERE NAME = 'trx_rseg_history_len'";
+
+/** The statements of one session run in this order, so `gtids` is never older than `channels`. */
+export function createMysqlProbes({ settings }: MysqlMemberConfig): MysqlProbes {
+  const matcher = getProcessMatcher(settings);
+  return {
+    variables: createSqlProbe(settings, [variablesStatement], parseVariables),
+    channels: createSqlProbe(settings, channelStatements, parseChannels),
+    gtids: createSqlProbe(settings, [gtidStatement], parseGtidState),
+    sessions: createSqlProbe(settings, sessionsStatements, parseSessions),
+    status: createSqlProbe(settings, [statusStatement], parseStatus),
+    groupMembers: {
+      ...createSqlProbe(settings, [groupMembersStatement], parseGroupMembers),
+      isNeeded: (others) => getVariables(others)?.group != null,
+    },
+    registeredReplicas: {
+      ...createSqlProbe(settings, registeredReplicasStatements, parseRegisteredReplicas),
+      isNeeded: (others) => (getSessions(others)?.binlogReaderHosts.length ?? 0) > 0,
+      // A monitoring account is not expected to have the privilege for this statement.
+      everyMs: 60_000,
+      cachesFailure: true,
+    },
+    historyLength: {
+      ...createSqlProbe(settings, [historyLengthStatement], (text) =>
+        parseOnlyRow("the undo history length", text).number("history_length"),
+      ),
+      isNeeded: (others) => getSessions(others) !== null,
+      everyMs: 30_000,
+    },
+    binaryLog: {
+      ...createSqlProbe(settings, ["SHOW MASTER STATUS", "SHOW BINARY LOG STATUS"], parseBinaryLogStatus),
+      isNeeded: canReadBinaryLog,
+    },
+    binaryLogFiles: {
+      ...createSqlProbe(settings, ["SHOW BINARY LOGS"], parseBinaryLogFiles),
+      isNeeded: canReadBinaryLog,
+      everyMs: 30_000,
+    },
+    account: {
+      ...createSqlProbe(settings, ["SELECT CURRENT_USER() AS account"], (text) =>
+        parseOnlyRow("the account", text).text("account"),
+      ),
+      isNeeded: (others) =>
+        Object.values(others).some((one) => one.kind === "failed" && one.reason.code === "wire/permission-denied"),
+    },
+    bootOptions: createBootOptionsProbe(settings),
+    liveness: { ask: { kind: "read", script: buildLivenessScript(matcher) }, parse: parseLiveness },
+    activity: createActivityProbe(matcher, settings.port),
+    serviceManager: createServiceManagerProbe(settings.control),
+    ...createRecoveryProbes(settings),
+  };
+}
+
+/** The casts are safe because `createMysqlProbes` defines these probes. */
+function getVariables({ variables }: Readings<Probes>): ServerVariables | null {
+  return variables?.kind === "value" ? (variables.value as ServerVariables) : null;
+}
+
+function getSessions({ sessions }: Readings<Probes>): Sessions | null {
+  return sessions?.kind === "value" ? (sessions.value as Sessions) : null;
+}
+
+/**
+ * A commit that waits for the disk holds the binary log's lock. A statement that waits for that lock cannot be
+ * cancelled, so each poll would use up one more of the server's connections.
+ */
+function canReadBinaryLog(others: Readings<Probes>): boolean {
+  return getVariables(others)?.hasBinaryLog === true && getSessions(others)?.commitWaitCount === 0;
+}
+
+function parseBinaryLogStatus(text: string): BinaryLogStatus {
+  if (text === "[]") throw new ValueUnavailableError(createMessage("mysql/no-binary-log"));
+  const row = parseOnlyRow("the binary log status", text);
+  return {
+    file: row.text("File"),
+    offsetBytes: row.number("Position"),
+    filters: ["Binlog_Do_DB", "Binlog_Ignore_DB"].flatMap((name) =>
+      row.text(name) === "" ? [] : [`${name}=${row.text(name)}`],
+    ),
+  };
+}
+
+function parseBinaryLogFiles(text: string): readonly BinaryLogFile[] {
+  return parseSqlRows("the binary logs", text).map((row) => ({
+    file: row.text("Log_name"),
+    sizeBytes: row.number("File_size"),
+  }));
+}
+
+export function parseRegisteredReplicas(text: string): readonly RegisteredReplica[] {
+  return parseSqlRows("the connected replicas", text).map((row) => ({
+    serverId: row.text(row.has("Server_Id") ? "Server_Id" : "Server_id"),
+    host: row.text("Host"),
+    port: row.number("Port"),
+  }));
+}
+
+export function parseGroupMembers(text: string): readonly GroupMember[] {
+  return parseSqlRows("the group's members", text).map((row) => {
+    const readCount = (column: string): number | null => (row.has(column) ? row.numberOrNull(column) : null);
+    return {
+      uuid: row.text("MEMBER_ID"),
+      host: row.text("MEMBER_HOST"),
+      port: row.numberOrNull("MEMBER_PORT"),
+      state: row.text("MEMBER_STATE"),
+      certifierQueueLength: readCount("COUNT_TRANSACTIONS_IN_QUEUE"),
+      applierQueueLength: readCount("COUNT_TRANSACTIONS_REMOTE_IN_APPLIER_QUEUE"),
+    };
+  });
+}

@@ -1,0 +1,313 @@
+import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { quoteMysqlString } from "../../../../probe/parse/mysql-quote";
+import { parseSqlRows } from "../../../../probe/parse/rows";
+import type { HostPrerequisite, PlanLookup, PlannedSteps, RecoveryAction, Step } from "../../../api/recovery";
+import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../../shared/process/member-process";
+import { filterGtidsByServer } from "../../gtid";
+import { buildMysqlLogin } from "../../settings";
+import {
+  findServer,
+  findSolePrimary,
+  isRunning,
+  type MysqlServer,
+  type MysqlSnapshot,
+  type RunningServer,
+} from "../../snapshot";
+import { conditions, copyUser } from "../conditions";
+import { buildFenceStep, buildFinalStopStep, canWriteFence, planEndStartAttempts } from "../fence";
+import { isKeptDown } from "../history";
+import { buildDataDirectoryCommand, buildProgramCommand } from "../host-files";
+import { asSavedLogin, buildSaveLoginStep, findLoginFor, listClientArguments, type ReplicationLogin } from "../logins";
+import {
+  copyScripts,
+  hasUnsafeTablesScript,
+  installCopyScript,
+  lacksSpaceScript,
+  missingProgramScript,
+  type CopyMethod,
+} from "./rebuild-scripts";
+import { listJoinBlockers, planJoin } from "./rejoin";
+import { buildSqlEffect, isMysqlFrom } from "../sql";
+import { buildSqlStep, declareIrreversible, processSteps } from "../steps";
+
+const copyDeadlineMs = 24 * 60 * 60_000;
+const dumpPrivileges = "SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES, RELOAD, PROCESS, REPLICATION CLIENT";
+/** The account for the copy is no business of the replicas, so its statements stay out of the binary log. */
+const unloggedStatement = "SET SESSION sql_log_bin = 0";
+
+/** Replaces a server's data with a copy of the primary's. The old data is kept, and is moved only once the copy is complete. */
+export const rebuildFromPrimary: RecoveryAction<MysqlSnapshot> = {
+  action: "mysql/rebuild-from-primary",
+  risk: "R3",
+  answers: [
+    "mysql/ErrantTransactions",
+    "mysql/ReplicaAhead",
+    "mysql/BinaryLogsPurged",
+    "mysql/ApplierStopped",
+    "mysql/ServerStopped",
+  ],
+  verifyWithinMs: 60_000,
+
+  blockers: listJoinBlockers,
+  targets: (snapshot) =>
+    snapshot.servers
+      .filter((server) => ["stopped", "replica", "read-only"].includes(server.memberState.kind) || isKeptDown(server))
+      .map((server) => ({
+        target: server.member,
+        blockers: [...listMemberStopStartBlockers("mysql", server), ...listLayoutBlockers(server)],
+      })),
+
+  plan: (snapshot, targetName, _options, lookUp = () => null) => {
+    const [primary, server] = [findSolePrimary(snapshot), findServer(snapshot, targetName)];
+    if (primary === null || server === null) return emptyRecoveryPlan;
+    const plan = planRebuild(snapshot, server, primary);
+    const blockers = plan.steps.length === 0 ? [] : listVersionedTableBlockers(primary, lookUp);
+    return blockers.length === 0 ? plan : { ...emptyRecoveryPlan, blockers };
+  },
+};
+
+const versionedTablesStatement = `SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name FROM information_schema.TABLES
+WHERE TABLE_TYPE = 'SYSTEM VERSIONED' ORDER BY 1 LIMIT 5`;
+
+/** A dump has only the current rows of a system-versioned table. The query opens every table, so no poll sends it. */
+function listVersionedTableBlockers(primary: RunningServer, lookUp: PlanLookup): readonly Message[] {
+  const { member, node, memberConfig, memberState } = primary;
+  if (memberState.state.flavor !== "mariadb") return [];
+  const tables = lookUp(node, {
+    ask: { kind: "mysql", login: buildMysqlLogin(memberConfig.settings), statement: versionedTablesStatement },
+    deadlineMs: 120_000,
+    parse: (text) => parseSqlRows("the system-versioned tables", text).map((row) => row.text("name")),
+  });
+  if (tables === null) return [];
+  if (tables.kind !== "value") return [tables.reason];
+  const names = tables.value.join(", ");
+  return names === "" ? [] : [createMessage("mysql/rebuild.versioned-tables", { primary: member, tables: names })];
+}
+
+function listLayoutBlockers({ member, memberConfig, bootOptions, lastState }: MysqlServer): readonly Message[] {
+  if ((lastState?.channels.length ?? 0) > 1) return [createMessage("mysql/has-several-sources", { member })];
+  if (lastState?.hasInnodbBinaryLog === true) return [createMessage("mysql/rebuild.innodb-binary-log", { member })];
+  const options = bootOptions.kind === "value" ? bootOptions.value.options : {};
+  const inside = ["", ".", memberConfig.settings.dataDirectory.replace(/\/$/, "")];
+  return ["innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory"]
+    .filter((option) => !inside.includes(options[option]?.value.replace(/\/$/, "") ?? ""))
+    .map((option) => createMessage("mysql/rebuild.files-elsewhere", { member, option }));
+}
+
+function chooseMethod(
+  { lastState }: MysqlServer,
+  { memberState: { state } }: RunningServer,
+  hasClonePlugin: boolean,
+): CopyMethod {
+  if (state.flavor === "mariadb") return "mariadb-dump";
+  return hasClonePlugin && (lastState?.version ?? state.version) === state.version ? "clone" : "mysql-dump";
+}
+
+function planRebuild(snapshot: MysqlSnapshot, server: MysqlServer, primary: RunningServer): PlannedSteps {
+  const { member } = server;
+  const { copySettings, privileges } = primary;
+  const refuse = (...blockers: readonly Message[]): PlannedSteps => ({ ...emptyRecoveryPlan, blockers });
+  if (primary.memberState.state.hasInnodbBinaryLog)
+    return refuse(createMessage("mysql/rebuild.innodb-binary-log", { member: primary.member }));
+  if (copySettings.kind !== "value") return refuse(copySettings.reason);
+  if (privileges.kind !== "value") return refuse(privileges.reason);
+  if (server.dataFiles.kind !== "value")
+    return refuse(createMessage("mysql/files-not-read", { member }), server.dataFiles.reason);
+  const found = findLoginFor(snapshot, server, primary);
+  if (found === null) return refuse(createMessage("mysql/login-unknown", { member, primary: primary.member }));
+  // The server's own login is part of the data that is replaced.
+  const saveLogin = found.holder === member && isRunning(server) ? [buildSaveLoginStep(server, found)] : [];
+  const login = saveLogin.length > 0 ? asSavedLogin(server, found) : found;
+  const hosts = privileges.value
+    .filter(({ user, privilege }) => user === login.user && privilege === "REPLICATION SLAVE")
+    .map(({ host }) => host);
+  const accounts = (hosts.length > 0 ? hosts : ["%"]).map((host) => `${copyUser}@${quoteMysqlString(host)}`);
+  const drop = `DROP USER IF EXISTS ${accounts.join(", ")}`;
+  const isMysql = primary.memberState.state.flavor === "mysql";
+  const join = planJoin(snapshot, server, primary, {
+    isStopped: true,
+    login: { lasting: login, tested: found },
+    // The copy includes the account that made it.
+    statements: [
+      unloggedStatement,
+      ...(isMysql ? ["SET GLOBAL super_read_only = OFF", drop, "SET GLOBAL super_read_only = ON"] : [drop]),
+      ...listRestoreHistoryStatements(server, primary),
+    ],
+  });
+  if (join.steps.length === 0) return join;
+  const method = chooseMethod(server, primary, copySettings.value.hasClonePlugin);
+  const hasPrimary = [conditions.solePrimary(primary.member)];
+  const [create, remove] = planCopyAccount(primary, accounts, login, method);
+  return {
+    ...join,
+    steps: [
+      ...saveLogin,
+      ...planStop(server, hasPrimary),
+      create,
+      buildCopyStep(server, primary, login, method, copySettings.value.options),
+      remove,
+      ...(canWriteFence(server) ? [buildFenceStep(server, hasPrimary)] : []),
+      buildInstallStep(server, hasPrimary),
+      ...join.steps,
+    ],
+    warnings: [
+      createMessage("mysql/warning.keeps-old-data", { member, directory: server.memberConfig.settings.dataDirectory }),
+      createMessage(method === "clone" ? "mysql/warning.clone-load" : "mysql/warning.dump-load", {
+        primary: primary.member,
+      }),
+      ...join.warnings,
+    ],
+  };
+}
+
+/** If the copy fails, a replica is started again. A server without a source might start writable, so it stays down. */
+function planStop(server: MysqlServer, preconditions: Step["preconditions"]): readonly Step[] {
+  if (!isRunning(server)) return planEndStartAttempts(server, preconditions);
+  return [
+    server.memberState.kind === "replica"
+      ? processSteps.stop(server, preconditions)
+      : buildFinalStopStep(server, preconditions),
+  ];
+}
+
+/**
+ * A MariaDB dump has only the current position. Without the entries of earlier primaries, their transactions would look
+ * errant on the other servers once the rebuilt one is promoted.
+ */
+function listRestoreHistoryStatements(
+  { lastState, bootOptions }: MysqlServer,
+  { memberState: { state } }: RunningServer,
+): readonly string[] {
+  const hasBinaryLog =
+    lastState?.hasBinaryLog ?? (bootOptions.kind !== "value" || "log_bin" in bootOptions.value.options);
+  if (state.flavor !== "mariadb" || !hasBinaryLog) return [];
+  const earlier = quoteMysqlString(filterGtidsByServer(state.gtids.history, (origin) => origin !== state.serverId));
+  // MariaDB 10.11 deadlocks if the expression assigned to `gtid_binlog_state` reads a global variable.
+  return [
+    `SET @history = CONCAT_WS(',', NULLIF(${earlier}, ''), NULLIF(@@global.gtid_slave_pos, ''))`,
+    "SET GLOBAL gtid_binlog_state = @history",
+  ];
+}
+
+/**
+ * The replication user may not read tables, and Evenkeel's own login may work only through a socket. So the copy has an
+ * account of its own while it runs, with the replication user's password and hosts.
+ */
+function planCopyAccount(
+  primary: RunningServer,
+  accounts: readonly string[],
+  login: ReplicationLogin,
+  method: CopyMethod,
+): readonly [Step, Step] {
+  const { member, node, memberConfig } = primary;
+  const list = accounts.join(", ");
+  const drop = [unloggedStatement, `DROP USER IF EXISTS ${list}`];
+  const create = [
+    ...drop,
+    ...accounts.map((account) => `CREATE USER ${account} IDENTIFIED BY ?`),
+    ...(login.options["SSL"] === 1 ? [`ALTER USER ${list} REQUIRE SSL`] : []),
+    `GRANT ${method === "clone" ? "BACKUP_ADMIN, RELOAD" : dumpPrivileges} ON *.* TO ${list}`,
+  ];
+  const removal = {
+    title: createMessage("mysql/step.drop-copy-account", { member }),
+    preconditions: [],
+    postconditions: [conditions.noCopyAccount(member)],
+  };
+  const step = buildSqlStep(primary, createMessage("mysql/step.create-copy-account", { member }), create, {
+    secret: login.secret,
+    preconditions: [conditions.solePrimary(member)],
+    postconditions: [conditions.copyAccount(member)],
+    rollsBackOnFailure: true,
+    undo: { kind: "by", ...removal, node, effect: buildSqlEffect(primary, drop), deadlineMs: 30_000 },
+  });
+  const unsafeTables: HostPrerequisite = {
+    kind: "finds-nothing",
+    command: buildDataDirectoryCommand(memberConfig.settings, hasUnsafeTablesScript),
+    blocker: createMessage("mysql/rebuild.unsafe-tables", { primary: member }),
+  };
+  return [
+    { ...step, effect: { ...step.effect, prerequisites: [unsafeTables] } },
+    buildSqlStep(primary, removal.title, drop, {
+      ...removal,
+      undo: { kind: "needless", reason: createMessage("mysql/no-undo.account-dropped") },
+    }),
+  ];
+}
+
+function listCopyArguments(primary: RunningServer, login: ReplicationLogin, method: CopyMethod): readonly string[] {
+  const { state } = primary.memberState;
+  const { peerHost, peerPort } = primary.memberConfig.settings;
+  if (method === "clone") return [`${peerHost}:${peerPort}`, `${quoteMysqlString(peerHost)}:${peerPort}`];
+  const source = listClientArguments(state, primary, { ...login.options, GET_PUBLIC_KEY: 1 }).join("\n");
+  return method === "mariadb-dump"
+    ? [source]
+    : [source, isMysqlFrom(state, "8.0.26") ? "--source-data=2" : "--master-data=2"];
+}
+
+function buildCopyStep(
+  server: MysqlServer,
+  primary: RunningServer,
+  login: ReplicationLogin,
+  method: CopyMethod,
+  options: readonly string[],
+): Step {
+  const { member, node, memberConfig } = server;
+  const { settings } = memberConfig;
+  const programs = [
+    "mariadbd mysqld",
+    "mariadb mysql",
+    ...(method === "clone" ? [] : ["mariadb-dump mysqldump"]),
+    ...(method === "mariadb-dump" ? ["mariadb-install-db mysql_install_db"] : []),
+  ];
+  const names = programs.map((pair) => pair.split(" ")[method === "mariadb-dump" ? 0 : 1]).join(", ");
+  const prerequisites: readonly HostPrerequisite[] = [
+    {
+      kind: "finds-nothing",
+      command: buildProgramCommand(settings, isRunning(server) ? "running" : "stopped", missingProgramScript, programs),
+      blocker: createMessage("mysql/rebuild.programs-missing", { member, programs: names }),
+    },
+    {
+      kind: "finds-nothing",
+      command: buildDataDirectoryCommand(settings, lacksSpaceScript),
+      blocker: createMessage("mysql/rebuild.no-space", { member }),
+    },
+  ];
+  const args = [settings.dataDirectory, options.join("\n"), ...listCopyArguments(primary, login, method)];
+  const command = { ...buildProgramCommand(settings, "stopped", copyScripts[method], args), stdin: "" };
+  return {
+    title: createMessage(method === "clone" ? "mysql/step.clone" : "mysql/step.dump", {
+      member,
+      primary: primary.member,
+    }),
+    node,
+    effect: { kind: "run", command, secretInput: login.secret, prerequisites },
+    changes: true,
+    deadlineMs: copyDeadlineMs,
+    preconditions: [conditions.solePrimary(primary.member), conditions.stopped(member)],
+    postconditions: [conditions.copyComplete(member)],
+    undo: { kind: "needless", reason: createMessage("mysql/no-undo.copied", { member }) },
+  };
+}
+
+function buildInstallStep(
+  { member, node, memberConfig: { settings }, bootOptions }: MysqlServer,
+  preconditions: Step["preconditions"],
+): Step {
+  const options = bootOptions.kind === "value" ? bootOptions.value.options : {};
+  const logs = [options["log_bin"], options["relay_log"]].flatMap((option) =>
+    option?.value.includes("/") === true ? [option.value] : [],
+  );
+  return {
+    title: createMessage("mysql/step.install-copy", { member }),
+    node,
+    effect: {
+      kind: "run",
+      command: buildProgramCommand(settings, "stopped", installCopyScript, [settings.dataDirectory, ...logs]),
+    },
+    changes: true,
+    deadlineMs: 10 * 60_000,
+    preconditions: [...preconditions, conditions.stopped(member), conditions.copyComplete(member)],
+    postconditions: [conditions.copyInstalled(member)],
+    undo: declareIrreversible("mysql/no-undo.rebuilt", member),
+  };
+}

@@ -1,0 +1,168 @@
+import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import type { PlannedSteps, RecoveryAction, Step } from "../../../api/recovery";
+import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../../shared/process/member-process";
+import { canFence } from "../../../shared/control/service";
+import { parseServiceControl } from "../../../shared/control/service-control";
+import { isOptionOn } from "../../readings/option-files";
+import {
+  findServer,
+  findSolePrimary,
+  isRunning,
+  listReplicas,
+  type MysqlServer,
+  type MysqlSnapshot,
+  type RunningServer,
+} from "../../snapshot";
+import { checkUsesGtids } from "../candidates";
+import { checkNoExtraGtids, checks, conditions, listRoleAssumptions, listSolePrimaryBlockers } from "../conditions";
+import { buildFinalStopStep, buildUnfenceStep, canWriteFence, planEndStartAttempts } from "../fence";
+import { findKnownGtids, hasSource, isFenced, isKeptDown } from "../history";
+import { findLoginFor, type ReplicationLogin } from "../logins";
+import { planSaveRole } from "../saved-role";
+import { getReplicaValues } from "../semi-sync";
+import { buildSqlEffect, type GlobalValues } from "../sql";
+import { buildAttachStep, buildMakeReadOnlyStep, processSteps } from "../steps";
+import { warnOfPrivilegedWriters } from "../switchover";
+
+/** Makes a former primary a replica with the data that it has, provided that the primary has all of its transactions. */
+export const rejoinAsReplica: RecoveryAction<MysqlSnapshot> = {
+  action: "mysql/rejoin-as-replica",
+  risk: "R1",
+  answers: ["mysql/ServerStopped", "mysql/ReplicaDetached"],
+  verifyWithinMs: 60_000,
+  automatic: { kind: "rejoin", answers: ["mysql/ServerStopped"] },
+
+  blockers: listJoinBlockers,
+  targets: (snapshot) => {
+    const primary = findSolePrimary(snapshot);
+    return snapshot.servers
+      .filter((server) =>
+        server.memberState.kind === "stopped" || isKeptDown(server)
+          ? hasSource(server) !== true || isFenced(server)
+          : server.memberState.kind === "read-only",
+      )
+      .map((server) => ({
+        target: server.member,
+        blockers: primary === null ? [] : listTargetBlockers(snapshot, server, primary),
+      }));
+  },
+
+  plan: (snapshot, targetName) => {
+    const [primary, server] = [findSolePrimary(snapshot), findServer(snapshot, targetName)];
+    if (primary === null || server === null) return emptyRecoveryPlan;
+    const plan = planJoin(snapshot, server, primary, { isStopped: !isRunning(server), statements: [] });
+    return {
+      ...plan,
+      steps: [...planEndStartAttempts(server, [conditions.solePrimary(primary.member)]), ...plan.steps],
+    };
+  },
+};
+
+export function listJoinBlockers(snapshot: MysqlSnapshot): readonly Message[] {
+  const primary = findSolePrimary(snapshot);
+  const withoutGtids = primary === null ? null : checkUsesGtids(primary);
+  return [...listSolePrimaryBlockers(snapshot), ...(withoutGtids === null ? [] : [withoutGtids])];
+}
+
+function listTargetBlockers(snapshot: MysqlSnapshot, server: MysqlServer, primary: RunningServer): readonly Message[] {
+  const { member } = server;
+  return [
+    checkNoExtraGtids(member, findKnownGtids(server) ?? "", primary),
+    ...(isRunning(server)
+      ? [checkUsesGtids(server), checks.canCatchUp(snapshot, { member, primary: primary.member })]
+      : listMemberStopStartBlockers("mysql", server)),
+  ].filter((one) => one !== null);
+}
+
+/** A stopped server's events would run as soon as it starts, and MariaDB lets an administrator's events write. */
+function getSchedulerValues({ lastState, bootOptions }: MysqlServer, { memberState }: RunningServer): GlobalValues {
+  const isOnAtBoot = bootOptions.kind !== "value" || isOptionOn(bootOptions.value.options["event_scheduler"]) === true;
+  const mayRun = isOnAtBoot || lastState?.eventScheduler === "ON";
+  return memberState.state.flavor === "mariadb" && mayRun ? { event_scheduler: "OFF" } : {};
+}
+
+interface JoinOptions {
+  /** True if the server is stopped when these steps begin. */
+  readonly isStopped: boolean;
+  /** Statements to run before replication starts. */
+  readonly statements: readonly string[];
+  /** The login as it can be read when these steps run, and as it can be read now. */
+  readonly login?: { readonly lasting: ReplicationLogin; readonly tested: ReplicationLogin };
+}
+
+/**
+ * Plans how a server without a source becomes a replica. A stopped server is set to start read-only before its fence is
+ * removed. What it holds is certain only after its crash recovery, and if that is too much, it is stopped and fenced again.
+ */
+export function planJoin(
+  snapshot: MysqlSnapshot,
+  server: MysqlServer,
+  primary: RunningServer,
+  { isStopped, statements, login: given }: JoinOptions,
+): PlannedSteps {
+  const { member } = server;
+  const reference = primary.memberState.state;
+  const own = server.lastState ?? reference;
+  const login = given?.lasting ?? findLoginFor(snapshot, server, primary);
+  if (login === null)
+    return {
+      ...emptyRecoveryPlan,
+      blockers: [createMessage("mysql/login-unknown", { member, primary: primary.member })],
+    };
+  const model = listReplicas(snapshot).find((replica) => replica.member !== member)?.memberState.state ?? null;
+  const scheduler = getSchedulerValues(server, primary);
+  const values = { ...getReplicaValues(own, model, reference.semiSyncSource?.isEnabled === true), ...scheduler };
+  const saveFirst = planSaveRole(server, own, "replica", values, isStopped ? "stopped" : "running");
+  if (isStopped && saveFirst === null)
+    return { ...emptyRecoveryPlan, blockers: [createMessage("mysql/cannot-start-read-only", { member })] };
+  // For a stopped MySQL 8 server, the first step can save only that the server is read-only.
+  const saveAgain = isStopped
+    ? planSaveRole(server, own, "replica", values, "running")?.filter(({ effect }) => effect.kind === "mysql")
+    : [];
+  const hasPrimary = [conditions.solePrimary(primary.member)];
+  const attach = buildAttachStep(server, primary, {
+    dialect: own,
+    login,
+    testedLogin: given?.tested ?? login,
+    values,
+    statements,
+  });
+  const makeReadOnly = buildMakeReadOnlyStep(server, own, hasPrimary);
+  return {
+    steps: [
+      ...(saveFirst ?? []),
+      ...(isStopped ? planReadOnlyStart(server, hasPrimary) : []),
+      makeReadOnly,
+      attach,
+      ...(saveAgain ?? []),
+    ],
+    warnings: [
+      ...(saveFirst === null ? [createMessage("mysql/warning.role-not-saved", { member })] : []),
+      ...warnOfPrivilegedWriters(primary, member),
+    ],
+    assumptions: listRoleAssumptions([primary, server]),
+    goal: [...hasPrimary, conditions.follows({ member, primary: primary.member }), conditions.readOnly(member)],
+  };
+}
+
+function planReadOnlyStart(server: MysqlServer, preconditions: Step["preconditions"]): readonly Step[] {
+  const { title, node, effect, deadlineMs, postconditions } = buildFinalStopStep(server, []);
+  // A server without a service manager is stopped by its process ID, which the plan cannot know.
+  const hasManager = canFence(parseServiceControl(server.memberConfig.settings.control));
+  const stop = {
+    kind: "by",
+    title,
+    node,
+    effect: hasManager ? effect : buildSqlEffect(server, ["SHUTDOWN"]),
+    deadlineMs,
+    preconditions: [],
+    postconditions,
+  } as const;
+  const start = processSteps.start(server, [conditions.runs(server.member)]);
+  return [
+    ...(canWriteFence(server) || isFenced(server)
+      ? [{ ...buildUnfenceStep(server, preconditions), rollsBackOnFailure: true as const }]
+      : []),
+    { ...start, preconditions, rollsBackOnFailure: true, undo: stop },
+  ];
+}

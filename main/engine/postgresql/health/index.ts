@@ -1,0 +1,18 @@
+import type { HealthRule } from "../../api/rules";
+import { createWorkloadHealthRules } from "../../shared/postgresql-server/health";
+import { replicationHealthRules } from "./replication";
+import { serverStateHealthRules } from "./servers";
+import { replicationSlotHealthRules } from "./slots";
+import { stalledReplicationRules } from "./stalls";
+import { unmonitoredStandbyRule } from "../unmonitored";
+import { listServersForHealthRules } from "./subjects";
+import type { PostgresClusterSnapshot } from "../snapshot";
+
+export const postgresqlHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
+  ...serverStateHealthRules,
+  ...replicationHealthRules,
+  ...stalledReplicationRules,
+  unmonitoredStandbyRule,
+  ...replicationSlotHealthRules,
+  ...createWorkloadHealthRules("postgresql", listServersForHealthRules),
+];

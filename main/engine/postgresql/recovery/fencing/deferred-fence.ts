@@ -1,0 +1,61 @@
+import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import type { PlannedSteps } from "../../../api/recovery";
+import { emptyRecoveryPlan } from "../../../shared/process/member-process";
+import { listPrimaries, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../../snapshot";
+import { checkSameSystemId } from "../../history/system-identifiers";
+import { compareTimelines, findTimeline } from "../../history/timelines";
+import { checks, conditions } from "../conditions";
+import { findServer } from "../../server-lookup";
+import { listFileAccessBlockers } from "../rejoining/join-context";
+import { wouldStartAsPrimary } from "../lost-primary";
+import { buildDisableReturnedPrimaryStep } from "./start-lock";
+import { buildStopStep, buildIrreversibleStepNotice } from "../steps";
+
+/**
+ * Plans fencing an old primary that was unreachable during a failover and has now come back. The plan prevents the
+ * server from starting again and then stops it. The plan requires another server to be on a later timeline, because an
+ * operator may have changed the roles manually since the failover.
+ */
+export function planFencingOfReturnedPrimary(snapshot: PostgresClusterSnapshot, member: string): PlannedSteps {
+  const server = findServer(snapshot, member);
+  if (server === null || server.memberState.kind === "standby") return emptyRecoveryPlan;
+  const unreadable = listFileAccessBlockers(server);
+  if (unreadable.length > 0) return buildBlockedPlan(unreadable);
+  const isFenced = checks.locked(snapshot, { member }) === null && server.memberState.kind === "stopped";
+  if (isFenced || !(server.memberState.kind === "primary" || wouldStartAsPrimary(server))) return emptyRecoveryPlan;
+  const successor = snapshot.servers.find((other) => compareTimelines(other, server) > 0);
+  if (successor === undefined)
+    return isSolePrimaryAgain(snapshot, server)
+      ? emptyRecoveryPlan
+      : buildBlockedPlan([createMessage("postgresql/not-proven-replaced", { member })]);
+  const { title, node, effect, deadlineMs, postconditions } = buildStopStep(server, []);
+  const undo = buildIrreversibleStepNotice("postgresql/no-undo.fenced", member);
+  return {
+    steps: [
+      buildDisableReturnedPrimaryStep(server, []),
+      {
+        title,
+        node,
+        effect,
+        deadlineMs,
+        postconditions,
+        preconditions: [conditions.locked(member)],
+        changes: true,
+        undo,
+      },
+    ],
+    warnings: [createMessage("postgresql/warning.fences", { member, primary: successor.member })],
+    assumptions: [],
+    goal: [conditions.stopped(member), conditions.locked(member)],
+    blockers: checkSameSystemId(successor, server),
+  };
+}
+
+function isSolePrimaryAgain(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): boolean {
+  const [primary, ...others] = listPrimaries(snapshot);
+  return primary === server && others.length === 0 && snapshot.servers.every((one) => findTimeline(one) !== null);
+}
+
+function buildBlockedPlan(blockers: readonly Message[]): PlannedSteps {
+  return { ...emptyRecoveryPlan, blockers };
+}

@@ -1,0 +1,57 @@
+import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import type { HostPrerequisite } from "../../../api/recovery";
+import { findSolePrimary, type PostgresClusterSnapshot, type PostgresServerSnapshot } from "../../snapshot";
+import type { TimelineSwitch } from "../../history/timeline-switches";
+import { buildCommandAsPostgresUser, isInContainer } from "../../tools";
+
+/**
+ * Blocks making a server follow the primary if the server has applied WAL beyond the point at which the primary left its
+ * timeline, because it could never stream. No blocker is no proof of the opposite: after a crash, pg_control does not
+ * show where the WAL ends. `listDivergencePrerequisites` covers that case.
+ */
+export function listDivergenceBlockers(
+  snapshot: PostgresClusterSnapshot,
+  server: PostgresServerSnapshot,
+): readonly Message[] {
+  const fork = findFork(snapshot, server);
+  return fork !== null && hasAppliedWalBeyond(server, fork.endBytes) ? [fork.blocker] : [];
+}
+
+/**
+ * Lists the test that a stopped server has no WAL record beyond the point at which the primary left its timeline. At its
+ * start the server would replay such a record, unless it already has the history of a later timeline.
+ */
+export function listDivergencePrerequisites(
+  snapshot: PostgresClusterSnapshot,
+  server: PostgresServerSnapshot,
+): readonly HostPrerequisite[] {
+  const fork = findFork(snapshot, server);
+  const { memberConfig, latestTimeline } = server;
+  // A stopped container cannot run pg_waldump without starting another container.
+  if (fork === null || isInContainer(memberConfig)) return [];
+  if (latestTimeline.kind !== "value" || latestTimeline.value > fork.timeline) return [];
+  const { binDirectory, dataDirectory } = memberConfig.settings;
+  const start = [Math.floor(fork.endBytes / 2 ** 32), fork.endBytes % 2 ** 32].map((half) => half.toString(16));
+  const options = ["-p", `${dataDirectory}/pg_wal`, "-t", String(fork.timeline), "-s", start.join("/"), "-n", "1"];
+  const command = buildCommandAsPostgresUser(memberConfig, [`${binDirectory}/pg_waldump`, ...options], "stopped");
+  return [{ kind: "finds-nothing", command, blocker: fork.blocker }];
+}
+
+/** Finds where the primary left the server's timeline, with the blocker to a server that went beyond that point. */
+function findFork(
+  snapshot: PostgresClusterSnapshot,
+  { member, walTimeline }: PostgresServerSnapshot,
+): (TimelineSwitch & { readonly blocker: Message }) | null {
+  const primary = findSolePrimary(snapshot);
+  if (primary?.timelineSwitches.kind !== "value" || walTimeline.kind !== "value") return null;
+  const left = primary.timelineSwitches.value.find(({ timeline }) => timeline === walTimeline.value);
+  if (left === undefined) return null;
+  const params = { member, primary: primary.member, timeline: left.timeline };
+  return { ...left, blocker: createMessage("postgresql/has-diverged", params) };
+}
+
+function hasAppliedWalBeyond({ memberState, controlFile }: PostgresServerSnapshot, bytes: number): boolean {
+  if (memberState.kind === "standby") return (memberState.state.replayBytes ?? 0) > bytes;
+  // `checkpointBytes` is where the checkpoint record starts.
+  return controlFile.kind === "value" && controlFile.value.checkpointBytes >= bytes;
+}

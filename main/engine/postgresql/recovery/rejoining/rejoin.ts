@@ -1,0 +1,73 @@
+import { createMessage } from "../../../../../contract/i18n/message";
+import type { RecoveryAction } from "../../../api/recovery";
+import type { PostgresClusterSnapshot } from "../../snapshot";
+import { conditions, listUnchangedTopologyPreconditions } from "../conditions";
+import {
+  buildStandbySetupParameters,
+  listFileAccessBlockers,
+  listStandbySetupBlockers,
+  listInvalidatedSlotBlockers,
+  listStartBlockers,
+  listUpstreamPrerequisites,
+  listInvalidatedSlotWarnings,
+} from "./join-context";
+import { buildConfigureStandbyStep, buildSettingsSavedMarker } from "./follow";
+import { planCreateSlotIfNeeded, buildStartStep, planDropLeftoverSlots } from "../steps";
+import { planFencingFileRemoval } from "../fencing/start-lock";
+import { addPrerequisites } from "../../../shared/control/prerequisites";
+import { listDivergenceBlockers, listDivergencePrerequisites } from "./divergence";
+import { emptyRecoveryPlan } from "../../../shared/process/member-process";
+
+/** Starts a stopped server as a standby of the current primary. */
+export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
+  action: "postgresql/rejoin-as-standby",
+  risk: "R2",
+  answers: ["postgresql/ServerStopped"],
+  verifyWithinMs: 60_000,
+  automatic: { kind: "rejoin", answers: ["postgresql/ServerStopped"] },
+
+  blockers: listStandbySetupBlockers,
+  targets: (snapshot) =>
+    snapshot.servers
+      .filter(({ memberState }) => memberState.kind === "stopped")
+      .map((server) => ({
+        target: server.member,
+        blockers: [
+          ...listFileAccessBlockers(server),
+          ...listStartBlockers(server),
+          ...listInvalidatedSlotBlockers(snapshot, server),
+          ...listDivergenceBlockers(snapshot, server),
+        ],
+      })),
+
+  plan: (snapshot, targetName) => {
+    const joinContext = buildStandbySetupParameters(snapshot, targetName);
+    if (joinContext === null) return emptyRecoveryPlan;
+    const { primary, target, upstream, slot, joined } = joinContext;
+    return {
+      steps: [
+        ...planCreateSlotIfNeeded(primary, slot),
+        buildConfigureStandbyStep(target, upstream, slot),
+        // Remove the recovery.conf that Evenkeel wrote to keep the server from starting as a second primary. This is
+        // safe, because the server is now configured as a standby.
+        ...planFencingFileRemoval(target, [
+          conditions.setAsStandby({
+            member: target.member,
+            mark: buildSettingsSavedMarker(target, upstream.connection, slot),
+          }),
+        ]),
+        addPrerequisites(buildStartStep(target, [conditions.solePrimary(primary.member)], joined), [
+          ...listDivergencePrerequisites(snapshot, target),
+          ...listUpstreamPrerequisites(joinContext),
+        ]),
+        ...planDropLeftoverSlots(snapshot, target),
+      ],
+      warnings: [
+        createMessage("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
+        ...listInvalidatedSlotWarnings(snapshot, target),
+      ],
+      assumptions: listUnchangedTopologyPreconditions(snapshot),
+      goal: [conditions.solePrimary(primary.member), ...joined],
+    };
+  },
+};

@@ -1,0 +1,170 @@
+import { createMessage, type MessageCode } from "../../../../../contract/i18n/message";
+import type { Step } from "../../../api/recovery";
+import { formatConninfo, parseConninfo } from "../../conninfo";
+import { hasStandbySignalFile, type PostgresServerSnapshot } from "../../snapshot";
+import { findTimeline } from "../../history/timelines";
+import { isInContainer } from "../../tools";
+import { isMajorVersionBelow } from "../../versions";
+import { appendSettingsScript, buildResyncCompletedMarker } from "./follow";
+import type { StandbySetupParameters } from "./join-context";
+import { conditions } from "../conditions";
+import { buildWriteStandbySettingsCommand } from "./upstream";
+
+const rewindTimeoutMs = 60 * 60_000;
+const baseBackupTimeoutMs = 12 * 60 * 60_000;
+
+/**
+ * A shell snippet that saves the contents of postmaster.opts. The next start needs these options, and neither pg_rewind
+ * nor pg_basebackup keeps the file.
+ */
+const saveOptionsScript = 'options=$(cat "$data/postmaster.opts" 2>/dev/null)';
+
+/**
+ * A shell snippet that configures the server as a standby after pg_rewind or pg_basebackup, which copy the primary's
+ * settings. It creates standby.signal first, so that an interruption cannot leave a server that starts as a second
+ * primary.
+ */
+const finishAsStandbyScript = `: >"$data/standby.signal" &&
+{ [ -z "$options" ] || printf '%s\\n' "$options" >"$data/postmaster.opts"; } &&
+${appendSettingsScript} && printf '%s\\n' "$mark" >"$data/standby.signal"`;
+
+/**
+ * Builds the shell script that runs pg_rewind. A rewind needs crash recovery in single-user mode, which fails if
+ * recovery.conf or standby.signal exists. So the script first removes the recovery.conf that Evenkeel wrote to keep the
+ * server down, restores it if the rewind fails, and creates standby.signal only on success.
+ */
+const buildRewindScript = (prepare: string): string => `source=$1 mark=$2; shift 2; lock=; ${saveOptionsScript}
+[ ! -e "$data/recovery.conf" ] || { read -r lock <"$data/recovery.conf"; rm "$data/recovery.conf"; } || exit 1
+${prepare}"$bin/pg_rewind" --target-pgdata="$data" --source-server="$source" "$@" </dev/null || {
+ [ -z "$lock" ] || printf '%s\\n' "$lock" >"$data/recovery.conf"; exit 1; }
+${finishAsStandbyScript}`;
+
+/**
+ * Builds a command that runs crash recovery without recycling WAL. Since version 13 pg_rewind can run crash recovery
+ * itself, but the checkpoint at the end would recycle WAL that the rewind needs. In a container the stale pid file is
+ * removed first, because it names PID 1, which always looks like a running server.
+ */
+function buildCrashRecovery(target: PostgresServerSnapshot): string {
+  const { memberState, controlFile, memberConfig } = target;
+  if (memberState.kind !== "stopped" || hasStandbySignalFile(target)) return "";
+  if (controlFile.kind === "value" && controlFile.value.isShutDown) return "";
+  const keepWal = isMajorVersionBelow(target, 13) ? "wal_keep_segments=65536" : "wal_keep_size=1TB";
+  const removePid = isInContainer(memberConfig) ? 'rm -f "$data/postmaster.pid" && ' : "";
+  return `${removePid}"$bin/postgres" --single -D "$data" \${config:+-c "config_file=$config"} -c ${keepWal} template1 </dev/null >/dev/null &&\n`;
+}
+
+export function buildRewindStep(joinContext: StandbySetupParameters): Step {
+  const { target, primary, upstream, slot } = joinContext;
+  const { dataDirectory, configFile } = target.memberConfig.settings;
+  const mark = buildResyncCompletedMarker("rewound", target, primary, upstream.connection, slot);
+  const isConfigExternal = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`);
+  const login = chooseRewindLogin(joinContext);
+  const prepare = `${login.isReplicationUser ? "use_secret; " : ""}${buildCrashRecovery(target)}`;
+  return buildResyncStep("postgresql/step.rewind", "postgresql/no-undo.rewound", joinContext, {
+    deadlineMs: rewindTimeoutMs,
+    mark,
+    script: buildRewindScript(prepare),
+    args: [login.connection, mark, ...(isConfigExternal ? [`--config-file=${configFile}`] : [])],
+  });
+}
+
+/**
+ * A shell script that replaces a server's data with pg_basebackup. The old data directory is renamed first, and is
+ * restored if the copy fails. If it cannot be renamed, as with a mount point, the old data moves to a `pgsql_tmp.*`
+ * subdirectory, which base backups skip. A pg_wal directory on another disk stays in use, and its old files are saved
+ * with the old data.
+ */
+const baseBackupScript = `suffix=$1 source=$2 slot=$3 mark=$4; ${saveOptionsScript}
+data=$(cd "$data" && pwd -P) && cd / || exit 1; use_secret
+unused() { name=$1 number=1; while [ -e "$name" ] || [ -L "$name" ]; do number=$((number + 1)); name=$1-$number; done; echo "$name"; }
+copy() { mkdir -m 700 "$1" && "$bin/pg_basebackup" -D "$1" -d "$source" -X stream -c fast -S "$slot" </dev/null; }
+move() { for file in "$1"/*; do case \${file##*/} in pgsql_tmp.*|lost+found) ;; *) [ ! -e "$file" ] || mv "$file" "$2" || return ;; esac; done; }
+wal=; [ ! -L "$data/pg_wal" ] || wal=$(readlink -f "$data/pg_wal"); case $wal in "$data"/*) wal= ;; esac
+kept=$(unused "$data.$suffix")
+if mv -T "$data" "$kept" 2>/dev/null; then
+ echo "The old data are in $kept."
+ copy "$data" || { rm -rf "$data"; mv -T "$kept" "$data"; exit 1; }
+else
+ kept=$(unused "$data/pgsql_tmp.$suffix") new=$(unused "$data/pgsql_tmp.new")
+ copy "$new" || { rm -rf "$new"; exit 1; }
+ echo "The old data are in $kept."
+ mkdir -m 700 "$kept" && move "$data" "$kept" && : >"$data/standby.signal" && move "$new" "$data" && rm -r "$new" || exit 1
+fi
+[ -z "$wal" ] || { : >"$data/standby.signal" && rm "$kept/pg_wal" && mkdir -m 700 "$kept/pg_wal" && move "$wal" "$kept/pg_wal" &&
+ move "$data/pg_wal" "$wal" && rmdir "$data/pg_wal" && ln -s "$wal" "$data/pg_wal"; } || exit 1
+${finishAsStandbyScript}`;
+
+export function buildBaseBackupStep(joinContext: StandbySetupParameters): Step {
+  const { target, primary, upstream, slot } = joinContext;
+  const mark = buildResyncCompletedMarker("copied", target, primary, upstream.connection, slot);
+  return buildResyncStep("postgresql/step.copy", "postgresql/no-undo.copied", joinContext, {
+    deadlineMs: baseBackupTimeoutMs,
+    mark,
+    script: baseBackupScript,
+    args: [`before-timeline-${findTimeline(primary) ?? "unknown"}`, upstream.connection, slot, mark],
+  });
+}
+
+interface ResyncCommand {
+  readonly script: string;
+  readonly args: readonly string[];
+  readonly mark: string;
+  readonly deadlineMs: number;
+}
+
+/**
+ * Builds the step that runs pg_rewind or pg_basebackup. The step's script writes a marker into standby.signal when it
+ * finishes, which is how success is verified. Replication is verified later, when the server starts.
+ */
+function buildResyncStep(
+  title: MessageCode,
+  noUndo: MessageCode,
+  { target, primary, upstream, slot }: StandbySetupParameters,
+  { script, args, mark, deadlineMs }: ResyncCommand,
+): Step {
+  const { member, node } = target;
+  const otherSettings = { primary_slot_name: slot, recovery_min_apply_delay: findApplyDelay(target) };
+  return {
+    title: createMessage(title, { member, primary: primary.member }),
+    node,
+    effect: buildWriteStandbySettingsCommand(target, upstream, { script, args, otherSettings, state: "stopped" }),
+    undo: { kind: "none", reason: createMessage(noUndo, { member }) },
+    changes: true,
+    deadlineMs,
+    preconditions: [conditions.stopped(member), conditions.solePrimary(primary.member)],
+    postconditions: [conditions.stopped(member), conditions.setAsStandby({ member, mark })],
+  };
+}
+
+/**
+ * Returns the server's own recovery_min_apply_delay, so that it can be restored after the primary's configuration files
+ * are copied over.
+ */
+function findApplyDelay({ replay, storedSettings }: PostgresServerSnapshot): string {
+  if (replay.kind === "value") return String(replay.value.delayMs);
+  return (storedSettings.kind === "value" ? storedSettings.value.applyDelay : null) ?? "0";
+}
+
+/**
+ * Chooses the database login for pg_rewind. The replication user is preferred if it may read the primary's files,
+ * because its credentials are known to work. The fallback is Evenkeel's database user, whose password must then be in
+ * the passfile of the server's OS account.
+ */
+export function chooseRewindLogin({ primary, upstream }: StandbySetupParameters): {
+  readonly connection: string;
+  readonly user: string;
+  readonly isReplicationUser: boolean;
+} {
+  const { host, port, user, database } = primary.memberConfig.settings;
+  const options = new Map(parseConninfo(upstream.connection));
+  const replicationUser = options.get("user") ?? "";
+  const capable = primary.rewindRoles.kind === "value" ? primary.rewindRoles.value : [];
+  if (capable.includes(replicationUser)) {
+    options.delete("application_name");
+    options.set("dbname", database);
+    return { connection: formatConninfo(options), user: replicationUser, isReplicationUser: true };
+  }
+  const passfile = options.get("passfile");
+  const login = { host, port: String(port), user, dbname: database, ...(passfile !== undefined && { passfile }) };
+  return { connection: formatConninfo(Object.entries(login)), user, isReplicationUser: false };
+}

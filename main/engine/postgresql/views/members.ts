@@ -1,0 +1,159 @@
+import type { ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
+import type { NamedMetric } from "../../../../contract/model/health";
+import { createMessage } from "../../../../contract/i18n/message";
+import type { EngineMember } from "../../api/member";
+import {
+  extractMetric,
+  createMetricWithValue,
+  createMissingMetric,
+  createNotApplicableValue,
+  type NotApplicable,
+} from "../../shared/views/metric-values";
+import { anomalyThresholds } from "../../shared/health/anomaly-thresholds";
+import { getCacheHitRatioMetric } from "../../shared/postgresql-server/blocks";
+import type { SessionActivity, ServerState } from "../readings/probes";
+import {
+  findSolePrimary,
+  explainMissingWalReceiver,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
+} from "../snapshot";
+
+/**
+ * Builds one row per server, with the metrics for the members table. If a server was added under several addresses, the
+ * duplicate entries come last.
+ */
+export function listPostgresqlMembers(snapshot: PostgresClusterSnapshot): readonly EngineMember[] {
+  const servers = snapshot.servers.map((server) => ({
+    member: server.member,
+    node: server.node,
+    role: getRoleMetric(server),
+    figures: listServerMetrics(server, snapshot),
+  }));
+  const aliases = snapshot.aliases.map(({ member, node, of }) => {
+    const evidence = snapshot.servers.find((server) => server.member === of)?.state.evidence.id ?? "";
+    return { member, node, role: createMetricWithValue("postgresql/role.alias", "text", evidence), figures: [] };
+  });
+  return [...servers, ...aliases];
+}
+
+export function getRoleMetric(server: PostgresServerSnapshot): ObservedMetric {
+  const { memberState } = server;
+  switch (memberState.kind) {
+    case "primary":
+    case "standby":
+      return createMetricWithValue(`postgresql/role.${memberState.kind}`, "text", server.state.evidence.id);
+    case "stopped":
+    case "hung":
+      return createMetricWithValue(`postgresql/role.${memberState.kind}`, "text", server.liveness.evidence.id);
+    case "refusing":
+    case "silent":
+    case "unseen":
+      return createMissingMetric(memberState.reason, server.state.evidence.id);
+  }
+}
+
+function listServerMetrics(server: PostgresServerSnapshot, snapshot: PostgresClusterSnapshot): readonly NamedMetric[] {
+  const of = (unit: MetricUnit, pick: (state: ServerState) => string | number): ObservedMetric =>
+    extractMetric(server.state, unit, pick);
+  return [
+    {
+      name: "postgresql/figure.timeline",
+      figure: extractMetric(server.state, "count", (state) => state.timeline ?? explainMissingWalReceiver(state)),
+    },
+    {
+      name: "postgresql/figure.lagBytes",
+      charted: "bytes",
+      notableRise: anomalyThresholds.lagBytes,
+      figure: getLagBytesMetric(server, snapshot),
+    },
+    {
+      name: "postgresql/figure.lagTime",
+      charted: "duration",
+      notableRise: anomalyThresholds.lagMs,
+      figure: getLagTimeMetric(server),
+    },
+    {
+      name: "postgresql/figure.connections",
+      charted: "count",
+      notableRise: anomalyThresholds.connections,
+      figure: getSessionActivityMetric(server, "count", (activity) => activity.connectionCount),
+    },
+    { name: "postgresql/figure.connectionLimit", figure: of("count", (state) => state.maxConnections) },
+    {
+      name: "postgresql/figure.lockWaits",
+      charted: "count",
+      notableRise: anomalyThresholds.waiting,
+      figure: getSessionActivityMetric(server, "count", (activity) => activity.lockWaitCount),
+    },
+    {
+      name: "postgresql/figure.idleInTransaction",
+      charted: "count",
+      notableRise: anomalyThresholds.waiting,
+      figure: getSessionActivityMetric(server, "count", (activity) => activity.idleInTransactionCount),
+    },
+    {
+      name: "postgresql/figure.longestTransaction",
+      charted: "duration",
+      figure: getSessionActivityMetric(
+        server,
+        "duration",
+        (activity) =>
+          activity.longestTransactionMs ?? createNotApplicableValue(createMessage("postgresql/no-open-transaction")),
+      ),
+    },
+    {
+      name: "postgresql/figure.commitWaits",
+      charted: "count",
+      notableRise: anomalyThresholds.waiting,
+      figure: getSessionActivityMetric(server, "count", (activity) => activity.commitWaitCount),
+    },
+    {
+      name: "postgresql/figure.hitRatio",
+      charted: "ratio",
+      figure: getCacheHitRatioMetric(server.state, server.blocks),
+    },
+    { name: "postgresql/figure.version", figure: of("text", (state) => formatVersion(state.versionNumber)) },
+    { name: "postgresql/figure.startedAt", figure: of("instant", (state) => state.startedAt) },
+  ];
+}
+
+export function getSessionActivityMetric(
+  server: PostgresServerSnapshot,
+  unit: MetricUnit,
+  pick: (activity: SessionActivity) => number | NotApplicable,
+): ObservedMetric {
+  return extractMetric(server.state, unit, ({ activity }) =>
+    activity === null ? createMessage("postgresql/sessions-not-seen") : pick(activity),
+  );
+}
+
+/**
+ * Returns the standby's replay lag behind the primary's write position. The lag is unknown unless there is exactly one
+ * primary.
+ */
+export function getLagBytesMetric(server: PostgresServerSnapshot, snapshot: PostgresClusterSnapshot): ObservedMetric {
+  const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;
+  return extractMetric(server.state, "bytes", (state) => {
+    if (!state.isInRecovery) return createNotApplicableValue(createMessage("postgresql/is-the-primary"));
+    if (written === null) return createMessage("postgresql/no-primary-to-compare");
+    if (state.replayBytes === null) return createMessage("postgresql/nothing-replayed");
+    // The primary and the standby are read at slightly different times, so the difference can be negative.
+    return Math.max(0, written - state.replayBytes);
+  });
+}
+
+export function getLagTimeMetric(server: PostgresServerSnapshot): ObservedMetric {
+  if (server.memberState.kind === "primary")
+    return extractMetric(server.state, "duration", () =>
+      createNotApplicableValue(createMessage("postgresql/is-the-primary")),
+    );
+  return extractMetric(server.replay, "duration", ({ lagMs }) => lagMs ?? createMessage("postgresql/lag-time-unknown"));
+}
+
+// Formats server_version_num: 180004 becomes 18.4, and 90624 becomes 9.6.24.
+function formatVersion(number: number): string {
+  return number >= 100_000
+    ? `${Math.floor(number / 10_000)}.${number % 10_000}`
+    : `${Math.floor(number / 10_000)}.${Math.floor(number / 100) % 100}.${number % 100}`;
+}

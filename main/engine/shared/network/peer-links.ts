@@ -1,0 +1,16 @@
+import type { Reachability } from "../../../../contract/model/health";
+import type { ReplicationConnection } from "../../api/member";
+
+/** Lists a link from each follower's host to the address at which the followers reach their leader. */
+export function listLinksToLeader(
+  followers: readonly { readonly node: string }[],
+  leader: { readonly node: string },
+  { host, port }: { readonly host: string; readonly port: number },
+): readonly ReplicationConnection[] {
+  return followers.map(({ node }) => ({ from: node, to: leader.node, target: { kind: "tcp", host, port } }));
+}
+
+/** Returns true if neither this computer nor the cluster's other hosts can connect to the host. */
+export function isLostToPeers(reachability: Reachability): boolean {
+  return reachability.state === "unreachable" && reachability.reason.code === "ssh/lost-to-peers";
+}

@@ -1,0 +1,133 @@
+import { createMessage } from "../../../../contract/i18n/message";
+import { ValueUnavailableError, ParseError, type Reading } from "../../../probe/probe";
+import { parseNonNegativeInt } from "../../../probe/parse/key-values";
+import { quoteShellArgs } from "../../../ssh/quote";
+import { listProcessIdentifyingArguments, buildProcessInServiceTest } from "../control/identity";
+import { parseServiceControl } from "../control/service-control";
+
+/** Whether a member's process is running according to its host, regardless of whether the service responds. */
+export type ProcessRunningState =
+  | { readonly kind: "not-running" }
+  | {
+      readonly kind: "running";
+      readonly pid: number;
+      /** True if a signal has suspended the process. It keeps its ports open but does not respond. */
+      readonly isStopped: boolean;
+      /** The time since the process started; null if the host does not report it. */
+      readonly ageMs: number | null;
+    };
+
+export interface ProcessMatcher {
+  /** The process name, as in /proc/<pid>/comm. */
+  readonly name: string;
+  /** Strings that must all appear in the command line. */
+  readonly words: readonly string[];
+  /**
+   * The member's `control` setting, which says how it is run, for example as a systemd unit or container. It is used to
+   * tell apart processes that have the same name.
+   */
+  readonly control: string;
+}
+
+/**
+ * Builds a script that finds a member's process and prints its /proc stat line and the host's uptime, using only shell
+ * builtins.
+ */
+export function buildLivenessScript(matcher: ProcessMatcher): string {
+  return `${buildForEachProcessScript(matcher, processStatScript)}\n${uptimeScript}`;
+}
+
+/** Prints the line that `parseLiveness` reads for the process in `$p`. */
+export const processStatScript = 'line=; read -r line <"$p/stat" && echo "process $line"';
+
+/** Builds a script that runs `script` for each matching process, with its /proc directory in `$p`. */
+export function buildForEachProcessScript({ name, words, control }: ProcessMatcher, script: string): string {
+  const serviceControl = parseServiceControl(control);
+  const lines = [...words, ...listProcessIdentifyingArguments(serviceControl)].map(
+    (word) => `line=; read -r line <"$p/cmdline"; case $line in *${quoteShellArgs([word])}*) ;; *) continue;; esac`,
+  );
+  const owns = buildProcessInServiceTest(serviceControl, "$p");
+  return `for p in /proc/[0-9]*; do
+ name=; read -r name <"$p/comm" || continue; [ "$name" = ${quoteShellArgs([name])} ] || continue
+${[...lines, ...(owns === null ? [] : [`${owns} || continue`])].map((line) => ` ${line}\n`).join("")} ${script}
+done 2>/dev/null`;
+}
+
+/**
+ * Prints the data needed to compute process ages, or `hidden` if the login user cannot see other accounts' processes.
+ */
+export const uptimeScript = `read -r line </proc/uptime; echo "uptime $line"
+if [ -r /proc/1/stat ]; then read -r line </proc/1/stat; echo "first $line"; else echo hidden; fi`;
+
+/**
+ * Parses the output of `buildLivenessScript`, for example:
+ * ```
+ * process 214 (etcd) S 1 214 214 0 -1 4194560 3471 0 9 0 12 6 0 0 20 0 9 0 81253 11194412 8102 …
+ * uptime 812.90 1603.12
+ * first 1 (systemd) S 0 1 1 0 -1 4194560 …
+ * ```
+ */
+export function parseLiveness(text: string): ProcessRunningState {
+  const lines = text.trim().split("\n");
+  if (parseUptimeTicks(lines) === null) throw new ParseError("whether the process runs", text);
+  const found = lines.map((line) => /^process (\d+) \(.*\) (\w) /.exec(line)).find((one) => one !== null);
+  if (found == null) {
+    if (lines.includes("hidden")) throw new ValueUnavailableError(createMessage("probe/processes-hidden"));
+    return { kind: "not-running" };
+  }
+  return {
+    kind: "running",
+    pid: parseNonNegativeInt("process id", found[1]),
+    isStopped: found[2] === "T" || found[2] === "t",
+    ageMs: getProcessAgeMs(found.input, lines),
+  };
+}
+
+/**
+ * Computes how long a process has been running, from its /proc stat line and the output of `uptimeScript`. Returns null
+ * if that cannot be determined.
+ */
+export function getProcessAgeMs(statLine: string, lines: readonly string[]): number | null {
+  const uptime = parseUptimeTicks(lines);
+  return uptime === null ? null : computeAgeMs(uptime, parseStartTicks(statLine), parseInitStartTicks(lines));
+}
+
+function parseUptimeTicks(lines: readonly string[]): number | null {
+  const found = lines.map((line) => /^uptime (\d+)\.(\d\d) /.exec(line)).find((one) => one !== null);
+  return found == null ? null : Number(`${found[1] ?? ""}${found[2] ?? ""}`);
+}
+
+/** The 22nd field of a stat line: when the process started, in hundredths of a second since the boot. */
+function parseStartTicks(line: string): number {
+  return parseNonNegativeInt("when the process started", /\) (.*)$/.exec(line)?.[1]?.split(" ")[19]);
+}
+
+function parseInitStartTicks(lines: readonly string[]): number | null {
+  const line = lines.find((one) => one.startsWith("first "));
+  return line === undefined ? null : parseStartTicks(line);
+}
+
+/**
+ * Computes a process's age from the system uptime and the process's start time. In a container, the uptime may count
+ * from the container's start, while start times count from the host's boot. In that case the start time of PID 1
+ * (`first`) is taken as the container's start.
+ */
+function computeAgeMs(uptimeTicks: number, started: number, first: number | null): number | null {
+  if (uptimeTicks >= started) return (uptimeTicks - started) * 10;
+  const age = first === null ? -1 : uptimeTicks - (started - first);
+  return age < 0 ? null : age * 10;
+}
+
+const recentStartMs = 60_000;
+
+type Process =
+  | { readonly kind: "not-running" }
+  | { readonly kind: "running"; readonly pid: number; readonly ageMs: number | null };
+
+/** Returns true if two consecutive polls saw different, recently started processes, which indicates a crash loop. */
+export function isCrashLooping(before: Reading<Process> | undefined, now: Reading<Process>): boolean {
+  if (before?.kind !== "value" || now.kind !== "value") return false;
+  const [one, other] = [before.value, now.value];
+  if (one.kind !== "running" || other.kind !== "running" || one.pid === other.pid) return false;
+  return one.ageMs !== null && other.ageMs !== null && one.ageMs < recentStartMs && other.ageMs < recentStartMs;
+}

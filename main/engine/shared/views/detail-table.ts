@@ -1,0 +1,58 @@
+import type { ConsistencyDetailsTable } from "../../../../contract/model/consistency";
+import type { EvidenceId, ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
+import type { Message } from "../../../../contract/i18n/message";
+import {
+  createMetricWithValue,
+  createMissingMetric,
+  createNotApplicableMetric,
+  type NotApplicable,
+  type MetricScalarValue,
+} from "./metric-values";
+
+/**
+ * The content of one table cell: a plain value, the reason why there is no value, or a metric that carries its own
+ * raw-response ID.
+ */
+type Cell = MetricScalarValue | Message | NotApplicable | ObservedMetric;
+
+/** A column's heading, its unit and the function that computes its cells. */
+type Column<T> = readonly [name: string, unit: MetricUnit, cell: (of: T) => Cell];
+
+interface Row<T> {
+  readonly subject: string;
+  /** The ID of the probe result that the row's values come from. It is attached to the cells as evidence. */
+  readonly from: EvidenceId;
+  readonly of: T;
+}
+
+interface DetailTableInput<T> extends Pick<ConsistencyDetailsTable, "name" | "complete"> {
+  readonly rows: readonly Row<T>[];
+  readonly columns: readonly Column<T>[];
+  readonly evidence: readonly EvidenceId[];
+}
+
+/** Builds a table from column definitions, so that headings and cells cannot get out of step. */
+export function buildDetailTable<T>({
+  name,
+  rows,
+  columns,
+  complete,
+  evidence,
+}: DetailTableInput<T>): ConsistencyDetailsTable {
+  return {
+    name,
+    columns: columns.map(([heading, unit]) => ({ name: heading, unit })),
+    rows: rows.map(({ subject, from, of }) => ({
+      subject,
+      cells: columns.map(([, unit, cell]) => toCellMetric(cell(of), unit, from)),
+    })),
+    complete,
+    evidence: [...evidence],
+  };
+}
+
+function toCellMetric(cellValue: Cell, unit: MetricUnit, from: EvidenceId): ObservedMetric {
+  if (typeof cellValue !== "object") return createMetricWithValue(cellValue, unit, from);
+  if ("state" in cellValue) return cellValue;
+  return "none" in cellValue ? createNotApplicableMetric(cellValue.none, from) : createMissingMetric(cellValue, from);
+}
