@@ -1,4 +1,4 @@
-import { isServerStoppedCode } from "./finding-kinds";
+import { getFindingKind } from "./finding-kinds";
 import type { Finding } from "../model/health";
 import type { LogLine } from "../model/logs";
 
@@ -13,10 +13,8 @@ export const maxExitCauses = 3;
 
 /** Lists the members that have exited, cannot start or keep restarting, according to these findings. */
 export function listExitedMembers(findings: readonly Finding[]): readonly string[] {
-  const names = findings.flatMap(({ code, level, subject }) =>
-    level !== "unknown" &&
-    subject.kind === "member" &&
-    (isServerStoppedCode(code) || /(?:KeepsRestarting|NotRunning)$/.test(code))
+  const names = findings.flatMap(({ level, subject, ...finding }) =>
+    level !== "unknown" && subject.kind === "member" && ["stopped", "start-failure"].includes(getFindingKind(finding))
       ? [subject.member]
       : [],
   );

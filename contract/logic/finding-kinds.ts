@@ -1,19 +1,21 @@
-/*
- * Findings are classified by their codes, so that findings stored by an earlier version are classified too. An engine
- * takes part by naming its findings accordingly (see docs/development/adding-an-engine.md).
- */
+import type { Finding, FindingKind } from "../model/health";
 
-/** Returns true if the code says that a server's process has stopped, as opposed to one of its threads or services. */
-export function isServerStoppedCode(code: string): boolean {
-  return /(?<!Gossip|Receiver|Applier)Stopped$/.test(code);
+/** Returns the kind that the finding's rule declared. Only findings that were stored without a kind are classified by name. */
+export function getFindingKind({ kind, code }: Pick<Finding, "kind" | "code">): FindingKind {
+  if (kind !== undefined) return kind;
+  if (/(?<!Gossip|Receiver|Applier)Stopped$/.test(code)) return "stopped";
+  if (/(?:Hung|Dead)$/.test(code)) return "unresponsive";
+  if (/(?:KeepsRestarting|NotRunning)$/.test(code)) return "start-failure";
+  if (placementFindings.test(code)) return "placement";
+  return dataFindings.test(code) ? "data" : "other";
 }
 
 /** Matches the codes of findings about the placement of data and roles, for all engines. */
-export const placementFindings =
+const placementFindings =
   /\/(?:BrokerEmpty|LeadersNotPreferred|PartitionsShareRack|DataNodeFull|BlocksMisplaced|VotesOnOneHost|ReplicaBesideMaster|QueueStarved|SubtasksSkewed)$/;
 
 /** Matches the codes of findings about data integrity or replication, for all engines. */
-export const dataFindings = new RegExp(
+const dataFindings = new RegExp(
   [
     // Data that is lost, damaged or unavailable.
     "Blocks(?:Missing|Corrupt|UnderReplicated|Unavailable)|Corrupt|Checksum|Digest|KeysDiffer|RevisionsDiffer|RowsRefused|SlotsUnowned|SlotOpen",
@@ -25,7 +27,7 @@ export const dataFindings = new RegExp(
     "Replica(?:LinkDown|Astray|Copying)|LastReplicas|LastCopies|Synchronous|SlotLost|Journal(?:NodesSkipped|Empty|QuorumLost)",
     "TopicNotReplicated|NoDataNode|RepairOverdue|HintsOld|TransactionHangs|PreparedTransactionOld|CutOff",
     // Finding codes for servers that disagree about the leader or the data history, as in a split brain.
-    "/Two[A-Z]|Split|Disagree|FollowsAnother|Of(?:Ano|O)therCluster|RingOfItsOwn|ServesAlone|WriterOutsideCluster|MasterNotAsTold",
+    "/Two[A-Z]|SeveralMasters|Split|Disagree|FollowsAnother|Of(?:Ano|O)therCluster|RingOfItsOwn|ServesAlone|WriterOutsideCluster|MasterNotAsTold",
     "(?:Views|Lists|Epochs|Schemas|Timeline|Identifier|ClusterId)Differ",
   ].join("|"),
 );

@@ -1,4 +1,4 @@
-import { isServerStoppedCode } from "./finding-kinds";
+import { getFindingKind } from "./finding-kinds";
 import type { Finding, HealthLevel } from "../model/health";
 import { compareSeverity } from "./level";
 import type { Message } from "../i18n/message";
@@ -61,10 +61,10 @@ export function listConsequentFindingsChronologically(
   finding: Finding,
   findings: readonly Finding[],
 ): readonly Finding[] {
-  const getRank = ({ code, subject, explainedBy: above }: Finding): number => {
-    if (subject.kind !== "member") return 3;
-    if (!isServerStoppedCode(code) && !code.endsWith("Hung")) return 2;
-    return above === finding.code ? 0 : 1;
+  const getRank = (one: Finding): number => {
+    if (one.subject.kind !== "member") return 3;
+    if (!isAboutDownServer(one)) return 2;
+    return one.explainedBy === finding.code ? 0 : 1;
   };
   return listFindingsCausedBy(finding, findings).toSorted(
     (one, other) => one.firstSeenAt - other.firstSeenAt || getRank(one) - getRank(other),
@@ -83,12 +83,14 @@ function isDirectConsequence(one: Finding, { code, reason, subject }: Finding): 
 
 /** Lists the members that are confirmed to be stopped, hung or dead. */
 export function listDownMembers(findings: readonly Finding[]): readonly string[] {
-  const names = findings.flatMap(({ code, level, subject }) =>
-    level !== "unknown" && subject.kind === "member" && (isServerStoppedCode(code) || /(?:Hung|Dead)$/.test(code))
-      ? [subject.member]
-      : [],
+  const names = findings.flatMap(({ level, subject, ...finding }) =>
+    level !== "unknown" && subject.kind === "member" && isAboutDownServer(finding) ? [subject.member] : [],
   );
   return [...new Set(names)];
+}
+
+function isAboutDownServer(finding: Pick<Finding, "kind" | "code">): boolean {
+  return ["stopped", "unresponsive"].includes(getFindingKind(finding));
 }
 
 const seenOnceCode = "assess/seen-once";

@@ -3,9 +3,9 @@ import type { Assessment } from "../model/assessment";
 import type { ClusterLoadDistribution } from "../model/balance";
 import { findImbalancedMembers } from "./balance-limits";
 import type { ConsistencyDetailsTable } from "../model/consistency";
-import { dataFindings, placementFindings } from "./finding-kinds";
+import { getFindingKind } from "./finding-kinds";
 import { listDownMembers, getFindingMessage } from "./findings";
-import type { Finding, HealthLevel } from "../model/health";
+import type { Finding, HealthLevel, FindingKind } from "../model/health";
 import { compareSeverity, getMostSevereLevel } from "./level";
 import { createMessage, type Message } from "../i18n/message";
 import { markStaleStatusUnknown, type ClusterStatus } from "../model/status";
@@ -61,7 +61,7 @@ interface Concern {
 
 export function evaluateBalance(assessment: VerdictInput): HealthLevelWithHeadline {
   const { balances } = assessment;
-  const findings = selectFindings(assessment, placementFindings);
+  const findings = selectFindings(assessment, "placement");
   const concerns = [
     ...balances.flatMap((balance) => findImbalance(balance, assessment)),
     ...findings.map((finding) => describeFinding(finding, assessment)),
@@ -163,7 +163,7 @@ export function evaluateConsistency(assessment: VerdictInput): HealthLevelWithHe
     witnesses.flatMap((table) => table.witnesses.flatMap(({ member, agrees }) => (agrees === null ? [member] : []))),
   );
   const down = assessment.findings.filter((one) => listDownMembers([one]).some((member) => unresponsive.has(member)));
-  const findings = [...selectFindings(assessment, dataFindings), ...down];
+  const findings = [...selectFindings(assessment, "data"), ...down];
   const unknown = (detail: Message): Concern => ({
     level: "unknown",
     headline: createMessage("report/verdict.consistency-unknown"),
@@ -208,9 +208,9 @@ export function evaluateConsistency(assessment: VerdictInput): HealthLevelWithHe
   ]);
 }
 
-function selectFindings({ findings }: VerdictInput, names: RegExp): readonly Finding[] {
+function selectFindings({ findings }: VerdictInput, kind: FindingKind): readonly Finding[] {
   return findings
-    .filter(({ code }) => names.test(code))
+    .filter((finding) => getFindingKind(finding) === kind)
     .toSorted((one, other) => compareSeverity(one.level, other.level));
 }
 

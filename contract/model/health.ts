@@ -24,8 +24,17 @@ const findingSubjectSchema = z.discriminatedUnion("kind", [
 ]);
 export type AffectedResource = z.infer<typeof findingSubjectSchema>;
 
+/**
+ * What a finding is about. A server's process is `stopped`, is `unresponsive` or has a `start-failure`. Findings about
+ * `placement` count towards Balance, and those about `data` towards Consistency.
+ */
+const findingKindSchema = z.enum(["stopped", "unresponsive", "start-failure", "placement", "data", "other"]);
+export type FindingKind = z.infer<typeof findingKindSchema>;
+
 export const findingSchema = z.object({
   code: findingCodeSchema,
+  /** Absent in findings that earlier versions stored. Read it with `getFindingKind`. */
+  kind: findingKindSchema.optional(),
   level: healthLevelSchema.exclude(["ok"]),
   subject: findingSubjectSchema,
   facts: z.record(z.string(), messageParamSchema),

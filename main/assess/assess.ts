@@ -26,6 +26,7 @@ import { disagreementRules, trackUnexplainedDisagreements } from "./disagreement
 import { trackDataTransferProgress } from "./move-progress";
 import { lostRedundancyRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
+import { deriveRiskLevel } from "../../contract/logic/plan-risk";
 
 export interface AssessmentInput<
   F extends SettingFields,
@@ -205,6 +206,7 @@ function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonl
       const level = seen.level ?? rule.level;
       return {
         code: rule.code,
+        kind: rule.kind ?? "other",
         level: seen.unconfirmedReason !== undefined ? "unknown" : level,
         subject: seen.subject,
         facts: params,
@@ -320,10 +322,10 @@ function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(
       }));
     const blockers = [...recovery.blockers(snapshot)];
     if (targets.length === 0 && blockers.length === 0) blockers.push(createMessage("recovery/nobody-to-act-on"));
-    const { action, risk, answers, automatic, options, textOptions } = recovery;
+    const { action, baseEffect, answers, automatic, options, textOptions } = recovery;
     const canPowerOff = recovery.listHostsToPowerOff?.(snapshot) ?? null;
     return {
-      ...{ action, risk, answers: [...answers], targets, objections: blockers },
+      ...{ action, risk: deriveRiskLevel(baseEffect), answers: [...answers], targets, objections: blockers },
       ...(options !== undefined && { options: [...options] }),
       ...(textOptions !== undefined && { textOptions: [...textOptions] }),
       ...(automatic !== undefined && { byItself: { ...automatic, answers: [...automatic.answers] } }),

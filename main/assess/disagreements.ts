@@ -55,6 +55,7 @@ interface AgreementChecks {
 export const disagreementRules: readonly HealthRule<AgreementChecks>[] = [
   {
     code: "assess/MembersDisagree",
+    kind: "data",
     level: "watch",
     find: ({ checks, takenAt }) =>
       checks

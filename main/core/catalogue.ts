@@ -10,6 +10,8 @@ import discoverZh from "../discover/messages.zh-CN.json";
 import { engines, hostMonitoringEngine } from "../engine/registry";
 import controlEn from "../engine/shared/control/messages.en.json";
 import controlZh from "../engine/shared/control/messages.zh-CN.json";
+import safetyEn from "../engine/shared/safety/messages.en.json";
+import safetyZh from "../engine/shared/safety/messages.zh-CN.json";
 import filesEn from "../files/messages.en.json";
 import filesZh from "../files/messages.zh-CN.json";
 import requestEn from "./messages.en.json";
@@ -44,6 +46,7 @@ export const catalogues: Readonly<Record<Language, Catalogue>> = {
     alertsEn,
     sshEn,
     controlEn,
+    safetyEn,
     filesEn,
     importEn,
     logsEn,
@@ -61,6 +64,7 @@ export const catalogues: Readonly<Record<Language, Catalogue>> = {
     alertsZh,
     sshZh,
     controlZh,
+    safetyZh,
     filesZh,
     importZh,
     logsZh,

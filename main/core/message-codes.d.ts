@@ -26,6 +26,7 @@ import type { ServerEngineId } from "../engine/shared/messages";
 import type shared from "../engine/shared/messages.en.json";
 import type postgresqlServer from "../engine/shared/postgresql-server/messages.en.json";
 import type redisServer from "../engine/shared/redis-server/messages.en.json";
+import type safety from "../engine/shared/safety/messages.en.json";
 import type yarn from "../engine/yarn/messages.en.json";
 import type zookeeper from "../engine/zookeeper/messages.en.json";
 import type files from "../files/messages.en.json";
@@ -53,6 +54,7 @@ type OfParts = typeof alerts &
   typeof recovery &
   typeof report &
   typeof request &
+  typeof safety &
   typeof ssh &
   typeof store &
   typeof view;

@@ -132,7 +132,7 @@ export function createFakeEngine(
     recoveries: [
       {
         action: "fake/turn-all-on",
-        risk: "R2",
+        baseEffect: "interruption",
         answers: [],
         verifyWithinMs: 1_500,
         blockers: () => [],

@@ -13,6 +13,9 @@ import type { EngineLogs } from "./logs";
 import type { HealthRule } from "./rules";
 import type { Condition, RecoveryAction } from "./recovery";
 import type { EngineDiscovery } from "./discovery";
+import type { EngineSafetyFacts } from "./safety";
+import { cacheTakeoverGroups, enforceSafetyRules, enforceTakeoverRule } from "../shared/safety/enforce";
+import { createTakeoverRules } from "../shared/safety/takeover-findings";
 
 export { applyCustomStopStartCommands } from "../shared/control/service-control";
 
@@ -79,6 +82,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   /** Null if the engine has no useful logs. */
   readonly logs: EngineLogs<F> | null;
   readonly recoveries: readonly RecoveryAction<S>[];
+  /** The facts on which the shared safety rules decide. Absent only for an engine that has no servers to start or promote. */
+  readonly safety?: EngineSafetyFacts<S>;
   readonly preflight?: EnginePreflightConfig<S>;
   /** Evaluates a recovery condition against a snapshot, without side effects. Create it with `createConditionEvaluator`. */
   evaluateCondition(snapshot: S, condition: Condition): Message | null;
@@ -110,15 +115,7 @@ export interface AnyEngine {
 }
 
 export function defineEngine<const F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>): AnyEngine {
-  const { versions } = engine;
-  const gated: Engine<F, P, S> =
-    versions === undefined
-      ? engine
-      : {
-          ...engine,
-          health: [...engine.health, createVersionRule(versions)],
-          recoveries: engine.recoveries.map((recovery) => addVersionChecksToRecovery(versions, recovery)),
-        };
+  const gated = addVersionChecks(addSafetyRules(engine));
   return {
     id: engine.id,
     settings:
@@ -129,5 +126,29 @@ export function defineEngine<const F extends SettingFields, P extends Probes, S>
     logCodes: engine.logs?.patterns.map(({ code }) => code) ?? [],
     recoveries: engine.recoveries.map((recovery) => recovery.action),
     open: (use) => use(gated),
+  };
+}
+
+function addSafetyRules<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>): Engine<F, P, S> {
+  if (engine.safety === undefined) return engine;
+  const facts = cacheTakeoverGroups(engine.safety);
+  return {
+    ...engine,
+    health: [...engine.health, ...createTakeoverRules((snapshot: S) => facts.listTakeoverGroups(snapshot))],
+    failureImpact: (snapshot, ended) =>
+      engine
+        .failureImpact(snapshot, ended)
+        .map((impact) => enforceTakeoverRule(facts.listTakeoverGroups(snapshot), impact)),
+    recoveries: engine.recoveries.map((recovery) => enforceSafetyRules(facts, recovery)),
+  };
+}
+
+function addVersionChecks<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>): Engine<F, P, S> {
+  const { versions } = engine;
+  if (versions === undefined) return engine;
+  return {
+    ...engine,
+    health: [...engine.health, createVersionRule(versions)],
+    recoveries: engine.recoveries.map((recovery) => addVersionChecksToRecovery(versions, recovery)),
   };
 }

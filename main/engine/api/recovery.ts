@@ -1,5 +1,6 @@
 import type { AutoRecoveryKind } from "../../../contract/model/automatic";
 import type { FindingCode } from "../../../contract/model/health";
+import type { PlanEffect, PlanEffectKind } from "../../../contract/model/plan-effects";
 import type {
   ServerAwaitingFencing,
   RecoveryOptionValues,
@@ -165,7 +166,24 @@ export interface CommandWithConditions {
   readonly postconditions: readonly Condition[];
 }
 
-export interface Step extends CommandWithConditions {
+/** Says which safety rules apply to a target or a step. Each value is a member's name. */
+export interface RoleChange {
+  /** The member that becomes the leader. */
+  readonly promotes?: string | undefined;
+  /** The serving leader that gives way to a successor that the cluster chooses. */
+  readonly replacesByElection?: string | undefined;
+  /** The member whose process is started. */
+  readonly starts?: string | undefined;
+}
+
+export interface Step extends CommandWithConditions, RoleChange {
+  /**
+   * Names a part of the plan that the rest does not depend on, such as the steps that repoint one replica. If a step of the
+   * part fails, the run skips the part's other steps, continues, and reports the part as left undone.
+   */
+  readonly independentPart?: string;
+  /** For a start: if any condition in `when` is seen to hold, the runner sends `stop` at once and the step fails. */
+  readonly wrongRole?: { readonly when: readonly Condition[]; readonly stop: CommandWithConditions };
   /** False for a read-only step. */
   readonly changes: boolean;
   readonly undo: StepRollback;
@@ -213,31 +231,39 @@ export type StepRollback =
    */
   | { readonly kind: "none"; readonly reason: Message; readonly unlessSaid?: string };
 
+export interface RecoveryTarget extends RoleChange {
+  readonly target: string;
+  readonly blockers: readonly Message[];
+  /**
+   * The name of the current leader, if this recovery would move leadership away from that server so that it can be
+   * stopped.
+   */
+  readonly replacedLeader?: string | undefined;
+  /**
+   * The data transfer rate limit per server. Set only for recoveries whose selectable targets are bandwidth limits
+   * rather than servers.
+   */
+  readonly bytesPerSecond?: number;
+  /** The ID by which findings refer to the target, if `target` is a more readable name. */
+  readonly objectId?: string;
+}
+
 export interface RecoveryAction<S> {
   /** The recovery's ID, in the form `<engine>/<action-name>`. */
   readonly action: string;
-  readonly risk: RecoveryRiskLevel;
+  /** What every plan of this recovery does. Together with a plan's own effects, it determines the risk level. */
+  readonly baseEffect: PlanEffectKind | "none";
+  /**
+   * Set if the plan replaces or reconfigures a member's data before it starts the member, as a rebuild does. The rules for a
+   * start would otherwise judge a directory that is never used.
+   */
+  readonly preparesMembers?: true;
   readonly answers: readonly FindingCode[];
   /**
    * Lists the targets that this recovery could act on, each with the reasons that block it. If there are no targets,
    * the `blockers` method explains why. Has no side effects.
    */
-  targets(snapshot: S): readonly {
-    readonly target: string;
-    readonly blockers: readonly Message[];
-    /**
-     * The name of the current leader, if this recovery would move leadership away from that server so that it can be
-     * stopped.
-     */
-    readonly replacedLeader?: string | undefined;
-    /**
-     * The data transfer rate limit per server. Set only for recoveries whose selectable targets are bandwidth limits
-     * rather than servers.
-     */
-    readonly bytesPerSecond?: number;
-    /** The ID by which findings refer to the target, if `target` is a more readable name. */
-    readonly objectId?: string;
-  }[];
+  targets(snapshot: S): readonly RecoveryTarget[];
   /**
    * The options that the operator can set for this recovery. Their values are validated before they are passed to
    * `plan`.
@@ -291,7 +317,9 @@ export interface PlannedSteps {
    * host as `attestedNode`.
    */
   readonly powersOff?: string;
-  /** Set if this target makes the recovery riskier than usual. */
+  /** What the plan does to clients and data. Build them with `stateEffect`. */
+  readonly effects?: readonly PlanEffect[];
+  /** Superseded by `effects`. */
   readonly risk?: RecoveryRiskLevel;
   /**
    * How long the `goal` conditions must remain true before the run counts as successful. The default is two consecutive

@@ -1,10 +1,12 @@
 import type { EvidenceId } from "../../../contract/model/metric";
-import type { FindingCode, HealthLevel, AffectedResource } from "../../../contract/model/health";
+import type { FindingCode, FindingKind, HealthLevel, AffectedResource } from "../../../contract/model/health";
 import type { MessageCode, MessageParam, Message } from "../../../contract/i18n/message";
 
 type ConfirmedLevel = Exclude<HealthLevel, "ok" | "unknown">;
 
 interface BaseRule<S, D> {
+  /** Decides which views count the finding. The default is `other`. */
+  readonly kind?: FindingKind;
   /**
    * The codes of the findings that are consequences of this rule's finding. The UI nests the consequences under their
    * cause.
@@ -75,3 +77,8 @@ export interface ConfirmedOrSuspectedProblem extends Omit<DetectedProblem, "unco
   readonly unconfirmedReason?: Message;
 }
 export type SuspectedProblem = ConfirmedOrSuspectedProblem & { readonly unconfirmedReason: Message };
+
+/** Declares the kind of a rule that a factory has built. */
+export function withKind<S>(kind: FindingKind, rule: HealthRule<S>): HealthRule<S> {
+  return { ...rule, kind };
+}

@@ -99,6 +99,7 @@ const noMasterRule: Rule = {
 
 const multipleMastersRule: Rule = {
   code: "redis-replication/SeveralMasters",
+  kind: "data",
   level: "critical",
   find: (snapshot) => {
     const masters = listMasters(snapshot);
@@ -159,6 +160,7 @@ export const replicationHealthRules: readonly Rule[] = [
   multipleMastersRule,
   {
     code: "redis-replication/ReplicaAstray",
+    kind: "data",
     level: "degraded",
     explains: ["redis-replication/ReplicaLinkDown"],
     find: checkEachServer(detectWrongMaster),
@@ -170,6 +172,7 @@ export const replicationHealthRules: readonly Rule[] = [
   },
   {
     code: "redis-replication/ReplicaLinkDown",
+    kind: "data",
     level: "degraded",
     find: checkEachServer((server, snapshot) =>
       isFenced(server)
@@ -179,6 +182,7 @@ export const replicationHealthRules: readonly Rule[] = [
   },
   {
     code: "redis-replication/ReplicaLagging",
+    kind: "data",
     level: "watch",
     find: checkEachServer((server, snapshot) =>
       detectReplicaLag("redis-replication", server, getMetricNumber(measureReplicaLagBytes(snapshot, server))),

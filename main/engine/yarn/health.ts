@@ -1,6 +1,6 @@
 import type { FindingCode, AffectedResource } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
-import type { DetectedProblem, HealthRule } from "../api/rules";
+import { withKind, type DetectedProblem, type HealthRule } from "../api/rules";
 import {
   createHadoopDaemonHealthRules,
   createIncompleteStatusRule,
@@ -129,6 +129,7 @@ const rules: readonly Rule[] = [
   },
   {
     code: "yarn/TwoActiveResourceManagers",
+    kind: "data",
     level: "critical",
     find: (snapshot) => {
       const active = listActiveResourceManagers(snapshot);
@@ -149,8 +150,11 @@ const rules: readonly Rule[] = [
     ),
     explains: ["yarn/NodeManagerNotRegistered"],
   },
-  each("yarn/ResourceManagerStopped", "degraded", ({ kind, memberState }) =>
-    kind === "resourcemanager" && memberState.kind === "stopped" ? { of: "liveness" } : null,
+  withKind(
+    "stopped",
+    each("yarn/ResourceManagerStopped", "degraded", ({ kind, memberState }) =>
+      kind === "resourcemanager" && memberState.kind === "stopped" ? { of: "liveness" } : null,
+    ),
   ),
   each("yarn/NoZooKeeper", "degraded", (daemon) =>
     daemon.kind === "resourcemanager" && hasZooKeeperSession(daemon) === false ? {} : null,
@@ -198,11 +202,14 @@ const rules: readonly Rule[] = [
   createNodeManagerRule("yarn/NodeManagerEmptying", "watch", ({ state, containers }) =>
     state === "DECOMMISSIONING" ? { count: containers } : null,
   ),
-  each("yarn/NodeManagerStopped", "degraded", ({ kind, memberState, member }, snapshot) => {
-    // A decommissioned NodeManager is expected to shut down.
-    const isDecommissioned = findNodeManagerReport(snapshot, member)?.state === "DECOMMISSIONED";
-    return kind === "nodemanager" && memberState.kind === "stopped" && !isDecommissioned ? { of: "liveness" } : null;
-  }),
+  withKind(
+    "stopped",
+    each("yarn/NodeManagerStopped", "degraded", ({ kind, memberState, member }, snapshot) => {
+      // A decommissioned NodeManager is expected to shut down.
+      const isDecommissioned = findNodeManagerReport(snapshot, member)?.state === "DECOMMISSIONED";
+      return kind === "nodemanager" && memberState.kind === "stopped" && !isDecommissioned ? { of: "liveness" } : null;
+    }),
+  ),
   {
     code: "yarn/WritesStalled",
     level: "critical",
@@ -255,14 +262,17 @@ const rules: readonly Rule[] = [
     );
     return full.length === 0 ? null : { queues: full.map(({ name }) => name).join(", "), count: full.length };
   }),
-  createClusterRule("yarn/QueueStarved", "watch", ({ queues }) => {
-    const over = queues.filter(({ usedMb, shareMb }) => shareMb !== null && usedMb > shareMb);
-    const starved = queues.filter(
-      ({ pendingMb, usedMb, shareMb }) => pendingMb > 0 && shareMb !== null && usedMb < shareMb,
-    );
-    if (over.length === 0 || starved.length === 0) return null;
-    return { queues: starved.map(({ name }) => name).join(", "), over: over.map(({ name }) => name).join(", ") };
-  }),
+  withKind(
+    "placement",
+    createClusterRule("yarn/QueueStarved", "watch", ({ queues }) => {
+      const over = queues.filter(({ usedMb, shareMb }) => shareMb !== null && usedMb > shareMb);
+      const starved = queues.filter(
+        ({ pendingMb, usedMb, shareMb }) => pendingMb > 0 && shareMb !== null && usedMb < shareMb,
+      );
+      if (over.length === 0 || starved.length === 0) return null;
+      return { queues: starved.map(({ name }) => name).join(", "), over: over.map(({ name }) => name).join(", ") };
+    }),
+  ),
   hung,
   each("yarn/StillStarting", "degraded", ({ memberState, liveness }) => {
     const ageMs = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.ageMs : null;

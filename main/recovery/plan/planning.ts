@@ -44,6 +44,7 @@ import {
 } from "./guards";
 import { planWithLookups } from "./lookups";
 import { wasStepSent } from "../journal/run-state";
+import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
 
 /**
  * A recovery plan together with the commands and API calls that it would send. The draft stays in the core process; the
@@ -132,7 +133,8 @@ export function draftRecoveryPlan(
         runs,
         target,
       );
-    const { warnings, assumptions, goal, watchMs = 0, risk = recovery.risk, deferredFences = [] } = plannedSteps;
+    const { warnings, assumptions, goal, watchMs = 0, deferredFences = [] } = plannedSteps;
+    const risk = plannedSteps.risk ?? deriveRiskLevel(recovery.baseEffect, plannedSteps.effects);
     const left = plannedSteps.steps.filter(
       ({ rollingMember }) => rollingMember === undefined || !leftOut.includes(rollingMember),
     );

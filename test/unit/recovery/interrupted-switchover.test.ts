@@ -78,7 +78,7 @@ const switchover: Step = {
 function recovery(action: string, stepsTo: (target: string) => readonly Step[]) {
   return {
     action,
-    risk: "R1",
+    baseEffect: "change",
     answers: [],
     verifyWithinMs: 5_000,
     blockers: () => [],

@@ -36,7 +36,7 @@ const engine: AnyEngine = defineEngine<SettingFields, Probes, Primaries>({
   recoveries: [
     {
       action: failover,
-      risk: "R1",
+      baseEffect: "change",
       answers: [],
       verifyWithinMs: 5_000,
       blockers: () => [],

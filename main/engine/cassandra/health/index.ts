@@ -1,7 +1,7 @@
 import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import { isTimeoutMessage } from "../../../probe/probe";
-import type { DetectedProblem, ConfirmedOrSuspectedProblem, HealthRule } from "../../api/rules";
+import { withKind, type DetectedProblem, type ConfirmedOrSuspectedProblem, type HealthRule } from "../../api/rules";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import {
   createMemberHealthRuleFactory,
@@ -97,6 +97,7 @@ export const cassandraHealthRules: readonly Rule[] = [
   },
   {
     code: "cassandra/RowsRefused",
+    kind: "data",
     level: "critical",
     explains: nodeFindingCodes,
     find: (snapshot) =>
@@ -149,6 +150,7 @@ export const cassandraHealthRules: readonly Rule[] = [
   },
   {
     code: "cassandra/Split",
+    kind: "data",
     level: "degraded",
     explains: ["cassandra/NodeNotHeard"],
     find: (snapshot) => {
@@ -164,29 +166,38 @@ export const cassandraHealthRules: readonly Rule[] = [
   },
   // Detects a node that has formed a separate ring. Such a node accepts reads and writes independently, yet every node
   // reports itself as healthy.
-  defineNodeRule(
-    "cassandra/RingOfItsOwn",
-    "critical",
-    (node, { nodes }) => {
-      const others = nodes.filter((one) => one.member !== node.member && isServingClients(one));
-      if (!isServingClients(node) || others.length === 0 || node.readings.peers.kind !== "value") return null;
-      const known = new Set(node.readings.peers.value.map(({ hostId }) => hostId));
-      const isAmongThem = others.some(({ local }) => local.kind === "value" && known.has(local.value.hostId));
-      if (isAmongThem) return null;
-      // If every node is alone, there is no ring to rejoin, and advising each node to start empty would leave no data.
-      const hasRing = others.some(({ readings: { peers } }) => peers.kind === "value" && peers.value.length > 0);
-      return { facts: { others: joinNodeNames(others), ...(!hasRing && { cause: "all" }) } };
-    },
-    ["cassandra/RowsRefused", "cassandra/TooFewNodes"],
+  withKind(
+    "data",
+    defineNodeRule(
+      "cassandra/RingOfItsOwn",
+      "critical",
+      (node, { nodes }) => {
+        const others = nodes.filter((one) => one.member !== node.member && isServingClients(one));
+        if (!isServingClients(node) || others.length === 0 || node.readings.peers.kind !== "value") return null;
+        const known = new Set(node.readings.peers.value.map(({ hostId }) => hostId));
+        const isAmongThem = others.some(({ local }) => local.kind === "value" && known.has(local.value.hostId));
+        if (isAmongThem) return null;
+        // If every node is alone, there is no ring to rejoin, and advising each node to start empty would leave no data.
+        const hasRing = others.some(({ readings: { peers } }) => peers.kind === "value" && peers.value.length > 0);
+        return { facts: { others: joinNodeNames(others), ...(!hasRing && { cause: "all" }) } };
+      },
+      ["cassandra/RowsRefused", "cassandra/TooFewNodes"],
+    ),
   ),
-  defineNodeRule("cassandra/NodeStopped", "degraded", (node, snapshot) =>
-    node.memberState.kind === "stopped" && !isRemovedFromRing(snapshot, node) ? { of: "liveness" } : null,
+  withKind(
+    "stopped",
+    defineNodeRule("cassandra/NodeStopped", "degraded", (node, snapshot) =>
+      node.memberState.kind === "stopped" && !isRemovedFromRing(snapshot, node) ? { of: "liveness" } : null,
+    ),
   ),
   defineNodeRule("cassandra/NodeRemoved", "watch", (node, snapshot) =>
     node.memberState.kind === "stopped" && isRemovedFromRing(snapshot, node) ? { of: "liveness" } : null,
   ),
-  defineNodeRule("cassandra/NodeHung", "degraded", ({ memberState }) =>
-    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+  withKind(
+    "unresponsive",
+    defineNodeRule("cassandra/NodeHung", "degraded", ({ memberState }) =>
+      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+    ),
   ),
   defineNodeRule("cassandra/GossipStopped", "degraded", ({ memberState }) =>
     memberState.kind === "withdrawn" ? { of: "local" } : null,
@@ -254,15 +265,18 @@ export const cassandraHealthRules: readonly Rule[] = [
         })),
   }),
   // A schema change takes time to propagate, so report a disagreement only if it appears in two consecutive polls.
-  createDisagreementRule("cassandra/SchemasDiffer", "degraded", ({ nodes }) => {
-    const reported = nodes.flatMap(({ member, local, previous }) => {
-      const before = previous?.local;
-      return local.kind === "value" && local.value.schema !== null && before?.kind === "value"
-        ? [{ member, says: local.value.schema, before: before.value.schema, evidence: local.evidence.id }]
-        : [];
-    });
-    return new Set(reported.map(({ before }) => before)).size > 1 ? reported : [];
-  }),
+  withKind(
+    "data",
+    createDisagreementRule("cassandra/SchemasDiffer", "degraded", ({ nodes }) => {
+      const reported = nodes.flatMap(({ member, local, previous }) => {
+        const before = previous?.local;
+        return local.kind === "value" && local.value.schema !== null && before?.kind === "value"
+          ? [{ member, says: local.value.schema, before: before.value.schema, evidence: local.evidence.id }]
+          : [];
+      });
+      return new Set(reported.map(({ before }) => before)).size > 1 ? reported : [];
+    }),
+  ),
   createDisagreementRule("cassandra/VersionsDiffer", "watch", ({ nodes }) =>
     nodes.flatMap(({ member, local }) =>
       local.kind === "value" ? [{ member, says: local.value.release, evidence: local.evidence.id }] : [],
@@ -270,6 +284,7 @@ export const cassandraHealthRules: readonly Rule[] = [
   ),
   {
     code: "cassandra/HintsOld",
+    kind: "data",
     level: "watch",
     find: ({ nodes, ringMembers, options }) => {
       const windowMs = options?.hintWindowMs ?? defaultHintWindowMs;
@@ -298,6 +313,7 @@ export const cassandraHealthRules: readonly Rule[] = [
   stalledWritesRule,
   {
     code: "cassandra/RepairOverdue",
+    kind: "data",
     level: "degraded",
     find: (snapshot) =>
       listRepairableTables(snapshot).flatMap((table): readonly ConfirmedOrSuspectedProblem[] => {
@@ -352,8 +368,11 @@ export const cassandraHealthRules: readonly Rule[] = [
           ];
         }),
   },
-  defineNodeRule("cassandra/KeepsRestarting", "degraded", ({ keepsRestarting }) =>
-    keepsRestarting ? { of: "liveness" } : null,
+  withKind(
+    "start-failure",
+    defineNodeRule("cassandra/KeepsRestarting", "degraded", ({ keepsRestarting }) =>
+      keepsRestarting ? { of: "liveness" } : null,
+    ),
   ),
 ];
 

@@ -20,7 +20,7 @@ const cleanupTimeoutMs = 24 * 3_600_000;
  */
 export const nodetoolCleanupAction: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/clean-up",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
 

@@ -22,7 +22,7 @@ import { cassandraStartStopStepBuilders } from "./steps";
  */
 export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/decommission-node",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
 

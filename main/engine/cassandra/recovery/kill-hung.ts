@@ -7,7 +7,7 @@ import { findNode, type CassandraSnapshot } from "../snapshot";
 /** Kills a hung node and leaves it stopped, so that clients and other nodes stop waiting for it immediately. */
 export const killHungNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/end-hung-node",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["cassandra/NodeHung"],
   verifyWithinMs: 60_000,
 

@@ -20,7 +20,7 @@ import { listRingNodes } from "./whole-ring";
 /** Removes a dead node from the ring. The remaining nodes take over its tokens and stream its data from each other. */
 export const removeNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/remove-node",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["cassandra/NodeStopped", "cassandra/NodeNotHeard", "cassandra/NodeUnknownHere"],
   verifyWithinMs: 60_000,
 

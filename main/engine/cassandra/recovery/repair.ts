@@ -22,7 +22,7 @@ const minSubrangesPerStep = 4;
 /** Runs a full repair of a keyspace, one subrange at a time across the whole ring. */
 export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/repair-keyspace",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["cassandra/RepairOverdue"],
   verifyWithinMs: 60_000,
 

@@ -33,7 +33,7 @@ import {
  */
 export const replaceNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/replace-node",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["cassandra/NodeStopped"],
   verifyWithinMs: 300_000,
 

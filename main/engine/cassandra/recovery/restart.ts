@@ -15,7 +15,7 @@ import { getTopologyChange } from "./whole-ring";
 /** Drains and restarts a running node, starts a stopped node, or kills and restarts a hung node. */
 export const restartNode: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/restart-node",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [
     "cassandra/NodeStopped",
     "cassandra/NodeHung",

@@ -15,7 +15,7 @@ import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
  */
 export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/rolling-restart",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: startupTimeoutMs,
 

@@ -21,7 +21,7 @@ const allMembersTarget = "all";
  */
 export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
   action: "etcd/rolling-restart",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
 

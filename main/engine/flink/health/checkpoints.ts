@@ -1,4 +1,4 @@
-import type { HealthRule } from "../../api/rules";
+import { withKind, type HealthRule } from "../../api/rules";
 import {
   computeCheckpointAgeMs,
   createStateOwnerFinder,
@@ -22,52 +22,67 @@ const slowShareOfTimeout = 0.5;
 const lostStateReportedMs = { degraded: 3_600_000, watch: 24 * 3_600_000 };
 
 /** The time is counted from the job's last state change, so that a job that has just restarted gets time to checkpoint. */
-const checkpointOverdue = createJobRule("flink/CheckpointOverdue", "degraded", (job) => {
-  if (job.periodic === null || !areAllTasksRunning(job)) return null;
-  const { configuration, statistics, takenAtMs } = job.periodic;
-  const { intervalMs, minPauseMs, timeoutMs } = configuration;
-  const periodMs = Math.max(intervalMs, minPauseMs + (statistics.completed?.durationMs ?? 0));
-  const waitedMs = takenAtMs - Math.max(statistics.completed?.triggeredAtMs ?? 0, job.changedAtMs);
-  const limitMs = Math.max(3 * periodMs, minOverdueMs);
-  if (waitedMs <= limitMs) return null;
-  const facts = { ageMs: computeCheckpointAgeMs(job) ?? waitedMs, intervalMs };
-  return { facts, ...(waitedMs > Math.max(2 * limitMs, 2 * timeoutMs) && { level: "critical" }) };
-});
+const checkpointOverdue = withKind(
+  "data",
+  createJobRule("flink/CheckpointOverdue", "degraded", (job) => {
+    if (job.periodic === null || !areAllTasksRunning(job)) return null;
+    const { configuration, statistics, takenAtMs } = job.periodic;
+    const { intervalMs, minPauseMs, timeoutMs } = configuration;
+    const periodMs = Math.max(intervalMs, minPauseMs + (statistics.completed?.durationMs ?? 0));
+    const waitedMs = takenAtMs - Math.max(statistics.completed?.triggeredAtMs ?? 0, job.changedAtMs);
+    const limitMs = Math.max(3 * periodMs, minOverdueMs);
+    if (waitedMs <= limitMs) return null;
+    const facts = { ageMs: computeCheckpointAgeMs(job) ?? waitedMs, intervalMs };
+    return { facts, ...(waitedMs > Math.max(2 * limitMs, 2 * timeoutMs) && { level: "critical" }) };
+  }),
+);
 
 /** Checkpoints that are triggered before all tasks run fail harmlessly, so failures count only once the job has settled. */
-const checkpointsFailing = createJobRule("flink/CheckpointsFailing", "degraded", (job) => {
-  if (job.periodic === null || !areAllTasksRunning(job)) return null;
-  const { statistics, takenAtMs } = job.periodic;
-  const hasSettled =
-    (statistics.completed?.triggeredAtMs ?? 0) > job.changedAtMs || takenAtMs - job.changedAtMs > minOverdueMs;
-  if (!hasSettled || statistics.consecutiveFailures < minConsecutiveFailures) return null;
-  return { facts: { count: statistics.consecutiveFailures, error: statistics.lastFailure ?? "" } };
-});
+const checkpointsFailing = withKind(
+  "data",
+  createJobRule("flink/CheckpointsFailing", "degraded", (job) => {
+    if (job.periodic === null || !areAllTasksRunning(job)) return null;
+    const { statistics, takenAtMs } = job.periodic;
+    const hasSettled =
+      (statistics.completed?.triggeredAtMs ?? 0) > job.changedAtMs || takenAtMs - job.changedAtMs > minOverdueMs;
+    if (!hasSettled || statistics.consecutiveFailures < minConsecutiveFailures) return null;
+    return { facts: { count: statistics.consecutiveFailures, error: statistics.lastFailure ?? "" } };
+  }),
+);
 
-const checkpointsSlow = createJobRule("flink/CheckpointsSlow", "watch", ({ periodic }) => {
-  const [durationMs = 0, timeoutMs = 0] = [
-    periodic?.statistics.completed?.durationMs,
-    periodic?.configuration.timeoutMs,
-  ];
-  return durationMs > slowShareOfTimeout * timeoutMs ? { facts: { durationMs, timeoutMs } } : null;
-});
+const checkpointsSlow = withKind(
+  "data",
+  createJobRule("flink/CheckpointsSlow", "watch", ({ periodic }) => {
+    const [durationMs = 0, timeoutMs = 0] = [
+      periodic?.statistics.completed?.durationMs,
+      periodic?.configuration.timeoutMs,
+    ];
+    return durationMs > slowShareOfTimeout * timeoutMs ? { facts: { durationMs, timeoutMs } } : null;
+  }),
+);
 
-const checkpointingOff = createJobRule("flink/CheckpointingOff", "watch", (job) => {
-  const { checkpointConfiguration: configuration, graph, state } = job;
-  const isOff = configuration.kind === "value" && (configuration.value?.intervalMs ?? null) === null;
-  return isOff &&
-    state === "RUNNING" &&
-    getDetailValue(graph)?.vertices.length !== 0 &&
-    graph.kind === "value" &&
-    isStreaming(job)
-    ? {}
-    : null;
-});
+const checkpointingOff = withKind(
+  "data",
+  createJobRule("flink/CheckpointingOff", "watch", (job) => {
+    const { checkpointConfiguration: configuration, graph, state } = job;
+    const isOff = configuration.kind === "value" && (configuration.value?.intervalMs ?? null) === null;
+    return isOff &&
+      state === "RUNNING" &&
+      getDetailValue(graph)?.vertices.length !== 0 &&
+      graph.kind === "value" &&
+      isStreaming(job)
+      ? {}
+      : null;
+  }),
+);
 
-const checkpointsNotRetained = createJobRule("flink/CheckpointsNotRetained", "watch", ({ periodic }) =>
-  periodic !== null && !periodic.configuration.isRetainedOnCancellation
-    ? { facts: { deletedOn: periodic.configuration.isRetainedOnFailure ? "cancel" : "any" } }
-    : null,
+const checkpointsNotRetained = withKind(
+  "data",
+  createJobRule("flink/CheckpointsNotRetained", "watch", ({ periodic }) =>
+    periodic !== null && !periodic.configuration.isRetainedOnCancellation
+      ? { facts: { deletedOn: periodic.configuration.isRetainedOnFailure ? "cancel" : "any" } }
+      : null,
+  ),
 );
 
 /** Returns true if the job's checkpoints exist only in the JobManager's heap. */
@@ -77,18 +92,20 @@ export function hasCheckpointsInHeap({ periodic }: ActiveJob): boolean {
   );
 }
 
-const checkpointsNotShared = createJobRule("flink/CheckpointsNotShared", "watch", (job, snapshot) => {
-  if (hasCheckpointsInHeap(job)) return { facts: { place: "flink/place.heap" } };
-  const path = job.periodic?.statistics.completed?.path ?? null;
-  return path !== null && classifyStorage(snapshot, path) === "local"
-    ? { facts: { place: "flink/place.local", path: path.replace(/\/chk-\d+$/, "") } }
-    : null;
-});
+const checkpointsNotShared = withKind(
+  "data",
+  createJobRule("flink/CheckpointsNotShared", "watch", (job, snapshot) => {
+    if (hasCheckpointsInHeap(job)) return { facts: { place: "flink/place.heap" } };
+    const path = job.periodic?.statistics.completed?.path ?? null;
+    return path !== null && classifyStorage(snapshot, path) === "local"
+      ? { facts: { place: "flink/place.local", path: path.replace(/\/chk-\d+$/, "") } }
+      : null;
+  }),
+);
 
-const startedWithoutState = createJobRule(
-  "flink/StartedWithoutState",
-  "degraded",
-  ({ id, remembered: { lostState } }, snapshot) => {
+const startedWithoutState = withKind(
+  "data",
+  createJobRule("flink/StartedWithoutState", "degraded", ({ id, remembered: { lostState } }, snapshot) => {
     if (lostState === null) return null;
     const [ageMs, dismissalCode] = [
       snapshot.nowMs - lostState.lostAtMs,
@@ -99,12 +116,13 @@ const startedWithoutState = createJobRule(
       facts: { path: lostState.path, dismissalCode },
       ...(ageMs > lostStateReportedMs.degraded && { level: "watch" }),
     };
-  },
+  }),
 );
 
 /** Reports a job that restored the state of another running job, or the same state as an older one. */
 const duplicateJobs: HealthRule<FlinkSnapshot> = {
   code: "flink/DuplicateJobs",
+  kind: "data",
   level: "degraded",
   find: (snapshot: FlinkSnapshot) => {
     const running = listActiveJobsWithMemory(snapshot)

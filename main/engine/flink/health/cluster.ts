@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { EvidenceId } from "../../../../contract/model/metric";
-import type { HealthRule } from "../../api/rules";
+import { withKind, type HealthRule } from "../../api/rules";
 import { formatAddress } from "../../shared/hadoop/configuration";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
 import { isSameAddress } from "../election";
@@ -72,21 +72,28 @@ const tooFewAttempts = createClusterRule("flink/TooFewAttempts", "watch", ({ dep
 );
 
 /** An application that shares its election with another one becomes a standby of that one's JobManager. */
-const sharedClusterId = createClusterRule("flink/SharedClusterId", "critical", (snapshot) => {
-  const election = selectElection(snapshot.observers.map((one) => one.election));
-  const leader = election?.kind === "value" && election.value.kind === "read" ? election.value.leader : null;
-  const own = snapshot.configuration?.rpcAddress ?? null;
-  if (leader === null || own === null || isSameAddress(leader, own)) return null;
-  const facts = { clusterId: snapshot.configuration?.clusterId ?? "", leader: formatAddress(leader) };
-  return { facts, evidence: [snapshot.reportEvidence, ...listElectionEvidence(snapshot)] };
-});
+const sharedClusterId = withKind(
+  "data",
+  createClusterRule("flink/SharedClusterId", "critical", (snapshot) => {
+    const election = selectElection(snapshot.observers.map((one) => one.election));
+    const leader = election?.kind === "value" && election.value.kind === "read" ? election.value.leader : null;
+    const own = snapshot.configuration?.rpcAddress ?? null;
+    if (leader === null || own === null || isSameAddress(leader, own)) return null;
+    const facts = { clusterId: snapshot.configuration?.clusterId ?? "", leader: formatAddress(leader) };
+    return { facts, evidence: [snapshot.reportEvidence, ...listElectionEvidence(snapshot)] };
+  }),
+);
 
-const duplicateApplications = createClusterRule("flink/DuplicateApplications", "degraded", ({ yarn }) => {
-  const active = yarn?.applications.kind === "value" ? yarn.applications.value.filter(({ hasEnded }) => !hasEnded) : [];
-  if (yarn === null || active.length < 2) return null;
-  const facts = { name: active[0]?.name ?? "", applications: active.map(({ id }) => id).join(", ") };
-  return { facts, evidence: [yarn.applications.evidence.id] };
-});
+const duplicateApplications = withKind(
+  "data",
+  createClusterRule("flink/DuplicateApplications", "degraded", ({ yarn }) => {
+    const active =
+      yarn?.applications.kind === "value" ? yarn.applications.value.filter(({ hasEnded }) => !hasEnded) : [];
+    if (yarn === null || active.length < 2) return null;
+    const facts = { name: active[0]?.name ?? "", applications: active.map(({ id }) => id).join(", ") };
+    return { facts, evidence: [yarn.applications.evidence.id] };
+  }),
+);
 
 /** A cluster without an application is never green, but one that was ended on purpose is no outage. */
 const applicationEnded = createClusterRule("flink/ApplicationEnded", "critical", (snapshot) => {

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { DetectedProblem, HealthRule, SuspectedProblem } from "../../api/rules";
+import { withKind, type DetectedProblem, type HealthRule, type SuspectedProblem } from "../../api/rules";
 import { isStreaming, listActiveJobsWithMemory, type ActiveJob } from "../jobs";
 import type { RememberedJob } from "../memory";
 import type { Detail, FlinkSnapshot } from "../model";
@@ -48,17 +48,23 @@ function isRecentAndOpen({ endedAtMs, replacedBy, isDismissed }: RememberedJob, 
   return nowMs - (endedAtMs ?? 0) < endedJobListedMs && replacedBy === null && !isDismissed;
 }
 
-const jobFailed = createEndedJobRule("flink/JobFailed", "critical", (job, nowMs) => {
-  if (job.outcome !== "failed" || !(isJobLost(job) || isRecentAndOpen(job, nowMs))) return null;
-  return { facts: { error: job.lastFailure?.cause ?? "" }, ...(!isJobLost(job) && { level: "degraded" }) };
-});
+const jobFailed = withKind(
+  "data",
+  createEndedJobRule("flink/JobFailed", "critical", (job, nowMs) => {
+    if (job.outcome !== "failed" || !(isJobLost(job) || isRecentAndOpen(job, nowMs))) return null;
+    return { facts: { error: job.lastFailure?.cause ?? "" }, ...(!isJobLost(job) && { level: "degraded" }) };
+  }),
+);
 
 /** After a long gap between polls, the job may have ended in good order and then expired from Flink's list. */
-const jobVanished = createEndedJobRule("flink/JobVanished", "critical", (job) => {
-  if (job.outcome !== "vanished" || !isJobLost(job)) return null;
-  const mayHaveExpired = (job.endedAtMs ?? 0) - job.lastActiveAtMs > endedJobListedMs;
-  return { facts: { seenAt: job.lastActiveAtMs }, ...(mayHaveExpired && { level: "degraded" }) };
-});
+const jobVanished = withKind(
+  "data",
+  createEndedJobRule("flink/JobVanished", "critical", (job) => {
+    if (job.outcome !== "vanished" || !isJobLost(job)) return null;
+    const mayHaveExpired = (job.endedAtMs ?? 0) - job.lastActiveAtMs > endedJobListedMs;
+    return { facts: { seenAt: job.lastActiveAtMs }, ...(mayHaveExpired && { level: "degraded" }) };
+  }),
+);
 
 const jobCanceled = createEndedJobRule("flink/JobCanceled", "watch", (job, nowMs) => {
   const hasState = job.checkpoint !== null && !job.isBatch;
@@ -98,17 +104,20 @@ export function areAllTasksRunning({ state, tasks }: ActiveJob): boolean {
   return state === "RUNNING" && tasks.running + tasks.finished === tasks.total;
 }
 
-const jobNotRunning = createJobRule("flink/JobNotRunning", "critical", (job, { nowMs }) => {
-  if (areAllTasksRunning(job) || isInRestartLoop(job, nowMs) || (!isStreaming(job) && job.state === "RUNNING"))
-    return null;
-  const { state, tasks, changedAtMs } = job;
-  const durationMs = nowMs - changedAtMs;
-  const waitsFor = (state === "RUNNING" && tasks.waiting > 0) || state === "CREATED" ? "slots" : "other";
-  // Tasks that have their slots and are not running yet are restoring their state, which can take long.
-  const isRestoring = state === "RUNNING" && tasks.waiting === 0;
-  const level = durationMs < startGraceMs ? "watch" : isRestoring || !isStreaming(job) ? "degraded" : "critical";
-  return { level, facts: { state, running: tasks.running, total: tasks.total, durationMs, waitsFor } };
-});
+const jobNotRunning = withKind(
+  "start-failure",
+  createJobRule("flink/JobNotRunning", "critical", (job, { nowMs }) => {
+    if (areAllTasksRunning(job) || isInRestartLoop(job, nowMs) || (!isStreaming(job) && job.state === "RUNNING"))
+      return null;
+    const { state, tasks, changedAtMs } = job;
+    const durationMs = nowMs - changedAtMs;
+    const waitsFor = (state === "RUNNING" && tasks.waiting > 0) || state === "CREATED" ? "slots" : "other";
+    // Tasks that have their slots and are not running yet are restoring their state, which can take long.
+    const isRestoring = state === "RUNNING" && tasks.waiting === 0;
+    const level = durationMs < startGraceMs ? "watch" : isRestoring || !isStreaming(job) ? "degraded" : "critical";
+    return { level, facts: { state, running: tasks.running, total: tasks.total, durationMs, waitsFor } };
+  }),
+);
 
 const backpressure = createJobRule("flink/Backpressure", "degraded", (job, { memory }) => {
   const state = findLastingState(memory, "backpressure", job.id, lastingMs.backpressure);
@@ -150,10 +159,13 @@ const watermarkStalled = createJobRule("flink/WatermarkStalled", "watch", (job, 
   return state && { facts: { durationMs: state.durationMs } };
 });
 
-const subtasksSkewed = createJobRule("flink/SubtasksSkewed", "watch", (job, { memory }) => {
-  const skew = findLastingState(memory, "skew", job.id, lastingMs.skew) && findHarmfulSkew(job);
-  return skew && { facts: { vertex: skew.vertex.name, skew: Math.round(skew.value * 10) / 10 } };
-});
+const subtasksSkewed = withKind(
+  "placement",
+  createJobRule("flink/SubtasksSkewed", "watch", (job, { memory }) => {
+    const skew = findLastingState(memory, "skew", job.id, lastingMs.skew) && findHarmfulSkew(job);
+    return skew && { facts: { vertex: skew.vertex.name, skew: Math.round(skew.value * 10) / 10 } };
+  }),
+);
 
 /** Flink has no graph and no statistics for a job that is still initializing, which `JobNotRunning` reports. */
 function findMissingDetail(job: ActiveJob): Extract<Detail<unknown>, { kind: "missing" }> | undefined {

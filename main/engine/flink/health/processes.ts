@@ -1,4 +1,4 @@
-import type { HealthRule, SuspectedProblem } from "../../api/rules";
+import { withKind, type HealthRule, type SuspectedProblem } from "../../api/rules";
 import { formatAddress } from "../../shared/hadoop/configuration";
 import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
@@ -22,28 +22,40 @@ const forEachProcess = createMemberHealthRuleFactory<"liveness", JobManager | Ta
   "liveness",
 );
 
-const jobManagerStopped = forEachProcess(
-  "flink/JobManagerStopped",
-  "degraded",
-  ({ kind, memberState }) => (kind === "jobmanager" && memberState.kind === "stopped" ? {} : null),
-  ["flink/NoStandby"],
+const jobManagerStopped = withKind(
+  "stopped",
+  forEachProcess(
+    "flink/JobManagerStopped",
+    "degraded",
+    ({ kind, memberState }) => (kind === "jobmanager" && memberState.kind === "stopped" ? {} : null),
+    ["flink/NoStandby"],
+  ),
 );
 
-const taskManagerStopped = forEachProcess(
-  "flink/TaskManagerStopped",
-  "degraded",
-  ({ kind, memberState }) => (kind === "taskmanager" && memberState.kind === "stopped" ? {} : null),
-  ["flink/NoFreeSlots"],
+const taskManagerStopped = withKind(
+  "stopped",
+  forEachProcess(
+    "flink/TaskManagerStopped",
+    "degraded",
+    ({ kind, memberState }) => (kind === "taskmanager" && memberState.kind === "stopped" ? {} : null),
+    ["flink/NoFreeSlots"],
+  ),
 );
 
-const memberHung = forEachProcess(
-  "flink/MemberHung",
-  "degraded",
-  ({ memberState }) => (memberState.kind === "hung" ? { facts: { pid: memberState.pid } } : null),
-  ["flink/NoStandby"],
+const memberHung = withKind(
+  "unresponsive",
+  forEachProcess(
+    "flink/MemberHung",
+    "degraded",
+    ({ memberState }) => (memberState.kind === "hung" ? { facts: { pid: memberState.pid } } : null),
+    ["flink/NoStandby"],
+  ),
 );
 
-const keepsRestarting = forEachProcess("flink/KeepsRestarting", "degraded", (one) => (one.keepsRestarting ? {} : null));
+const keepsRestarting = withKind(
+  "start-failure",
+  forEachProcess("flink/KeepsRestarting", "degraded", (one) => (one.keepsRestarting ? {} : null)),
+);
 
 /** The time that a TaskManager may take to register after its start. */
 const registrationGraceMs = 60_000;

@@ -28,7 +28,7 @@ type Impact = Pick<PlannedSteps, "warnings" | "goal" | "risk" | "watchMs"> & {
 /** Restarts a running JobManager or TaskManager, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<FlinkSnapshot> = {
   action: "flink/restart-daemon",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [
     "flink/JobManagerStopped",
     "flink/TaskManagerStopped",

@@ -20,7 +20,7 @@ import { listSavepointTargets } from "./take-savepoint";
 /** Stops a job with a savepoint and starts it again from that savepoint, with another parallelism if one is chosen. */
 export const restartJob: RecoveryAction<FlinkSnapshot> = {
   action: "flink/restart-job",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["flink/Backpressure"],
   verifyWithinMs: 60_000,
   options: [parallelismOption],

@@ -29,7 +29,7 @@ import { parallelismOption, submitOptionNames } from "./submit-options";
 /** Starts a job that has ended again, from its newest checkpoint or savepoint. */
 export const resubmitJob: RecoveryAction<FlinkSnapshot> = {
   action: "flink/resubmit-job",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: ["flink/JobFailed", "flink/JobVanished", "flink/JobCanceled", "flink/ApplicationEnded"],
   verifyWithinMs: 60_000,
   options: [parallelismOption],

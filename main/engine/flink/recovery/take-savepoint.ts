@@ -26,7 +26,7 @@ export function listSavepointTargets(snapshot: FlinkSnapshot): ReturnType<Recove
 
 export const takeSavepoint: RecoveryAction<FlinkSnapshot> = {
   action: "flink/take-savepoint",
-  risk: "R1",
+  baseEffect: "change",
   answers: [],
   verifyWithinMs: 60_000,
   textOptions: ["savepointDirectory"],

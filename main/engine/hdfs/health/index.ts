@@ -1,3 +1,4 @@
+import { withKind } from "../../api/rules";
 import { createMessage } from "../../../../contract/i18n/message";
 import { rewordRuleForSingleMaster } from "../../shared/hadoop/single-master";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
@@ -89,15 +90,19 @@ const rules: readonly HdfsHealthRule[] = [
       ];
     },
   },
-  createDiffersFromMajorityRule("hdfs/OfAnotherCluster", "critical", ({ nameNodes, journalNodes, dataNodes }) =>
-    [...nameNodes, ...journalNodes, ...dataNodes].flatMap(({ member, answer }) =>
-      answer.kind === "value" && answer.value.clusterId !== ""
-        ? [{ member, says: answer.value.clusterId, evidence: answer.evidence.id }]
-        : [],
+  withKind(
+    "data",
+    createDiffersFromMajorityRule("hdfs/OfAnotherCluster", "critical", ({ nameNodes, journalNodes, dataNodes }) =>
+      [...nameNodes, ...journalNodes, ...dataNodes].flatMap(({ member, answer }) =>
+        answer.kind === "value" && answer.value.clusterId !== ""
+          ? [{ member, says: answer.value.clusterId, evidence: answer.evidence.id }]
+          : [],
+      ),
     ),
   ),
   {
     code: "hdfs/TwoActiveNameNodes",
+    kind: "data",
     level: "critical",
     find: (snapshot) => {
       const active = listActiveNameNodes(snapshot);
@@ -108,6 +113,7 @@ const rules: readonly HdfsHealthRule[] = [
   },
   {
     code: "hdfs/JournalQuorumLost",
+    kind: "data",
     level: "critical",
     explains: ["hdfs/JournalNodeStopped", "hdfs/NoActiveNameNode"],
     find: (snapshot) => {
@@ -121,6 +127,7 @@ const rules: readonly HdfsHealthRule[] = [
   },
   {
     code: "hdfs/JournalNodesSkipped",
+    kind: "data",
     level: "watch",
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
@@ -134,31 +141,46 @@ const rules: readonly HdfsHealthRule[] = [
   createFileSystemHealthRule("hdfs/SafeModeOn", "critical", ({ safeMode }) =>
     safeMode === "" ? null : { facts: { said: safeMode } },
   ),
-  createFileSystemHealthRule("hdfs/BlocksMissing", "critical", ({ blocks, corruptFiles }) =>
-    blocks.missing === 0
-      ? null
-      : {
-          facts: {
-            count: blocks.missing,
-            files: corruptFiles
-              .slice(0, 5)
-              .map(({ path }) => path)
-              .join(", "),
-            fileCount: corruptFiles.length,
+  withKind(
+    "data",
+    createFileSystemHealthRule("hdfs/BlocksMissing", "critical", ({ blocks, corruptFiles }) =>
+      blocks.missing === 0
+        ? null
+        : {
+            facts: {
+              count: blocks.missing,
+              files: corruptFiles
+                .slice(0, 5)
+                .map(({ path }) => path)
+                .join(", "),
+              fileCount: corruptFiles.length,
+            },
           },
-        },
+    ),
   ),
-  createFileSystemHealthRule("hdfs/LastReplicas", "degraded", ({ blocks }) =>
-    blocks.lastReplica === null || blocks.lastReplica === 0 ? null : { facts: { count: blocks.lastReplica } },
+  withKind(
+    "data",
+    createFileSystemHealthRule("hdfs/LastReplicas", "degraded", ({ blocks }) =>
+      blocks.lastReplica === null || blocks.lastReplica === 0 ? null : { facts: { count: blocks.lastReplica } },
+    ),
   ),
-  createFileSystemHealthRule("hdfs/BlocksUnderReplicated", "watch", ({ blocks }) =>
-    blocks.lowRedundancy === 0 ? null : { facts: { count: blocks.lowRedundancy, total: blocks.total } },
+  withKind(
+    "data",
+    createFileSystemHealthRule("hdfs/BlocksUnderReplicated", "watch", ({ blocks }) =>
+      blocks.lowRedundancy === 0 ? null : { facts: { count: blocks.lowRedundancy, total: blocks.total } },
+    ),
   ),
-  createFileSystemHealthRule("hdfs/BlocksMisplaced", "watch", ({ blocks: { misplaced } }) =>
-    misplaced === null || misplaced === 0 ? null : { facts: { count: misplaced } },
+  withKind(
+    "placement",
+    createFileSystemHealthRule("hdfs/BlocksMisplaced", "watch", ({ blocks: { misplaced } }) =>
+      misplaced === null || misplaced === 0 ? null : { facts: { count: misplaced } },
+    ),
   ),
-  createFileSystemHealthRule("hdfs/BlocksCorrupt", "degraded", ({ blocks }) =>
-    blocks.corrupt === 0 ? null : { facts: { count: blocks.corrupt } },
+  withKind(
+    "data",
+    createFileSystemHealthRule("hdfs/BlocksCorrupt", "degraded", ({ blocks }) =>
+      blocks.corrupt === 0 ? null : { facts: { count: blocks.corrupt } },
+    ),
   ),
   createFileSystemHealthRule(
     "hdfs/SpaceShort",
@@ -187,8 +209,11 @@ const rules: readonly HdfsHealthRule[] = [
     takenAt - checkpointAt > checkpointWatchMs ? { facts: { ageMs: takenAt - checkpointAt } } : null,
   ),
   // Skips a DataNode whose process is known to be stopped or hung, because another health rule already reports that.
-  createDataNodeHealthRule("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isDown) =>
-    isDead && !isDown && !isSafeToShutDown(state) ? { silentMs } : null,
+  withKind(
+    "unresponsive",
+    createDataNodeHealthRule("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isDown) =>
+      isDead && !isDown && !isSafeToShutDown(state) ? { silentMs } : null,
+    ),
   ),
   createDataNodeHealthRule("hdfs/DataNodeSilent", "watch", ({ isDead, silentMs, state }, isDown, { memberConfig }) =>
     !isDead && !isDown && silentMs >= dataNodeHeartbeatWarningMs && !isSafeToShutDown(state)
@@ -196,51 +221,75 @@ const rules: readonly HdfsHealthRule[] = [
       : null,
   ),
   createDataNodeHealthRule("hdfs/DataNodeInMaintenance", "watch", ({ state }) => (state === inMaintenance ? {} : null)),
-  createDataNodeHealthRule("hdfs/DataNodeFull", "watch", ({ space, state }) => {
-    if (space === null || space.capacityBytes === 0 || state !== "In Service") return null;
-    const ratio = 1 - space.remainingBytes / space.capacityBytes;
-    return ratio < fullDataNodeRatio
-      ? null
-      : { percent: Math.floor(ratio * 100), remainingBytes: space.remainingBytes };
-  }),
+  withKind(
+    "placement",
+    createDataNodeHealthRule("hdfs/DataNodeFull", "watch", ({ space, state }) => {
+      if (space === null || space.capacityBytes === 0 || state !== "In Service") return null;
+      const ratio = 1 - space.remainingBytes / space.capacityBytes;
+      return ratio < fullDataNodeRatio
+        ? null
+        : { percent: Math.floor(ratio * 100), remainingBytes: space.remainingBytes };
+    }),
+  ),
   createDataNodeHealthRule("hdfs/DataNodeEmptying", "watch", ({ state, blocksToCopy }) =>
     state === "Decommission In Progress" ? { count: blocksToCopy } : null,
   ),
-  createDataNodeHealthRule("hdfs/VolumeFailed", "degraded", ({ failedVolumes }) =>
-    failedVolumes > 0 ? { count: failedVolumes } : null,
+  withKind(
+    "data",
+    createDataNodeHealthRule("hdfs/VolumeFailed", "degraded", ({ failedVolumes }) =>
+      failedVolumes > 0 ? { count: failedVolumes } : null,
+    ),
   ),
   each("hdfs/NoImage", "degraded", (daemon) =>
     daemon.kind === "namenode" && isStoppedWithoutFsImage(daemon) ? { of: "liveness" } : null,
   ),
-  each("hdfs/NameNodeStopped", "degraded", (daemon, snapshot) => {
-    if (daemon.kind !== "namenode" || daemon.memberState.kind !== "stopped" || isStoppedWithoutFsImage(daemon))
-      return null;
-    const active = joinMemberNames(listActiveNameNodes(snapshot));
-    const serving = active === "" ? "hdfs/none-seen-active" : "hdfs/active-now";
-    return { of: "liveness", facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving } };
-  }),
-  each("hdfs/FailoverControllerStopped", "degraded", ({ kind, memberState }, snapshot) =>
-    // A stopped failover controller is not reported if automatic failover is disabled, because it cannot start in that
-    // configuration.
-    kind === "zkfc" && memberState.kind === "stopped" && isAutoFailoverEnabled(snapshot) !== false
-      ? { of: "liveness" }
-      : null,
+  withKind(
+    "stopped",
+    each("hdfs/NameNodeStopped", "degraded", (daemon, snapshot) => {
+      if (daemon.kind !== "namenode" || daemon.memberState.kind !== "stopped" || isStoppedWithoutFsImage(daemon))
+        return null;
+      const active = joinMemberNames(listActiveNameNodes(snapshot));
+      const serving = active === "" ? "hdfs/none-seen-active" : "hdfs/active-now";
+      return {
+        of: "liveness",
+        facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving },
+      };
+    }),
   ),
-  each("hdfs/JournalNodeStopped", "degraded", ({ kind, memberState }) =>
-    kind === "journalnode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
+  withKind(
+    "stopped",
+    each("hdfs/FailoverControllerStopped", "degraded", ({ kind, memberState }, snapshot) =>
+      // A stopped failover controller is not reported if automatic failover is disabled, because it cannot start in that
+      // configuration.
+      kind === "zkfc" && memberState.kind === "stopped" && isAutoFailoverEnabled(snapshot) !== false
+        ? { of: "liveness" }
+        : null,
+    ),
   ),
-  each("hdfs/JournalEmpty", "degraded", (daemon) =>
-    daemon.kind === "journalnode" && isJournalUnformatted(daemon) ? {} : null,
+  withKind(
+    "stopped",
+    each("hdfs/JournalNodeStopped", "degraded", ({ kind, memberState }) =>
+      kind === "journalnode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
+    ),
   ),
-  each("hdfs/DataNodeStopped", "degraded", (daemon, snapshot) => {
-    const { kind, memberState, member } = daemon;
-    if (kind !== "datanode" || memberState.kind !== "stopped" || findMismatchedClusterId(snapshot, daemon) !== null)
-      return null;
-    const isIntentional = getActiveNameNodeStatus(snapshot)?.dataNodes.some(
-      (one) => isSafeToShutDown(one.state) && findDataNodeMemberName(snapshot, one) === member,
-    );
-    return isIntentional === true ? null : { of: "liveness" };
-  }),
+  withKind(
+    "data",
+    each("hdfs/JournalEmpty", "degraded", (daemon) =>
+      daemon.kind === "journalnode" && isJournalUnformatted(daemon) ? {} : null,
+    ),
+  ),
+  withKind(
+    "stopped",
+    each("hdfs/DataNodeStopped", "degraded", (daemon, snapshot) => {
+      const { kind, memberState, member } = daemon;
+      if (kind !== "datanode" || memberState.kind !== "stopped" || findMismatchedClusterId(snapshot, daemon) !== null)
+        return null;
+      const isIntentional = getActiveNameNodeStatus(snapshot)?.dataNodes.some(
+        (one) => isSafeToShutDown(one.state) && findDataNodeMemberName(snapshot, one) === member,
+      );
+      return isIntentional === true ? null : { of: "liveness" };
+    }),
+  ),
   hung,
   each("hdfs/StillStarting", "degraded", (daemon) => {
     const { memberState, kind, liveness } = daemon;

@@ -1,3 +1,4 @@
+import { withKind } from "../../api/rules";
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import { isLoopback } from "../../shared/network/loopback";
@@ -37,6 +38,7 @@ export function findExcessiveEditLogBacklog(snapshot: HdfsSnapshot): number | nu
 export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/NoDataNode",
+    kind: "data",
     level: "critical",
     explains: ["hdfs/DataNodeNotRegistered"],
     find: (snapshot) => {
@@ -52,6 +54,7 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
     // Reports blocks that may be unreadable because too many DataNodes are offline. The NameNode does not list these
     // blocks as missing yet, because it keeps counting a DataNode's replicas for ten minutes after the DataNode stops.
     code: "hdfs/BlocksUnavailable",
+    kind: "data",
     level: "critical",
     find: (snapshot) => {
       const [active, view, serving] = [
@@ -72,12 +75,15 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
       return [isProven ? seen : { ...seen, unconfirmedReason: createMessage("hdfs/replicas-not-recounted") }];
     },
   },
-  each("hdfs/DataNodeOfOtherCluster", "degraded", (daemon, snapshot) => {
-    const stored = daemon.kind === "datanode" ? findMismatchedClusterId(snapshot, daemon) : null;
-    return stored === null
-      ? null
-      : { of: "liveness", facts: { stored, clusterId: getActiveNameNodeStatus(snapshot)?.clusterId ?? "" } };
-  }),
+  withKind(
+    "data",
+    each("hdfs/DataNodeOfOtherCluster", "degraded", (daemon, snapshot) => {
+      const stored = daemon.kind === "datanode" ? findMismatchedClusterId(snapshot, daemon) : null;
+      return stored === null
+        ? null
+        : { of: "liveness", facts: { stored, clusterId: getActiveNameNodeStatus(snapshot)?.clusterId ?? "" } };
+    }),
+  ),
   createDataNodeHealthRule(
     "hdfs/AdvertisesLoopback",
     "degraded",
@@ -87,8 +93,11 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
         : null,
   ),
   dataNodeAddressOutdatedRule,
-  each("hdfs/SecondaryStopped", "degraded", ({ kind, memberState }) =>
-    kind === "secondarynamenode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
+  withKind(
+    "stopped",
+    each("hdfs/SecondaryStopped", "degraded", ({ kind, memberState }) =>
+      kind === "secondarynamenode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
+    ),
   ),
   createFileSystemHealthRule(
     "hdfs/EditsPileUp",

@@ -1,3 +1,4 @@
+import { withKind } from "../../api/rules";
 import type { FindingCode } from "../../../../contract/model/health";
 import {
   findNoOpFencingMethod,
@@ -128,10 +129,13 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
     const unknown = daemon.kind === "namenode" ? findDataNodesUnknownToStandby(snapshot, daemon) : null;
     return unknown === null ? null : { facts: unknown.facts, level: unknown.mayHideBlocks ? "degraded" : "watch" };
   }),
-  each("hdfs/StandbyBehind", "degraded", (daemon, snapshot) => {
-    const lag = daemon.kind === "namenode" ? findStandbyLag(snapshot, daemon) : null;
-    return lag === null ? null : { facts: { ...lag } };
-  }),
+  withKind(
+    "data",
+    each("hdfs/StandbyBehind", "degraded", (daemon, snapshot) => {
+      const lag = daemon.kind === "namenode" ? findStandbyLag(snapshot, daemon) : null;
+      return lag === null ? null : { facts: { ...lag } };
+    }),
+  ),
 ];
 
 function listNoOpMethods({ member, fencing }: NameNode, all: readonly NameNode[]): readonly string[] {

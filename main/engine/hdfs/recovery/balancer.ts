@@ -38,7 +38,7 @@ const thresholdOption: RecoveryOption = {
  */
 export const startBalancer: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/start-balancer",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["hdfs/DataNodeFull"],
   verifyWithinMs: 30_000,
   blockers: listBalancerBlockers,
@@ -149,7 +149,7 @@ function buildStartStep(snapshot: HdfsSnapshot, active: NameNode, bytesPerSecond
  */
 export const stopBalancer: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/stop-balancer",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["hdfs/BalancerRunning"],
   verifyWithinMs: 30_000,
   blockers: () => [],

@@ -43,7 +43,7 @@ exec "$@"`;
  */
 export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/bootstrap-standby",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["hdfs/NoImage"],
   verifyWithinMs: 120_000,
 

@@ -34,7 +34,7 @@ END { exit !whole }'`;
  */
 export const runHdfsFsck: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/check-files",
-  risk: "R0",
+  baseEffect: "none",
   answers: [
     "hdfs/BlocksMissing",
     "hdfs/BlocksCorrupt",

@@ -49,7 +49,7 @@ const recommissionChange: ExcludeChange = {
  */
 export const decommissionDataNode: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/empty-datanode",
-  risk: "R1",
+  baseEffect: "change",
   answers: [],
   verifyWithinMs: 60_000,
   blockers: listRefreshNodesBlockers,
@@ -78,7 +78,7 @@ export const decommissionDataNode: RecoveryAction<HdfsSnapshot> = {
 /** Returns a decommissioned or decommissioning DataNode to service. */
 export const recommissionDataNode: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/return-datanode",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["hdfs/DataNodeEmptying"],
   verifyWithinMs: 60_000,
   blockers: listRefreshNodesBlockers,

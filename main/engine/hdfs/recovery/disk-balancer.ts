@@ -46,7 +46,7 @@ const getHostName = ({ settings }: HdfsMemberConfig): string => parseAddress(set
  */
 export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/start-disk-balancer",
-  risk: "R1",
+  baseEffect: "change",
   answers: [],
   verifyWithinMs: 30_000,
 
@@ -99,7 +99,7 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
 
 export const stopDiskBalancer: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/stop-disk-balancer",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["hdfs/DiskBalancerRunning"],
   verifyWithinMs: 30_000,
   blockers: () => [],

@@ -28,7 +28,7 @@ const deadlineMs = 60_000;
  */
 export const failover: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/failover",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 90_000,
 

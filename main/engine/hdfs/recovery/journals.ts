@@ -44,7 +44,7 @@ export function buildJournalResyncStep(active: NameNode, targetMember: string): 
  */
 export const rollEdits: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/roll-edits",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["hdfs/JournalNodesSkipped"],
   verifyWithinMs: 60_000,
 
@@ -103,7 +103,7 @@ export function findRollEditsBlocker(snapshot: HdfsSnapshot, member: string): Me
  */
 export const reformatJournalNode: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/renew-journal",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["hdfs/JournalEmpty"],
   verifyWithinMs: 60_000,
 

@@ -16,7 +16,7 @@ const deadlineMs = 60_000;
  */
 export const makeNameNodeActive: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/make-active",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["hdfs/NoActiveNameNode"],
   verifyWithinMs: 60_000,
 
@@ -61,7 +61,7 @@ export const makeNameNodeActive: RecoveryAction<HdfsSnapshot> = {
  */
 export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/force-active",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: ["hdfs/NoActiveNameNode"],
   verifyWithinMs: 60_000,
 

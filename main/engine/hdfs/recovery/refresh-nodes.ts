@@ -20,7 +20,7 @@ const rejectionWatchMs = 10_000;
  */
 export const refreshNodes: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/refresh-nodes",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
   blockers: listRefreshNodesBlockers,

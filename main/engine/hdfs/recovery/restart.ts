@@ -37,7 +37,7 @@ export const hdfsStartStopStepBuilders = createStopStartStepBuilders("hdfs", con
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/restart-daemon",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [
     "hdfs/NameNodeStopped",
     "hdfs/FailoverControllerStopped",

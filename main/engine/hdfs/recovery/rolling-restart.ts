@@ -32,7 +32,7 @@ const allDataNodesTarget = "all";
  */
 export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/restart-datanodes",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 120_000,
 

@@ -18,7 +18,7 @@ const safeModeActions = { leave: 1, enter: 2 } as const;
  */
 export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/leave-safe-mode",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["hdfs/SafeModeOn", "hdfs/StandbyNotReady"],
   verifyWithinMs: 30_000,
 

@@ -16,7 +16,7 @@ const saveMs = 30 * 60_000;
  */
 export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/save-namespace",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["hdfs/CheckpointOld", "hdfs/EditsPileUp"],
   verifyWithinMs: 60_000,
 

@@ -34,7 +34,7 @@ const fencedWithinMs = 120_000;
  */
 export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/take-over",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: ["hdfs/NobodyTookOver"],
   verifyWithinMs: 90_000,
 

@@ -26,6 +26,7 @@ const minStallSeconds = 30;
 export const consumerGroupRules: readonly Rule[] = [
   {
     code: "kafka/TransactionHangs",
+    kind: "data",
     level: "degraded",
     explains: ["kafka/GroupHeldBack"],
     find: ({ transactions }) => [

@@ -1,6 +1,6 @@
 import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import { withKind, type DetectedProblem, type HealthRule } from "../../api/rules";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import {
   createMemberHealthRuleFactory,
@@ -106,13 +106,17 @@ export const kafkaHealthRules: readonly Rule[] = [
         : [{ ...seen, unconfirmedReason: createMessage("kafka/controllers-unread", { members: unknown.join(", ") }) }];
     },
   },
-  createDiffersFromMajorityRule("kafka/OfAnotherCluster", "critical", ({ servers }) =>
-    servers.flatMap(({ member, served }) =>
-      served.kind === "value" ? [{ member, says: served.value.clusterId, evidence: served.evidence.id }] : [],
+  withKind(
+    "data",
+    createDiffersFromMajorityRule("kafka/OfAnotherCluster", "critical", ({ servers }) =>
+      servers.flatMap(({ member, served }) =>
+        served.kind === "value" ? [{ member, says: served.value.clusterId, evidence: served.evidence.id }] : [],
+      ),
     ),
   ),
   {
     code: "kafka/PartitionsNotTold",
+    kind: "data",
     level: "unknown",
     find: ({ layout, servers }) =>
       layout !== null
@@ -130,53 +134,80 @@ export const kafkaHealthRules: readonly Rule[] = [
             },
           ],
   },
-  definePartitionRule("kafka/PartitionsOffline", "critical", listOfflinePartitions, [
-    "kafka/HasLastCopies",
-    ...serverFindingCodes,
-    "kafka/PartitionsLackReplicas",
-  ]),
-  definePartitionRule(
-    "kafka/PartitionsReadOnly",
-    "critical",
-    // A dead broker stays in the ISR until the controller notices, but it acknowledges no write.
-    ({ partitions, gone }) =>
-      partitions.filter((one) => !isOffline(one) && one.least !== null && countLiveReplicas(one, gone) < one.least),
-    [...serverFindingCodes, "kafka/PartitionsLackReplicas"],
+  withKind(
+    "data",
+    definePartitionRule("kafka/PartitionsOffline", "critical", listOfflinePartitions, [
+      "kafka/HasLastCopies",
+      ...serverFindingCodes,
+      "kafka/PartitionsLackReplicas",
+    ]),
   ),
-  definePartitionRule(
-    "kafka/PartitionsLackReplicas",
-    "degraded",
-    ({ partitions }) => partitions.filter(({ lacking }) => lacking.length > 0),
-    ["kafka/PartitionsAtMinimum"],
+  withKind(
+    "data",
+    definePartitionRule(
+      "kafka/PartitionsReadOnly",
+      "critical",
+      // A dead broker stays in the ISR until the controller notices, but it acknowledges no write.
+      ({ partitions, gone }) =>
+        partitions.filter((one) => !isOffline(one) && one.least !== null && countLiveReplicas(one, gone) < one.least),
+      [...serverFindingCodes, "kafka/PartitionsLackReplicas"],
+    ),
+  ),
+  withKind(
+    "data",
+    definePartitionRule(
+      "kafka/PartitionsLackReplicas",
+      "degraded",
+      ({ partitions }) => partitions.filter(({ lacking }) => lacking.length > 0),
+      ["kafka/PartitionsAtMinimum"],
+    ),
   ),
   // Reports partitions whose in-sync replica count has fallen to exactly `min.insync.replicas`. A partition with all
   // replicas in sync is skipped, because being at the minimum is then a configuration choice and not a failure.
-  definePartitionRule("kafka/PartitionsAtMinimum", "degraded", ({ partitions }) =>
-    partitions.filter((one) => one.lacking.length > 0 && !isOffline(one) && one.inSync.length === one.least),
+  withKind(
+    "data",
+    definePartitionRule("kafka/PartitionsAtMinimum", "degraded", ({ partitions }) =>
+      partitions.filter((one) => one.lacking.length > 0 && !isOffline(one) && one.inSync.length === one.least),
+    ),
   ),
-  defineServerRule("kafka/HasLastCopies", "degraded", ({ nodeId, memberState }, { offline }) => {
-    // Skip a working broker. If it holds the last copy of an offline partition, the cause can only be a failed log
-    // directory, and the LogDirectoryFailed rule reports that.
-    if (memberState.kind === "broker" || memberState.kind === "combined") return null;
-    const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
-    return own.length === 0 ? null : { facts: summarizePartitionCountAndNames(own) };
-  }),
-  definePartitionRule("kafka/PartitionsShareRack", "watch", ({ racks, layout }) => {
-    const moving = layout?.from.moving;
-    // Skip partitions that are being reassigned, because they temporarily have both their old and new replicas.
-    return (racks?.crowded ?? []).filter(
-      (one) => moving?.kind !== "value" || !moving.value.has(formatPartitionName(one)),
-    );
-  }),
-  definePartitionRule("kafka/LeadersNotPreferred", "watch", (snapshot) => {
-    const found = listNonPreferredLeaders(snapshot);
-    return found.length > maxNonPreferredShare * snapshot.partitions.length ? found : [];
-  }),
-  defineServerRule("kafka/ServerStopped", "degraded", ({ memberState }) =>
-    memberState.kind === "stopped" ? { of: "liveness" } : null,
+  withKind(
+    "data",
+    defineServerRule("kafka/HasLastCopies", "degraded", ({ nodeId, memberState }, { offline }) => {
+      // Skip a working broker. If it holds the last copy of an offline partition, the cause can only be a failed log
+      // directory, and the LogDirectoryFailed rule reports that.
+      if (memberState.kind === "broker" || memberState.kind === "combined") return null;
+      const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
+      return own.length === 0 ? null : { facts: summarizePartitionCountAndNames(own) };
+    }),
   ),
-  defineServerRule("kafka/ServerHung", "degraded", ({ memberState }) =>
-    memberState.kind === "hung" && "pid" in memberState ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+  withKind(
+    "placement",
+    definePartitionRule("kafka/PartitionsShareRack", "watch", ({ racks, layout }) => {
+      const moving = layout?.from.moving;
+      // Skip partitions that are being reassigned, because they temporarily have both their old and new replicas.
+      return (racks?.crowded ?? []).filter(
+        (one) => moving?.kind !== "value" || !moving.value.has(formatPartitionName(one)),
+      );
+    }),
+  ),
+  withKind(
+    "placement",
+    definePartitionRule("kafka/LeadersNotPreferred", "watch", (snapshot) => {
+      const found = listNonPreferredLeaders(snapshot);
+      return found.length > maxNonPreferredShare * snapshot.partitions.length ? found : [];
+    }),
+  ),
+  withKind(
+    "stopped",
+    defineServerRule("kafka/ServerStopped", "degraded", ({ memberState }) =>
+      memberState.kind === "stopped" ? { of: "liveness" } : null,
+    ),
+  ),
+  withKind(
+    "unresponsive",
+    defineServerRule("kafka/ServerHung", "degraded", ({ memberState }) =>
+      memberState.kind === "hung" && "pid" in memberState ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+    ),
   ),
   defineServerRule("kafka/BrokerFenced", "degraded", ({ memberState }) => (memberState.kind === "fenced" ? {} : null)),
   {
@@ -211,6 +242,7 @@ export const kafkaHealthRules: readonly Rule[] = [
   ),
   {
     code: "kafka/ControllersBehind",
+    kind: "data",
     level: "degraded",
     find: (snapshot) => {
       const voters = snapshot.quorum?.voters ?? [];
@@ -225,10 +257,13 @@ export const kafkaHealthRules: readonly Rule[] = [
       return [{ subject: cluster, facts: { members: behind.join(", "), voters: voters.length }, evidence }];
     },
   },
-  defineServerRule("kafka/LogDirectoryFailed", "critical", (server) => {
-    const failed = listFailedLogDirectories(server).map(({ path }) => path);
-    return failed.length === 0 ? null : { facts: { directories: failed.join(", ") }, of: "directories" };
-  }),
+  withKind(
+    "data",
+    defineServerRule("kafka/LogDirectoryFailed", "critical", (server) => {
+      const failed = listFailedLogDirectories(server).map(({ path }) => path);
+      return failed.length === 0 ? null : { facts: { directories: failed.join(", ") }, of: "directories" };
+    }),
+  ),
   defineServerRule("kafka/LogDirectoryFull", "watch", ({ directories }) => {
     const shares = (directories.kind === "value" ? directories.value : []).flatMap(({ path, disk }) =>
       disk === null ? [] : [{ path, used: 1 - disk.freeBytes / disk.totalBytes, freeBytes: disk.freeBytes }],
@@ -238,13 +273,16 @@ export const kafkaHealthRules: readonly Rule[] = [
     const { path, freeBytes, used } = fullest;
     return { facts: { path, freeBytes }, level: used < diskDegradedShare ? "watch" : "degraded", of: "directories" };
   }),
-  defineServerRule("kafka/BrokerEmpty", "watch", ({ memberState, nodeId }, snapshot) => {
-    const { layout, partitions } = snapshot;
-    const serves = memberState.kind === "broker" || memberState.kind === "combined";
-    // Skip a new cluster, which has too few partitions to give every broker one.
-    if (!serves || layout === null || partitions.length < layout.brokers.length) return null;
-    return getPartitionCounts(snapshot, nodeId).replicas === 0 ? {} : null;
-  }),
+  withKind(
+    "placement",
+    defineServerRule("kafka/BrokerEmpty", "watch", ({ memberState, nodeId }, snapshot) => {
+      const { layout, partitions } = snapshot;
+      const serves = memberState.kind === "broker" || memberState.kind === "combined";
+      // Skip a new cluster, which has too few partitions to give every broker one.
+      if (!serves || layout === null || partitions.length < layout.brokers.length) return null;
+      return getPartitionCounts(snapshot, nodeId).replicas === 0 ? {} : null;
+    }),
+  ),
   {
     code: "kafka/ThrottleLeft",
     level: "watch",
@@ -266,8 +304,11 @@ export const kafkaHealthRules: readonly Rule[] = [
   ...configurationHealthRules,
   ...brokerAddressRules,
   ...consumerGroupRules,
-  defineServerRule("kafka/KeepsRestarting", "degraded", (server) =>
-    server.keepsRestarting ? { of: "liveness" } : null,
+  withKind(
+    "start-failure",
+    defineServerRule("kafka/KeepsRestarting", "degraded", (server) =>
+      server.keepsRestarting ? { of: "liveness" } : null,
+    ),
   ),
 ];
 

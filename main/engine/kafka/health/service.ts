@@ -92,6 +92,7 @@ export const availabilityHealthRules: readonly Rule[] = [
   },
   {
     code: "kafka/InternalTopicNotReplicated",
+    kind: "data",
     level: "watch",
     find: ({ layout, partitions }) =>
       layout === null || layout.brokers.length < 2

@@ -15,7 +15,7 @@ const abortTimeoutMs = 30_000;
  */
 export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/abort-transaction",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: ["kafka/TransactionHangs"],
   verifyWithinMs: 60_000,
 

@@ -16,7 +16,7 @@ import { buildPreferredElectionStep } from "./steps";
  */
 export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/demote-broker",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
 

@@ -14,7 +14,7 @@ const allPartitionsTarget = "all";
  */
 export const electPreferredLeaders: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/elect-preferred",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["kafka/LeadersNotPreferred"],
   verifyWithinMs: 30_000,
 

@@ -11,7 +11,7 @@ import { checks } from "./conditions";
  */
 export const killHungServer: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/end-hung-server",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["kafka/ServerHung"],
   verifyWithinMs: 60_000,
 

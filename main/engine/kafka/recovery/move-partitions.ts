@@ -32,7 +32,7 @@ export const allPartitionsTargetName = "all";
  */
 export const drainBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/empty-broker",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
   options: partitionReassignmentOptions,
@@ -60,7 +60,7 @@ const overloadFactor = 1.2;
 /** Moves data off a broker whose disk is filling up while other brokers have space. */
 export const moveDataOffBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/relieve-broker",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["kafka/LogDirectoryFull"],
   verifyWithinMs: 60_000,
   options: partitionReassignmentOptions,
@@ -100,7 +100,7 @@ export const moveDataOffBroker: RecoveryAction<KafkaSnapshot> = {
  */
 export const rebalancePartitions: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/spread-partitions",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["kafka/BrokerEmpty", "kafka/PartitionsShareRack"],
   verifyWithinMs: 60_000,
   options: partitionReassignmentOptions,

@@ -17,7 +17,7 @@ const requestTimeoutMs = 60_000;
  */
 export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/remove-throttle",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["kafka/ThrottleLeft"],
   verifyWithinMs: 30_000,
 

@@ -17,7 +17,7 @@ import { kafkaStartStopStepBuilders } from "./steps";
  */
 export const restartServer: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/restart-server",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["kafka/ServerStopped", "kafka/ServerHung", "kafka/NoQuorum", "kafka/BrokerFenced", "kafka/HasLastCopies"],
   verifyWithinMs: 120_000,
   automatic: { kind: "start", answers: ["kafka/ServerStopped"] },

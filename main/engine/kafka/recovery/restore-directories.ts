@@ -17,7 +17,7 @@ const formatTimeoutMs = 30_000;
 /** Brings a broker's failed log directories back online after their disk has been repaired or replaced. */
 export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/renew-directories",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["kafka/LogDirectoryFailed"],
   verifyWithinMs: 120_000,
 

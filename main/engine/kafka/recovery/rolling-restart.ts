@@ -28,7 +28,7 @@ const allServersTarget = "all";
  */
 export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/rolling-restart",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 120_000,
 

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { DetectedProblem } from "../../api/rules";
+import { withKind, type DetectedProblem } from "../../api/rules";
 import {
   getGaleraStatus,
   getGroupView,
@@ -104,6 +104,7 @@ export const clusterRules: readonly Rule[] = [
   },
   {
     code: "mysql/ClusterSplit",
+    kind: "data",
     level: "critical",
     find: ({ servers }) => {
       const voting = servers.filter(hasQuorum);
@@ -118,23 +119,32 @@ export const clusterRules: readonly Rule[] = [
       ];
     },
   },
-  createRunningServerRule("mysql/WriterOutsideCluster", "critical", (server, snapshot) =>
-    writesOutsideCluster(server, snapshot) ? {} : null,
+  withKind(
+    "data",
+    createRunningServerRule("mysql/WriterOutsideCluster", "critical", (server, snapshot) =>
+      writesOutsideCluster(server, snapshot) ? {} : null,
+    ),
   ),
-  createRunningServerRule("mysql/MemberCutOff", "degraded", (server, snapshot) => {
-    if (writesOutsideCluster(server, snapshot)) return null;
-    const { kind, state = "" } = getMembership(server) ?? {};
-    const of = server.clustering === "group" ? "groupMembers" : "status";
-    return kind === "minority" || kind === "outside"
-      ? { facts: { summary: `mysql/cut-off.${kind}`, state, clustering: server.clustering ?? "" }, of }
-      : null;
-  }),
-  createRunningServerRule("mysql/MemberNotSynced", "watch", (server) => {
-    const { kind, state = "" } = getMembership(server) ?? {};
-    const of = server.clustering === "group" ? "groupMembers" : "status";
-    return kind === "joining" || kind === "donor"
-      ? { facts: { state }, level: kind === "donor" ? "watch" : "degraded", of }
-      : null;
-  }),
+  withKind(
+    "data",
+    createRunningServerRule("mysql/MemberCutOff", "degraded", (server, snapshot) => {
+      if (writesOutsideCluster(server, snapshot)) return null;
+      const { kind, state = "" } = getMembership(server) ?? {};
+      const of = server.clustering === "group" ? "groupMembers" : "status";
+      return kind === "minority" || kind === "outside"
+        ? { facts: { summary: `mysql/cut-off.${kind}`, state, clustering: server.clustering ?? "" }, of }
+        : null;
+    }),
+  ),
+  withKind(
+    "data",
+    createRunningServerRule("mysql/MemberNotSynced", "watch", (server) => {
+      const { kind, state = "" } = getMembership(server) ?? {};
+      const of = server.clustering === "group" ? "groupMembers" : "status";
+      return kind === "joining" || kind === "donor"
+        ? { facts: { state }, level: kind === "donor" ? "watch" : "degraded", of }
+        : null;
+    }),
+  ),
   { code: "mysql/FlowControl", level: "watch", find: findFlowControl },
 ];

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
-import type { SuspectedProblem } from "../../api/rules";
+import { withKind, type SuspectedProblem } from "../../api/rules";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
 import { listLinks, listLinksOfServer } from "../lag";
 import { buildMonitoringGrant } from "../privileges";
@@ -127,6 +127,7 @@ export const serverRules: readonly Rule[] = [
   noPrimaryRule,
   {
     code: "mysql/TwoPrimaries",
+    kind: "data",
     level: "critical",
     explains: ["mysql/PrimaryHasSource", "mysql/SemiSyncFellBack", "mysql/SemiSyncReplicasMissing"],
     find: (snapshot) => findSeveralPrimaries(snapshot, false),
@@ -137,21 +138,33 @@ export const serverRules: readonly Rule[] = [
       ? {}
       : null,
   ),
-  createRunningServerRule("mysql/ReplicaDetached", "degraded", ({ memberState }, snapshot) =>
-    memberState.kind === "read-only" && (snapshot.clustering !== null || listPrimaries(snapshot).length > 0)
-      ? {}
-      : null,
+  withKind(
+    "data",
+    createRunningServerRule("mysql/ReplicaDetached", "degraded", ({ memberState }, snapshot) =>
+      memberState.kind === "read-only" && (snapshot.clustering !== null || listPrimaries(snapshot).length > 0)
+        ? {}
+        : null,
+    ),
   ),
-  createServerRule("mysql/ServerStopped", "degraded", (server) =>
-    server.memberState.kind === "stopped"
-      ? { facts: { isFenced: isFenced(server) ? "yes" : "no" }, of: "liveness" }
-      : null,
+  withKind(
+    "stopped",
+    createServerRule("mysql/ServerStopped", "degraded", (server) =>
+      server.memberState.kind === "stopped"
+        ? { facts: { isFenced: isFenced(server) ? "yes" : "no" }, of: "liveness" }
+        : null,
+    ),
   ),
-  createServerRule("mysql/ServerHung", "degraded", ({ memberState }) =>
-    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+  withKind(
+    "unresponsive",
+    createServerRule("mysql/ServerHung", "degraded", ({ memberState }) =>
+      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+    ),
   ),
-  createServerRule("mysql/KeepsRestarting", "degraded", ({ keepsRestarting }) =>
-    keepsRestarting ? { of: "liveness" } : null,
+  withKind(
+    "start-failure",
+    createServerRule("mysql/KeepsRestarting", "degraded", ({ keepsRestarting }) =>
+      keepsRestarting ? { of: "liveness" } : null,
+    ),
   ),
   createServerRule("mysql/ConnectionsUsedUp", "critical", ({ state, lastState }) => {
     // The other errors of this kind concern only Evenkeel's own account.

@@ -1,3 +1,4 @@
+import { withKind } from "../../api/rules";
 import type { Sessions } from "../readings/activity";
 import { getGaleraStatus, getMembership, isClusterWriter } from "../groups";
 import { measureIncrease } from "../views/members";
@@ -88,22 +89,28 @@ export const writeRules: readonly Rule[] = [
     },
     ["mysql/SemiSyncReplicasMissing"],
   ),
-  createRunningServerRule("mysql/SemiSyncFellBack", "degraded", (server) => {
-    const semiSync = getSemiSync(server);
-    if (semiSync === null) return null;
-    const facts = { needs: semiSync.requiredReplicaCount, has: semiSync.replicaCount };
-    if (!semiSync.isActive) return { facts: { ...facts, summary: "mysql/fell-back.now" }, of: "status" };
-    const missed = measureIncrease(server, ({ semiSyncSource }) => semiSyncSource?.unacknowledgedCount)?.amount ?? 0;
-    return missed > 0
-      ? { facts: { ...facts, summary: "mysql/fell-back.earlier" }, level: "watch", of: "status" }
-      : null;
-  }),
-  createRunningServerRule("mysql/SemiSyncReplicasMissing", "degraded", (server) => {
-    const semiSync = getSemiSync(server);
-    if (semiSync?.isActive !== true || semiSync.replicaCount >= semiSync.requiredReplicaCount) return null;
-    const { requiredReplicaCount: needs, replicaCount: has, timeoutMs } = semiSync;
-    return { facts: { needs, has, timeoutMs }, of: "status" };
-  }),
+  withKind(
+    "data",
+    createRunningServerRule("mysql/SemiSyncFellBack", "degraded", (server) => {
+      const semiSync = getSemiSync(server);
+      if (semiSync === null) return null;
+      const facts = { needs: semiSync.requiredReplicaCount, has: semiSync.replicaCount };
+      if (!semiSync.isActive) return { facts: { ...facts, summary: "mysql/fell-back.now" }, of: "status" };
+      const missed = measureIncrease(server, ({ semiSyncSource }) => semiSyncSource?.unacknowledgedCount)?.amount ?? 0;
+      return missed > 0
+        ? { facts: { ...facts, summary: "mysql/fell-back.earlier" }, level: "watch", of: "status" }
+        : null;
+    }),
+  ),
+  withKind(
+    "data",
+    createRunningServerRule("mysql/SemiSyncReplicasMissing", "degraded", (server) => {
+      const semiSync = getSemiSync(server);
+      if (semiSync?.isActive !== true || semiSync.replicaCount >= semiSync.requiredReplicaCount) return null;
+      const { requiredReplicaCount: needs, replicaCount: has, timeoutMs } = semiSync;
+      return { facts: { needs, has, timeoutMs }, of: "status" };
+    }),
+  ),
   createRunningServerRule("mysql/SemiSyncOff", "watch", (server, snapshot) => {
     if (server !== findSolePrimary(snapshot) || server.memberState.state.semiSyncSource?.isEnabled === true)
       return null;

@@ -157,7 +157,7 @@ function listCommonBlockers(snapshot: MysqlSnapshot): readonly Message[] {
 function createFailover(action: string, risk: "R2" | "R3"): Omit<RecoveryAction<MysqlSnapshot>, "blockers"> {
   return {
     action,
-    risk,
+    baseEffect: risk === "R3" ? "second-leader" : "interruption",
     answers: ["mysql/NoPrimary"],
     verifyWithinMs: 60_000,
     targets: (snapshot) =>

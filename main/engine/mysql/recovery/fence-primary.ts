@@ -26,7 +26,7 @@ import {
 /** Ends a split brain by stopping one primary and preventing it from starting again. Its data is not changed. */
 export const fencePrimary: RecoveryAction<MysqlSnapshot> = {
   action: "mysql/fence-primary",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["mysql/TwoPrimaries"],
   verifyWithinMs: 30_000,
   automatic: { kind: "fence", answers: ["mysql/TwoPrimaries"] },

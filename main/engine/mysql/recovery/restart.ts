@@ -23,7 +23,7 @@ import { buildSqlStep, processSteps, willReplicate } from "./steps";
 /** Restarts a server in its role, with the settings for that role that it has now. A hung server is killed. */
 export const restartServer: RecoveryAction<MysqlSnapshot> = {
   action: "mysql/restart-server",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["mysql/ServerHung"],
   verifyWithinMs: 60_000,
 

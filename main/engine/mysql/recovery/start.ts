@@ -47,7 +47,7 @@ const lastingErrorCodes = [1045, 1236, 13114];
 /** Brings back the last primary, whether it is stopped or has come back read-only. No data is lost. */
 export const startPrimary: RecoveryAction<MysqlSnapshot> = {
   action: "mysql/start-primary",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["mysql/NoPrimary", "mysql/PrimaryReadOnly", "mysql/ServerStopped"],
   verifyWithinMs: 60_000,
   automatic: { kind: "start", answers: ["mysql/ServerStopped"] },
@@ -193,7 +193,7 @@ export function planResumeAsPrimary(
 /** Starts a stopped server that has a source. A former primary must rejoin instead, because it would accept writes. */
 export const startReplica: RecoveryAction<MysqlSnapshot> = {
   action: "mysql/start-replica",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["mysql/ServerStopped"],
   verifyWithinMs: 60_000,
   automatic: { kind: "start", answers: ["mysql/ServerStopped"] },

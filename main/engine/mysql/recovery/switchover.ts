@@ -44,7 +44,7 @@ const maxLagMs = 15_000;
 /** Moves the primary role to a replica without losing a transaction. The old primary keeps running. */
 export const switchover: RecoveryAction<MysqlSnapshot> = {
   action: "mysql/switchover",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
 

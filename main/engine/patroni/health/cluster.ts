@@ -1,3 +1,4 @@
+import { withKind } from "../../api/rules";
 import { createMessage } from "../../../../contract/i18n/message";
 import { listFailoverCandidates, listSynchronousStandbys, listCandidatesWithUnknownState } from "../candidates";
 import {
@@ -38,28 +39,34 @@ export const clusterHealthRules: readonly PatroniHealthRule[] = [
     if (reporting.length === 0) return null;
     return { facts: { members: joinMemberNames(reporting) }, evidence: listProbeResponseIds(reporting, "status") };
   }),
-  createClusterRule("patroni/SynchronousMissing", "degraded", (snapshot) => {
-    const leader = findSoleLeader(snapshot);
-    if (leader === null || snapshot.settings?.isSynchronous !== true || listSynchronousStandbys(snapshot).length > 0)
-      return null;
-    const { isStrict } = snapshot.settings;
-    return {
-      facts: { leader: leader.member },
-      level: isStrict ? "critical" : "degraded",
-      evidence: [leader.cluster.evidence.id],
-    };
-  }),
-  createClusterRule("patroni/SynchronousTooFew", "watch", (snapshot) => {
-    const leader = findSoleLeader(snapshot);
-    if (leader === null || snapshot.settings?.isSynchronous !== true) return null;
-    const has = listSynchronousStandbys(snapshot).length;
-    const configured = snapshot.settings.synchronousCount;
-    if (has === 0 || has >= configured) return null;
-    return {
-      facts: { leader: leader.member, has, wanted: configured },
-      evidence: listProbeResponseIds([leader], "cluster", "settings"),
-    };
-  }),
+  withKind(
+    "data",
+    createClusterRule("patroni/SynchronousMissing", "degraded", (snapshot) => {
+      const leader = findSoleLeader(snapshot);
+      if (leader === null || snapshot.settings?.isSynchronous !== true || listSynchronousStandbys(snapshot).length > 0)
+        return null;
+      const { isStrict } = snapshot.settings;
+      return {
+        facts: { leader: leader.member },
+        level: isStrict ? "critical" : "degraded",
+        evidence: [leader.cluster.evidence.id],
+      };
+    }),
+  ),
+  withKind(
+    "data",
+    createClusterRule("patroni/SynchronousTooFew", "watch", (snapshot) => {
+      const leader = findSoleLeader(snapshot);
+      if (leader === null || snapshot.settings?.isSynchronous !== true) return null;
+      const has = listSynchronousStandbys(snapshot).length;
+      const configured = snapshot.settings.synchronousCount;
+      if (has === 0 || has >= configured) return null;
+      return {
+        facts: { leader: leader.member, has, wanted: configured },
+        evidence: listProbeResponseIds([leader], "cluster", "settings"),
+      };
+    }),
+  ),
   createClusterRule("patroni/FailsafeActive", "degraded", (snapshot) => {
     const reporting = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.status.isFailsafeActive);
     return reporting.length === 0
@@ -129,8 +136,11 @@ export const clusterHealthRules: readonly PatroniHealthRule[] = [
     const { ttlMs, loopWaitMs, retryTimeoutMs } = settings;
     return { facts: { ttlMs, loopWaitMs, retryTimeoutMs }, evidence: listProbeResponseIds(members, "settings") };
   }),
-  createMemberRule("patroni/KeepsRestarting", "degraded", (member) =>
-    member.keepsRestarting ? { of: "liveness" } : null,
+  withKind(
+    "start-failure",
+    createMemberRule("patroni/KeepsRestarting", "degraded", (member) =>
+      member.keepsRestarting ? { of: "liveness" } : null,
+    ),
   ),
   createClusterRule("patroni/VersionsDiffer", "watch", (snapshot) => {
     const reporting = listRespondingMembers(snapshot);

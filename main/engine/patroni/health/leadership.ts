@@ -1,3 +1,4 @@
+import { withKind } from "../../api/rules";
 import type { FindingCode } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import {
@@ -59,41 +60,44 @@ export const leadershipHealthRules: readonly PatroniHealthRule[] = [
     },
     ["patroni/NoLeader", "patroni/StoreUnwell", "patroni/StoreNotSeen", ...leaderLossSymptoms],
   ),
-  createClusterRule(
-    "patroni/TwoPrimaries",
-    "critical",
-    (snapshot) => {
-      const writableMembers = listWritableMembers(snapshot);
-      if (writableMembers.length < 2) return null;
-      // Find the leader that most members report. A member that is connected to a different DCS may report itself as
-      // the leader.
-      const majorityValue = findMajorityValue(
-        snapshot.members.flatMap(({ cluster: view }) =>
-          view.kind === "value" ? [getLeaderName(view.value) ?? ""] : [],
-        ),
-      );
-      const named =
-        majorityValue === null || majorityValue === ""
-          ? listReportedLeaderNames(snapshot).filter((name) => name !== null)
-          : [majorityValue];
-      return {
-        facts: {
-          members: writableMembers.map((member) => `${member.member} (${getTimeline(member) ?? "?"})`).join(", "),
-          named: named.map((name) => mapPatroniNameToMember(snapshot, name)).join(", "),
-          others: joinMemberNames(writableMembers.filter(({ name }) => !named.includes(name))),
-        },
-        evidence: listProbeResponseIds(writableMembers, "status", "postmaster", "server"),
-      };
-    },
-    [
-      "patroni/PrimaryUnguarded",
-      "patroni/PatroniHung",
-      "patroni/PatroniStopped",
-      "patroni/LeaderViewsDiffer",
-      "patroni/TimelineBehind",
-      "patroni/NotStreaming",
-      "patroni/NotListed",
-    ],
+  withKind(
+    "data",
+    createClusterRule(
+      "patroni/TwoPrimaries",
+      "critical",
+      (snapshot) => {
+        const writableMembers = listWritableMembers(snapshot);
+        if (writableMembers.length < 2) return null;
+        // Find the leader that most members report. A member that is connected to a different DCS may report itself as
+        // the leader.
+        const majorityValue = findMajorityValue(
+          snapshot.members.flatMap(({ cluster: view }) =>
+            view.kind === "value" ? [getLeaderName(view.value) ?? ""] : [],
+          ),
+        );
+        const named =
+          majorityValue === null || majorityValue === ""
+            ? listReportedLeaderNames(snapshot).filter((name) => name !== null)
+            : [majorityValue];
+        return {
+          facts: {
+            members: writableMembers.map((member) => `${member.member} (${getTimeline(member) ?? "?"})`).join(", "),
+            named: named.map((name) => mapPatroniNameToMember(snapshot, name)).join(", "),
+            others: joinMemberNames(writableMembers.filter(({ name }) => !named.includes(name))),
+          },
+          evidence: listProbeResponseIds(writableMembers, "status", "postmaster", "server"),
+        };
+      },
+      [
+        "patroni/PrimaryUnguarded",
+        "patroni/PatroniHung",
+        "patroni/PatroniStopped",
+        "patroni/LeaderViewsDiffer",
+        "patroni/TimelineBehind",
+        "patroni/NotStreaming",
+        "patroni/NotListed",
+      ],
+    ),
   ),
   createSuspectedProblemRule(
     "patroni/NoLeader",
@@ -127,31 +131,34 @@ export const leadershipHealthRules: readonly PatroniHealthRule[] = [
     },
     leaderLossSymptoms,
   ),
-  createSuspectedProblemRule("patroni/StandbyClusterUnfed", "degraded", (snapshot) => {
-    const leader = findStandbyLeader(snapshot);
-    const receives = leader === null ? true : isReceivingWal(leader);
-    if (leader === null || receives === true) return null;
-    const { replayedAt, replicationState } = leader.memberState.status;
-    const params = {
-      leader: leader.member,
-      since: replayedAt === null ? "patroni/unfed.no-change" : "patroni/unfed.since",
-      replayedAt: replayedAt ?? 0,
-    };
-    const evidence = listProbeResponseIds([leader], "status", "postmaster", "server", "settings");
-    if (receives === null)
-      return {
-        facts: params,
-        evidence,
-        unconfirmedReason: createMessage("patroni/receiver-not-seen", { member: leader.member }),
+  withKind(
+    "data",
+    createSuspectedProblemRule("patroni/StandbyClusterUnfed", "degraded", (snapshot) => {
+      const leader = findStandbyLeader(snapshot);
+      const receives = leader === null ? true : isReceivingWal(leader);
+      if (leader === null || receives === true) return null;
+      const { replayedAt, replicationState } = leader.memberState.status;
+      const params = {
+        leader: leader.member,
+        since: replayedAt === null ? "patroni/unfed.no-change" : "patroni/unfed.since",
+        replayedAt: replayedAt ?? 0,
       };
-    return snapshot.settings?.mayFollowArchive === true || replicationState !== null
-      ? {
+      const evidence = listProbeResponseIds([leader], "status", "postmaster", "server", "settings");
+      if (receives === null)
+        return {
           facts: params,
           evidence,
-          unconfirmedReason: createMessage("patroni/may-follow-archive", { member: leader.member }),
-        }
-      : { facts: params, evidence };
-  }),
+          unconfirmedReason: createMessage("patroni/receiver-not-seen", { member: leader.member }),
+        };
+      return snapshot.settings?.mayFollowArchive === true || replicationState !== null
+        ? {
+            facts: params,
+            evidence,
+            unconfirmedReason: createMessage("patroni/may-follow-archive", { member: leader.member }),
+          }
+        : { facts: params, evidence };
+    }),
+  ),
   createMemberRule(
     "patroni/PrimaryUnguarded",
     "critical",
@@ -166,23 +173,29 @@ export const leadershipHealthRules: readonly PatroniHealthRule[] = [
         : null,
     ["patroni/PatroniHung", "patroni/PatroniStopped"],
   ),
-  createClusterRule("patroni/LeaderViewsDiffer", "degraded", (snapshot) => {
-    if (listReportedLeaderNames(snapshot).length < 2) return null;
-    const reported = snapshot.members.flatMap(({ member, cluster: view }) =>
-      view.kind === "value" ? [`${member}: ${getLeaderName(view.value) ?? "-"}`] : [],
-    );
-    return { facts: { views: reported.join(", ") }, evidence: listProbeResponseIds(snapshot.members, "cluster") };
-  }),
-  createClusterRule("patroni/SystemIdentifierDiffers", "critical", (snapshot) => {
-    const reported = listSystemIdentifiers(snapshot);
-    if (new Set(reported.map(({ id }) => id)).size < 2) return null;
-    const majorityValue = findMajorityValue(reported.map(({ id }) => id));
-    return {
-      facts: {
-        who: `patroni/strangers.${majorityValue === null ? "undecided" : "odd"}`,
-        odd: reported.flatMap(({ member, id }) => (id === majorityValue ? [] : [member])).join(", "),
-        members: reported.map(({ member, id }) => `${member}: ${id}`).join(", "),
-      },
-    };
-  }),
+  withKind(
+    "data",
+    createClusterRule("patroni/LeaderViewsDiffer", "degraded", (snapshot) => {
+      if (listReportedLeaderNames(snapshot).length < 2) return null;
+      const reported = snapshot.members.flatMap(({ member, cluster: view }) =>
+        view.kind === "value" ? [`${member}: ${getLeaderName(view.value) ?? "-"}`] : [],
+      );
+      return { facts: { views: reported.join(", ") }, evidence: listProbeResponseIds(snapshot.members, "cluster") };
+    }),
+  ),
+  withKind(
+    "data",
+    createClusterRule("patroni/SystemIdentifierDiffers", "critical", (snapshot) => {
+      const reported = listSystemIdentifiers(snapshot);
+      if (new Set(reported.map(({ id }) => id)).size < 2) return null;
+      const majorityValue = findMajorityValue(reported.map(({ id }) => id));
+      return {
+        facts: {
+          who: `patroni/strangers.${majorityValue === null ? "undecided" : "odd"}`,
+          odd: reported.flatMap(({ member, id }) => (id === majorityValue ? [] : [member])).join(", "),
+          members: reported.map(({ member, id }) => `${member}: ${id}`).join(", "),
+        },
+      };
+    }),
+  ),
 ];

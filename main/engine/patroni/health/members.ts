@@ -1,6 +1,6 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { SuspectedProblem } from "../../api/rules";
+import { withKind, type SuspectedProblem } from "../../api/rules";
 import type { MemberStatus } from "../parsers";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
@@ -39,11 +39,17 @@ function isReplayingWal(
 
 /** Health rules for individual members: whether each is running, could be read, and is replicating from the leader. */
 export const memberHealthRules: readonly PatroniHealthRule[] = [
-  createMemberRule("patroni/PatroniStopped", "degraded", ({ memberState }) =>
-    memberState.kind === "stopped" ? { of: "liveness" } : null,
+  withKind(
+    "stopped",
+    createMemberRule("patroni/PatroniStopped", "degraded", ({ memberState }) =>
+      memberState.kind === "stopped" ? { of: "liveness" } : null,
+    ),
   ),
-  createMemberRule("patroni/PatroniHung", "degraded", ({ memberState }) =>
-    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+  withKind(
+    "unresponsive",
+    createMemberRule("patroni/PatroniHung", "degraded", ({ memberState }) =>
+      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+    ),
   ),
   {
     code: "patroni/MemberNotRead",
@@ -77,10 +83,13 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
           : []),
       ]),
   },
-  createMemberRule("patroni/ServerNotRunning", "degraded", (member) =>
-    member.memberState.kind === "serverless" && !isReplicaBeingCreated(member)
-      ? { facts: { state: member.memberState.status.state } }
-      : null,
+  withKind(
+    "start-failure",
+    createMemberRule("patroni/ServerNotRunning", "degraded", (member) =>
+      member.memberState.kind === "serverless" && !isReplicaBeingCreated(member)
+        ? { facts: { state: member.memberState.status.state } }
+        : null,
+    ),
   ),
   createMemberRule("patroni/AdvertisesLoopback", "degraded", ({ listed, node }, { members }) => {
     const apiHost = /^https?:\/\/(.*):\d+\//.exec(listed?.apiUrl ?? "")?.[1] ?? "";
@@ -103,57 +112,72 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
       ),
   },
   createMemberRule("patroni/ReplicaBeingCreated", "watch", (member) => (isReplicaBeingCreated(member) ? {} : null)),
-  createMemberRule(
-    "patroni/TimelineBehind",
-    "degraded",
-    (member, snapshot) => {
+  withKind(
+    "data",
+    createMemberRule(
+      "patroni/TimelineBehind",
+      "degraded",
+      (member, snapshot) => {
+        const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
+        const [own, expectedTimeline] = [
+          member.listed?.timeline ?? getTimeline(member),
+          leader === null ? null : getTimeline(leader),
+        ];
+        if (
+          leader === null ||
+          member.memberState.kind !== "replica" ||
+          own === null ||
+          expectedTimeline === null ||
+          own === expectedTimeline
+        )
+          return null;
+        const { state } = member.memberState.status;
+        return {
+          facts: { timeline: own, leader: leader.member, leaderTimeline: expectedTimeline, state },
+          of: "cluster",
+        };
+      },
+      ["patroni/NotStreaming", "patroni/ReplicaLagging"],
+    ),
+  ),
+  withKind(
+    "data",
+    createMemberRule("patroni/NotStreaming", "degraded", (member, snapshot) => {
       const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
-      const [own, expectedTimeline] = [
-        member.listed?.timeline ?? getTimeline(member),
-        leader === null ? null : getTimeline(leader),
-      ];
-      if (
-        leader === null ||
-        member.memberState.kind !== "replica" ||
-        own === null ||
-        expectedTimeline === null ||
-        own === expectedTimeline
-      )
-        return null;
-      const { state } = member.memberState.status;
-      return {
-        facts: { timeline: own, leader: leader.member, leaderTimeline: expectedTimeline, state },
-        of: "cluster",
-      };
-    },
-    ["patroni/NotStreaming", "patroni/ReplicaLagging"],
+      if (leader === null || member.memberState.kind !== "replica" || isStreaming(snapshot, member)) return null;
+      if (mayHaveUnreachableUpstream(snapshot, member)) return null;
+      // A member tagged nostream deliberately fetches WAL from the archive (Patroni 3.3 and newer).
+      if (member.listed?.tags.includes("nostream") === true) return null;
+      return { facts: { leader: leader.member } };
+    }),
   ),
-  createMemberRule("patroni/NotStreaming", "degraded", (member, snapshot) => {
-    const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
-    if (leader === null || member.memberState.kind !== "replica" || isStreaming(snapshot, member)) return null;
-    if (mayHaveUnreachableUpstream(snapshot, member)) return null;
-    // A member tagged nostream deliberately fetches WAL from the archive (Patroni 3.3 and newer).
-    if (member.listed?.tags.includes("nostream") === true) return null;
-    return { facts: { leader: leader.member } };
-  }),
-  createMemberRule("patroni/ReplicaLagging", "watch", (member, snapshot) => {
-    const bytes = getLagBytes(snapshot, member);
-    const allowedBytes = snapshot.settings?.allowedLagBytes;
-    if (bytes === null || allowedBytes === undefined || bytes <= allowedBytes) return null;
-    return { facts: { lagBytes: bytes, allowedBytes }, level: bytes >= lagDegradedBytes ? "degraded" : "watch" };
-  }),
-  createMemberRule(
-    "patroni/ReplayPaused",
-    "degraded",
-    ({ memberState }) =>
-      isReplayingWal(memberState) && memberState.status.isReplayPaused
-        ? { facts: { bytes: getReplayLagBytes(memberState.status) ?? 0, next: "patroni/replay.resume" } }
-        : null,
-    ["patroni/ReplayBehind"],
+  withKind(
+    "data",
+    createMemberRule("patroni/ReplicaLagging", "watch", (member, snapshot) => {
+      const bytes = getLagBytes(snapshot, member);
+      const allowedBytes = snapshot.settings?.allowedLagBytes;
+      if (bytes === null || allowedBytes === undefined || bytes <= allowedBytes) return null;
+      return { facts: { lagBytes: bytes, allowedBytes }, level: bytes >= lagDegradedBytes ? "degraded" : "watch" };
+    }),
   ),
-  createMemberRule("patroni/ReplayBehind", "watch", ({ memberState }, { settings }) => {
-    const bytes = isReplayingWal(memberState) ? getReplayLagBytes(memberState.status) : null;
-    if (bytes === null || settings === null || bytes <= settings.allowedLagBytes) return null;
-    return { facts: { notReplayedBytes: bytes }, level: bytes >= lagDegradedBytes ? "degraded" : "watch" };
-  }),
+  withKind(
+    "data",
+    createMemberRule(
+      "patroni/ReplayPaused",
+      "degraded",
+      ({ memberState }) =>
+        isReplayingWal(memberState) && memberState.status.isReplayPaused
+          ? { facts: { bytes: getReplayLagBytes(memberState.status) ?? 0, next: "patroni/replay.resume" } }
+          : null,
+      ["patroni/ReplayBehind"],
+    ),
+  ),
+  withKind(
+    "data",
+    createMemberRule("patroni/ReplayBehind", "watch", ({ memberState }, { settings }) => {
+      const bytes = isReplayingWal(memberState) ? getReplayLagBytes(memberState.status) : null;
+      if (bytes === null || settings === null || bytes <= settings.allowedLagBytes) return null;
+      return { facts: { notReplayedBytes: bytes }, level: bytes >= lagDegradedBytes ? "degraded" : "watch" };
+    }),
+  ),
 ];

@@ -1,3 +1,4 @@
+import { withKind } from "../../api/rules";
 import { findReplicaSilence } from "../silent-replica";
 import { createMemberRule, type PatroniHealthRule } from "./rule";
 
@@ -9,8 +10,11 @@ export const stalledReplicationRules: readonly PatroniHealthRule[] = [
   createMemberRule("patroni/CommitsWaiting", "critical", ({ server, hungCommitCount: waiting }) =>
     waiting === 0 ? null : { facts: { waiting }, of: server.kind === "value" ? "server" : "postmaster" },
   ),
-  createMemberRule("patroni/StandbySilent", "degraded", (member, snapshot) => {
-    const silence = findReplicaSilence(snapshot, member);
-    return silence === null ? null : { facts: { ...silence }, of: "server" };
-  }),
+  withKind(
+    "data",
+    createMemberRule("patroni/StandbySilent", "degraded", (member, snapshot) => {
+      const silence = findReplicaSilence(snapshot, member);
+      return silence === null ? null : { facts: { ...silence }, of: "server" };
+    }),
+  ),
 ];

@@ -32,7 +32,7 @@ import { buildFailoverStep } from "./steps";
  */
 export const failoverAction: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/failover",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: ["patroni/NoLeader"],
   verifyWithinMs: 120_000,
 

@@ -23,7 +23,7 @@ const killTimeoutMs = 30_000;
  */
 export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/fence-old-leader",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["patroni/TwoPrimaries"],
   verifyWithinMs: 60_000,
   automatic: { kind: "fence", answers: ["patroni/TwoPrimaries"] },

@@ -31,7 +31,7 @@ export const resumePatroniAction: RecoveryAction<PatroniSnapshot> = {
 function createPauseAction(action: string, paused: boolean): Omit<RecoveryAction<PatroniSnapshot>, "answers"> {
   return {
     action,
-    risk: "R1",
+    baseEffect: "change",
     verifyWithinMs: 60_000,
     blockers: (snapshot) => {
       const apiMember = chooseApiMember(snapshot);

@@ -21,7 +21,7 @@ import { buildReinitializeStep } from "./steps";
  */
 export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/reinitialize",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: ["patroni/TimelineBehind", "patroni/NotStreaming", "patroni/ServerNotRunning"],
   verifyWithinMs: 120_000,
 

@@ -25,7 +25,7 @@ import { patroniStartStopStepBuilders } from "./steps";
 /** Starts a stopped Patroni, kills and starts a hung one, or restarts Patroni on a replica. */
 export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/restart-patroni",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["patroni/PatroniStopped", "patroni/PatroniHung", "patroni/PrimaryUnguarded", "patroni/NoLeader"],
   verifyWithinMs: 120_000,
   automatic: { kind: "start", answers: ["patroni/PatroniStopped"] },
@@ -75,7 +75,7 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
  */
 export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/end-second-primary",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: ["patroni/TwoPrimaries"],
   verifyWithinMs: 180_000,
 

@@ -18,7 +18,7 @@ import { buildRestartServerStep } from "./steps";
  */
 export const restartPostgresAction: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/restart-server",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["patroni/PendingRestart", "patroni/ConnectionsNearLimit"],
   verifyWithinMs: 60_000,
 

@@ -30,7 +30,7 @@ import { createUnreadBlocker } from "../../shared/health/failed-readings";
  */
 export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/switchover",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 120_000,
 

@@ -23,7 +23,7 @@ export const disableSynchronousMode = createSynchronousModeAction("patroni/synch
 function createSynchronousModeAction(action: string, shouldEnable: boolean): RecoveryAction<PatroniSnapshot> {
   return {
     action,
-    risk: "R1",
+    baseEffect: "change",
     answers: [],
     // How long to wait for the change to take effect. Patroni needs two HA loops to make a replica synchronous.
     verifyWithinMs: 90_000,

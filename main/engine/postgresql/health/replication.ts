@@ -27,6 +27,7 @@ const replayLagDegradedMs = 10 * 60_000;
 export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
   {
     code: "postgresql/StandbyNotStreaming",
+    kind: "data",
     level: "degraded",
     find: (snapshot) =>
       listStandbys(snapshot)
@@ -48,6 +49,7 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/FollowsAnother",
+    kind: "data",
     level: "degraded",
     find: (snapshot) =>
       listStandbysOfClonedPrimary(snapshot).map((server) => {
@@ -63,6 +65,7 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/TimelineDiffers",
+    kind: "data",
     level: "degraded",
     explains: ["postgresql/StandbyNotStreaming"],
     find: (snapshot) => {
@@ -89,6 +92,7 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ReplicaLagging",
+    kind: "data",
     level: "watch",
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);
@@ -111,6 +115,7 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ReplayPaused",
+    kind: "data",
     level: "degraded",
     explains: ["postgresql/ReplayBehind"],
     find: (snapshot) =>
@@ -124,6 +129,7 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ReplayBehind",
+    kind: "data",
     level: "watch",
     find: (snapshot) =>
       listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
@@ -155,6 +161,7 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/SynchronousStandbyMissing",
+    kind: "data",
     level: "critical",
     find: (snapshot) =>
       listPrimaries(snapshot).flatMap((server): readonly ConfirmedOrSuspectedProblem[] => {

@@ -44,6 +44,7 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/TwoPrimaries",
+    kind: "data",
     level: "critical",
     explains: ["postgresql/StandbyNotStreaming", "postgresql/TimelineDiffers"],
     find: (snapshot) => {
@@ -60,6 +61,7 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/SystemIdentifierDiffers",
+    kind: "data",
     level: "critical",
     explains: ["postgresql/StandbyNotStreaming"],
     find: (snapshot) => {
@@ -84,6 +86,7 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ServerStopped",
+    kind: "stopped",
     level: "degraded",
     find: applyCheckToEveryServer((server) =>
       server.memberState.kind === "stopped"
@@ -99,6 +102,7 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ServerHung",
+    kind: "unresponsive",
     level: "degraded",
     find: applyCheckToEveryServer((server) =>
       server.memberState.kind === "hung"
@@ -125,6 +129,7 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/KeepsRestarting",
+    kind: "start-failure",
     level: "degraded",
     find: applyCheckToEveryServer((server) =>
       server.keepsRestarting

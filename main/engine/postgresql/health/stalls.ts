@@ -13,6 +13,7 @@ import { toAffectedMember } from "./subjects";
 export const stalledReplicationRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
   {
     code: "postgresql/StandbySilent",
+    kind: "data",
     level: "degraded",
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);

@@ -19,7 +19,7 @@ import { emptyRecoveryPlan } from "../../shared/process/member-process";
  */
 export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/drop-slot",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: [
     "postgresql/SlotRetainsWal",
     "postgresql/SlotInactive",
@@ -110,7 +110,7 @@ function planLeftoverSlotDrop(snapshot: PostgresClusterSnapshot, { server, slot 
       conditions.slotIdle({ member, slot }),
     ],
     goal: [conditions.standby(member), conditions.noSlot({ member, slot })],
-    risk: "R2",
+    risk: "R3",
   };
 }
 

@@ -37,7 +37,7 @@ function createResolveAction(
 ): RecoveryAction<PostgresClusterSnapshot> {
   return {
     action,
-    risk: "R3",
+    baseEffect: "possible-loss",
     answers: ["postgresql/PreparedTransactionOld"],
     verifyWithinMs: 30_000,
 

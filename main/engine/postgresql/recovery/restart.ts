@@ -22,7 +22,7 @@ import { emptyRecoveryPlan } from "../../shared/process/member-process";
 /** Restarts a responding server. A primary stays a primary, and a standby stays a standby. */
 export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/restart-server",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["postgresql/ConnectionsNearLimit"],
   verifyWithinMs: 60_000,
 

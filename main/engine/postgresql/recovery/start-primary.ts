@@ -34,7 +34,7 @@ const crashRecoveryTimeoutMs = 180_000;
 /** Starts a stopped primary again if no other server has replaced it. No data is lost. */
 export const startPrimary: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/start-primary",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["postgresql/NoPrimary", "postgresql/ServerStopped"],
   verifyWithinMs: 60_000,
   automatic: { kind: "start", answers: ["postgresql/ServerStopped"] },

@@ -13,7 +13,7 @@ import { buildStartStep } from "./steps";
  */
 export const startStandby: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/start-standby",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["postgresql/ServerStopped"],
   verifyWithinMs: 60_000,
   automatic: { kind: "start", answers: ["postgresql/ServerStopped"] },

@@ -49,7 +49,7 @@ const maxSwitchoverLagBytes = 16 << 20;
 /** Moves the primary role to the chosen standby in a healthy cluster, without data loss. */
 export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/switchover",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
 

@@ -20,6 +20,7 @@ import { wholeClusterResource, type RedisClusterRule, listClusterStateResponseId
 
 export const replicaLinkDownRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaLinkDown",
+  kind: "data",
   level: "degraded",
   find: (snapshot) =>
     snapshot.nodes.flatMap((node): readonly DetectedProblem[] => {
@@ -36,6 +37,7 @@ export const replicaLinkDownRule: RedisClusterRule = {
 
 export const replicaLaggingRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaLagging",
+  kind: "data",
   level: "watch",
   find: (snapshot) =>
     snapshot.nodes.flatMap((node): readonly DetectedProblem[] => {
@@ -46,6 +48,7 @@ export const replicaLaggingRule: RedisClusterRule = {
 
 export const shardWithoutReplicaRule: RedisClusterRule = {
   code: "redis-cluster/ShardWithoutReplica",
+  kind: "data",
   level: "degraded",
   find: (snapshot) =>
     snapshot.shards
@@ -92,6 +95,7 @@ export const failoverDisabledRule: RedisClusterRule = {
 /** Reports a host that runs at least half of the voting masters. If that host fails, the whole cluster goes down. */
 export const mastersOnOneHostRule: RedisClusterRule = {
   code: "redis-cluster/VotesOnOneHost",
+  kind: "placement",
   level: "watch",
   find: (snapshot) => {
     const hosts = new Map<string, string[]>();
@@ -112,6 +116,7 @@ export const mastersOnOneHostRule: RedisClusterRule = {
 
 export const replicaOnMasterHostRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaBesideMaster",
+  kind: "placement",
   level: "watch",
   find: (snapshot) =>
     snapshot.shards.flatMap(({ master, replicas }) => {

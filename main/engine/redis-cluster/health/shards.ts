@@ -22,6 +22,7 @@ import { wholeClusterResource, type RedisClusterRule, listClusterStateResponseId
  */
 export const shardWithoutMasterRule: RedisClusterRule = {
   code: "redis-cluster/ShardWithoutMaster",
+  kind: "data",
   level: "critical",
   explains: [
     "redis-cluster/NodeStopped",
@@ -97,6 +98,7 @@ export const masterRecoveringRule: RedisClusterRule = {
  */
 export const shardUnavailableHealthRule: RedisClusterRule = {
   code: "redis-cluster/ShardNotServed",
+  kind: "data",
   level: "critical",
   explains: ["redis-cluster/NodeCutOff", "redis-cluster/PeerFailed"],
   find: (snapshot) =>
@@ -159,6 +161,7 @@ export function listShardResponseIds(snapshot: ClusterSnapshot, { id }: ClusterN
 
 export const slotsUnassignedRule: RedisClusterRule = {
   code: "redis-cluster/SlotsUnowned",
+  kind: "data",
   level: "critical",
   explains: ["redis-cluster/ClusterDown", "redis-cluster/NodeCutOff"],
   find: (snapshot) => {
@@ -176,6 +179,7 @@ export const slotsUnassignedRule: RedisClusterRule = {
 
 export const unfinishedSlotMigrationRule: RedisClusterRule = {
   code: "redis-cluster/SlotOpen",
+  kind: "data",
   level: "degraded",
   find: ({ nodes, ...rest }) =>
     nodes.flatMap((node) =>

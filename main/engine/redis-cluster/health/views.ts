@@ -78,6 +78,7 @@ export const allNodesDownRule: RedisClusterRule = {
  */
 export const nodePartitionedRule: RedisClusterRule = {
   code: "redis-cluster/NodeCutOff",
+  kind: "data",
   level: "degraded",
   find: (snapshot) =>
     snapshot.nodes.filter(reportsClusterDown).map((node) => {
@@ -123,6 +124,7 @@ export const nodeForgottenRule: RedisClusterRule = {
 /** Reports slots that two masters both claim in their own CLUSTER NODES entries. */
 export const slotConflictRule: RedisClusterRule = {
   code: "redis-cluster/SplitView",
+  kind: "data",
   level: "critical",
   explains: [
     "redis-cluster/NodeCutOff",
@@ -153,6 +155,7 @@ export const slotConflictRule: RedisClusterRule = {
  */
 export const slotMapMismatchRule: RedisClusterRule = {
   code: "redis-cluster/ViewsDiffer",
+  kind: "data",
   level: "watch",
   find: (snapshot) => {
     const { leading } = snapshot;

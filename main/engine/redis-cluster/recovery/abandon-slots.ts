@@ -24,7 +24,7 @@ const commandTimeoutMs = 15_000;
  */
 export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/give-up-lost-slots",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: ["redis-cluster/ShardWithoutMaster"],
   verifyWithinMs: 60_000,
   blockers: (snapshot) => {

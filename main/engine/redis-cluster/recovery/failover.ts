@@ -50,7 +50,7 @@ const failoverTimeoutMs = 20_000;
  */
 export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/failover",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-cluster/VotesOnOneHost"],
   verifyWithinMs: 30_000,
   blockers: (snapshot) => {
@@ -157,7 +157,7 @@ function buildFailoverStep(
 /** Promotes a replica, with a vote of the other masters, in a shard whose master is confirmed down. */
 export const forcedFailoverAction: RecoveryAction<ClusterSnapshot> = {
   ...createEmergencyFailover("redis-cluster/forced-failover", "FORCE"),
-  risk: "R2",
+  baseEffect: "interruption",
   blockers: (snapshot) => {
     if (listShardsWithFailedMaster(snapshot).length === 0) return [createMessage("redis-cluster/no-shard-lost")];
     const reason = checkMajorityOfMastersServing(snapshot);
@@ -172,7 +172,7 @@ export const forcedFailoverAction: RecoveryAction<ClusterSnapshot> = {
  */
 export const clusterTakeoverAction: RecoveryAction<ClusterSnapshot> = {
   ...createEmergencyFailover("redis-cluster/takeover", "TAKEOVER"),
-  risk: "R3",
+  baseEffect: "possible-loss",
   blockers: (snapshot) => {
     if (snapshot.leading === null) return [createMessage("redis-cluster/nobody-tells")];
     if (checkMajorityOfMastersServing(snapshot) === null) return [createMessage("redis-cluster/majority-is-there")];
@@ -211,7 +211,7 @@ function listShardsToFailOver(snapshot: ClusterSnapshot, failoverMode: "FORCE" |
 function createEmergencyFailover(
   action: string,
   failoverMode: "FORCE" | "TAKEOVER",
-): Omit<RecoveryAction<ClusterSnapshot>, "blockers" | "risk"> {
+): Omit<RecoveryAction<ClusterSnapshot>, "blockers" | "baseEffect"> {
   return {
     action,
     answers: ["redis-cluster/ShardWithoutMaster", "redis-cluster/ClusterDown"],

@@ -17,7 +17,7 @@ const maxMembers = 30;
 /** Removes a dead node from the cluster by running CLUSTER FORGET on every other node. */
 export const forgetNodeAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/forget-node",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-cluster/PeerFailed", "redis-cluster/NodeUnwatched"],
   verifyWithinMs: 90_000,
   blockers: (snapshot) => {

@@ -15,7 +15,7 @@ const joinTimeoutMs = 90_000;
  */
 export const meetNodeAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/meet-node",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["redis-cluster/NodeForgotten"],
   verifyWithinMs: joinTimeoutMs,
   blockers: () => [],

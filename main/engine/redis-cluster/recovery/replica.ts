@@ -23,7 +23,7 @@ const fullResyncTimeoutMs = 300_000;
 /** Reassigns a spare replica to a master that has no replica. */
 export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/move-replica",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["redis-cluster/ShardWithoutReplica"],
   verifyWithinMs: 60_000,
   blockers: (snapshot) =>

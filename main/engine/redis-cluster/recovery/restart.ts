@@ -31,7 +31,7 @@ export const redisStartStopStepBuilders = createStopStartStepBuilders(
 /** Restarts a replica or a hung node. A master must fail over to a replica first. */
 export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/restart-node",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-cluster/NodeHung", "redis-cluster/MemoryFragmented"],
   verifyWithinMs: 120_000,
   blockers: () => [],
@@ -64,7 +64,7 @@ export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
 /** Starts a server that its host reports as stopped. */
 export const startNodeAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/start-node",
-  risk: "R2",
+  baseEffect: "interruption",
   // With `PeerFailed`, starting a stopped node is suggested before removing it from the cluster.
   answers: ["redis-cluster/NodeStopped", "redis-cluster/ShardWithoutMaster", "redis-cluster/PeerFailed"],
   verifyWithinMs: 120_000,

@@ -86,7 +86,7 @@ function findAnyMaster(snapshot: ClusterSnapshot): ClusterNode | null {
 /** Assigns the unassigned slots to a master. Existing keys are not moved. */
 export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/assign-slots",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-cluster/SlotsUnowned"],
   verifyWithinMs: 30_000,
   blockers: (snapshot) => {
@@ -141,7 +141,7 @@ function listRespondingMasters(snapshot: ClusterSnapshot): readonly ClusterNode[
 /** Completes unfinished slot migrations. */
 export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/finish-open-slots",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-cluster/SlotOpen"],
   verifyWithinMs: 60_000,
   blockers: (snapshot) => {
@@ -205,7 +205,7 @@ export const rebalanceByBytesAction = createRebalanceAction("bytes");
 function createRebalanceAction(balanceBy: SlotBalanceCriterion): RecoveryAction<ClusterSnapshot> {
   return {
     action: `redis-cluster/rebalance-by-${balanceBy}`,
-    risk: "R2",
+    baseEffect: "interruption",
     answers: [],
     verifyWithinMs: 60_000,
     blockers: (snapshot) => {

@@ -36,7 +36,7 @@ import {
 /** Promotes the most advanced replica when no master is left, after fencing every stopped server that would start as a master. */
 export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/failover",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-replication/NoMaster"],
   automatic: { kind: "fail-over", answers: ["redis-replication/NoMaster"] },
   verifyWithinMs: resyncTimeoutMs,

@@ -42,7 +42,7 @@ import { getRedisServiceControl } from "../../shared/redis-server/settings";
  */
 export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/fence",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-replication/SeveralMasters"],
   verifyWithinMs: commandTimeoutMs,
   blockers: (snapshot) =>
@@ -145,7 +145,7 @@ function describeMaster(server: ReplicationServer): Message {
  */
 export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/rejoin",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-replication/ServerFenced", "redis-replication/ReplicaAstray"],
   automatic: { kind: "rejoin", answers: ["redis-replication/ReplicaAstray"] },
   verifyWithinMs: resyncTimeoutMs,

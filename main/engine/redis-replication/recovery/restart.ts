@@ -39,7 +39,7 @@ import { switchoverAction } from "./switchover";
 
 export const startServerAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/start-server",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-replication/NodeStopped", "redis-replication/NoMaster"],
   automatic: { kind: "start", answers: ["redis-replication/NodeStopped"] },
   verifyWithinMs: resyncTimeoutMs,
@@ -72,7 +72,7 @@ export const startServerAction: RecoveryAction<ReplicationSnapshot> = {
 /** Restarts a replica, or a server that has no replicas. */
 export const restartServerAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/restart-server",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-replication/NodeHung", "redis-replication/MemoryFragmented"],
   verifyWithinMs: resyncTimeoutMs,
   blockers: (snapshot) => omitNullBlockers(checks.noSentinel(snapshot)),

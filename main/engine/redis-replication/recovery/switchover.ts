@@ -43,7 +43,7 @@ const blockingReplicaCount = 9_999;
 /** Exchanges the roles of the master and one replica without losing an acknowledged write. */
 export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/switchover",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: resyncTimeoutMs,
   blockers: (snapshot) =>

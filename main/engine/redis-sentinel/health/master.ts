@@ -27,6 +27,7 @@ export type FindingSeverity = NonNullable<DetectedProblem["level"]>;
 
 export const splitBrainRule: SentinelRule = {
   code: "redis-sentinel/SplitView",
+  kind: "data",
   level: "critical",
   explains: ["redis-sentinel/ReplicaAstray", "redis-sentinel/MasterNotAsTold", "redis-sentinel/MasterUntold"],
   find: (snapshot) => {
@@ -126,6 +127,7 @@ export const replicaOnLoopbackRule: SentinelRule = {
 /** Reports that the sentinels send clients to a server that is actually a replica. */
 export const advertisedMasterIsReplicaRule: SentinelRule = {
   code: "redis-sentinel/MasterNotAsTold",
+  kind: "data",
   level: "critical",
   find: (snapshot) => {
     const { advertisedMaster } = snapshot;

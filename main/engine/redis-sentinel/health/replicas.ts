@@ -32,6 +32,7 @@ function detectPerReplica(
 /** Reports a replica that replicates from a server other than the master that the sentinels advertise. */
 export const wrongMasterRule: SentinelRule = {
   code: "redis-sentinel/ReplicaAstray",
+  kind: "data",
   level: "degraded",
   find: detectPerReplica((server, snapshot) => {
     const source = getReplicationSource(server);
@@ -54,6 +55,7 @@ export const wrongMasterRule: SentinelRule = {
 
 export const replicaLinkDownRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLinkDown",
+  kind: "data",
   level: "degraded",
   find: detectPerReplica((server, snapshot) =>
     detectReplicationLinkDown(
@@ -66,6 +68,7 @@ export const replicaLinkDownRule: SentinelRule = {
 
 export const replicaLaggingRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLagging",
+  kind: "data",
   level: "watch",
   find: detectPerReplica((server, snapshot) =>
     detectReplicaLag("redis-sentinel", server, getMetricNumber(getReplicaLagMetric(snapshot, server))),

@@ -25,6 +25,7 @@ import { wholeClusterResource, type SentinelRule, type FindingSeverity, isFailov
 /** Reports sentinels that disagree on the master's address or configuration epoch. */
 export const sentinelsDisagreeRule: SentinelRule = {
   code: "redis-sentinel/SentinelsDisagree",
+  kind: "data",
   level: "critical",
   find: (snapshot) => {
     const reported = snapshot.sentinels.flatMap((one) =>

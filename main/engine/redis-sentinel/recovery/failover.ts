@@ -64,7 +64,7 @@ const failoverStartWindowMs = 8_000;
  */
 export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/failover",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 120_000,
   blockers: (snapshot) => {
@@ -112,7 +112,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
         ],
         warnings: [createMessage("redis-sentinel/warning.unsent-lost", { master: target })],
         ...rest,
-        risk: "R3",
+        baseEffect: "possible-loss",
       };
     const all = conditions.goodReplica({ allowedBytes: 0 });
     const isOnMasterHost = coordinator.node === master.node;
@@ -219,7 +219,7 @@ function predictPromotedReplica(snapshot: SentinelSnapshot): RedisDataServer | n
  */
 export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/failover-after-loss",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: ["redis-sentinel/NoMaster", "redis-sentinel/NoQuorum"],
   verifyWithinMs: 60_000,
   blockers: (snapshot) => {

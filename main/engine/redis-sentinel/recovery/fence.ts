@@ -12,7 +12,7 @@ import { sentinelStopStartStepBuilders } from "./restart";
  */
 export const fenceMasterAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/fence-master",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-sentinel/SplitView"],
   verifyWithinMs: 60_000,
   blockers: (snapshot) => (listMasters(snapshot).length < 2 ? [createMessage("redis-sentinel/no-second-master")] : []),

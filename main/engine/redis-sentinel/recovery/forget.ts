@@ -33,7 +33,7 @@ const rediscoveryMs = 90_000;
  */
 export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/forget-dead",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-sentinel/GhostCounted"],
   verifyWithinMs: 60_000,
   blockers: (snapshot) => {

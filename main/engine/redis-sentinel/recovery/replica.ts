@@ -29,7 +29,7 @@ const replicaOfTimeoutMs = 60_000;
  */
 export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/repoint-replica",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-sentinel/ReplicaAstray"],
   verifyWithinMs: fullResyncTimeoutMs,
   automatic: { kind: "rejoin", answers: ["redis-sentinel/ReplicaAstray"] },

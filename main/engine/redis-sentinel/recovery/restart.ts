@@ -34,7 +34,7 @@ type Member = SentinelSnapshot["members"][number];
 /** Restarts a replica, a sentinel or a hung member. A master must fail over first. */
 export const restartMemberAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/restart-member",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["redis-sentinel/NodeHung", "redis-sentinel/Tilt"],
   verifyWithinMs: fullResyncTimeoutMs,
   blockers: () => [],
@@ -66,7 +66,7 @@ export const restartMemberAction: RecoveryAction<SentinelSnapshot> = {
 /** Starts a data server or sentinel that its host reports as stopped. */
 export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/start-member",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [
     "redis-sentinel/NodeStopped",
     "redis-sentinel/NoMaster",

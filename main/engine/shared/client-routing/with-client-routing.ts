@@ -91,8 +91,13 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
       ...(kind === "attested-promotion" && {
         listHostsToPowerOff: (snapshot: SnapshotWithClientRouting<S>) => listHostsToPowerOff(snapshot.clientRouting),
       }),
-      plan: (snapshot, target, options) =>
-        addClientRoutingSteps(id, snapshot.clientRouting, { kind, target }, recovery.plan(snapshot, target, options)),
+      plan: (snapshot, target, options, lookUp) =>
+        addClientRoutingSteps(
+          id,
+          snapshot.clientRouting,
+          { kind, target },
+          recovery.plan(snapshot, target, options, lookUp),
+        ),
     };
   };
   return {

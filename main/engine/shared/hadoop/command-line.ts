@@ -88,8 +88,8 @@ export function createKerberosPreconditionWrapper<S, T extends HadoopCliConfig>(
   });
   return (recovery) => ({
     ...recovery,
-    plan: (snapshot, target, options) => {
-      const plan = recovery.plan(snapshot, target, options);
+    plan: (snapshot, target, options, lookUp) => {
+      const plan = recovery.plan(snapshot, target, options, lookUp);
       const used = listMembers(snapshot).filter(
         (memberConfig) => memberConfig.settings.kerberos && plan.steps.some((step) => usesCli(step, memberConfig)),
       );

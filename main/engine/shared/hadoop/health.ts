@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { HealthRule } from "../../api/rules";
+import { withKind, type HealthRule } from "../../api/rules";
 import { listMembersInUnknownState, type MemberWithProcess } from "../process/member-process";
 import { createMemberHealthRuleFactory, createProbeFailureRule } from "../health/member-rule";
 import type { Reading } from "../../../probe/probe";
@@ -26,13 +26,17 @@ export function createHadoopDaemonHealthRules<S, D extends AnyDaemon>(
 ) {
   const each = createMemberHealthRuleFactory<"answer" | "liveness", D, S>(listDaemons, "answer");
   const rule = {
-    hung: each(`${engine}/DaemonHung`, "degraded", (daemon) =>
-      daemon.memberState.kind === "hung"
-        ? { facts: { pid: daemon.memberState.pid, service: getServiceName(daemon) }, of: "liveness" }
-        : null,
+    hung: withKind(
+      "unresponsive",
+      each(`${engine}/DaemonHung`, "degraded", (daemon) =>
+        daemon.memberState.kind === "hung"
+          ? { facts: { pid: daemon.memberState.pid, service: getServiceName(daemon) }, of: "liveness" }
+          : null,
+      ),
     ),
-    keepsRestarting: each(`${engine}/KeepsRestarting`, "degraded", (daemon) =>
-      daemon.keepsRestarting ? { of: "liveness" } : null,
+    keepsRestarting: withKind(
+      "start-failure",
+      each(`${engine}/KeepsRestarting`, "degraded", (daemon) => (daemon.keepsRestarting ? { of: "liveness" } : null)),
     ),
   };
   const notRead: HealthRule<S> = {

@@ -1,6 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
+import type { Condition, PlanLookup, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../process/member-process";
+import { mergePartialRecoveryPlans, removeDuplicates } from "../../api/plan-parts";
 
 /**
  * The target name for a rolling operation, such as a rolling restart. The operation covers the whole cluster, so it has
@@ -15,7 +16,7 @@ const allMembersTarget = "all";
 export interface MemberRollingRestartPlan {
   readonly member: string;
   readonly blockers: readonly Message[];
-  plan(): PlannedSteps;
+  plan(lookUp?: PlanLookup): PlannedSteps;
 }
 
 interface RollingRecoveryOptions<S> {
@@ -49,7 +50,7 @@ export function planRollingRestartPerMember<S>(
   return targets.map(({ member }) => ({
     member,
     blockers: [...general, ...(own.get(member) ?? [createMessage("recovery/target-unknown", { target: member })])],
-    plan: () => one.plan(snapshot, member),
+    plan: (lookUp) => one.plan(snapshot, member, undefined, lookUp),
   }));
 }
 
@@ -67,8 +68,8 @@ export function planLeaderHandoverAndRestart(
   return {
     member,
     blockers: [...(chosen?.blockers ?? [createMessage("recovery/nobody-takes-over", { member })]), ...blockers],
-    plan: () => {
-      const handOver = chosen?.plan() ?? emptyRecoveryPlan;
+    plan: (lookUp) => {
+      const handOver = chosen?.plan(lookUp) ?? emptyRecoveryPlan;
       return { ...handOver, steps: buildSteps(handOver) };
     },
   };
@@ -85,26 +86,28 @@ export function createRollingRestartAction<S>({
 }: RollingRecoveryOptions<S>): RecoveryAction<S> {
   return {
     action,
-    risk: "R2",
+    baseEffect: "interruption",
     answers: [],
     verifyWithinMs: 120_000,
     blockers: (snapshot) => {
       const healthBlocker = between?.check(snapshot) ?? null;
       return healthBlocker === null
-        ? dedupeMessages(turns(snapshot).flatMap(({ blockers }) => blockers))
+        ? removeDuplicates(turns(snapshot).flatMap(({ blockers }) => blockers))
         : [healthBlocker];
     },
     targets: () => [{ target: allMembersTarget, blockers: [] }],
-    plan: (snapshot) => {
-      const plans = turns(snapshot).map(({ member, plan }) => ({ member, ...plan() }));
-      const goal = between === undefined ? dedupeMessages(plans.flatMap((plan) => plan.goal)) : [between.holds()];
-      return {
-        steps: plans.flatMap(({ member, steps }) => tagStepsWithMember(member, addHealthGates(steps, goal))),
-        warnings: dedupeMessages(plans.flatMap(({ warnings }) => warnings)),
-        assumptions: dedupeMessages([...plans.flatMap(({ assumptions }) => assumptions), ...goal]),
-        goal,
-        ...(plans.some(({ risk }) => risk === "R3") && { risk: "R3" }),
-      };
+    plan: (snapshot, _target, _options, lookUp) => {
+      const plans = turns(snapshot).map(({ member, plan }) => ({ member, ...plan(lookUp) }));
+      const goal = between === undefined ? removeDuplicates(plans.flatMap((plan) => plan.goal)) : [between.holds()];
+      return mergePartialRecoveryPlans(
+        // A member's own goal may not hold at the end, after the leader has changed.
+        ...plans.map(({ member, steps, ...plan }) => ({
+          ...plan,
+          steps: tagStepsWithMember(member, addHealthGates(steps, goal)),
+          goal: [],
+        })),
+        { assumptions: goal, goal },
+      );
     },
   };
 }
@@ -112,8 +115,8 @@ export function createRollingRestartAction<S>({
 function addHealthGates(steps: readonly Step[], healthy: readonly Condition[]): readonly Step[] {
   return steps.map((step, at) => ({
     ...step,
-    ...(at === 0 && { preconditions: dedupeMessages([...healthy, ...step.preconditions]) }),
-    ...(at === steps.length - 1 && { postconditions: dedupeMessages([...step.postconditions, ...healthy]) }),
+    ...(at === 0 && { preconditions: removeDuplicates([...healthy, ...step.preconditions]) }),
+    ...(at === steps.length - 1 && { postconditions: removeDuplicates([...step.postconditions, ...healthy]) }),
   }));
 }
 
@@ -138,8 +141,4 @@ export function groupMembersByRack<M>(
 /** Joins the names of a rack's members with commas, for use as the `members` parameter of a recovery condition. */
 export function formatRackMemberNames(rack: readonly { readonly member: string }[]): { readonly members: string } {
   return { members: rack.map(({ member }) => member).join(", ") };
-}
-
-function dedupeMessages(messages: readonly Message[]): readonly Message[] {
-  return [...new Map(messages.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -1,5 +1,5 @@
 import type { Evidence } from "../../../../contract/model/metric";
-import type { DetectedProblem, ConfirmedOrSuspectedProblem, HealthRule } from "../../api/rules";
+import { withKind, type DetectedProblem, type ConfirmedOrSuspectedProblem, type HealthRule } from "../../api/rules";
 import type { ArchivingStatus, PostgresqlEngineId, PreparedTransaction, ReplicationSlot } from "./probes";
 import {
   forecastDiskFull,
@@ -69,6 +69,7 @@ export function createSlotHealthRules<S>(
   return [
     {
       code: `${engine}/SlotLost`,
+      kind: "data",
       level: "degraded",
       find: createReplicationSlotProblemDetector(getServers, ({ role }, { walStatus }) => {
         if (walStatus !== "lost") return null;
@@ -204,6 +205,7 @@ export function createWorkloadHealthRules<S>(
     createServerRule("ArchivingBehind", "watch", (server) => detectArchivingBacklog(engine, server)),
     {
       code: `${engine}/PreparedTransactionOld`,
+      kind: "data",
       level: "watch",
       // Report old prepared transactions only on the primary. Standbys list them too, but cannot commit or roll them
       // back.
@@ -238,10 +240,13 @@ export function createWorkloadHealthRules<S>(
       const what = `${engine}/wraparound.${multixacts > transactions ? "multixact" : "transaction"}`;
       return { facts: { age, what }, level: age >= wraparoundCriticalAge ? "critical" : "watch", by: work.evidence };
     }),
-    createServerRule("ChecksumFailures", "critical", ({ work }) => {
-      const count = work.kind === "value" ? (work.value.checksumFailures ?? 0) : 0;
-      return count === 0 ? null : { facts: { count }, by: work.evidence };
-    }),
+    withKind(
+      "data",
+      createServerRule("ChecksumFailures", "critical", ({ work }) => {
+        const count = work.kind === "value" ? (work.value.checksumFailures ?? 0) : 0;
+        return count === 0 ? null : { facts: { count }, by: work.evidence };
+      }),
+    ),
     createServerRule("StartsReadOnly", "degraded", ({ work, role }) =>
       role === "primary" && work.kind === "value" && work.value.startsReadOnly
         ? { facts: {}, by: work.evidence }

@@ -250,6 +250,7 @@ export function createStopStartStepBuilders(
     title: createStepTitle("step.start", { member: target.member }),
     node: target.node,
     effect: getStartEffect(target),
+    starts: target.member,
     changes: true,
     deadlineMs: startMs,
     preconditions: [],

@@ -1,7 +1,7 @@
 import type { FindingCode, HealthLevel, AffectedResource } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
-import type { DetectedProblem, SuspectedProblem, HealthRule } from "../../api/rules";
+import { withKind, type DetectedProblem, type SuspectedProblem, type HealthRule } from "../../api/rules";
 import {
   listServerProbeResultIds,
   getCounterIncrease,
@@ -93,8 +93,8 @@ export function createRedisServerRules<S>(
     });
 
   return [
-    createRule("NodeStopped", "degraded", detectStopped),
-    createRule("NodeHung", "degraded", detectHung),
+    withKind("stopped", createRule("NodeStopped", "degraded", detectStopped)),
+    withKind("unresponsive", createRule("NodeHung", "degraded", detectHung)),
     createRefusalRule("ScriptRuns", detectBusyScript),
     createRefusalRule("ConnectionsUsedUp", detectMaxClientsReached),
     {
@@ -103,7 +103,7 @@ export function createRedisServerRules<S>(
       find: detectPerServer<SuspectedProblem>(detectUnreadable),
     },
     createRule("NodeLoading", "degraded", detectLoading),
-    createRule("ReplicaCopying", "watch", detectFullSyncInProgress),
+    withKind("data", createRule("ReplicaCopying", "watch", detectFullSyncInProgress)),
     createRule("PersistenceFails", "critical", (server) => detectPersistenceFailure(engine, server)),
     createRule("WritesRefused", "critical", detectTooFewReplicas),
     createRule("WritesPaused", "critical", detectLongWritePause),

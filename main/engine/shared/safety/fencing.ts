@@ -8,6 +8,8 @@ import { getHungPid, type MemberWithProcess } from "../process/member-process";
 import type { ServerEngineId } from "../messages";
 import { canFence, createKillStepCommand, createFenceStepCommand } from "../control/service";
 import { parseServiceControl, type ServiceControl } from "../control/service-control";
+import type { PlanEffect } from "../../../../contract/model/plan-effects";
+import { stateEffect } from "../../api/plan-parts";
 
 /** A member that is about to be replaced, with the state of its service manager. */
 export interface MemberToFence extends MemberWithProcess {
@@ -20,10 +22,8 @@ export interface FencingPlan {
   readonly steps: readonly Step[];
   readonly warnings: readonly Message[];
   readonly goal: readonly Condition[];
-  /**
-   * Set to `R3`, the risk level for possible data loss, if the replaced member could still restart in its old role. The
-   * operator must then accept that risk.
-   */
+  /** Has an entry if the replaced member could still restart in its old role. */
+  readonly effects?: readonly PlanEffect[];
   readonly risk?: RecoveryRiskLevel & "R3";
   /**
    * How long to watch the stopped member to make sure that it is not restarted: longer than its service manager's
@@ -95,11 +95,14 @@ export function planMemberFencing(
           ? []
           : [createMessage(`${engine}/holds.stopped`, { member })],
     watchMs: staysDown && isFenceVerifiable ? 0 : (delayMs ?? 0) + startGraceMs,
-    warnings: staysDown
-      ? lock === undefined && serviceManager?.startsAtBoot !== false
-        ? [createMessage(`${engine}/warning.may-be-started`, { member, node })]
-        : []
-      : [createMessage(`${engine}/warning.restarts-by-itself`, { member, node, delayMs })],
+    ...(staysDown
+      ? {
+          warnings:
+            lock === undefined && serviceManager?.startsAtBoot !== false
+              ? [createMessage(`${engine}/warning.may-be-started`, { member, node })]
+              : [],
+        }
+      : stateEffect("second-leader", createMessage(`${engine}/warning.restarts-by-itself`, { member, node, delayMs }))),
     ...(!staysDown && { risk: "R3" as const }),
   };
 }

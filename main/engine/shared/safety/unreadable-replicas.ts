@@ -1,6 +1,8 @@
 import type { RecoveryRiskLevel } from "../../../../contract/model/recovery";
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { ServerEngineId } from "../messages";
+import { stateEffect } from "../../api/plan-parts";
+import type { PlannedSteps } from "../../api/recovery";
 
 /**
  * Returns a data loss warning for a failover if some replicas are unreachable. Those replicas may hold acknowledged
@@ -10,11 +12,14 @@ export function warnAboutUnreachableReplicas(
   engine: ServerEngineId,
   member: string,
   unresponsive: readonly string[],
-): { readonly warnings: readonly Message[]; readonly risk?: RecoveryRiskLevel & "R3" } {
+): Pick<PlannedSteps, "warnings" | "effects"> & { readonly risk?: RecoveryRiskLevel & "R3" } {
   return unresponsive.length === 0
     ? { warnings: [] }
     : {
-        warnings: [createMessage(`${engine}/warning.copies-left-out`, { member, members: unresponsive.join(", ") })],
+        ...stateEffect(
+          "possible-loss",
+          createMessage(`${engine}/warning.copies-left-out`, { member, members: unresponsive.join(", ") }),
+        ),
         risk: "R3",
       };
 }

@@ -38,7 +38,7 @@ const { start } = createStopStartStepBuilders("yarn", conditions, { stopMs: 100_
  */
 export const decommissionNodeManager: RecoveryAction<YarnSnapshot> = {
   action: "yarn/empty-nodemanager",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["yarn/NodeManagerUnhealthy"],
   verifyWithinMs: 60_000,
   blockers: listRefreshNodesBlockers,
@@ -52,7 +52,7 @@ export const decommissionNodeManager: RecoveryAction<YarnSnapshot> = {
 /** Returns a decommissioned or decommissioning NodeManager to service. */
 export const recommissionNodeManager: RecoveryAction<YarnSnapshot> = {
   action: "yarn/return-nodemanager",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["yarn/NodeManagerEmptying"],
   verifyWithinMs: 120_000,
   blockers: listRefreshNodesBlockers,

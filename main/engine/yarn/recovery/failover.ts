@@ -19,7 +19,7 @@ const { stop, start } = createStopStartStepBuilders("yarn", conditions, { stopMs
  */
 export const failover: RecoveryAction<YarnSnapshot> = {
   action: "yarn/failover",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 90_000,
 

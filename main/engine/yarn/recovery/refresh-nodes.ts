@@ -23,7 +23,7 @@ import {
  */
 export const refreshNodes: RecoveryAction<YarnSnapshot> = {
   action: "yarn/refresh-nodes",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
   blockers: listRefreshNodesBlockers,

@@ -28,7 +28,7 @@ const daemonSteps = createStopStartStepBuilders("yarn", conditions, { stopMs: 10
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<YarnSnapshot> = {
   action: "yarn/restart-daemon",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: [
     "yarn/ResourceManagerStopped",
     "yarn/NodeManagerStopped",

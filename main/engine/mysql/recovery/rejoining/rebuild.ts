@@ -38,7 +38,7 @@ const unloggedStatement = "SET SESSION sql_log_bin = 0";
 /** Replaces a server's data with a copy of the primary's. The old data is kept, and is moved only once the copy is complete. */
 export const rebuildFromPrimary: RecoveryAction<MysqlSnapshot> = {
   action: "mysql/rebuild-from-primary",
-  risk: "R3",
+  baseEffect: "possible-loss",
   answers: [
     "mysql/ErrantTransactions",
     "mysql/ReplicaAhead",

@@ -27,7 +27,7 @@ import { warnOfPrivilegedWriters } from "../switchover";
 /** Makes a former primary a replica with the data that it has, provided that the primary has all of its transactions. */
 export const rejoinAsReplica: RecoveryAction<MysqlSnapshot> = {
   action: "mysql/rejoin-as-replica",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["mysql/ServerStopped", "mysql/ReplicaDetached"],
   verifyWithinMs: 60_000,
   automatic: { kind: "rejoin", answers: ["mysql/ServerStopped"] },

@@ -42,7 +42,7 @@ interface ReplicaRepair extends Pick<RecoveryAction<MysqlSnapshot>, "action" | "
 function createReplicaRepair({ applies, listBlockers, plan, ...rest }: ReplicaRepair): RecoveryAction<MysqlSnapshot> {
   return {
     ...rest,
-    risk: "R1",
+    baseEffect: "change",
     verifyWithinMs: 60_000,
     blockers: listSolePrimaryBlockers,
     targets: (snapshot) => {

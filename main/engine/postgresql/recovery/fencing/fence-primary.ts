@@ -23,7 +23,7 @@ import { planSyncCommitPostcondition } from "../synchronous";
  */
 export const fencePrimary: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/fence-primary",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["postgresql/TwoPrimaries"],
   verifyWithinMs: 30_000,
   automatic: { kind: "fence", answers: ["postgresql/TwoPrimaries"] },

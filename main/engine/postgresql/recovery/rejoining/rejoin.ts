@@ -21,7 +21,7 @@ import { emptyRecoveryPlan } from "../../../shared/process/member-process";
 /** Starts a stopped server as a standby of the current primary. */
 export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/rejoin-as-standby",
-  risk: "R2",
+  baseEffect: "interruption",
   answers: ["postgresql/ServerStopped"],
   verifyWithinMs: 60_000,
   automatic: { kind: "rejoin", answers: ["postgresql/ServerStopped"] },

@@ -28,7 +28,7 @@ import { checkReadingSucceeded } from "../../../shared/health/failed-readings";
 /** Points a standby at the current primary if it is not streaming from it, for example because it missed a failover. */
 export const repointStandby: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/point-at-primary",
-  risk: "R1",
+  baseEffect: "change",
   answers: ["postgresql/StandbyNotStreaming"],
   verifyWithinMs: 60_000,
   automatic: { kind: "rejoin", answers: ["postgresql/StandbyNotStreaming"] },

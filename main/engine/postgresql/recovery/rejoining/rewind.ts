@@ -53,7 +53,7 @@ function createResyncAction(
   const isRewind = action === "postgresql/rewind-to-primary";
   return {
     action,
-    risk: "R3",
+    baseEffect: "possible-loss",
     answers: ["postgresql/ServerStopped", "postgresql/StandbyNotStreaming", "postgresql/TimelineDiffers"],
     verifyWithinMs: 120_000,
 

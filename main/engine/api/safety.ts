@@ -1,0 +1,120 @@
+// The facts that an engine supplies to the rules in `shared/safety`. An engine reports what it read, and the rules decide.
+import type { Message } from "../../../contract/i18n/message";
+import type { FindingCode } from "../../../contract/model/health";
+import type { EvidenceId } from "../../../contract/model/metric";
+import type { HostPrerequisite, PlanLookup } from "./recovery";
+
+export interface EngineSafetyFacts<S> {
+  /** Lists each leader with the members that could replace it. The list is empty for an engine without leaders. */
+  listTakeoverGroups(snapshot: S): readonly TakeoverGroup[];
+  /**
+   * Describes what starting this member would bring together. Returns null if the member keeps no data, or if it is
+   * running and would come back with its data. `lookUp` is absent in routine polls.
+   */
+  describeStart(snapshot: S, member: string, lookUp?: PlanLookup): StartFacts | null;
+  /** Lists the checks of what the member reads only when it starts, such as its configuration files. */
+  listStartChecks(snapshot: S, member: string): readonly HostPrerequisite[];
+}
+
+/** A way in which a candidate is less than a full replacement for its leader. */
+export type ShortfallKind =
+  /** It holds another cluster's data. */
+  | "other-cluster"
+  /** Its promotion would fail, or no one could connect to it afterwards. */
+  | "cannot-lead"
+  /** The operator has ruled it out, as with priority 0. */
+  | "excluded"
+  /** It is stopped or hung. */
+  | "down"
+  /** Its state could not be read. */
+  | "unread"
+  /** The operator keeps it behind on purpose. */
+  | "delayed"
+  /** It does not receive the leader's writes now. */
+  | "not-replicating"
+  /** Another candidate that can lead holds more of a failed leader's writes. */
+  | "behind-peer"
+  /** It holds writes that the leader never had. */
+  | "diverged"
+  /** The leader never sends it some data. */
+  | "missing-data"
+  /** As the leader it would refuse writes, or its replicas could not follow it, until a setting is changed. */
+  | "refuses-writes"
+  /** It would do less than the leader does: admit fewer clients, or have no archiving, no scheduler, weaker durability or lower limits. */
+  | "differs"
+  /** A passing state that a planned change should wait for, such as a backup's lock. */
+  | "busy";
+
+export interface Shortfall {
+  readonly kind: ShortfallKind;
+  /** Names the member, the cause and the way out. */
+  readonly message: Message;
+  /** The engine's own finding about this cause, if it has one. The shared findings do not repeat it. */
+  readonly reportedAs?: FindingCode;
+}
+
+export interface TakeoverCandidate {
+  readonly member: string;
+  readonly shortfalls: readonly Shortfall[];
+}
+
+export interface TakeoverGroup {
+  /** The leader, if it serves clients now. Null means an outage, in which only a danger to data blocks a promotion. */
+  readonly leader: string | null;
+  /** What applies to every candidate, such as sentinels that cannot reconfigure a server. */
+  readonly shortfalls?: readonly Shortfall[];
+  /** Best first. */
+  readonly candidates: readonly TakeoverCandidate[];
+  readonly evidence: readonly EvidenceId[];
+}
+
+/** A place in a cluster's history, with the most significant number first, such as a term and an index. */
+export type LogPosition = readonly number[];
+
+/** What a running member holds, or what a stopped one would load. */
+export type MemberData =
+  | {
+      readonly kind: "present";
+      readonly clusterId?: string | undefined;
+      /** The member holds nothing after this position. */
+      readonly end?: LogPosition | undefined;
+      /** The member holds confirmed writes at least up to this position. A crashed leader's unconfirmed tail does not count. */
+      readonly committed?: LogPosition | undefined;
+    }
+  | { readonly kind: "empty" }
+  | { readonly kind: "unmounted"; readonly path: string }
+  | { readonly kind: "unread"; readonly reason: Message };
+
+export interface StartPeer {
+  readonly member: string;
+  readonly state: "leading" | "running" | "down" | "unknown";
+  readonly data: MemberData;
+}
+
+export interface StartFacts {
+  readonly member: string;
+  readonly data: MemberData;
+  /** The other members that hold copies of the same data. For a voter, only the other voters. */
+  readonly peers: readonly StartPeer[];
+  readonly role:
+    | { readonly kind: "leader" }
+    /** `isOverwritten` is true if a follower discards the data that its leader lacks, instead of failing to follow. */
+    | { readonly kind: "follower"; readonly isOverwritten: boolean }
+    | { readonly kind: "voter"; readonly quorumSize: number };
+  /** Set if the member cannot rejoin with an empty directory. The message names the recovery that rebuilds it. */
+  readonly emptyBlocker?: Message | undefined;
+  /** The engine's own words for an obstacle, where it knows a better way out than the general text gives. */
+  readonly explain?: (obstacle: StartObstacle) => readonly Message[] | undefined;
+}
+
+export interface StartObstacle {
+  readonly kind:
+    | "unmounted"
+    | "other-cluster"
+    | "second-leader"
+    | "would-overwrite"
+    | "would-be-overwritten"
+    | "majority-without-data";
+  /** The other members that the obstacle is about. */
+  readonly members: readonly string[];
+}

@@ -1,0 +1,64 @@
+import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { Shortfall, ShortfallKind, TakeoverGroup } from "../../api/safety";
+import { listTakeoverObstacles } from "./takeover";
+
+/** The shortfalls that last until someone changes the set-up. The others are intended, or are faults with findings of their own. */
+const setupFaults: readonly ShortfallKind[] = [
+  "other-cluster",
+  "cannot-lead",
+  "diverged",
+  "missing-data",
+  "refuses-writes",
+  "differs",
+];
+
+/** Creates the rules that show, while the leader still serves, what would go wrong in a failover. */
+export function createTakeoverRules<S>(
+  listGroups: (snapshot: S) => readonly TakeoverGroup[],
+): readonly HealthRule<S>[] {
+  const find = (select: (shortfall: Shortfall, blocksFailover: boolean) => boolean) => (snapshot: S) =>
+    listGroups(snapshot).flatMap((group) => detectShortfalls(group, select));
+  return [
+    {
+      code: "safety/FailoverBlocked",
+      level: "degraded",
+      find: find(
+        ({ kind }, blocksFailover) =>
+          blocksFailover && kind !== "missing-data" && (setupFaults.includes(kind) || kind === "excluded"),
+      ),
+    },
+    {
+      code: "safety/SuccessorLacksData",
+      kind: "data",
+      level: "watch",
+      find: find(({ kind }) => kind === "missing-data"),
+    },
+    {
+      code: "safety/SuccessorDiffers",
+      level: "watch",
+      find: find(
+        ({ kind }, blocksFailover) => !blocksFailover && kind !== "missing-data" && setupFaults.includes(kind),
+      ),
+    },
+  ];
+}
+
+function detectShortfalls(
+  group: TakeoverGroup,
+  select: (shortfall: Shortfall, blocksFailover: boolean) => boolean,
+): readonly DetectedProblem[] {
+  const { leader, candidates, evidence } = group;
+  if (leader === null || candidates.length === 0) return [];
+  const obstacles = listTakeoverObstacles(group);
+  return [{ member: leader, shortfalls: group.shortfalls ?? [] }, ...candidates].flatMap(({ member, shortfalls }) => {
+    // A member that is not meant to lead may differ from the leader as it likes.
+    const intended = shortfalls.filter(({ kind }) => kind === "excluded" || kind === "delayed");
+    return (intended.length > 0 ? intended : shortfalls)
+      .filter((one) => one.reportedAs === undefined && select(one, obstacles.includes(one)))
+      .map(({ message: { code, facts } }): DetectedProblem => ({
+        subject: { kind: "object", object: String(facts["setting"] ?? code.slice(code.indexOf("/") + 1)), member },
+        facts: { ...facts, currentLeader: leader, shortfall: code },
+        evidence,
+      }));
+  });
+}

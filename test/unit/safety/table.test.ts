@@ -1,0 +1,59 @@
+import { describe, expect, it } from "vitest";
+import { getFindingKind } from "../../../contract/logic/finding-kinds";
+import { engines } from "../../../main/engine/registry";
+import { listTakeoverObstacles } from "../../../main/engine/shared/safety/takeover";
+import { listCaseNames, replayCase } from "../../../tools/record/case";
+import { observe, rules } from "./rules";
+
+const cellFiles = import.meta.glob("./cells/*.ts", { eager: true, import: "cells" });
+const getCells = (id: string) => cellFiles[`./cells/${id}.ts`] ?? {};
+
+describe.each(engines.map((engine) => [engine.id, engine.open((opened) => opened)]))("%s", (id, engine) => {
+  const cells = getCells(id);
+  const listSnapshots = () => listCaseNames(id).map((name) => [name, engine.snapshot(replayCase(engine, name))]);
+
+  it("supplies safety facts, and has no empty cell", () => {
+    expect(engine.safety).toBeDefined();
+    expect(Object.keys(rules).filter((rule) => (cells[rule] ?? "").length === 0)).toEqual([]);
+  });
+
+  for (const [rule, { title, check }] of Object.entries(rules))
+    if (typeof cells[rule] === "object")
+      it.each([cells[rule]].flat())(`${title}: $recording, $cause`, (situation) => check(observe(engine, situation)));
+
+  it("classifies a finding as its stored history is classified", () => {
+    const undeclared = engine.health.filter(
+      ({ code, kind }) => kind === undefined && getFindingKind({ code }) !== "other",
+    );
+    expect(undeclared.map(({ code }) => code)).toEqual([]);
+  });
+
+  it("tolerates no failure in any recording whose leader has no successor", () => {
+    const overstated = listSnapshots().filter(
+      ([, snapshot]) =>
+        engine.safety
+          .listTakeoverGroups(snapshot)
+          .some((group) => group.leader !== null && listTakeoverObstacles(group).length > 0) &&
+        engine.tolerance(snapshot).every(({ tolerates, isAside }) => isAside || tolerates > 0),
+    );
+    expect(overstated.map(([name]) => name)).toEqual([]);
+  });
+
+  it("declares every start and every handover, so that the rules see them", () => {
+    const undeclared = new Set();
+    for (const [, snapshot] of listSnapshots())
+      for (const recovery of engine.recoveries.filter((one) => one.blockers(snapshot).length === 0)) {
+        const target = recovery.targets(snapshot).find(({ blockers }) => blockers.length === 0);
+        const steps = target === undefined ? [] : recovery.plan(snapshot, target.target).steps;
+        if (steps.length === 0) continue;
+        const changesLeader = target.replacedLeader !== undefined || recovery.automatic?.kind === "fail-over";
+        const hasLeaders = engine.safety.listTakeoverGroups(snapshot).length > 0;
+        if (changesLeader && hasLeaders && ![target, ...steps].some((one) => one.promotes ?? one.replacesByElection))
+          undeclared.add(recovery.action);
+        for (const { effect, starts, title } of steps)
+          if (effect.controls?.act === "start" && starts === undefined)
+            undeclared.add(`${recovery.action}: ${title.code}`);
+      }
+    expect([...undeclared]).toEqual([]);
+  });
+});
