@@ -112,7 +112,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
         ],
         warnings: [createMessage("redis-sentinel/warning.unsent-lost", { master: target })],
         ...rest,
-        baseEffect: "possible-loss",
+        risk: "R3",
       };
     const all = conditions.goodReplica({ allowedBytes: 0 });
     const isOnMasterHost = coordinator.node === master.node;
