@@ -15,6 +15,8 @@ export default defineConfig({
     // Tests wait for real deadlines, so these timeouts serve only to end a hung test.
     testTimeout: 120_000,
     hookTimeout: 300_000,
+    // Transforming the engines takes longer than most test files run.
+    experimental: { fsModuleCache: true },
     // The summary quotes each failure, and "{ state: 'refused', …(2) }" does not explain one.
     chaiConfig: { truncateThreshold: 2_000 },
     reporters: ["default", new SummaryLineReporter()],
