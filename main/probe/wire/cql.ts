@@ -19,6 +19,7 @@ import {
 } from "./cql-frames";
 import { withDeadline } from "./deadline";
 import type { ServicePasswordProvider } from "./service-login";
+import { createSessionCache } from "./session-cache";
 
 export interface CqlClient {
   call(access: HostSshClient, call: CqlCall, deadlineMs: number, maxBytes: number): Promise<string>;
@@ -56,19 +57,11 @@ interface ErrorContext {
  * statements are read-only, so a lost one is safe to retry.
  */
 export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
-  const sessions = new Map<string, Promise<Session>>();
+  const sessions = createSessionCache<Session>((session) => session.drop());
 
   function getOrOpenSession(access: HostSshClient, login: CqlLogin, deadlineMs: number): Promise<Session> {
     const key = JSON.stringify([access.node, login]);
-    const existing = sessions.get(key);
-    if (existing !== undefined) return existing;
-    const opening = openSession(access, login, deadlineMs, passwords, () => forget());
-    const forget = (): void => {
-      if (sessions.get(key) === opening) sessions.delete(key);
-    };
-    sessions.set(key, opening);
-    opening.catch(forget);
-    return opening;
+    return sessions.getOrOpen(key, (forget) => openSession(access, login, deadlineMs, passwords, forget));
   }
 
   return {
@@ -90,14 +83,7 @@ export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
       }
       return query(fallbackStatement);
     },
-    close: () => {
-      for (const session of sessions.values())
-        session.then(
-          (one) => one.drop(),
-          () => undefined,
-        );
-      sessions.clear();
-    },
+    close: sessions.close,
   };
 }
 

@@ -8,6 +8,7 @@ import { catchStreamListenerErrors, attachStreamListeners } from "./stream-guard
 import { withDeadline } from "./deadline";
 import { createRespParser } from "./redis-reply-reader";
 import { OutcomeUnknownError, type ServicePasswordProvider, type ServiceLogin } from "./service-login";
+import { createSessionCache } from "./session-cache";
 
 export interface RedisClient {
   call(
@@ -43,21 +44,11 @@ interface Session {
  * libraries reconnect and resend automatically, and a command that changes state must never be sent twice.
  */
 export function createRedisClient(passwords: ServicePasswordProvider): RedisClient {
-  const sessions = new Map<string, Promise<Session>>();
+  const sessions = createSessionCache<Session>((session) => session.drop());
 
   function getOrOpenSession(access: HostSshClient, login: RedisLogin, deadlineMs: number): Promise<Session> {
     const key = JSON.stringify([access.node, login]);
-    const existing = sessions.get(key);
-    if (existing !== undefined) return existing;
-    const opening = openSession(access, login, deadlineMs, passwords, () => forget());
-    // Removes this session from the cache, unless a newer session has already replaced it. Removing the newer one would
-    // leak its connection.
-    const forget = (): void => {
-      if (sessions.get(key) === opening) sessions.delete(key);
-    };
-    sessions.set(key, opening);
-    opening.catch(forget);
-    return opening;
+    return sessions.getOrOpen(key, (forget) => openSession(access, login, deadlineMs, passwords, forget));
   }
 
   return {
@@ -84,14 +75,7 @@ export function createRedisClient(passwords: ServicePasswordProvider): RedisClie
         .finally(() => isDedicated && session.drop());
       return JSON.stringify(isAnonymous === true ? reply : throwIfAccessDenied(reply, about));
     },
-    close: () => {
-      for (const session of sessions.values())
-        session.then(
-          (one) => one.drop(),
-          () => undefined,
-        );
-      sessions.clear();
-    },
+    close: sessions.close,
   };
 }
 

@@ -1,3 +1,5 @@
+import { createSessionCache } from "./session-cache";
+
 /** A result row with its values as text, exactly as the server sent them. */
 export type RawRow = Readonly<Record<string, string | null>>;
 
@@ -17,35 +19,27 @@ export interface SqlSessionCache<S> {
 
 interface QueuedSession<S> {
   readonly session: S;
+  readonly forget: () => void;
   /** The most recently queued statement. */
   last: Promise<unknown>;
 }
 
 export function createSqlSessionCache<S>(closeSession: (session: S) => void): SqlSessionCache<S> {
-  const sessions = new Map<string, Promise<QueuedSession<S>>>();
-
-  /**
-   * Removes a session from the cache, unless a newer session has already replaced it. Removing the newer one would leak
-   * its connection.
-   */
-  function evictSession(key: string | null, session: Promise<QueuedSession<S>>): void {
-    if (key !== null && sessions.get(key) === session) sessions.delete(key);
-  }
+  const sessions = createSessionCache<QueuedSession<S>>(({ session }) => closeSession(session));
 
   function getOrOpenSession(key: string | null, open: () => Promise<S>): Promise<QueuedSession<S>> {
-    const existing = key === null ? undefined : sessions.get(key);
-    if (existing !== undefined) return existing;
-    const opening = open().then((session): QueuedSession<S> => ({ session, last: Promise.resolve() }));
-    if (key !== null) sessions.set(key, opening);
-    opening.catch(() => evictSession(key, opening));
-    return opening;
+    const openQueue = async (forget: () => void): Promise<QueuedSession<S>> => ({
+      session: await open(),
+      forget,
+      last: Promise.resolve(),
+    });
+    return key === null ? openQueue(() => undefined) : sessions.getOrOpen(key, openQueue);
   }
 
   return {
     run: async (key, open, send) => {
       for (;;) {
-        const opened = getOrOpenSession(key, open);
-        const queued = await opened;
+        const queued = await getOrOpenSession(key, open);
         // The time spent connecting is not deducted from the statement's timeout, because connecting has its own
         // timeout and may include a password prompt.
         const response = queued.last.then(() => send(queued.session));
@@ -53,19 +47,12 @@ export function createSqlSessionCache<S>(closeSession: (session: S) => void): Sq
         try {
           const rows = await response;
           if (rows !== null) return JSON.stringify(rows);
-          evictSession(key, opened);
+          queued.forget();
         } finally {
           if (key === null) closeSession(queued.session);
         }
       }
     },
-    close: () => {
-      for (const opened of sessions.values())
-        opened.then(
-          ({ session }) => closeSession(session),
-          () => undefined,
-        );
-      sessions.clear();
-    },
+    close: sessions.close,
   };
 }

@@ -8,6 +8,7 @@ import type { KafkaMessageFields, KafkaRequestName } from "./codec";
 import { queryAllKafkaResources } from "./lists";
 import { openAuthenticatedSession } from "./login";
 import { openKafkaSession, type KafkaSession } from "./session";
+import { createSessionCache } from "../session-cache";
 
 export interface KafkaClient {
   call(
@@ -37,20 +38,12 @@ const forwardedRequests: readonly KafkaRequestName[] = [
  * once.
  */
 export function createKafkaClient(passwords: ServicePasswordProvider): KafkaClient {
-  const sessions = new Map<string, Promise<KafkaSession>>();
+  const sessions = createSessionCache<KafkaSession>((session) => session.drop());
   const loginDeps: LoginDeps = { passwords, scrammed: new Set() };
 
   function getOrOpenSession(access: HostSshClient, login: KafkaLogin, isForwarded: boolean, deadlineMs: number) {
     const key = JSON.stringify([access.node, login, isForwarded]);
-    const existing = sessions.get(key);
-    if (existing !== undefined) return existing;
-    const opening = connectAndLogIn(access, login, deadlineMs, loginDeps, () => forget());
-    const forget = (): void => {
-      if (sessions.get(key) === opening) sessions.delete(key);
-    };
-    sessions.set(key, opening);
-    opening.catch(forget);
-    return opening;
+    return sessions.getOrOpen(key, (forget) => connectAndLogIn(access, login, deadlineMs, loginDeps, forget));
   }
 
   return {
@@ -73,14 +66,7 @@ export function createKafkaClient(passwords: ServicePasswordProvider): KafkaClie
         throw wasSent ? new OutcomeUnknownError(error) : error;
       });
     },
-    close: () => {
-      for (const session of sessions.values())
-        session.then(
-          (one) => one.drop(),
-          () => undefined,
-        );
-      sessions.clear();
-    },
+    close: sessions.close,
   };
 }
 
