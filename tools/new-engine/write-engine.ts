@@ -31,6 +31,7 @@ export function writeEngine(root: string, name: string): readonly string[] {
       written.set(`main/engine/${name}/${file.slice(0, -4)}`, fillTemplate(read(template, "engine", file)));
   written.set(`tools/lab/clusters/${name}.ts`, fillTemplate(read(template, "test/recipe.ts.txt")));
   written.set(`test/live/${name}.test.ts`, fillTemplate(read(template, "test/live.test.ts.txt")));
+  written.set(`test/unit/safety/cells/${name}.ts`, fillTemplate(read(template, "test/cells.ts.txt")));
   written.set(`test/recordings/${name}/not-recorded.json`, fillTemplate(read(template, "test/not-recorded.json.txt")));
 
   const insertIntoFile = (file: string, ...additions: readonly (readonly [before: RegExp, text: string])[]): void => {
