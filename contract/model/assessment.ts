@@ -35,6 +35,8 @@ export const assessmentSchema = z.object({
   unknowns: z.number(),
   nodes: z.array(hostHealthAndMetricsSchema),
   members: z.array(memberHealthAndMetricsSchema),
+  /** The ends of the IDs of the metrics to show first. Without it, the first metrics of the servers are shown. */
+  keyMetrics: z.array(z.string()).optional(),
   findings: z.array(findingSchema),
   /**
    * Findings that are suppressed because their host is in maintenance. They do not affect the cluster's health level or

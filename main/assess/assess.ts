@@ -144,6 +144,7 @@ export function buildAssessment<
         ...(entry.role.state === "missing" && !maintained.has(entry.node) ? [{ level: "unknown" } as const] : []),
       ]),
     })),
+    ...(engine.keyMetrics && { keyMetrics: [...engine.keyMetrics] }),
     findings: [...findings],
     setAside: [...setAside],
     balances: [...engine.balance(snapshot)],

@@ -36,6 +36,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
    * The supported versions of the database or service. Absent only for the engine that monitors the hosts themselves.
    */
   readonly versions?: EngineVersionPolicy<S>;
+  /** The metrics that the Health and Metrics tabs show first, by the ends of their IDs, such as `figure.connections`. */
+  readonly keyMetrics?: readonly string[];
   probes(memberConfig: MemberConfig<F>): P;
   /**
    * Combines the poll results of all servers into a cluster snapshot, without side effects. A value that could not be

@@ -39,6 +39,7 @@ export const cassandra = defineEngine(
     settings: cassandraSettings,
     messages: mergeWithSharedMessages("cassandra", { en, "zh-CN": zhCN }),
     discovery: cassandraDiscovery,
+    keyMetrics: ["figure.requests", "figure.readLatency", "figure.compactionsWaiting", "figure.load"],
     versions: cassandraVersions,
     probes: createCassandraProbes,
     snapshot: buildCassandraSnapshot,

@@ -35,6 +35,7 @@ export const etcd = defineEngine(
     settings: etcdSettings,
     messages: mergeWithSharedMessages("etcd", { en, "zh-CN": zhCN }),
     discovery: etcdDiscovery,
+    keyMetrics: ["figure.requests", "figure.quotaUsed", "figure.fsync"],
     versions: etcdVersions,
     probes: createEtcdProbes,
     snapshot: buildEtcdSnapshot,

@@ -29,6 +29,7 @@ export const flink = defineEngine(
     settings: flinkSettings,
     messages: mergeWithSharedMessages("flink", { en: { ...en, ...recoveryEn }, "zh-CN": { ...zhCN, ...recoveryZhCN } }),
     discovery: flinkDiscovery,
+    keyMetrics: ["figure.checkpointAge", "figure.backpressure", "figure.runningJobs", "figure.freeSlots"],
     versions: flinkSupportedVersions,
     probes: createFlinkProbes,
     snapshot: buildFlinkSnapshot,

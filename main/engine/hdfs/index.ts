@@ -48,6 +48,7 @@ export const hdfs = defineEngine(
     settings: hdfsSettings,
     messages: mergeWithSharedMessages("hdfs", { en, "zh-CN": zhCN }, hadoopMessages),
     discovery: hdfsDiscovery,
+    keyMetrics: ["figure.used", "blocks/under-replicated", "blocks/missing", "figure.callTime"],
     versions: hdfsVersions,
     probes: createHdfsProbes,
     snapshot: buildHdfsSnapshot,

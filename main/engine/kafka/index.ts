@@ -38,6 +38,7 @@ export const kafka = defineEngine(
     settings: kafkaSettings,
     messages: mergeWithSharedMessages("kafka", { en, "zh-CN": zhCN }),
     discovery: kafkaDiscovery,
+    keyMetrics: ["figure.messages", "column.waiting", "partitions/under-replicated", "partitions/offline"],
     versions: kafkaVersions,
     probes: createKafkaProbes,
     snapshot: buildKafkaSnapshot,

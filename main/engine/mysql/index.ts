@@ -40,6 +40,7 @@ export const mysql = defineEngine(
           "zh-CN": { ...zhCN, ...recoveryZhCN },
         }),
         discovery: mysqlDiscovery,
+        keyMetrics: ["figure.lagTime", "figure.queue", "figure.requests", "figure.connections"],
         probes: createMysqlProbes,
         snapshot: buildMysqlSnapshot,
         remember: rememberPrimary,

@@ -44,6 +44,7 @@ export const patroni = defineEngine(
       settings: patroniSettings,
       messages: mergeWithSharedMessages("patroni", { en, "zh-CN": zhCN }, postgresqlServerMessages),
       discovery: patroniDiscovery,
+      keyMetrics: ["figure.lag", "figure.connections", "figure.lockWaits"],
       probes: createPatroniProbes,
       snapshot: buildPatroniSnapshot,
       members: listPatroniMembers,

@@ -41,6 +41,7 @@ export const postgresql = defineEngine(
     settings: postgresqlSettings,
     messages: mergeWithSharedMessages("postgresql", { en, "zh-CN": zhCN }, postgresqlServerMessages),
     discovery: postgresqlDiscovery,
+    keyMetrics: ["figure.lagBytes", "figure.connections", "figure.longestTransaction"],
     probes: createPostgresqlProbes,
     snapshot: buildPostgresClusterSnapshot,
     members: listPostgresqlMembers,

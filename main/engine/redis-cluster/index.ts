@@ -43,6 +43,7 @@ export const redisClusterEngine = defineEngine(
     messages: mergeWithSharedMessages("redis-cluster", { en, "zh-CN": zhCN }, redisServerMessages),
     versions: createRedisVersionPolicy<ClusterSnapshot>(({ nodes }) => nodes, "redis-cluster/start-node"),
     discovery: redisClusterDiscovery,
+    keyMetrics: ["figure.commandRate", "figure.usedMemory", "figure.lagBytes", "figure.clients"],
     probes: createRedisClusterProbes,
     snapshot: buildRedisClusterSnapshot,
     members: listRedisClusterMembers,

@@ -37,6 +37,7 @@ export const redisReplicationEngine = defineEngine(
         "redis-replication/start-server",
       ),
       discovery: replicationDiscovery,
+      keyMetrics: ["figure.commandRate", "figure.usedMemory", "figure.lagBytes", "figure.clients"],
       probes: createRedisReplicationProbes,
       snapshot: buildRedisReplicationSnapshot,
       members: listRedisReplicationMembers,

@@ -40,6 +40,7 @@ export const redisSentinelEngine = defineEngine(
       messages: mergeWithSharedMessages("redis-sentinel", { en, "zh-CN": zhCN }, redisServerMessages),
       versions: createRedisVersionPolicy<SentinelSnapshot>(({ members }) => members, "redis-sentinel/start-member"),
       discovery: redisSentinelDiscovery,
+      keyMetrics: ["figure.commandRate", "figure.usedMemory", "figure.lagBytes", "figure.clients"],
       probes: createSentinelProbes,
       snapshot: buildSentinelSnapshot,
       members: listSentinelMembers,

@@ -43,6 +43,7 @@ export const yarn = defineEngine(
     settings: yarnSettings,
     messages: mergeWithSharedMessages("yarn", { en, "zh-CN": zhCN }, hadoopMessages),
     discovery: yarnDiscovery,
+    keyMetrics: ["figure.memoryUsed", "figure.running", "figure.applicationsWaiting", "figure.nodeManagers"],
     versions: yarnSupportedVersions,
     probes: createYarnProbes,
     snapshot: buildYarnSnapshot,

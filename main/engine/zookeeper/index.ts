@@ -31,6 +31,7 @@ export const zookeeper = defineEngine(
     settings: zookeeperSettings,
     messages: mergeWithSharedMessages("zookeeper", { en, "zh-CN": zhCN }),
     discovery: zookeeperDiscovery,
+    keyMetrics: ["figure.latency", "figure.waiting", "figure.connections"],
     versions: zookeeperSupportedVersions,
     probes: createZookeeperProbes,
     snapshot: buildEnsembleSnapshot,

@@ -13,7 +13,7 @@ export function KeyMetricTiles({ assessment }: { readonly assessment: Assessment
   const { t } = useTranslator();
   return (
     <div className="tiles" role="group" aria-label={t("ui/key-figures")}>
-      {pickKeyMetrics(assessment.engine, listChartMetrics(assessment)).map((metric) => (
+      {pickKeyMetrics(assessment, listChartMetrics(assessment)).map((metric) => (
         <MetricTile key={metric.id} metric={metric} clusterId={assessment.clusterId} />
       ))}
     </div>

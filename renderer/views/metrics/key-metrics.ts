@@ -1,29 +1,19 @@
 import { getNumericMetricValue } from "../../../contract/logic/balance-limits";
 import type { ChartMetric } from "../../../contract/logic/chart-metrics";
+import type { Assessment } from "../../../contract/model/assessment";
 
-/** The key metrics of each engine, as metric ID suffixes. Engines that are not listed use `defaultKeyMetrics`. */
-const keyMetricsByEngine: Readonly<Record<string, readonly string[]>> = {
-  postgresql: ["figure.lagBytes", "figure.connections", "figure.longestTransaction"],
-  patroni: ["figure.lag", "figure.connections", "figure.lockWaits"],
-  mysql: ["figure.lagTime", "figure.queue", "figure.requests", "figure.connections"],
-  etcd: ["figure.requests", "figure.quotaUsed", "figure.fsync"],
-  zookeeper: ["figure.latency", "figure.waiting", "figure.connections"],
-  kafka: ["figure.messages", "column.waiting", "partitions/under-replicated", "partitions/offline"],
-  cassandra: ["figure.requests", "figure.readLatency", "figure.compactionsWaiting", "figure.load"],
-  flink: ["figure.checkpointAge", "figure.backpressure", "figure.runningJobs", "figure.freeSlots"],
-  hdfs: ["figure.used", "blocks/under-replicated", "blocks/missing", "figure.callTime"],
-  yarn: ["figure.memoryUsed", "figure.running", "figure.applicationsWaiting", "figure.nodeManagers"],
-};
-const defaultKeyMetrics = ["figure.commandRate", "figure.usedMemory", "figure.lagBytes", "figure.clients"];
 const hostKeyMetrics = ["linux/figure.cpu", "linux/figure.fullestDisk"];
 
 function findBySuffixes(metrics: readonly ChartMetric[], suffixes: readonly string[]): readonly ChartMetric[] {
   return suffixes.flatMap((end) => metrics.find(({ id }) => id.endsWith(end)) ?? []);
 }
 
-export function pickKeyMetrics(engine: string, metrics: readonly ChartMetric[]): readonly ChartMetric[] {
+export function pickKeyMetrics(
+  { keyMetrics = [] }: Pick<Assessment, "keyMetrics">,
+  metrics: readonly ChartMetric[],
+): readonly ChartMetric[] {
   const own = metrics.filter(({ group }) => group !== "hosts");
-  const named = findBySuffixes(own, keyMetricsByEngine[engine] ?? defaultKeyMetrics);
+  const named = findBySuffixes(own, keyMetrics);
   const first = named.length > 0 ? named : own.filter(({ group }) => group === "servers").slice(0, 3);
   return [...first, ...findBySuffixes(metrics, hostKeyMetrics)];
 }

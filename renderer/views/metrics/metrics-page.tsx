@@ -30,7 +30,7 @@ export function MetricsPage({ assessment, metric }: MetricsPageProps): ReactElem
   const [ids, setIds] = useState(() => {
     const saved = localStorage.getItem(storageKey)?.split("\n") ?? [];
     const available = saved.filter((id) => metrics.some((one) => one.id === id));
-    const keyIds = pickKeyMetrics(assessment.engine, metrics)
+    const keyIds = pickKeyMetrics(assessment, metrics)
       .filter(({ lines }) => lines.some(({ figure }) => figure.state !== "none"))
       .toSorted((one, other) => Number(hasValue(other)) - Number(hasValue(one)))
       .map(({ id }) => id);

@@ -105,9 +105,9 @@ describe("key metrics", () => {
   it.each(listRecordedClusterIds().filter((id) => id.endsWith("/healthy")))(
     "of %s include engine-specific metrics",
     (id) => {
-      const { engine } = read(id);
-      const own = pickKeyMetrics(engine, listChartMetrics(read(id))).filter(({ group }) => group !== "hosts");
-      expect(own.length).toBeGreaterThanOrEqual(2);
+      const { keyMetrics } = read(id);
+      const own = pickKeyMetrics(read(id), listChartMetrics(read(id))).filter(({ group }) => group !== "hosts");
+      expect(own.filter((one) => keyMetrics.some((end) => one.id.endsWith(end))).length).toBeGreaterThanOrEqual(2);
     },
   );
 
