@@ -94,8 +94,10 @@ export function planForUnreachableMembers(
   restOfPlan: PartialRecoveryPlan,
 ): PartialRecoveryPlan {
   const [only, ...others] = unreachable;
+  // The runner compares a measured loss with the lag limit.
+  const effects = restOfPlan.effects?.filter(({ kind, lostBytes }) => kind !== "known-loss" || lostBytes === undefined);
   return {
     deferredFences: unreachable.map(({ member, node }) => ({ action: fenceAction, member, node })),
-    ...(only?.wasLeader === true && others.length === 0 && !mayLoseData(restOfPlan) && { attestedNode: only.node }),
+    ...(only?.wasLeader === true && others.length === 0 && !mayLoseData({ effects }) && { attestedNode: only.node }),
   };
 }
