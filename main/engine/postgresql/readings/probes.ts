@@ -38,7 +38,6 @@ import {
 import { buildTimelineSwitchesScript, parseTimelineSwitches, type TimelineSwitch } from "../history/timeline-switches";
 import { buildWalTimelineScript, parseWalTimeline } from "../history/wal-timeline";
 import { findHostDataDirectory, translateContainerPathToHost, isInContainer } from "../tools";
-import { haManagersProbe } from "../other-managers";
 import { normalizeMemberConfig, buildPostgresLogin, type PostgresqlMemberConfig } from "../settings";
 import {
   buildTimelineHistoryScript,
@@ -49,6 +48,7 @@ import {
   type PgControlData,
   type PostmasterLiveness,
 } from "./on-disk";
+import { createHaManagersProbe } from "../../shared/safety/other-managers";
 
 /** Session statistics for all roles, from pg_stat_activity. */
 export interface SessionActivity {
@@ -362,6 +362,12 @@ function parseDatabaseSize(text: string): { readonly databaseBytes: number } {
 function reportsTimeline(state: Reading<ServerState>): boolean {
   return state.kind === "value" && (!state.value.isInRecovery || state.value.receiver?.status === "streaming");
 }
+
+/** Patroni is detected separately, from its file in the data directory. */
+export const haManagersProbe = createHaManagersProbe([
+  ...["repmgrd", "pg_autoctl", "stolon-keeper", "pacemakerd", "pgpool"].map((name) => ({ name })),
+  { name: "efm", interpreter: { name: "java", argument: "com.enterprisedb.efm" } },
+]);
 
 export interface PostgresqlProbes extends SharedPostgresProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly state: Probe<ServerState>;

@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
-import { haManagersProbe } from "../../../../main/engine/postgresql/other-managers";
+import { haManagersProbe } from "../../../../main/engine/postgresql/readings/probes";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/readings/probes";
 import { failoverAction } from "../../../../main/engine/postgresql/recovery/failover";
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
