@@ -3,6 +3,7 @@ import { redact } from "../../../../contract/logic/redact";
 import { dialFromPeer } from "../../../probe/dial-from-peer";
 import type { CommandLimits, DialTarget, HostSshClient } from "../../../ssh/access";
 import type { HostPrerequisite, SecretLookupQuery, Step } from "../../api/recovery";
+import type { HostCheckResult, StartCheck, ValidatorCheck } from "../../api/start-checks";
 import { hasZeroExitCode, runIfSudoAllows } from "./host-access";
 
 const limits: CommandLimits = { deadlineMs: 30_000, maxBytes: 1 << 16 };
@@ -10,7 +11,11 @@ const maxProblemLength = 400;
 
 /** Adds prerequisites to a step. They are tested on its host before the plan's first step. */
 export function addPrerequisites(step: Step, prerequisites: readonly HostPrerequisite[]): Step {
-  return prerequisites.length === 0 ? step : { ...step, effect: { ...step.effect, prerequisites } };
+  if (prerequisites.length === 0) return step;
+  return {
+    ...step,
+    effect: { ...step.effect, prerequisites: [...(step.effect.prerequisites ?? []), ...prerequisites] },
+  };
 }
 
 /** Returns the secret followed by a newline, or the reason that it cannot be read. */
@@ -19,9 +24,10 @@ export type SecretFetcher = (query: SecretLookupQuery) => Promise<string | Messa
 /** Returns the blocker if the prerequisite is proven not to be met. Throws SshError. */
 export async function verifyPrerequisite(
   access: HostSshClient,
-  needed: HostPrerequisite,
+  needed: Exclude<HostPrerequisite | StartCheck, { kind: "starts-as" }>,
   fetchSecret?: SecretFetcher,
-): Promise<readonly Message[]> {
+): Promise<readonly HostCheckResult[]> {
+  if (needed.kind === "validates") return runValidator(access, needed);
   if (needed.kind === "logs-in") {
     const stdin =
       (await fetchSecret?.(needed.secretInput)) ?? createMessage("probe/secret-missing", { node: access.node });
@@ -39,6 +45,20 @@ export async function verifyPrerequisite(
   // Dial twice, so that a few lost packets do not block a recovery.
   const isCutOff = (await reachesNone(access, needed.targets)) && (await reachesNone(access, needed.targets));
   return isCutOff ? [needed.blocker] : [];
+}
+
+async function runValidator(
+  access: HostSshClient,
+  { command, complaint, message, isWarning }: ValidatorCheck,
+): Promise<readonly HostCheckResult[]> {
+  const output = await runIfSudoAllows(access, command, limits);
+  const found = output && new RegExp(complaint.source, complaint.flags).exec(`${output.stdout}\n${output.stderr}`);
+  if (found === null) return [];
+  const problem = redact(found[1] ?? found[0])
+    .replace(/\s+/g, " ")
+    .trim()
+    .slice(0, maxProblemLength);
+  return [{ code: message.code, facts: { ...message.facts, problem }, ...(isWarning && { isWarning }) }];
 }
 
 async function reachesNone(access: HostSshClient, targets: readonly DialTarget[]): Promise<boolean> {

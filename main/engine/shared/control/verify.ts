@@ -2,7 +2,8 @@ import { redact } from "../../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, CommandLimits, HostSshClient, CommandOutput } from "../../../ssh/access";
-import type { RecoveryStepCommand } from "../../api/recovery";
+import type { HostPrerequisite, RecoveryStepCommand } from "../../api/recovery";
+import type { HostCheckResult, StartCheck } from "../../api/start-checks";
 import { chooseAccountForCustomCommands, buildServiceStartCommand } from "./service";
 import { parseServiceControl, type Container, type ServiceControl, type SystemdUnit } from "./service-control";
 import { isUnknownContainerRuntimeCommand } from "./container";
@@ -55,7 +56,7 @@ export async function verifyPlanCommandsOnHost(
   access: HostSshClient,
   effects: readonly RecoveryStepCommand[],
   fetchSecret?: SecretFetcher,
-): Promise<readonly Message[]> {
+): Promise<readonly HostCheckResult[]> {
   const { node } = access;
   const runs = effects.filter((effect) => effect.kind === "run");
   const allTags = runs.flatMap(({ controls }) => controls ?? []);
@@ -109,7 +110,8 @@ export async function verifyPlanCommandsOnHost(
           verifyControl(access, control, intent),
     ),
     ...effects
-      .flatMap(({ prerequisites = [] }) => prerequisites)
+      .flatMap(({ prerequisites = [] }): readonly (HostPrerequisite | StartCheck)[] => prerequisites)
+      .filter((one) => one.kind !== "starts-as")
       .map((one) => () => verifyPrerequisite(access, one, fetchSecret)),
   ];
   const blockers: Message[] = [];
