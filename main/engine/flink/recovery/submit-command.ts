@@ -1,4 +1,4 @@
-import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
+import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
 import { getOptionValue, getTextOptionValue } from "../../../../contract/logic/recovery-options";
 import type { Command } from "../../../ssh/access";
 import type { HostPrerequisite } from "../../api/recovery";
@@ -72,7 +72,7 @@ function listCommandPrerequisites(
 ): readonly HostPrerequisite[] {
   const program = words.find((word) => !/^\w+=/.test(word)) ?? "";
   const isLiteral = (word: string): boolean => /^[\w./+@-]+$/.test(word);
-  const findsNothing = (argv: Command["argv"], blocker: HostPrerequisite["blocker"]): HostPrerequisite => ({
+  const findsNothing = (argv: Command["argv"], blocker: Message): HostPrerequisite => ({
     kind: "finds-nothing",
     command: asAccount(argv),
     blocker,
