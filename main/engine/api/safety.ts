@@ -40,6 +40,8 @@ export type ShortfallKind =
   | "missing-data"
   /** As the leader it would refuse writes, or its replicas could not follow it, until a setting is changed. */
   | "refuses-writes"
+  /** As the leader it accepts writes only while the old leader follows it, so a switchover works and a failover does not. */
+  | "needs-old-leader"
   /** It would do less than the leader does: admit fewer clients, or have no archiving, no scheduler, weaker durability or lower limits. */
   | "differs"
   /** A passing state that a planned change should wait for, such as a backup's lock. */

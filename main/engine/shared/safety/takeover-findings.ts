@@ -9,6 +9,7 @@ const setupFaults: readonly ShortfallKind[] = [
   "diverged",
   "missing-data",
   "refuses-writes",
+  "needs-old-leader",
   "differs",
 ];
 

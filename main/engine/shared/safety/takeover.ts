@@ -29,6 +29,7 @@ const policies: Readonly<Record<ShortfallKind, ShortfallPolicy>> = {
   diverged: { planned: "refuse", outage: "possible-loss", counts: false },
   "missing-data": { planned: "missing-data", outage: "missing-data", counts: false },
   "refuses-writes": { planned: "refuse", outage: "warn", counts: false },
+  "needs-old-leader": { planned: "warn", outage: "warn", counts: false },
   differs: { planned: "warn", outage: "warn", counts: true },
   busy: { planned: "refuse", outage: "warn", counts: true },
 };
