@@ -67,6 +67,7 @@ export const requestNames = [
   "automatic:upcoming",
   "automatic:allow",
   "automatic:set-notice",
+  "automatic:set-max-lag",
   "automatic:stop",
   "alerts:list",
   "alerts:save",

@@ -7,6 +7,7 @@ import {
   autoRecoveryModeSchema,
   autoRecoveryStatusSchema,
   autoRecoveryDelaySecondsSchema,
+  maxLagBytesSchema,
   scheduledRecoverySchema,
 } from "../model/automatic";
 import { pinnedAndPresentedCertificatesSchema, serviceEndpointSchema } from "../model/certificates";
@@ -400,6 +401,10 @@ export const ipcRequests = {
    */
   "automatic:set-notice": defineRequest(
     z.object({ clusterId: z.string().max(64), seconds: autoRecoveryDelaySecondsSchema }).strict(),
+    autoRecoveryStatusSchema,
+  ),
+  "automatic:set-max-lag": defineRequest(
+    z.object({ clusterId: z.string().max(64), bytes: maxLagBytesSchema }).strict(),
     autoRecoveryStatusSchema,
   ),
   /**

@@ -28,6 +28,15 @@ export const autoRecoveryDelaySecondsSchema = z
   .max(autoRecoveryDelayBoundsSeconds.most);
 
 /**
+ * The default lag up to which automatic failover is allowed: one PostgreSQL WAL segment (16 MiB). Patroni allows
+ * only 1 MiB, but Evenkeel queries the leader and the replica at different instants, which can inflate the measured
+ * lag.
+ */
+export const defaultMaxLagBytes = 16 * 2 ** 20;
+export const greatestMaxLagBytes = 2 ** 40;
+export const maxLagBytesSchema = z.number().int().min(0).max(greatestMaxLagBytes);
+
+/**
  * Describes when a recovery may start automatically: the kind that the user must have enabled (`kind`), and the codes
  * of the problems that trigger the recovery (`answers`).
  */
@@ -71,6 +80,7 @@ export type AutoRecoveryRecord = z.infer<typeof autoRecoveryRecordSchema>;
 export const autoRecoveryStatusSchema = z.object({
   allowed: autoRecoveryPolicySchema,
   noticeSeconds: autoRecoveryDelaySecondsSchema.default(defaultAutoRecoveryDelaySeconds),
+  maxLagBytes: maxLagBytesSchema.default(defaultMaxLagBytes),
   upcoming: scheduledRecoverySchema.nullable(),
   /** The most recent log entries, newest first. */
   records: z.array(autoRecoveryRecordSchema),

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { autoRecoveryPolicySchema, autoRecoveryDelaySecondsSchema } from "./automatic";
+import { autoRecoveryPolicySchema, autoRecoveryDelaySecondsSchema, maxLagBytesSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
 import { escapeInvisibleChars } from "../logic/escape-invisible";
 import { messageSchema } from "../i18n/message";
@@ -98,6 +98,8 @@ export const clusterSchema = z.object({
   automatic: autoRecoveryPolicySchema.optional(),
   /** The delay between announcing an automatic recovery and starting it; absent means the default. */
   noticeSeconds: autoRecoveryDelaySecondsSchema.optional(),
+  /** How much an automatic failover may lose; absent means the default. */
+  maxLagBytes: maxLagBytesSchema.optional(),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { autoRecoveryTriggerSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
 import { messageSchema } from "../i18n/message";
+import { planEffectSchema } from "./plan-effects";
 
 /**
  * Risk levels: R0 is read-only, R1 makes a change without interrupting service, R2 briefly interrupts service, and R3
@@ -127,6 +128,8 @@ const undoSchema = z.discriminatedUnion("kind", [
      * Null if there is no such text.
      */
     unlessSaid: z.string().nullable().default(null),
+    /** If these conditions hold after the command has ended with an error, the step had no effect. */
+    unlessSeen: z.array(messageSchema).optional(),
   }),
 ]);
 export type PlanStepRollback = z.infer<typeof undoSchema>;
@@ -149,6 +152,12 @@ export const planStepSchema = z.object({
   turnOf: z.string().optional(),
   /** Set if the step reboots its host. The step finishes when the host is back. */
   reboots: z.literal(true).optional(),
+  /** Names a part of the plan that the run continues without if one of its steps fails. */
+  independentPart: z.string().optional(),
+  /** For a start: `stop` is sent at once if any condition in `when` holds. */
+  wrongRole: z
+    .object({ when: z.array(messageSchema), stop: z.object({ ...operationShape, effect: z.unknown() }) })
+    .optional(),
 });
 export type PlanStep = z.infer<typeof planStepSchema>;
 
@@ -224,6 +233,8 @@ export const planSchema = z.object({
   watchMs: z.number().default(0),
   /** What the operator should know before approving, such as possible data loss and expected downtime. */
   warnings: z.array(messageSchema),
+  /** What the plan does to clients and data, besides what every plan of its recovery does. Each is also a warning. */
+  effects: z.array(planEffectSchema).optional(),
   confirmation: confirmationSchema,
   /**
    * SHA-256 of the steps and their assumptions. An approval must include it, which ensures that the reviewed plan is
@@ -243,7 +254,7 @@ export type PlanResponse = z.infer<typeof planResponseSchema>;
 
 /**
  * The state of a recovery run. The normal sequence is planned, approved, running, verifying, done. `refused`: nothing
- * was sent. `stopped`: the run ended cleanly between steps. `failed`: a step is known to have had no effect.
+ * was sent. `stopped`: the run ended cleanly between steps. `failed`: a step is known to have failed.
  * `in-doubt`: the outcome is unknown. `undoing` and `undone`: a rollback is running or has finished.
  */
 export const runStateSchema = z.enum([
@@ -290,6 +301,12 @@ const runStepSchema = z.object({
   reason: messageSchema.nullable(),
   /** Describes a value that the step produced and that the operator may need, such as the path of a savepoint. */
   result: messageSchema.optional(),
+  /** What polls showed about a failed step: that it changed nothing, or that it started a server in the wrong role. */
+  observed: z.enum(["no-effect", "wrong-role"]).optional(),
+  /** Set on the step at which an independent part failed, and on the part's later steps. */
+  isLeftUndone: z.literal(true).optional(),
+  /** The index of the failed step after which this step cleans up. The run as a whole is not being rolled back. */
+  cleansUp: z.number().optional(),
 });
 export type RunStep = z.infer<typeof runStepSchema>;
 
@@ -313,6 +330,8 @@ export const runRecordSchema = z.object({
   action: z.string(),
   target: z.string(),
   risk: riskSchema,
+  /** The effects that the approved plan stated. */
+  effects: z.array(planEffectSchema).optional(),
   state: runStateSchema,
   fingerprint: z.string(),
   /** The local account that approved the run, and the reason that the operator entered. */

@@ -133,5 +133,5 @@ export async function fetchFreshAssessment(context: CommandContext, name: string
 
 /** Joins two sentences with a space, or without one after Chinese punctuation. */
 export function joinSentences(first: string, second: string): string {
-  return /[。？]$/.test(first) ? `${first}${second}` : `${first} ${second}`;
+  return /[。？：]$/.test(first) ? `${first}${second}` : `${first} ${second}`;
 }

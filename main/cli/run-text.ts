@@ -1,4 +1,4 @@
-import { getRunStateKey } from "../../contract/logic/run-caveat";
+import { getRunStateKey, listRunNotes } from "../../contract/logic/run-caveat";
 import type { HealthLevel } from "../../contract/model/health";
 import type { Plan, PlanStep, RunRecord, RunState, RunStep } from "../../contract/model/recovery";
 import { createMessage, type MessageCode, type Message } from "../../contract/i18n/message";
@@ -65,7 +65,8 @@ function formatCommand(
 function formatPlanStep(translate: MessageFormatter, step: PlanStep, index: number): readonly string[] {
   const formatNote = (code: MessageCode, items: readonly Message[]): readonly string[] =>
     items.length === 0 ? [] : [`     ${translate(createMessage(code))} ${items.map(translate).join("; ")}`];
-  const { undo } = step;
+  const { undo, wrongRole } = step;
+  const isIndependent = step.independentPart !== undefined;
   return [
     `  ${index + 1}. ${translate(step.title)}`,
     ...formatCommand(translate, step),
@@ -73,7 +74,12 @@ function formatPlanStep(translate: MessageFormatter, step: PlanStep, index: numb
     ...formatNote("cli/plan.done-when", step.postconditions),
     ...(undo.kind === "by" ? [...formatNote("cli/plan.undo", [undo.title]), ...formatCommand(translate, undo)] : []),
     ...(undo.kind === "none" && step.changes ? formatNote("cli/plan.no-undo", [undo.reason]) : []),
-    ...(step.takesBack ? [`     ${translate(createMessage("cli/plan.rolls-back"))}`] : []),
+    ...(wrongRole === undefined
+      ? []
+      : [...formatNote("recovery/plan.wrong-role", wrongRole.when), ...formatCommand(translate, wrongRole.stop)]),
+    ...(step.takesBack || isIndependent
+      ? [`     ${translate(createMessage(isIndependent ? "recovery/plan.independent" : "cli/plan.rolls-back"))}`]
+      : []),
   ];
 }
 
@@ -116,8 +122,13 @@ export function formatRunHeadline(translate: MessageFormatter, run: RunRecord): 
   return run.verdict === null ? headline : joinSentences(headline, translate(run.verdict));
 }
 
+/** Says what a run lost and what it left undone. */
+export function formatRunNotes(translate: MessageFormatter, run: RunRecord): readonly string[] {
+  return listRunNotes(run).map(([lead, detail]) => joinSentences(translate(lead), translate(detail)));
+}
+
 /**
- * Returns the hints printed after a recovery run: the results of its steps, the `evenkeel runs` commands that apply
+ * Returns the hints printed after a recovery run: its notes and results, the `evenkeel runs` commands that apply
  * next, and any shell commands needed to restore a stopped or fenced server manually.
  */
 export function formatRunFollowUpHints(translate: MessageFormatter, run: RunRecord): readonly string[] {
@@ -133,6 +144,7 @@ export function formatRunFollowUpHints(translate: MessageFormatter, run: RunReco
     ...indent(shown, "  | "),
   ]);
   return [
+    ...formatRunNotes(translate, run),
     ...run.steps.flatMap(({ result }) => (result === undefined ? [] : [translate(result)])),
     ...(run.byHand === null
       ? []
@@ -170,7 +182,7 @@ export function doesRunNeedAttention(run: RunRecord): boolean {
 }
 
 function toStepJson(output: CommandOutput, step: PlanStep): object {
-  const { node, reachedAs, runsAs, shown, changes, undo } = step;
+  const { node, reachedAs, runsAs, shown, changes, undo, independentPart, wrongRole } = step;
   return {
     title: addTranslatedText(output, step.title),
     ...{ node, reachedAs, runsAs, command: shown, changes },
@@ -180,7 +192,18 @@ function toStepJson(output: CommandOutput, step: PlanStep): object {
       undo.kind === "by"
         ? { kind: undo.kind, node: undo.node, runsAs: undo.runsAs, command: undo.shown }
         : { kind: undo.kind, reason: addTranslatedText(output, undo.reason) },
+    ...(independentPart !== undefined && { independentPart }),
+    ...(wrongRole !== undefined && {
+      wrongRole: {
+        when: wrongRole.when.map((one) => addTranslatedText(output, one)),
+        stop: { node: wrongRole.stop.node, runsAs: wrongRole.stop.runsAs, command: wrongRole.stop.shown },
+      },
+    }),
   };
+}
+
+function toEffectsJson(output: CommandOutput, { effects = [] }: Pick<Plan, "effects">): readonly object[] {
+  return effects.map((effect) => ({ ...effect, message: addTranslatedText(output, effect.message) }));
 }
 
 export function toPlanJson(output: CommandOutput, plan: Plan): object {
@@ -193,6 +216,7 @@ export function toPlanJson(output: CommandOutput, plan: Plan): object {
     assumptions: list(plan.assumptions),
     goal: list(plan.goal),
     warnings: list(plan.warnings),
+    effects: toEffectsJson(output, plan),
     steps: plan.steps.map((step) => toStepJson(output, step)),
   };
 }
@@ -205,6 +229,8 @@ export function toRunSummaryJson(output: CommandOutput, run: RunRecord): object 
     isAutomatic: run.isAutomatic === true,
     needsAcknowledgement: run.needsAcknowledgement,
     verdict: verdict && addTranslatedText(output, verdict),
+    effects: toEffectsJson(output, run),
+    notes: formatRunNotes(output.translate, run),
   };
 }
 

@@ -49,7 +49,8 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
       if (startedAt !== null) trust.roundRead(assessment.clusterId, startedAt);
       if (deps.watch && startedAt !== null) {
         notifier.notePoll(assessment);
-        if (recovery.barred === null) context.leaders.note(assessment);
+        if (recovery.barred === null)
+          context.leaders.note(assessment, context.findCluster(assessment.clusterId)?.maxLagBytes);
         if (deps.mayRecover) void byItself.seen(assessment);
       }
       fleet.publishCluster(assessment.clusterId);

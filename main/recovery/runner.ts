@@ -24,6 +24,7 @@ import { openRunStore } from "./journal/run-store";
 import { createOperatorAuditEntry, createRunRecord, appendUndoSteps, type RunApproval } from "./journal/run-record";
 import type { RecoveryRunnerDeps } from "./runner-deps";
 import { createRunExecutor } from "./execute/run-executor";
+import { isRiskAccepted, type AcceptedRisk } from "./automatic/accepted-risk";
 
 export interface RecoveryRunner {
   /** Plans a recovery. `command` is an optional custom command that runs on each host while its server is stopped. */
@@ -55,17 +56,16 @@ export interface RecoveryRunner {
   approve(planId: string, fingerprint: string, typed: string, reason: string): Promise<RunRecord>;
   /**
    * Approves and starts a plan without an operator. Refuses if the same action has run too often recently, or if the
-   * plan may lose data. The risk of data loss is accepted only for a failover that first powers off the host named in
-   * `mayPowerOff`.
+   * plan may lose more data than was accepted in advance.
    */
   approveAutomatically(
     plan: Plan,
     reason: string,
     canStillStart: () => boolean,
-    mayPowerOff?: string,
+    accepted?: AcceptedRisk,
   ): Promise<RunRecord>;
   /** Returns the reason that a plan needs an operator's approval, or null if it may start automatically. */
-  explainManualApproval(plan: Plan, mayPowerOff?: string): Message | null;
+  explainManualApproval(plan: Plan, accepted?: AcceptedRisk): Message | null;
   /** Resolves with the run once it has finished and released its lease. */
   ended(runId: string): Promise<RunRecord>;
   /**
@@ -160,7 +160,7 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     planId: string,
     confirmed: PlanConfirmation,
     by: RunApproval,
-    canStillStart = (): boolean => true,
+    canStillStart: (fresh: Plan) => boolean = () => true,
   ): Promise<RunRecord> {
     const pending = plans.get(planId);
     if (pending === undefined) throw new RecoveryError("not-found", createMessage("recovery/plan-gone"));
@@ -190,7 +190,7 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
       assertCanRecover(clusterId);
       // Check at the last moment that the recovery has not been cancelled, because the checks above take several
       // seconds.
-      if (!canStillStart()) throw new RecoveryError("refused", createMessage("recovery/no-longer-wanted"));
+      if (!canStillStart(fresh.plan)) throw new RecoveryError("refused", createMessage("recovery/no-longer-wanted"));
       const run = write(
         plan.undoes === null
           ? { ...createRunRecord(deps, fresh, runId, by), lease: lease.reach, leaseId: lease.id }
@@ -205,14 +205,11 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     }
   }
 
-  function explainManualApproval(
-    { clusterId, action, target, risk, fencesFor, powersOff }: Plan,
-    mayPowerOff?: string,
-  ): Message | null {
+  function explainManualApproval(plan: Plan, accepted: AcceptedRisk = {}): Message | null {
+    const { clusterId, action, target, fencesFor } = plan;
     if (fencesFor !== undefined) return null;
     const recentRunCount = listRecentRuns(listRawRuns(clusterId), action, target, deps.clock.nowMs()).length;
-    const isRiskAccepted = risk !== "R3" || (mayPowerOff !== undefined && powersOff === mayPowerOff);
-    return !isRiskAccepted || recentRunCount >= dailyRunCountWarningThreshold
+    return !isRiskAccepted(plan, accepted) || recentRunCount >= dailyRunCountWarningThreshold
       ? createMessage("recovery/for-a-person", { action, target })
       : null;
   }
@@ -258,12 +255,17 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     },
     approve: (planId, fingerprint, typed, reason) => approve(planId, { fingerprint, typed }, { reason }),
     explainManualApproval,
-    approveAutomatically: (plan, reason, canStillStart, mayPowerOff) => {
-      const why = explainManualApproval(plan, mayPowerOff);
+    approveAutomatically: (plan, reason, canStillStart, accepted) => {
+      const why = explainManualApproval(plan, accepted);
       if (why !== null) return Promise.reject(new RecoveryError("refused", why));
       const { planId, fingerprint, confirmation } = plan;
       const typed = confirmation.kind === "type" ? confirmation.text : "";
-      return approve(planId, { fingerprint, typed }, { reason, isAutomatic: true }, canStillStart);
+      return approve(
+        planId,
+        { fingerprint, typed },
+        { reason, isAutomatic: true },
+        (fresh) => canStillStart() && explainManualApproval(fresh, accepted) === null,
+      );
     },
     ended: executor.ended,
     waitForLeaseRelease: executor.waitForLeaseRelease,

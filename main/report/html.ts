@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { ClusterLoadDistribution } from "../../contract/model/balance";
-import { getRunStateKey } from "../../contract/logic/run-caveat";
+import { getRunStateKey, listRunNotes } from "../../contract/logic/run-caveat";
 import type { ConsistencyDetailsTable, CrossServerAgreementCheck } from "../../contract/model/consistency";
 import type { ObservedMetric } from "../../contract/model/metric";
 import { groupIntoMetricTables } from "../../contract/logic/metric-table";
@@ -292,6 +292,9 @@ function renderRun(page: ReportHtmlContext, one: RunRecord): string {
       `<li><b>${page.translateMessage(step.step.title)}</b> — ${page.buildMessage(`report/step.${step.state}`)} · ${at(step.startedAt)} – ${at(step.endedAt)}
 <p class="small">${escapeHtml(step.step.node)} · ${step.step.isConnected === false ? page.translateMessage(createMessage("report/as-configured", { login: step.step.reachedAs })) : escapeHtml(step.step.reachedAs)} · ${escapeHtml(step.step.runsAs)}</p><pre>${escapeHtml(step.step.shown)}</pre>${step.output === null || step.output === "" ? "" : `<pre>${escapeHtml(step.output)}</pre>`}${step.reason === null ? "" : `<p class="missing">${page.translateMessage(step.reason)}</p>`}</li>`,
   );
+  const notes = listRunNotes(one).map(
+    ([lead, detail]) => `<p><b>${page.translateMessage(lead)}</b> ${page.translateMessage(detail)}</p>`,
+  );
   const params = {
     operator: one.operator,
     reason: one.reason === "" ? "—" : one.reason,
@@ -299,7 +302,7 @@ function renderRun(page: ReportHtmlContext, one: RunRecord): string {
     end: at(one.endedAt),
   };
   return `<article><h3>${page.buildMessage(one.action)} → ${escapeHtml(one.target)} (${page.buildMessage(`recovery/risk.${one.risk}`)}) — ${page.buildMessage(`report/run.${getRunStateKey(one)}`)}</h3>
-<p>${page.translateMessage(createMessage("report/run", params))}${one.lease === null ? "" : ` ${page.translateMessage(one.lease)}`}</p><ol>${steps.join("")}</ol>${one.verdict === null ? "" : `<p><b>${page.translateMessage(one.verdict)}</b></p>`}<p class="small">${escapeHtml(one.runId)} · ${escapeHtml(one.fingerprint)}</p></article>`;
+<p>${page.translateMessage(createMessage("report/run", params))}${one.lease === null ? "" : ` ${page.translateMessage(one.lease)}`}</p><ol>${steps.join("")}</ol>${one.verdict === null ? "" : `<p><b>${page.translateMessage(one.verdict)}</b></p>`}${notes.join("")}<p class="small">${escapeHtml(one.runId)} · ${escapeHtml(one.fingerprint)}</p></article>`;
 }
 
 function renderEvidence(page: ReportHtmlContext, isOpen: boolean): string {

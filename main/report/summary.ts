@@ -1,5 +1,5 @@
 import type { HealthLevel } from "../../contract/model/health";
-import { getRunStateKey } from "../../contract/logic/run-caveat";
+import { getRunStateKey, listRunNotes } from "../../contract/logic/run-caveat";
 import { getMostSevereLevel } from "../../contract/logic/level";
 import {
   isMostlyUnmonitored,
@@ -249,13 +249,16 @@ function listOperations(
     })),
     ...runs.map((run) => ({
       atMs: run.approvedAt,
-      text: translate("report/did", {
-        when: run.approvedAt,
-        operator: run.operator,
-        act: act(run),
-        state: `report/run.${getRunStateKey(run)}`,
-        reason: formatReasonOrDash(run.reason),
-      }),
+      text: [
+        translate("report/did", {
+          when: run.approvedAt,
+          operator: run.operator,
+          act: act(run),
+          state: `report/run.${getRunStateKey(run)}`,
+          reason: formatReasonOrDash(run.reason),
+        }),
+        ...listRunNotes(run).flat().map(formatter.translateMessage),
+      ].join(" "),
     })),
   ]
     .sort((one, other) => one.atMs - other.atMs)

@@ -12,6 +12,8 @@ import type { Probes } from "../../main/probe/probe";
 import type { ClusterObserver, StepOutcome, RecoveryStepExecutor } from "../../main/recovery/ports";
 import type { FakeClock } from "./fake-clock";
 import { emptyEngineDefaults } from "./empty-engine";
+import type { PlanEffect } from "../../contract/model/plan-effects";
+import { createMetricWithValue } from "../../main/engine/shared/views/metric-values";
 
 /** The state of a fake cluster, as named boolean switches. */
 export type FakeClusterState = Record<string, boolean>;
@@ -51,6 +53,12 @@ export interface FakeStep {
   /** For an irreversible step, the response text that proves that it changed nothing. */
   readonly unlessSaid?: string;
   readonly turnOf?: string;
+  readonly part?: string;
+  /** Switch values that prove that an irreversible step had no effect. */
+  readonly unlessSeen?: Readonly<Record<string, boolean>>;
+  /** Switch values that make the runner turn the step's switch off again. */
+  readonly wrongRole?: Readonly<Record<string, boolean>>;
+  readonly effects?: readonly PlanEffect[];
 }
 
 export const fakeCluster: Cluster = {
@@ -92,6 +100,9 @@ export function createFakeEngine(
       withinMs,
       unlessSaid,
       turnOf,
+      part,
+      unlessSeen,
+      wrongRole,
       ...back
     }): Step => ({
       title: createMessage("fake/turn-on", { name }),
@@ -100,6 +111,20 @@ export function createFakeEngine(
       changes: waits === undefined,
       ...(takesBack && { rollsBackOnFailure: takesBack }),
       ...(turnOf !== undefined && { rollingMember: turnOf }),
+      ...(part !== undefined && { independentPart: part }),
+      ...(wrongRole && {
+        wrongRole: {
+          when: areSet(wrongRole),
+          stop: {
+            title: createMessage("fake/turn-off", { name }),
+            node: "n1",
+            effect: turn(name, false),
+            deadlineMs: 1_000,
+            preconditions: [],
+            postconditions: [createSwitchCondition(name, false)],
+          },
+        },
+      }),
       ...(withinMs !== undefined && { withinMs }),
       deadlineMs: until === undefined && isLong === undefined ? 1_000 : 3_600_000,
       preconditions: areSet(needs),
@@ -123,12 +148,31 @@ export function createFakeEngine(
                   ? areSet(back.undoShows)
                   : [createSwitchCondition(name, false)],
             }
-          : { kind: undo, reason: createMessage(`fake/undo-${undo}`), ...(unlessSaid !== undefined && { unlessSaid }) },
+          : {
+              kind: undo,
+              reason: createMessage(`fake/undo-${undo}`),
+              ...(unlessSaid !== undefined && { unlessSaid }),
+              ...(unlessSeen && { unlessSeen: areSet(unlessSeen) }),
+            },
     }),
   );
   return defineEngine<SettingFields, Probes, FakeClusterState>({
     ...emptyEngineDefaults,
     evaluateCondition: evaluate,
+    // The switch "NAME runs" stands for the process of the member NAME.
+    members: (now) =>
+      steps
+        .filter(({ name }) => `${name} runs` in now)
+        .map(({ name }) => ({
+          member: name,
+          node: "n1",
+          figures: [],
+          role: createMetricWithValue(
+            now[`${name} runs`] ? "fake/role.running" : "fake/role.stopped",
+            "text",
+            "switches",
+          ),
+        })),
     recoveries: [
       {
         action: "fake/turn-all-on",
@@ -140,6 +184,7 @@ export function createFakeEngine(
         plan: (now) => ({
           steps: planned,
           warnings: [],
+          effects: steps.flatMap(({ effects = [] }) => effects),
           assumptions: [
             ...areSet(assumptions),
             ...steps.map(({ name }) => createSwitchCondition(name, now[name] === true)),

@@ -101,6 +101,7 @@ export const recordedHandlers: RequestHandlers = {
     isUpcoming === undefined ? {} : { [clusterId]: buildUpcomingRecovery(clusterId) },
   "automatic:read": ({ clusterId }, { isUpcoming }) => ({
     noticeSeconds: 30,
+    maxLagBytes: 16 * 2 ** 20,
     allowed: isUpcoming === undefined ? {} : { "fail-over": "on", rejoin: "dry-run", "power-off": "dry-run" },
     upcoming: null,
     records: isUpcoming === undefined ? [] : buildFakeRecords(clusterId),

@@ -3,6 +3,7 @@ import {
   autoRecoveryModes,
   autoRecoveryDelayBoundsSeconds,
   autoRecoveryDelaySecondsSchema,
+  greatestMaxLagBytes,
 } from "../../../contract/model/automatic";
 import type { SettingValue } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
@@ -104,30 +105,53 @@ function parseNoticeSeconds(value: string): number {
   );
 }
 
+const byteUnits = ["B", "KiB", "MiB", "GiB"];
+
+/** Parses a size such as `16MiB`. Only 0 needs no unit, because `16` could be meant as bytes or as MiB. */
+function parseMaxLagBytes(value: string): number {
+  const [, digits, unit = ""] = /^(\d+)([KMG]iB|B)$/.exec(value) ?? [];
+  const bytes = value === "0" ? 0 : Number(digits) * 1024 ** byteUnits.indexOf(unit);
+  return bytes <= greatestMaxLagBytes
+    ? bytes
+    : rejectInvalidValue("max-lag", value, `0..${formatMaxLag(greatestMaxLagBytes)} (${byteUnits.join(", ")})`);
+}
+
+function formatMaxLag(bytes: number): string {
+  const power = byteUnits.findLastIndex((_unit, at) => bytes % 1024 ** at === 0);
+  return bytes === 0 ? "0" : `${bytes / 1024 ** power}${byteUnits[power]}`;
+}
+
 export const autoRecoveryCommand: CliCommandUsingBackend = {
   name: "automatic",
   arguments: "<cluster> [kind=mode...]",
   options: [],
-  examples: ["automatic orders", "automatic orders start=on fail-over=dry-run", "automatic orders notice=10"],
+  examples: [
+    "automatic orders",
+    "automatic orders start=on fail-over=dry-run",
+    "automatic orders notice=10 max-lag=1MiB",
+  ],
   access: "read",
   run: async (context, [cluster = "", ...words]) => {
     // Validate all arguments first, so that an invalid one cannot cause a partial change.
     const assignments = words.map(splitAssignment);
     const notices = assignments.filter(([name]) => name === "notice").map(([, value]) => parseNoticeSeconds(value));
+    const lags = assignments.filter(([name]) => name === "max-lag").map(([, value]) => parseMaxLagBytes(value));
     const changes = assignments
-      .filter(([name]) => name !== "notice")
+      .filter(([name]) => name !== "notice" && name !== "max-lag")
       .map(([kind, mode]) => ({
         kind: parseChoice("KIND", kind, autoRecoveryKinds),
         mode: parseChoice(kind, mode, [...autoRecoveryModes, "off"]),
       }));
     const clusterId = await resolveClusterId(context, cluster);
     for (const seconds of notices) await sendCoreRequest(context, "automatic:set-notice", { clusterId, seconds });
+    for (const bytes of lags) await sendCoreRequest(context, "automatic:set-max-lag", { clusterId, bytes });
     for (const { kind, mode } of changes)
       await sendCoreRequest(context, "automatic:allow", { clusterId, kind, mode: mode === "off" ? null : mode });
-    const { allowed, noticeSeconds } = await sendCoreRequest(context, "automatic:read", { clusterId });
+    const { allowed, noticeSeconds, maxLagBytes } = await sendCoreRequest(context, "automatic:read", { clusterId });
     const modes = autoRecoveryKinds.map((kind) => [kind, allowed[kind] ?? "off"] as const);
-    context.data({ automatic: Object.fromEntries(modes), noticeSeconds });
-    for (const row of [...modes, ["notice", noticeSeconds]]) context.deps.out(row.join("\t"));
+    context.data({ automatic: Object.fromEntries(modes), noticeSeconds, maxLagBytes });
+    for (const row of [...modes, ["notice", noticeSeconds], ["max-lag", formatMaxLag(maxLagBytes)]])
+      context.deps.out(row.join("\t"));
     return 0;
   },
 };

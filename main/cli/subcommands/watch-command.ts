@@ -17,6 +17,7 @@ import { isKnownMessageCode } from "../output";
 import { readAllRuns } from "../read-runs";
 import {
   describeAction,
+  formatRunNotes,
   formatRunHeadline,
   formatRunFollowUpHints,
   formatStep,
@@ -128,7 +129,8 @@ function printChanges(context: CommandContext, names: Map<string, string>): void
     const { clusterName: cluster, state, endedAt, verdict, acts } = run;
     if (endedAt === null || acts.at(-1)?.kind === "acknowledged") return;
     const shown = state === "done" ? findSuccessCaveat(run) : verdict;
-    const why = shown === null ? "" : `: ${translate(shown)}`;
+    const sentences = [...(shown === null ? [] : [translate(shown)]), ...formatRunNotes(translate, run)];
+    const why = sentences.length === 0 ? "" : `: ${sentences.join(" ")}`;
     const details = { cluster, run: toRunSummaryJson(context, run) };
     printEvent(context, "run", `[${state}] ${cluster}: ${describeAction(translate, run)}${why}`, details);
   };

@@ -19,7 +19,7 @@ type Entry = z.infer<typeof entrySchema>;
  * because it cannot be read from the cluster again if Evenkeel restarts while the leader is down.
  */
 export interface LastLeaderStore {
-  note(assessment: Assessment): void;
+  note(assessment: Assessment, maxLagBytes?: number): void;
   findLeader(clusterId: string): LastLeader | null;
   findReadiness(clusterId: string): FailoverReadiness | null;
   close(): Promise<void>;
@@ -67,11 +67,11 @@ export function openLastLeaderStore({
   };
 
   return {
-    note: (assessment) => {
+    note: (assessment, maxLagBytes) => {
       const { clusterId } = assessment;
       const before = entries.get(clusterId) ?? { clusterId, leader: null, readiness: null };
       const leader = updateLastLeader(before.leader, assessment);
-      const readiness = updateFailoverReadiness(before.readiness, assessment);
+      const readiness = updateFailoverReadiness(before.readiness, assessment, maxLagBytes);
       const after = { clusterId, leader, readiness };
       const hasChanged = describeEntry(before) !== describeEntry(after);
       if (!hasChanged && readiness?.seenAt === before.readiness?.seenAt) return;

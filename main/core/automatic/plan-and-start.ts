@@ -2,6 +2,7 @@ import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { AutoRecoveryDeps } from "./deps";
 import type { PendingAutoRecoveryTracker, AutoRecoveryAttemptState } from "./tracker";
+import { defaultMaxLagBytes } from "../../../contract/model/automatic";
 
 /**
  * The delay before retrying a refused recovery, because the cause may be transient. The delay doubles with each further
@@ -36,7 +37,10 @@ export async function planAndStartRecovery(
   // failover apply.
   if (planRequest.powersOff !== undefined && result.plan.risk !== "R3")
     return refuse(createMessage("recovery/held.in-doubt"));
-  const manualOnlyReason = runner.explainManualApproval(result.plan, planRequest.powersOff);
+  const { kind, powersOff } = planRequest;
+  const { maxLagBytes = defaultMaxLagBytes } = cluster;
+  const accepted = kind === "fail-over" || kind === "power-off" ? { maxLagBytes, powersOff } : {};
+  const manualOnlyReason = runner.explainManualApproval(result.plan, accepted);
   if (manualOnlyReason !== null) {
     tracker.markSkipped(clusterId, planRequest);
     return refuse(manualOnlyReason);
@@ -50,6 +54,7 @@ export async function planAndStartRecovery(
     const savedCluster = deps.getCluster(clusterId);
     const isAllowed =
       savedCluster?.automatic?.[planRequest.kind] === planRequest.mode &&
+      savedCluster.maxLagBytes === cluster.maxLagBytes &&
       !deps.isOff() &&
       !deps.isMaintained(savedCluster);
     return isAllowed && tracked.end === null && tracker.trackedByCluster.get(clusterId) === tracked;
@@ -61,7 +66,7 @@ export async function planAndStartRecovery(
         result.plan,
         deps.describeReason(planRequest),
         canStillStart,
-        planRequest.powersOff,
+        accepted,
       );
       tracked.runId = runId;
       tracker.activeRuns.set(runId, planRequest);

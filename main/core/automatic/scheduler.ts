@@ -1,13 +1,14 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import {
   defaultAutoRecoveryDelaySeconds,
+  defaultMaxLagBytes,
   type AutoRecoveryStatus,
   type ScheduledRecovery,
 } from "../../../contract/model/automatic";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
-import { findSuccessCaveat } from "../../../contract/logic/run-caveat";
+import { findSuccessCaveat, listRunNotes } from "../../../contract/logic/run-caveat";
 import type { AutoRecoveryDeps } from "./deps";
 import { createPendingAutoRecoveryTracker, getActionAndTargetLabels } from "./tracker";
 import { evaluateAutoRecovery } from "./evaluate";
@@ -61,7 +62,11 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
       if (!isDone) tracker.markSkipped(run.clusterId, planRequest);
       const code = isDone ? "request/by-itself-done" : "request/by-itself-not-done";
       const caveat = findSuccessCaveat(run);
-      const messages = [createMessage(code, getActionAndTargetLabels(run)), ...(caveat === null ? [] : [caveat])];
+      const messages = [
+        createMessage(code, getActionAndTargetLabels(run)),
+        ...(caveat === null ? [] : [caveat]),
+        ...listRunNotes(run).flat(),
+      ];
       deps.call(cluster, messages, !isDone);
     },
     distrust: () => {
@@ -88,9 +93,15 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
           return upcoming === null ? [] : [[clusterId, upcoming] as const];
         }),
       ),
-    read: ({ clusterId, automatic, noticeSeconds = defaultAutoRecoveryDelaySeconds }) => ({
+    read: ({
+      clusterId,
+      automatic,
+      noticeSeconds = defaultAutoRecoveryDelaySeconds,
+      maxLagBytes = defaultMaxLagBytes,
+    }) => ({
       allowed: automatic ?? {},
       noticeSeconds,
+      maxLagBytes,
       upcoming: tracker.getUpcoming(clusterId),
       records: deps.log
         .records()

@@ -141,6 +141,15 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<IpcRequest
       });
       return deps.byItself.read(deps.getCluster(clusterId));
     },
+    "automatic:set-max-lag": async ({ clusterId, bytes }) => {
+      await deps.inventory.update((clusters) => {
+        const { name, maxLagBytes: before } = deps.getCluster(clusterId);
+        if (before !== bytes)
+          deps.note(name, name, [{ name: "automatic max-lag", before: before?.toString() ?? null, after: `${bytes}` }]);
+        return clusters.map((one) => (one.clusterId === clusterId ? { ...one, maxLagBytes: bytes } : one));
+      });
+      return deps.byItself.read(deps.getCluster(clusterId));
+    },
     "automatic:stop": ({ clusterId }) => {
       deps.byItself.stop(clusterId);
       return Promise.resolve(deps.byItself.read(deps.getCluster(clusterId)));

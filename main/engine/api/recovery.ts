@@ -179,10 +179,11 @@ export interface RoleChange {
 export interface Step extends CommandWithConditions, RoleChange {
   /**
    * Names a part of the plan that the rest does not depend on, such as the steps that repoint one replica. If a step of the
-   * part fails, the run skips the part's other steps, continues, and reports the part as left undone.
+   * part fails, the run skips the part's other steps, continues, and reports the part as left undone. Rollback stays within the
+   * part. The goal loses the part's postconditions and, if the part is named after a member, the conditions on that member.
    */
   readonly independentPart?: string;
-  /** For a start: if any condition in `when` is seen to hold, the runner sends `stop` at once and the step fails. */
+  /** For a start: if any condition in `when` holds before the step is done, the runner sends `stop` at once and the step fails. */
   readonly wrongRole?: { readonly when: readonly Condition[]; readonly stop: CommandWithConditions };
   /** False for a read-only step. */
   readonly changes: boolean;
@@ -227,9 +228,16 @@ export type StepRollback =
   | { readonly kind: "needless"; readonly reason: Message }
   /**
    * The step cannot be rolled back, which also prevents rolling back earlier steps. Earlier steps can still be rolled
-   * back if this step's output contains the text `unlessSaid`, which proves that it changed nothing.
+   * back if this step's output contains the text `unlessSaid`, which proves that it changed nothing. So do the
+   * conditions `unlessSeen`, if they hold after the command has ended with an error. Use them only for a command that
+   * cannot take effect later. For a promotion by a MySQL or Redis call, they default to the step's preconditions.
    */
-  | { readonly kind: "none"; readonly reason: Message; readonly unlessSaid?: string };
+  | {
+      readonly kind: "none";
+      readonly reason: Message;
+      readonly unlessSaid?: string;
+      readonly unlessSeen?: readonly Condition[];
+    };
 
 export interface RecoveryTarget extends RoleChange {
   readonly target: string;

@@ -1,5 +1,5 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import type { AutoRecoveryPolicy } from "../../../contract/model/automatic";
+import { defaultMaxLagBytes, type AutoRecoveryPolicy } from "../../../contract/model/automatic";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 
 /**
@@ -23,12 +23,6 @@ export interface FailoverReadiness {
 }
 
 /**
- * The maximum replica lag at which automatic failover is allowed: one PostgreSQL WAL segment (16 MiB). Patroni allows
- * only 1 MiB, but Evenkeel queries the leader and the replica at different instants, which can inflate the measured
- * lag.
- */
-const maxLossBytes = 16 * 2 ** 20;
-/**
  * The maximum time between the last poll that showed low replica lag and the leader's failure. After a longer gap,
  * automatic failover is refused. The limit is generous because polls can be minutes apart in a large fleet.
  */
@@ -49,11 +43,12 @@ export function getMaxPollIntervalMs(allowed: AutoRecoveryPolicy = {}): number {
 export function updateFailoverReadiness(
   before: FailoverReadiness | null,
   { ifGone, members, takenAt }: Assessment,
+  maxLagBytes = defaultMaxLagBytes,
 ): FailoverReadiness | null {
   const roles = new Map(
     members.map(({ member, role }) => [member, role.state === "known" ? String(role.value) : null]),
   );
-  const leader = ifGone.find(({ lossBytes = Infinity }) => lossBytes <= maxLossBytes);
+  const leader = ifGone.find(({ lossBytes = Infinity }) => lossBytes <= maxLagBytes);
   if (leader !== undefined)
     return { seenAt: takenAt, member: leader.member, role: roles.get(leader.member) ?? null, isDoubted: false };
   if (before === null || ![...roles.values()].includes(before.role)) return before;
@@ -68,6 +63,7 @@ export function checkFailoverReadiness(
   ready: FailoverReadiness | null,
   failedAt: number,
   { members }: Assessment,
+  maxLagBytes = defaultMaxLagBytes,
 ): Message | null {
   // The recorded replica lag applies only if the recorded leader is the server that failed. If that server is now
   // running as a replica, the leader changed while Evenkeel was not running.
@@ -75,5 +71,5 @@ export function checkFailoverReadiness(
   const isFailedLeader =
     role !== undefined && (role.state !== "known" || /\/role\.(stopped|hung)$/.test(String(role.value)));
   const isReady = ready !== null && isFailedLeader && failedAt - ready.seenAt <= maxReadinessAgeMs;
-  return isReady ? null : createMessage("recovery/held.loss-unknown", { bytes: maxLossBytes });
+  return isReady ? null : createMessage("recovery/held.loss-unknown", { bytes: maxLagBytes });
 }

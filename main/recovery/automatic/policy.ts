@@ -91,13 +91,14 @@ interface AutoRecoveryContext {
   /** The cluster's recovery runs from the journal. */
   readonly runs: readonly RunRecord[];
   readonly ready: FailoverReadiness | null;
+  readonly maxLagBytes?: number | undefined;
   readonly nowMs: number;
 }
 
 /** Returns the reason that an applicable automatic recovery must not start now, or null if it may start. */
 export function findAutoRecoveryBlocker(
   { kind, finding, powersOff }: Pick<AutoRecoveryRequest, "kind" | "finding" | "powersOff">,
-  { assessment, fleet, runs, ready, nowMs }: AutoRecoveryContext,
+  { assessment, fleet, runs, ready, maxLagBytes, nowMs }: AutoRecoveryContext,
 ): Message | null {
   const { clusterId, nodes, findings } = assessment;
   const maintained = findings.find(({ code }) => code === "assess/InMaintenance");
@@ -120,7 +121,9 @@ export function findAutoRecoveryBlocker(
       ? Math.max(finding.firstSeenAt, nowMs - autoRecoveryDelayBoundsSeconds.most * 1000)
       : finding.firstSeenAt;
   const unready =
-    kind === "fail-over" || kind === "power-off" ? checkFailoverReadiness(ready, failedAt, assessment) : null;
+    kind === "fail-over" || kind === "power-off"
+      ? checkFailoverReadiness(ready, failedAt, assessment, maxLagBytes)
+      : null;
   if (unready !== null) return unready;
 
   const others = fleet

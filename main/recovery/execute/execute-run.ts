@@ -1,36 +1,32 @@
-import { isDeepStrictEqual } from "node:util";
-import { redact } from "../../../contract/logic/redact";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
-import { createMessage, type Message } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../../engine/api/recovery";
+import { listAutomaticRollbackSteps } from "../plan/guards";
+import { describeRecoveryError } from "./check-step";
+import { buildRollbackStep, leavePartUndone, stopWrongRole } from "./clean-up";
+import { executeStep } from "./execute-step";
 import {
-  getRollbackPreconditions,
-  findRollbackBlocker,
-  isRestartUnsafeAfterTakeover,
-  listAutomaticRollbackSteps,
-} from "../plan/guards";
-import { pollClusterBeforeSteps, pollClusterAndConfirmLease, describeRecoveryError } from "./check-step";
-import {
-  endRunAfterError,
-  saveRunStepChange,
-  redactMessage,
-  endRun,
-  endRunSkippingLaterSteps,
-  transitionRun,
-  getRunStep,
-  stopRunBetweenSteps,
-  reportStepProgress,
   applyChangeToRunStep,
+  applyFailure,
+  endRunAfterError,
+  endRunAtStep,
+  getRunStep,
+  shouldStopAt,
+  stopRunBetweenSteps,
+  transitionRun,
 } from "./live-run";
-import type { ExecutionDeps, ActiveRecoveryRunHandle, RollbackProgress, RunExecutionContext } from "./live-run";
-import type { SnapshotConditionChecker } from "./observe";
-import { fillInPlaceholder, fillInUniqueId, replacePlaceholders } from "./placeholders";
-import { isCustomCommand } from "../plan/custom-command";
-import type { StepOutcome } from "../ports";
-import { skipUnsentSteps, initialStepState, wasStepSent } from "../journal/run-state";
-import { waitForStepWithProgress, sendStep } from "./send-step";
+import type {
+  ExecutionDeps,
+  ActiveRecoveryRunHandle,
+  RollbackProgress,
+  RunExecutionContext,
+  StepFailure,
+} from "./live-run";
+import { fillInUniqueId, replacePlaceholders } from "./placeholders";
+import { skipUnsentSteps } from "../journal/run-state";
 import { verifyRecoveryGoalReached } from "./verify-run";
-import { createStartFailureCheck } from "./watch-start";
+import { createExitWatch } from "./watch-exits";
+import { getRemainingGoal } from "./partial-goal";
 
 /**
  * Executes the steps of a recovery run in order. Each step is sent exactly once, and its effect is verified by polling
@@ -47,134 +43,51 @@ export async function executeRun(
     fillInUniqueId(deps, live, work);
     for (const [offset, planned] of work.effects.entries()) {
       const index = work.from + offset;
+      if (getRunStep(live.run(), index).isLeftUndone) continue;
       if (shouldStopAt(live, index)) return stopRunBetweenSteps(deps, live, createMessage("recovery/stopped"));
       if (deps.trust.wasSuspendedSince(trustedAt)) {
         const suspendedReason = createMessage("recovery/stopped-away");
         const hasNothingToRollBack = listAutomaticRollbackSteps(live.run(), index).length === 0;
         return hasNothingToRollBack
           ? stopRunBetweenSteps(deps, live, suspendedReason)
-          : void (await failStep(deps, live, work, index, "skipped", suspendedReason));
+          : void (await failStep(deps, live, work, index, { state: "skipped", reason: suspendedReason }));
       }
-      if (!(await executeStep(deps, live, work, index, replacePlaceholders(planned, work.values)))) return;
+      if (!(await runStep(deps, live, work, index, replacePlaceholders(planned, work.values)))) return;
     }
     if (!work.isUndo) live.record(transitionRun(live.run(), "verifying"));
-    await verifyRecoveryGoalReached(deps, live, { ...work, goal: replacePlaceholders(work.goal, work.values) });
+    await verifyRecoveryGoalReached(deps, live, {
+      ...work,
+      goal: work.isUndo ? work.goal : getRemainingGoal(live.run()),
+    });
   } catch (error) {
     endRunAfterError(deps, live, describeRecoveryError(error));
   }
 }
 
-/** Executes one step. Returns true if it took effect and the next step may start. */
-async function executeStep(
+/** Executes one step and deals with its failure. Returns true if the run continues with its next step. */
+async function runStep(
   deps: ExecutionDeps,
   live: ActiveRecoveryRunHandle,
   work: RunExecutionContext,
   index: number,
   effect: RecoveryStepCommand,
 ): Promise<boolean> {
-  const { step, undoes } = getRunStep(live.run(), index);
-  saveRunStepChange(live, index, { state: "checking", startedAt: deps.clock.nowMs() });
-  const { before, lost } = await pollClusterAndConfirmLease(deps, work, step, {
-    isRollbackStep: work.rollback !== null,
-    isOver: (observation) => checkRollbackUnsafe(live, observation),
-    isStopRequested: () => shouldStopAt(live, index),
-  });
-  if (before.kind === "elsewhere")
-    return endRunSkippingLaterSteps(
-      deps,
-      live,
-      work,
-      index,
-      "skipped",
-      createMessage("recovery/way-changed", before.way),
-    );
-  // If the cluster cannot be polled, fail the step and roll back, so that the recovery is not left half done. Each
-  // rollback step polls again.
-  if (before.kind === "unread") return failStep(deps, live, work, index, "skipped", before.reason);
-  const missing = before.observation.missing(step.postconditions);
-  const ended = isRestartUnsafeAfterTakeover(live.run()) ? createMessage("recovery/way-back-ended") : null;
-  const unsafe = before.observation.missing([...step.preconditions, ...step.awaited]) ?? ended;
-  if (work.isUndo && missing === null && step.postconditions.length > 0) {
-    const taken = live.run().steps[undoes ?? -1];
-    // During a rollback, a server that was told to stop may still be running and could go down later. In that case,
-    // mark the run as failed instead of rolled back.
-    const running = before.observation.missing(step.awaited);
-    if (work.rollback !== null && taken?.state === "broken" && running !== null)
-      return endRunSkippingLaterSteps(deps, live, work, index, "skipped", taken.reason ?? running, "failed");
-    saveRunStepChange(live, index, { state: "already", endedAt: deps.clock.nowMs() });
+  const failure = await executeStep(deps, live, work, index, effect);
+  if (failure === null) return true;
+  if (failure.observed === "wrong-role") {
+    const verdict = await stopWrongRole(deps, live, work, index, failure);
+    if (verdict !== null) return endRunAtStep(deps, live, work, index, { ...failure, verdict });
+  }
+  if (failure.endsRun) return endRunAtStep(deps, live, work, index, failure);
+  if (getRunStep(live.run(), index).step.independentPart !== undefined) {
+    await leavePartUndone(deps, live, work, index, failure);
     return true;
   }
-  if (unsafe !== null) return failStep(deps, live, work, index, "skipped", unsafe);
-  // The user may have requested a stop during the poll. This is the last chance to stop before the command is sent.
-  if (shouldStopAt(live, index)) {
-    const ending = live.run().steps.some(wasStepSent) ? "stopped" : "refused";
-    return endRunSkippingLaterSteps(deps, live, work, index, "skipped", createMessage("recovery/stopped"), ending);
-  }
-  // If the operator asked to stop the run, skip the custom command and roll back, which restarts the server that was
-  // stopped for the command.
-  if (live.isStopRequested() && isCustomCommand(step))
-    return failStep(deps, live, work, index, "skipped", createMessage("recovery/stopped"));
-  // End the run if it has lost its lease (the lock on the cluster), because another Evenkeel instance may now be making
-  // changes. The target host checks the lease again when it receives a command.
-  if (lost !== null) return endRunSkippingLaterSteps(deps, live, work, index, "skipped", lost);
-  saveRunStepChange(live, index, { state: "sent", startedAt: deps.clock.nowMs(), wasSo: missing === null });
-  const performed = await waitForStepWithProgress(
-    deps,
-    live,
-    work,
-    index,
-    sendStep(deps, live.run(), index, effect, work.lease.id),
-  );
-  switch (performed.kind) {
-    case "not-sent":
-      if (performed.isRefused === true && wouldRollbackBeRefused(live.run(), work, index))
-        return endRunSkippingLaterSteps(deps, live, work, index, "skipped", performed.reason);
-      return work.rollback === null
-        ? failStep(deps, live, work, index, "skipped", performed.reason)
-        : retryRollback(deps, live, work, work.rollback, index, performed.reason);
-    case "unknown":
-      // No poll can supply the value that the later steps need.
-      if (effect.yields !== undefined)
-        return endRunSkippingLaterSteps(deps, live, work, index, "unknown", performed.reason);
-      return verifyStep(deps, live, work, index, effect, null, performed.reason, false);
-    case "answered":
-      if (step.reboots && performed.problem === null) work.lease.forget(step.node);
-      return verifyAnsweredStep(deps, live, work, index, effect, performed);
-  }
-}
-
-/** Interprets the output of a step, records the value that the step yields, if any, and verifies the step's effect. */
-function verifyAnsweredStep(
-  deps: ExecutionDeps,
-  live: ActiveRecoveryRunHandle,
-  work: RunExecutionContext,
-  index: number,
-  effect: RecoveryStepCommand,
-  performed: StepOutcome & { readonly kind: "answered" },
-): Promise<boolean> {
-  const output = redact(performed.output);
-  const result = effect.readResult?.(performed.output) ?? null;
-  const problem = result !== null && "problem" in result ? result.problem : performed.problem;
-  if (effect.yields !== undefined) {
-    if (result === null || "problem" in result)
-      return failStep(deps, live, work, index, "broken", problem ?? createMessage("recovery/no-result"), output);
-    saveRunStepChange(live, index, { output, result: redactMessage(result.description) ?? result.description });
-    fillInPlaceholder(deps, live, work, index + 1, effect.yields, result.value);
-  }
-  return verifyStep(deps, live, work, index, effect, output, problem, problem !== null);
-}
-
-/**
- * Returns true if the operator asked to stop and the run may stop before this step. If a server is down for a rolling
- * restart or a custom command, the run continues until that server is started again.
- */
-function shouldStopAt(live: ActiveRecoveryRunHandle, index: number): boolean {
-  if (!live.isStopRequested()) return false;
-  const { steps } = live.run();
-  const [before, next, undone] = [index - 1, index, steps[index]?.undoes ?? -1].map((at) => steps[at]?.step);
-  const isMidTurn =
-    undone?.turnOf !== undefined || (next?.turnOf !== undefined && next.turnOf === before?.turnOf && before.takesBack);
-  return !isMidTurn && !isCustomCommand(before);
+  if (failure.state === "unknown" || (failure.unsent === "refused" && wouldRollbackBeRefused(live.run(), work, index)))
+    return endRunAtStep(deps, live, work, index, failure);
+  return failure.unsent !== undefined && work.rollback !== null
+    ? retryRollback(deps, live, work, work.rollback, index, failure)
+    : failStep(deps, live, work, index, failure);
 }
 
 /**
@@ -202,14 +115,11 @@ async function failStep(
   live: ActiveRecoveryRunHandle,
   work: RunExecutionContext,
   index: number,
-  state: "skipped" | "broken",
-  problem: Message,
-  output: string | null = null,
+  failure: StepFailure,
 ): Promise<false> {
-  const reason = redactMessage(problem);
-  const { steps } = applyChangeToRunStep(live.run(), index, { state, endedAt: deps.clock.nowMs(), reason, output });
+  const { steps } = applyFailure(deps, live.run(), index, failure);
   if (listAutomaticRollbackSteps({ ...live.run(), steps }, index).length === 0)
-    return endRunSkippingLaterSteps(deps, live, work, index, state, problem, null, output);
+    return endRunAtStep(deps, live, work, index, failure);
   await rollBackSteps(deps, live, work, steps, { from: index, pausedMs: 0 });
   return false;
 }
@@ -224,10 +134,10 @@ async function retryRollback(
   work: RunExecutionContext,
   { from, pausedMs }: RollbackProgress,
   index: number,
-  problem: Message,
+  failure: StepFailure,
 ): Promise<false> {
-  if (pausedMs > rollbackRetryLimitMs) return endRunSkippingLaterSteps(deps, live, work, index, "skipped", problem);
-  saveRunStepChange(live, index, { state: "skipped", endedAt: deps.clock.nowMs(), reason: redactMessage(problem) });
+  if (pausedMs > rollbackRetryLimitMs) return endRunAtStep(deps, live, work, index, failure);
+  live.record(applyFailure(deps, live.run(), index, failure));
   const pauseMs = Math.max(deps.pollEveryMs, pausedMs);
   await deps.pause(pauseMs);
   await rollBackSteps(deps, live, work, live.run().steps, { from, pausedMs: pausedMs + pauseMs });
@@ -263,22 +173,9 @@ async function rollBackSteps(
 ): Promise<void> {
   const run = { ...live.run(), steps: [...steps] };
   const taken = listAutomaticRollbackSteps(run, rollback.from);
-  const undo = { kind: "none", reason: createMessage("recovery/undo-of-undo"), unlessSaid: null } as const;
-  const added = taken.map(({ index: undoes, undo: operation }) => ({
-    ...initialStepState,
-    step: {
-      ...operation,
-      preconditions: getRollbackPreconditions(operation),
-      changes: operation.postconditions.length > 0,
-      undo,
-      takesBack: false,
-      withinMs: null,
-    },
-    undoes,
-  }));
   const open = { endedAt: null, verdict: null, needsAcknowledgement: false };
   const { state } = run.state === "undoing" ? run : transitionRun(run, "undoing");
-  live.record({ state, ...open, steps: [...skipUnsentSteps(steps), ...added] });
+  live.record({ state, ...open, steps: [...skipUnsentSteps(steps), ...taken.map(buildRollbackStep)] });
   const rollbackWork: RunExecutionContext = {
     cluster,
     lease,
@@ -289,108 +186,10 @@ async function rollBackSteps(
     verifyWithinMs: rollbackVerifyTimeoutMs,
     watchMs: 0,
     values: new Map(),
+    exits: createExitWatch(deps.clock),
     rollback,
   };
   for (const [offset, effect] of rollbackWork.effects.entries())
-    if (!(await executeStep(deps, live, rollbackWork, rollbackWork.from + offset, effect))) return;
+    if (!(await runStep(deps, live, rollbackWork, rollbackWork.from + offset, effect))) return;
   await verifyRecoveryGoalReached(deps, live, rollbackWork);
-}
-
-/**
- * Returns true if restarting the stopped server is no longer safe, for example because another server has taken over.
- * The reason is saved in the journal, so later polls and app restarts cannot lose it.
- */
-function checkRollbackUnsafe(live: ActiveRecoveryRunHandle, observation: SnapshotConditionChecker): boolean {
-  const run = live.run();
-  const wayBackEndedBy = run.wayBackEndedBy ?? findRollbackBlocker(run, observation);
-  if (wayBackEndedBy !== run.wayBackEndedBy) live.record({ wayBackEndedBy });
-  return isRestartUnsafeAfterTakeover(live.run());
-}
-
-/**
- * The maximum time to wait, after a command exits, for its effect to become visible. A server can take this long to
- * accept requests after it is started.
- */
-const maxEffectWaitMs = 15 * 60_000;
-
-/**
- * Polls the cluster until the effect of a sent step is visible. If the host reported an error, the step fails without
- * waiting for the timeout.
- */
-async function verifyStep(
-  deps: ExecutionDeps,
-  live: ActiveRecoveryRunHandle,
-  work: RunExecutionContext,
-  index: number,
-  effect: RecoveryStepCommand,
-  output: string | null,
-  problem: Message | null,
-  isRefusal: boolean,
-): Promise<boolean> {
-  const { step, startedAt } = getRunStep(live.run(), index);
-  const findFailedStart = createStartFailureCheck(deps, step, effect, startedAt, output);
-  // A step that changes nothing cannot be verified by polling. If its command reported a problem, end the step now.
-  if (!step.changes && problem !== null)
-    return isRefusal
-      ? failStep(deps, live, work, index, "broken", problem, output)
-      : endRunSkippingLaterSteps(deps, live, work, index, "unknown", problem, null, output);
-  // Limit the wait after a shell command, which has already exited. After an API call, wait for the step's full
-  // timeout, because the service may still be working in the background.
-  const effectWaitMs = step.changes && step.isRemembered ? Math.min(step.deadlineMs, maxEffectWaitMs) : step.deadlineMs;
-  const until = deps.clock.monotonicMs() + effectWaitMs;
-  let missing: Message | null = null;
-  do {
-    const seen = await pollClusterBeforeSteps(deps, work.cluster, [step]);
-    if (seen.kind === "elsewhere") {
-      const unverifiedReason = problem ?? createMessage("recovery/judged-elsewhere", seen.way);
-      return endRunSkippingLaterSteps(deps, live, work, index, "unknown", unverifiedReason, null, output);
-    }
-    if (seen.kind === "read") checkRollbackUnsafe(live, seen.observation);
-    const reason = seen.kind === "unread" ? seen.reason : seen.observation.missing(step.postconditions);
-    if (reason === null) {
-      saveRunStepChange(live, index, {
-        state: "kept",
-        endedAt: deps.clock.nowMs(),
-        output,
-        reason: redactMessage(problem),
-      });
-      return true;
-    }
-    const failed = seen.kind === "read" ? await findFailedStart(isRefusal) : null;
-    if (failed !== null) return failStep(deps, live, work, index, "broken", failed.reason, failed.output);
-    if (isRefusal && seen.kind === "read")
-      return failStep(deps, live, work, index, "broken", problem ?? reason, output);
-    // A step that only waits has no effect to verify, so a stop request ends it immediately.
-    if (!step.changes && shouldStopAt(live, index))
-      return endRunSkippingLaterSteps(
-        deps,
-        live,
-        work,
-        index,
-        "skipped",
-        createMessage("recovery/stopped"),
-        "stopped",
-        output,
-      );
-    if (missing === null || !isDeepStrictEqual(reason, missing)) reportStepProgress(live, index, reason);
-    missing = reason;
-    await deps.pause(deps.pollEveryMs);
-  } while (deps.clock.monotonicMs() < until);
-  // The step's effect did not appear in time, but its command has exited and cannot take effect later. It is therefore
-  // safe to roll back, if the plan has rollback steps.
-  if (output !== null && listAutomaticRollbackSteps(live.run(), index).length > 0)
-    return failStep(deps, live, work, index, "broken", problem ?? missing, output);
-  if (problem !== null || effectWaitMs === step.deadlineMs)
-    return endRunSkippingLaterSteps(deps, live, work, index, "unknown", problem ?? missing, null, output);
-  // The command succeeded but its effect never appeared. Mark the run as in doubt (outcome unknown), and record on the
-  // step which condition was not met.
-  const inDoubtStep = {
-    state: "unknown",
-    endedAt: deps.clock.nowMs(),
-    reason: redactMessage(missing),
-    output,
-  } as const;
-  const verdict = createMessage("recovery/effect-not-shown", { node: step.node, forMs: effectWaitMs });
-  endRun(deps, live, "in-doubt", verdict, applyChangeToRunStep(live.run(), index, inDoubtStep).steps);
-  return false;
 }

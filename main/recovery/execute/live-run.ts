@@ -3,11 +3,20 @@ import { redact } from "../../../contract/logic/redact";
 import type { RunRecord, RunState, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition, RecoveryStepCommand } from "../../engine/api/recovery";
-import { isRestartUnsafeAfterTakeover } from "../plan/guards";
+import { findRollbackBlocker, isRestartUnsafeAfterTakeover } from "../plan/guards";
 import type { StepCheckDeps } from "./check-step";
 import type { Lease, RecoveryStepExecutor } from "../ports";
 import { RecoveryError } from "../recovery-error";
-import { getRunStateAfterInterruption, canTransition, skipUnsentSteps, wasStepSent } from "../journal/run-state";
+import {
+  getRunStateAfterInterruption,
+  canTransition,
+  isStepInFlight,
+  skipUnsentSteps,
+  wasStepSent,
+} from "../journal/run-state";
+import { isCustomCommand } from "../plan/custom-command";
+import type { SnapshotConditionChecker } from "./observe";
+import type { ExitWatch } from "./watch-exits";
 
 export interface ExecutionDeps extends StepCheckDeps {
   readonly performer: RecoveryStepExecutor;
@@ -37,8 +46,9 @@ export interface RunExecutionContext {
   readonly verifyWithinMs: number;
   /** How long the cluster must stay in the recovery's intended end state before the run counts as successful. */
   readonly watchMs: number;
-  /** The values that have become known during the run, by the placeholder that stands for them in `effects` and `goal`. */
+  /** The values that have become known during the run, by the placeholder that stands for them in `effects`. */
   readonly values: Map<string, string>;
+  readonly exits: ExitWatch;
   /**
    * The state of the automatic rollback after a failed step. Null during normal execution and during an undo that the
    * operator requested.
@@ -67,23 +77,79 @@ export function reportStepProgress(live: ActiveRecoveryRunHandle, index: number,
   live.publish({ ...run, ...applyChangeToRunStep(run, index, { reason: redactMessage(waitsFor) }) });
 }
 
+/** How a step failed. */
+export interface StepFailure extends Pick<RunStep, "observed"> {
+  readonly state: "skipped" | "broken" | "unknown";
+  readonly reason: Message;
+  readonly output?: string | null;
+  /** Set if sending failed. `refused` means that the host itself refused, so a retry would fail too. */
+  readonly unsent?: "refused" | "failed";
+  /** Set if nothing more may be sent, not even a rollback. */
+  readonly endsRun?: true;
+  /** The state and verdict of the run if it ends here, where they do not follow from the step's state and reason. */
+  readonly ending?: RunState;
+  readonly verdict?: Message;
+}
+
+export function applyFailure(
+  { clock }: ExecutionDeps,
+  run: RunRecord,
+  index: number,
+  { state, reason, output = null, observed }: StepFailure,
+): Pick<RunRecord, "steps"> {
+  const endedAt = getRunStep(run, index).endedAt ?? clock.nowMs();
+  return applyChangeToRunStep(run, index, {
+    state,
+    endedAt,
+    reason: redactMessage(reason),
+    output,
+    ...(observed && { observed }),
+  });
+}
+
 /** Ends the run at the given step and marks the remaining steps as skipped. */
-export function endRunSkippingLaterSteps(
+export function endRunAtStep(
   deps: ExecutionDeps,
   live: ActiveRecoveryRunHandle,
   work: RunExecutionContext,
   index: number,
-  state: "skipped" | "broken" | "unknown",
-  problem: Message,
-  ending: RunState | null = null,
-  output: string | null = null,
+  failure: StepFailure,
 ): false {
-  const reason = redactMessage(problem);
-  const { steps } = applyChangeToRunStep(live.run(), index, { state, endedAt: deps.clock.nowMs(), reason, output });
+  const { state, reason, ending, verdict = redactMessage(reason) ?? reason } = failure;
+  const { steps } = applyFailure(deps, live.run(), index, failure);
   const isOver = state !== "unknown" && isRestartUnsafeAfterTakeover({ ...live.run(), steps });
-  const verdict = isOver ? createMessage("recovery/way-back-ended") : (reason ?? problem);
-  endRun(deps, live, ending ?? getFinalRunState(work, state, steps), verdict, steps);
+  endRun(
+    deps,
+    live,
+    ending ?? getFinalRunState(work, state, steps),
+    isOver ? createMessage("recovery/way-back-ended") : verdict,
+    steps,
+  );
   return false;
+}
+
+/**
+ * Returns true if the operator asked to stop and the run may stop before this step. If a server is down for a rolling
+ * restart or a custom command, the run continues until that server is started again.
+ */
+export function shouldStopAt(live: ActiveRecoveryRunHandle, index: number): boolean {
+  const { steps } = live.run();
+  if (!live.isStopRequested() || steps[index]?.cleansUp !== undefined) return false;
+  const [before, next, undone] = [index - 1, index, steps[index]?.undoes ?? -1].map((at) => steps[at]?.step);
+  const isMidTurn =
+    undone?.turnOf !== undefined || (next?.turnOf !== undefined && next.turnOf === before?.turnOf && before.takesBack);
+  return !isMidTurn && !isCustomCommand(before);
+}
+
+/**
+ * Returns true if restarting the stopped server is no longer safe, for example because another server has taken over.
+ * The reason is saved in the journal, so later polls and app restarts cannot lose it.
+ */
+export function checkRollbackUnsafe(live: ActiveRecoveryRunHandle, observation: SnapshotConditionChecker): boolean {
+  const run = live.run();
+  const wayBackEndedBy = run.wayBackEndedBy ?? findRollbackBlocker(run, observation);
+  if (wayBackEndedBy !== run.wayBackEndedBy) live.record({ wayBackEndedBy });
+  return isRestartUnsafeAfterTakeover(live.run());
 }
 
 function getFinalRunState(
@@ -105,7 +171,8 @@ export function endRun(
   steps: readonly RunStep[] = live.run().steps,
 ): void {
   live.record({
-    ...transitionRun(live.run(), state),
+    // A run continues past an independent part whose outcome is unknown, but that outcome must still be established.
+    ...transitionRun(live.run(), steps.some(isStepInFlight) ? "in-doubt" : state),
     steps: skipUnsentSteps(steps),
     endedAt: deps.clock.nowMs(),
     verdict,

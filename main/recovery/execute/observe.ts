@@ -23,6 +23,11 @@ export interface SnapshotConditionChecker {
   missing(conditions: readonly Condition[]): Message | null;
   /** Returns the verdict of a run that has reached its goal in this poll. */
   describeSuccess(): Message;
+  listProcesses(): readonly {
+    readonly member: string;
+    readonly node: string;
+    readonly state: "running" | "stopped" | "unknown";
+  }[];
 }
 
 /** Polled data older than this is not used for recovery decisions. A poll takes a few seconds at most. */
@@ -63,5 +68,12 @@ export function createSnapshotConditionChecker<F extends SettingFields, P extend
       conditions.map((condition) => engine.evaluateCondition(snapshot, condition)).find((reason) => reason !== null) ??
       null,
     describeSuccess: () => describeSuccessfulRun(engine.health, snapshot),
+    listProcesses: () =>
+      engine.members(snapshot).map(({ member, node, role }) => ({
+        member,
+        node,
+        state:
+          role.state !== "known" ? "unknown" : String(role.value).endsWith("/role.stopped") ? "stopped" : "running",
+      })),
   };
 }

@@ -14,6 +14,7 @@ import {
   skipUnsentSteps,
   wasStepSent,
 } from "../journal/run-state";
+import { concludeRun, getRemainingGoal } from "./partial-goal";
 
 /**
  * Returns updated records for the recovery runs that were unfinished when the app exited. A run with a sent but
@@ -74,10 +75,13 @@ function resolveFromEvidence(
   if (first.isGoalSeen !== second.isGoalSeen || first.isEffectSeen !== second.isEffectSeen)
     return { steps: steps.map(({ reportedStep }) => reportedStep), verdict: second.missing };
   const ended = markStepsSucceeded(steps);
-  if (second.isGoalSeen && areAllStepsComplete({ ...run, steps: ended })) {
+  // The remaining goal says nothing about a step that the run continued without.
+  const isPartInDoubt =
+    !second.isEffectSeen && run.steps.some((one) => isInDoubt(one) && (one.isLeftUndone || one.cleansUp !== undefined));
+  if (second.isGoalSeen && !isPartInDoubt && areAllStepsComplete({ ...run, steps: ended })) {
     const [state, verdict] = isUndoing(run)
       ? ([getStateAfterRollback(run), createMessage("recovery/verified-undone")] as const)
-      : (["done", describeSuccess()] as const);
+      : concludeRun({ ...run, steps: ended }, describeSuccess());
     return { ...transitionRun(run, state), steps: ended, verdict };
   }
   if (!second.isEffectSeen) return resolveFromNodeRecords(run, steps, second.missing);
@@ -94,7 +98,10 @@ function resolveFromEvidence(
 function areAllStepsComplete(run: RunRecord): boolean {
   return isUndoing(run)
     ? listStepsToUndo(run).length === 0
-    : run.steps.every(({ state, step }) => state === "kept" || !step.changes);
+    : run.steps.every(
+        ({ state, step, isLeftUndone, cleansUp }) =>
+          state === "kept" || !step.changes || isLeftUndone || cleansUp !== undefined,
+      );
 }
 
 /**
@@ -182,12 +189,13 @@ function evaluateRun(
   steps: readonly StepReport[],
   observation: SnapshotConditionChecker,
 ): RunEvaluation {
-  const missing = observation.missing(isUndoing(run) ? run.origin : run.goal);
+  const missing = observation.missing(isUndoing(run) ? run.origin : getRemainingGoal(run));
   const open = steps.filter(({ reportedStep }) => isInDoubt(reportedStep));
   const unmetCondition =
     open
-      .map(({ reportedStep: { step }, outcome }) => {
-        if (!isCustomCommand(step)) return observation.missing(step.postconditions);
+      .map(({ reportedStep: { step, isLeftUndone }, outcome }) => {
+        const isUnobservable = isCustomCommand(step) || (isLeftUndone && step.postconditions.length === 0);
+        if (!isUnobservable) return observation.missing(step.postconditions);
         // Polling cannot show what the operator's custom command did, so rely on the result that the host reported.
         return outcome?.kind === "answered" ? outcome.problem : createMessage("recovery/not-verified");
       })

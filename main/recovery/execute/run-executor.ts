@@ -11,6 +11,7 @@ import type { openRunStore } from "../journal/run-store";
 import { createOperatorAuditEntry, createRunRecord, type RunApproval } from "../journal/run-record";
 import { listNodesWithRunningSteps, skipUnsentSteps, wasStepSent } from "../journal/run-state";
 import type { RecoveryRunnerDeps } from "../runner-deps";
+import { createExitWatch } from "./watch-exits";
 
 const leaseReleaseWaitMs = 4_000;
 
@@ -79,6 +80,7 @@ export function createRunExecutor(
       watchMs: plan.watchMs,
       verifyWithinMs,
       values: new Map(),
+      exits: createExitWatch(deps.clock),
       rollback: null,
     };
     const execution = executeWithLease(run, lease, (live) => executeRun(deps, live, work));

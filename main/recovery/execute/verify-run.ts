@@ -4,6 +4,7 @@ import { getStateAfterRollback } from "../plan/guards";
 import { pollClusterBeforeSteps } from "./check-step";
 import { endRun, type ExecutionDeps, type ActiveRecoveryRunHandle, type RunExecutionContext } from "./live-run";
 import { wasStepSent } from "../journal/run-state";
+import { concludeRun } from "./partial-goal";
 
 /**
  * How long a run that has reached its goal waits for a critical problem to clear. A started replica, for example, needs
@@ -34,6 +35,8 @@ export async function verifyRecoveryGoalReached(
     );
     if (seen.kind === "elsewhere")
       return endRun(deps, live, "in-doubt", createMessage("recovery/judged-elsewhere", seen.way));
+    const exit = seen.kind === "read" ? work.exits.findExit(seen.observation, work.goal, [live.run().target]) : null;
+    if (exit !== null) return endRun(deps, live, "failed", exit);
     const reason = seen.kind === "unread" ? seen.reason : seen.observation.missing(work.goal);
     consecutivePasses = reason === null ? consecutivePasses + 1 : 0;
     if (consecutivePasses === 1) passingSince = deps.clock.monotonicMs();
@@ -46,7 +49,8 @@ export async function verifyRecoveryGoalReached(
     } else success = null;
     await deps.pause(deps.pollEveryMs);
   } while (deps.clock.monotonicMs() < until);
-  endRun(deps, live, success === null ? "in-doubt" : "done", success ?? missing);
+  if (success === null) endRun(deps, live, "in-doubt", missing);
+  else endRun(deps, live, ...concludeRun(live.run(), success));
 }
 
 function describeVerifiedUndo({ rollback }: RunExecutionContext): Message {

@@ -36,6 +36,7 @@ export function createRunRecord(
     action: plan.action,
     target: plan.target,
     risk: plan.risk,
+    ...(plan.effects !== undefined && plan.effects.length > 0 && { effects: plan.effects }),
     state: "approved",
     fingerprint: plan.fingerprint,
     // An automatic run is attributed to Evenkeel, acting on behalf of the operator.

@@ -8,7 +8,7 @@ const allowedTransitions: Readonly<Record<RunState, readonly RunState[]>> = {
   planned: ["approved", "refused"],
   approved: ["running", "refused"],
   running: ["verifying", "refused", "failed", "stopped", "in-doubt", "undoing"],
-  verifying: ["done", "in-doubt"],
+  verifying: ["done", "failed", "in-doubt"],
   done: ["undoing"],
   failed: ["undoing"],
   stopped: ["undoing"],
@@ -53,7 +53,7 @@ export function wasStepSent({ state }: RunStep): boolean {
 }
 
 export function isUndoing(run: RunRecord): boolean {
-  return run.steps.some(({ undoes }) => undoes !== null);
+  return run.steps.some(({ undoes, cleansUp }) => undoes !== null && cleansUp === undefined);
 }
 
 /**

@@ -1,6 +1,7 @@
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
 import type { Condition } from "../../engine/api/recovery";
-import { describePlanChange, type PlanDraft, type PlanDraftResult } from "./planning";
+import { describePlanChange } from "./fingerprint";
+import type { PlanDraft, PlanDraftResult } from "./planning";
 import type { RecoveryStepExecutor } from "../ports";
 import { RecoveryError } from "../recovery-error";
 

@@ -106,7 +106,7 @@ export function listRebootBlockers(
   });
 }
 
-function buildCommandStep({ node, postconditions, rollingMember }: Step, command: string): Step {
+function buildCommandStep({ node, postconditions, rollingMember, independentPart }: Step, command: string): Step {
   return {
     title: createMessage("recovery/step.command", { node }),
     node,
@@ -119,6 +119,7 @@ function buildCommandStep({ node, postconditions, rollingMember }: Step, command
     postconditions: [],
     undo: { kind: "needless", reason: createMessage("recovery/command-stays") },
     ...(rollingMember !== undefined && { rollingMember }),
+    ...(independentPart !== undefined && { independentPart }),
   };
 }
 

@@ -62,21 +62,23 @@ export function listRecentRuns(
 }
 
 /**
- * Returns true if a step was sent and cannot be undone, unless its output proves that it did nothing. The steps before
+ * Returns true if a step was sent and cannot be undone, unless it is proven to have done nothing. The steps before
  * an irreversible step cannot be undone either.
  */
 function isIrreversible(one: RunStep): boolean {
   const { undo } = one.step;
+  // A rollback past a start in the wrong role would start that server again.
+  if (one.observed !== undefined) return one.observed === "wrong-role";
   if (one.undoes !== null || undo.kind !== "none" || !wasStepSent(one)) return false;
   return undo.unlessSaid === null || one.output?.includes(undo.unlessSaid) !== true;
 }
 
 /** Returns true if a step is irreversible and polling has confirmed that it took effect. */
 function isConfirmedIrreversible(one: RunStep): boolean {
-  return isIrreversible(one) && one.state === "kept";
+  return isIrreversible(one) && (one.state === "kept" || one.observed === "wrong-role");
 }
 
-interface UndoableStep {
+export interface UndoableStep {
   readonly index: number;
   readonly undo: PlanStepRollback & { kind: "by" };
 }
@@ -168,7 +170,9 @@ export function getStateAfterRollback(run: RunRecord): "undone" | "failed" {
  */
 export function getManualRollbackCommands(run: RunRecord): RunRecord["byHand"] {
   const hasEnded = run.state === "failed" || run.state === "stopped" || run.state === "in-doubt";
-  const final = run.steps.find(({ step, state }) => step.takesBack && step.undo.kind === "none" && state !== "kept");
+  const final = run.steps.find(
+    ({ step, state, isLeftUndone }) => step.takesBack && !isLeftUndone && step.undo.kind === "none" && state !== "kept",
+  );
   if (!hasEnded || run.acknowledgement !== null || final === undefined || isRestartUnsafeAfterTakeover(run))
     return null;
   const commands = listStepsToUndo(run, isConfirmedIrreversible)
@@ -184,7 +188,9 @@ export function getManualRollbackCommands(run: RunRecord): RunRecord["byHand"] {
  * null if no rollback is needed or an operator has stopped or acknowledged the run.
  */
 export function findInterruptedStep(run: RunRecord): number | null {
-  const at = run.steps.findIndex(({ step, state }) => step.takesBack && (state === "skipped" || state === "broken"));
+  const at = run.steps.findIndex(
+    ({ step, state, isLeftUndone }) => step.takesBack && !isLeftUndone && (state === "skipped" || state === "broken"),
+  );
   const approvedAt = run.acts.findLastIndex(({ kind }) => kind === "approved" || kind === "undo-approved");
   const isStopRequested = run.acts.slice(approvedAt + 1).some(({ kind }) => kind === "stop-asked");
   // A run needs a rollback if it stopped between steps, or if it failed because a server was slow to stop. A run that

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
 import { listRecoveryOptionErrors } from "../../../contract/logic/recovery-options";
@@ -6,8 +5,6 @@ import type {
   PlanConfirmationMethod,
   RecoveryOptionValues,
   Plan,
-  PlanStep,
-  PlanStepRollback,
   RecoveryRiskLevel,
   RunRecord,
 } from "../../../contract/model/recovery";
@@ -27,7 +24,6 @@ import {
   takeFreshSnapshot,
   type ObservationDeps,
 } from "../execute/observe";
-import type { RecoveryStepExecutor } from "../ports";
 import {
   listCustomCommandWarnings,
   isCustomCommand,
@@ -44,7 +40,10 @@ import {
 } from "./guards";
 import { planWithLookups } from "./lookups";
 import { wasStepSent } from "../journal/run-state";
-import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
+import { deriveRiskLevel, mayLoseData } from "../../../contract/logic/plan-risk";
+import { mergePartialRecoveryPlans, removeDuplicates, stateEffect } from "../../engine/api/plan-parts";
+import { computePlanFingerprint } from "./fingerprint";
+import { showSteps, type StepDisplayDeps } from "./show-steps";
 
 /**
  * A recovery plan together with the commands and API calls that it would send. The draft stays in the core process; the
@@ -72,16 +71,10 @@ const undoVerifyMs = 60_000;
  */
 export const dailyRunCountWarningThreshold = 2;
 
-export interface PlanningDeps extends ObservationDeps {
-  readonly performer: RecoveryStepExecutor;
+export interface PlanningDeps extends ObservationDeps, StepDisplayDeps {
   readonly newId: () => string;
   /** Lists the servers on a host across all clusters, each labelled with its cluster name. */
   readonly serversOn: (node: string) => readonly string[];
-  /**
-   * Returns the chain of SSH logins used to reach a host (`way`). `isOpen` is true if the chain comes from an open
-   * connection instead of the config.
-   */
-  readonly reachedAs: (cluster: Cluster, node: string) => Promise<{ readonly way: string; readonly isOpen: boolean }>;
 }
 
 /** The parameters of a request to plan a recovery. */
@@ -133,8 +126,10 @@ export function draftRecoveryPlan(
         runs,
         target,
       );
-    const { warnings, assumptions, goal, watchMs = 0, deferredFences = [] } = plannedSteps;
-    const risk = plannedSteps.risk ?? deriveRiskLevel(recovery.baseEffect, plannedSteps.effects);
+    const { warnings, effects = [], assumptions, goal, watchMs = 0, deferredFences = [] } = plannedSteps;
+    const risk = mayLoseData(plannedSteps)
+      ? "R3"
+      : (plannedSteps.risk ?? deriveRiskLevel(recovery.baseEffect, effects));
     const left = plannedSteps.steps.filter(
       ({ rollingMember }) => rollingMember === undefined || !leftOut.includes(rollingMember),
     );
@@ -150,6 +145,7 @@ export function draftRecoveryPlan(
       action,
       target,
       risk,
+      effects: [...effects],
       undoes: null,
       warnings: [
         ...(recentRunCount >= dailyRunCountWarningThreshold
@@ -157,7 +153,7 @@ export function draftRecoveryPlan(
           : []),
         ...(command === "" ? [] : listCustomCommandWarnings(steps)),
         ...earlierRunWarnings,
-        ...warnings,
+        ...removeDuplicates([...warnings, ...effects.map(({ message }) => message)]),
         ...deferredFences.map(({ member, node }) => createMessage("recovery/warning.fence-deferred", { member, node })),
       ],
       ...(deferredFences.length > 0 && { deferredFences: [...deferredFences] }),
@@ -193,11 +189,10 @@ function addFenceWarning<S>(
   const at = recovery.automatic?.kind === "start" ? findMemberFencingTime(runs, fences, member) : null;
   return at === null
     ? plannedSteps
-    : {
-        ...plannedSteps,
-        risk: "R3",
-        warnings: [createMessage("recovery/warning.fenced", { member, at }), ...plannedSteps.warnings],
-      };
+    : mergePartialRecoveryPlans(
+        stateEffect("possible-loss", createMessage("recovery/warning.fenced", { member, at })),
+        plannedSteps,
+      );
 }
 
 /**
@@ -257,14 +252,21 @@ export async function draftUndoPlan(
     undo: { kind: "none", reason },
   }));
   const { action, target } = run;
-  const risk = unmetPrecondition === null ? run.risk : "R3";
+  const { effects, warnings } = stateEffect(
+    "second-leader",
+    unmetPrecondition && createMessage("recovery/undo-attested"),
+  );
+  // An undo is never rated below the run that it reverses.
+  const derived = deriveRiskLevel("none", effects);
+  const risk = derived > run.risk ? derived : run.risk;
   return buildPlanDraft(deps, cluster, steps, undoVerifyMs, {
     action,
     target,
     risk,
     undoes: run.runId,
     command: null,
-    warnings: unmetPrecondition === null ? [] : [unmetPrecondition, createMessage("recovery/undo-attested")],
+    warnings: unmetPrecondition === null ? [] : [unmetPrecondition, ...warnings],
+    effects: [...effects],
     assumptions: needed,
     goal: run.origin,
     watchMs: 0,
@@ -283,14 +285,10 @@ async function buildPlanDraft(
 ): Promise<PlanDraftResult> {
   const unverified = await verifySteps(deps, steps);
   if (unverified.length > 0) return { objections: unverified };
-  const rollbackFlags = computeRollbackFlags(steps);
-  const shown = await Promise.all(
-    steps.map(async (step, at) => ({
-      ...(await showStep(deps, cluster, step)),
-      takesBack: rollbackFlags[at] === true,
-    })),
-  );
-  const secret = shown.find((step) => redact(step.shown) !== step.shown);
+  const shown = await showSteps(deps, cluster, steps);
+  const secret = shown
+    .flatMap((step) => (step.wrongRole === undefined ? [step] : [step, step.wrongRole.stop]))
+    .find((step) => redact(step.shown) !== step.shown);
   if (secret !== undefined) return { objections: [createMessage("recovery/shows-secret", { node: secret.node })] };
   const createdAt = deps.clock.nowMs();
   const plan: Plan = {
@@ -311,7 +309,11 @@ async function buildPlanDraft(
  */
 async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]): Promise<readonly Message[]> {
   const commands = steps
-    .flatMap((step): readonly CommandWithConditions[] => (step.undo.kind === "by" ? [step, step.undo] : [step]))
+    .flatMap((step): readonly CommandWithConditions[] => [
+      step,
+      ...(step.undo.kind === "by" ? [step.undo] : []),
+      ...(step.wrongRole === undefined ? [] : [step.wrongRole.stop]),
+    ])
     .filter(({ effect }) => effect.kind === "run" || effect.prerequisites !== undefined);
   const checks = [...new Set(commands.map(({ node }) => node))].map((node) =>
     performer.verify(
@@ -320,19 +322,6 @@ async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]):
     ),
   );
   return (await Promise.all(checks)).flat();
-}
-
-/**
- * Returns, for each step, whether its failure triggers an automatic rollback. That is true from a step marked
- * `takesBack` up to and including the next irreversible step.
- */
-function computeRollbackFlags(steps: readonly Step[]): readonly boolean[] {
-  let isOpen = false;
-  return steps.map(({ rollsBackOnFailure, undo }) => {
-    const does = isOpen || rollsBackOnFailure === true;
-    isOpen = does && undo.kind !== "none";
-    return does;
-  });
 }
 
 function listTargetBlockers<S>(
@@ -346,46 +335,6 @@ function listTargetBlockers<S>(
   return own === undefined
     ? [...general, createMessage("recovery/target-unknown", { target })]
     : [...general, ...own.blockers];
-}
-
-async function showStep(deps: PlanningDeps, cluster: Cluster, step: Step): Promise<Omit<PlanStep, "takesBack">> {
-  return {
-    ...(await showOperation(deps, cluster, step)),
-    changes: step.changes,
-    undo: await showUndo(deps, cluster, step),
-    withinMs: step.withinMs ?? null,
-    ...(step.rollingMember !== undefined && { turnOf: step.rollingMember }),
-    ...(step.reboots && { reboots: true }),
-  };
-}
-
-async function showUndo(deps: PlanningDeps, cluster: Cluster, { undo }: Step): Promise<PlanStepRollback> {
-  if (undo.kind === "needless") return undo;
-  if (undo.kind === "none") return { ...undo, unlessSaid: undo.unlessSaid ?? null };
-  const { effect, atOnce, endedBy = [] } = undo;
-  const shown = await showOperation(deps, cluster, undo);
-  return { kind: "by", ...shown, effect, atOnce: atOnce === undefined ? null : [...atOnce], endedBy: [...endedBy] };
-}
-
-async function showOperation(
-  { performer, reachedAs }: PlanningDeps,
-  cluster: Cluster,
-  { title, node, effect, deadlineMs, preconditions, awaited = [], postconditions }: CommandWithConditions,
-): Promise<Omit<PlanStep, "changes" | "undo" | "takesBack" | "withinMs">> {
-  const { way, isOpen } = await reachedAs(cluster, node);
-  return {
-    title,
-    node,
-    reachedAs: way,
-    isConnected: isOpen,
-    runsAs: performer.account(node, effect),
-    shown: performer.show(node, effect),
-    isRemembered: effect.kind === "run",
-    deadlineMs,
-    preconditions: [...preconditions],
-    awaited: [...awaited],
-    postconditions: [...postconditions],
-  };
 }
 
 function buildConfirmation(
@@ -405,75 +354,4 @@ function buildConfirmation(
     };
   if (risk === "R0" || risk === "R1") return { kind: "click" };
   return { kind: "type", text: risk === "R2" ? name : line };
-}
-
-/**
- * Hashes every byte that the plan would send, with the target nodes, accounts, postconditions, risk and goal.
- * Timestamps are excluded.
- */
-function computePlanFingerprint(
-  cluster: Cluster,
-  {
-    action,
-    target,
-    risk,
-    undoes,
-    goal,
-    deferredFences = [],
-    powersOff,
-  }: Pick<Plan, "powersOff" | "action" | "target" | "risk" | "undoes" | "goal" | "deferredFences">,
-  steps: readonly PlanStep[],
-): string {
-  const sent = steps.map(
-    ({ node, reachedAs, runsAs, shown, deadlineMs, postconditions, undo, takesBack, withinMs }) => [
-      node,
-      reachedAs,
-      runsAs,
-      shown,
-      deadlineMs,
-      postconditions,
-      undo.kind === "by" ? [undo.node, undo.runsAs, undo.shown, undo.deadlineMs, undo.postconditions] : undo.kind,
-      takesBack,
-      withinMs,
-    ],
-  );
-  return createHash("sha256")
-    .update(
-      JSON.stringify([
-        cluster.clusterId,
-        action,
-        target,
-        risk,
-        undoes,
-        goal,
-        sent,
-        ...deferredFences,
-        ...(powersOff === undefined ? [] : [powersOff]),
-      ]),
-    )
-    .digest("hex");
-}
-
-/** Describes how the reviewed plan differs from the plan that would run now, or returns null if they match. */
-export function describePlanChange(seen: Plan, now: Plan): Message | null {
-  if (seen.fingerprint === now.fingerprint) return null;
-  if (seen.risk !== now.risk)
-    return createMessage("recovery/plan-risk-changed", {
-      before: `recovery/risk.${seen.risk}`,
-      after: `recovery/risk.${now.risk}`,
-    });
-  const at = seen.steps.findIndex((step, index) => formatStepCommand(step) !== formatStepCommand(now.steps[index]));
-  const before = seen.steps[at];
-  const after = now.steps[at];
-  if (before === undefined)
-    return createMessage("recovery/plan-changed", { before: seen.steps.length, after: now.steps.length });
-  return createMessage("recovery/plan-step-changed", {
-    step: at + 1,
-    before: formatStepCommand(before),
-    after: formatStepCommand(after),
-  });
-}
-
-function formatStepCommand(step: PlanStep | undefined): string {
-  return step === undefined ? "—" : `${step.node} (${step.reachedAs}): ${step.shown}`;
 }

@@ -4,11 +4,14 @@ import type { Assessment } from "../../../contract/model/assessment";
 import {
   autoRecoveryKinds,
   autoRecoveryModes,
+  defaultMaxLagBytes,
   defaultAutoRecoveryDelaySeconds,
   autoRecoveryDelayBoundsSeconds,
   type AutoRecoveryStatus,
   type AutoRecoveryKind,
 } from "../../../contract/model/automatic";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
+import type { RequestReply } from "../../../contract/ipc/channels";
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
@@ -16,30 +19,32 @@ import { Timestamp } from "../../components/time";
 import { unwrapOrShowError, useStore } from "../../state/store";
 
 const noticeChoicesSeconds = [autoRecoveryDelayBoundsSeconds.least, 10, defaultAutoRecoveryDelaySeconds, 60, 300];
+const lagChoicesBytes = [0, 2 ** 20, defaultMaxLagBytes, 2 ** 28, 2 ** 30];
 
-function CancelDelaySelect(props: {
-  readonly clusterId: string;
-  readonly seconds: number;
-  readonly onChanged: (status: AutoRecoveryStatus) => void;
+function NumberSelect({
+  label,
+  value,
+  presets,
+  format,
+  onChange,
+}: {
+  readonly label: string;
+  readonly value: number;
+  readonly presets: readonly number[];
+  readonly format: (value: number) => string;
+  readonly onChange: (value: number) => void;
 }): ReactElement {
-  const { t } = useTranslator();
-  const { clusterId, onChanged } = props;
-  // Add the current cancellation delay to the drop-down, because the CLI can set a value that is not one of the
-  // presets.
-  const choices = [...new Set([...noticeChoicesSeconds, props.seconds])].sort((one, other) => one - other);
-  const change = (seconds: number): void =>
-    void unwrapOrShowError(request("automatic:set-notice", { clusterId, seconds })).then(
-      (now) => now && onChanged(now),
-    );
+  // The CLI can set a value that is not one of the presets.
+  const choices = [...new Set([...presets, value])].sort((one, other) => one - other);
   return (
     <div className="row between wraps" style={{ padding: "6px 0" }}>
-      <span>{t("ui/by-itself.notice")}</span>
+      <span>{label}</span>
       <NativeSelect
         size="xs"
-        aria-label={t("ui/by-itself.notice")}
-        value={props.seconds}
-        data={choices.map((seconds) => ({ value: `${seconds}`, label: t("ui/by-itself.notice-seconds", { seconds }) }))}
-        onChange={({ currentTarget }) => change(Number(currentTarget.value))}
+        aria-label={label}
+        value={value}
+        data={choices.map((one) => ({ value: `${one}`, label: format(one) }))}
+        onChange={({ currentTarget }) => onChange(Number(currentTarget.value))}
       />
     </div>
   );
@@ -47,7 +52,7 @@ function CancelDelaySelect(props: {
 
 /** Shows a cluster's automatic recovery settings and the log of automatic recoveries, including dry runs. */
 export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
-  const { t, translateMessage } = useTranslator();
+  const { t, translateMessage, language } = useTranslator();
   const { title } = useActionLabels();
   const { clusterId, recoveries } = assessment;
   const isOff = useStore(({ preferences }) => preferences.readOnly || preferences.automaticOff === true);
@@ -55,10 +60,10 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
   const [automation, setAutomation] = useState<AutoRecoveryStatus | null>(null);
   const [isConfirming, setConfirming] = useState(false);
   const [kindToConfirm, setKindToConfirm] = useState<AutoRecoveryKind>("fail-over");
+  const save = (reply: Promise<RequestReply<"automatic:read">>): void =>
+    void unwrapOrShowError(reply).then((now) => now && setAutomation(now));
   const allow = (kind: AutoRecoveryKind, mode: (typeof autoRecoveryModes)[number] | null): void =>
-    void unwrapOrShowError(request("automatic:allow", { clusterId, kind, mode })).then(
-      (now) => now && setAutomation(now),
-    );
+    save(request("automatic:allow", { clusterId, kind, mode }));
   // Load the automatic recovery settings and log. Reload them whenever a recovery is scheduled, started or cancelled,
   // because that adds a log entry.
   useEffect(
@@ -100,7 +105,22 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
           />
         </div>
       ))}
-      <CancelDelaySelect clusterId={clusterId} seconds={automation.noticeSeconds} onChanged={setAutomation} />
+      <NumberSelect
+        label={t("ui/by-itself.notice")}
+        value={automation.noticeSeconds}
+        presets={noticeChoicesSeconds}
+        format={(seconds) => t("ui/by-itself.notice-seconds", { seconds })}
+        onChange={(seconds) => save(request("automatic:set-notice", { clusterId, seconds }))}
+      />
+      {(kinds.includes("fail-over") || kinds.includes("power-off")) && (
+        <NumberSelect
+          label={t("ui/by-itself.max-lag")}
+          value={automation.maxLagBytes}
+          presets={lagChoicesBytes}
+          format={(bytes) => formatValueWithUnit(bytes, "bytes", language)}
+          onChange={(bytes) => save(request("automatic:set-max-lag", { clusterId, bytes }))}
+        />
+      )}
       <Modal
         opened={isConfirming}
         onClose={() => setConfirming(false)}

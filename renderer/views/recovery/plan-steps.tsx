@@ -47,11 +47,15 @@ function hasShortCommand(step: PlanStep | undefined): boolean {
 
 /**
  * Returns the steps to roll back if the step at index `at` fails: that step and the ones before it, in reverse order,
- * back to but excluding the last irreversible step.
+ * back to but excluding the last irreversible step. An independent part is rolled back alone.
  */
 function listRollbackSteps(steps: readonly PlanStep[], at: number): readonly PlanStep[] {
   const lastIrreversibleIndex = steps.slice(0, at).findLastIndex(({ undo }) => undo.kind === "none");
-  return steps.slice(lastIrreversibleIndex + 1, at + 1).reverse();
+  const part = steps[at]?.independentPart;
+  return steps
+    .slice(lastIrreversibleIndex + 1, at + 1)
+    .filter(({ independentPart }) => part === undefined || independentPart === part)
+    .reverse();
 }
 
 interface StepProps {
@@ -86,6 +90,14 @@ function PlanStepItem({ number, step, back, isOpen, turn }: StepProps): ReactEle
           <ConditionList code="ui/only-while" claims={[...step.preconditions, ...step.awaited]} />
           {step.withinMs !== null && <p className="small">{t("ui/sent-within", { withinMs: step.withinMs })}</p>}
           <ConditionList code="ui/done-when" claims={step.postconditions} />
+          {step.wrongRole !== undefined && (
+            <>
+              <ConditionList code="recovery/plan.wrong-role" claims={step.wrongRole.when} />
+              <CommandBlock text={step.wrongRole.stop.shown} />
+              <CommandHostAndAccount {...step.wrongRole.stop} />
+            </>
+          )}
+          {step.independentPart !== undefined && <p className="small">{t("recovery/plan.independent")}</p>}
           <RollbackCommands steps={back} isFinal={step.undo.kind === "none"} />
           <UndoDetails undo={step.undo} />
         </div>

@@ -16,7 +16,7 @@ import { getFindingMessage, listRootCauseFindings } from "../../../contract/logi
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { EventHistory, TimeInterval } from "../../../contract/model/event-history";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
-import { findSuccessCaveat, getRunStateKey } from "../../../contract/logic/run-caveat";
+import { findSuccessCaveat, getRunStateKey, hasLostData, listRunNotes } from "../../../contract/logic/run-caveat";
 import { buildEventTimeline } from "../../../contract/logic/timeline";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useEventText } from "../../i18n/event-text";
@@ -30,6 +30,7 @@ import { acknowledgeRunAndOpenPlan, saveReport } from "../../state/store";
 import { useFailoverTargetLagText } from "./last-lag";
 import { findOutageForRun } from "./outage-model";
 import { RunSteps } from "./run-steps";
+import { RunNotes } from "./run-notes";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -61,13 +62,14 @@ export function CompletedRunSummary({ run, assessment }: ReceiptProps): ReactEle
   // that is the most important goal.
   const isUndone = run.state === "undone";
   const caveat = findSuccessCaveat(run);
+  const hasWarning = caveat !== null || hasLostData(run);
   const [outcome = t("ui/run.done"), ...alsoSeen] = isUndone
     ? [t("ui/rolled-back", { act: title(run) })]
     : run.goal.map(translateMessage);
   const costs = (
     isUndone
       ? [run.verdict === null ? null : translateMessage(run.verdict), timeline.downFor]
-      : [timeline.downFor, t("ui/run-took", { took }), lag]
+      : [timeline.downFor, t("ui/run-took", { took }), hasLostData(run) ? null : lag]
   )
     .filter((one) => one !== null)
     .join(" ");
@@ -75,6 +77,7 @@ export function CompletedRunSummary({ run, assessment }: ReceiptProps): ReactEle
     `${assessment.name}${t("ui/colon")}${title(run)}`,
     outcome,
     ...(caveat === null ? [] : [translateMessage(caveat)]),
+    ...listRunNotes(run).map((note) => note.map(translateMessage).join(" ")),
     costs,
     ...timeline.lines.map(({ atMs, text }) => `${formatLocalTime(atMs, run.approvedAt, language, true)} ${text}`),
   ].join("\n");
@@ -82,12 +85,12 @@ export function CompletedRunSummary({ run, assessment }: ReceiptProps): ReactEle
     <>
       <section
         className="incident"
-        data-level={isUndone || caveat !== null ? "degraded" : "ok"}
+        data-level={isUndone || hasWarning ? "degraded" : "ok"}
         aria-label={t(`ui/run.${getRunStateKey(run)}`)}
       >
         {isUndone ? (
           <IconArrowBackUp size={22} color="var(--degraded)" aria-hidden />
-        ) : caveat !== null ? (
+        ) : hasWarning ? (
           <IconAlertTriangle size={22} color="var(--degraded)" aria-hidden />
         ) : (
           <IconCircleCheck size={22} color="var(--ok)" aria-hidden />
@@ -95,6 +98,7 @@ export function CompletedRunSummary({ run, assessment }: ReceiptProps): ReactEle
         <div>
           <h2>{outcome}</h2>
           {caveat !== null && <p className="strong">{translateMessage(caveat)}</p>}
+          <RunNotes run={run} />
           <p>{costs}</p>
           {alsoSeen.length > 0 && <p className="dim small">{alsoSeen.join(t("ui/semicolon"))}</p>}
         </div>

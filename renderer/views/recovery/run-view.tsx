@@ -13,6 +13,7 @@ import { CompletedRunSummary } from "./receipt";
 import { RunControls, activeRunStates, type RollbackOrResumeHandler } from "./run-controls";
 import { RunSteps } from "./run-steps";
 import { RecoveryStages } from "./stages";
+import { RunNotes } from "./run-notes";
 
 interface RunViewProps {
   readonly run: RunRecord;
@@ -75,6 +76,7 @@ function RunProgress({ run, isLive, assessment }: RunProgressProps): ReactElemen
           {translateMessage(run.verdict)}
         </p>
       )}
+      <RunNotes run={run} padding="0 14px 10px" />
       {run.lease !== null && (
         <p className="dim" style={{ padding: "0 14px 10px" }}>
           {translateMessage(run.lease)}

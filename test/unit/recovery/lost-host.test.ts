@@ -61,7 +61,7 @@ describe("the automatic kind power-off", () => {
     const harness = createRunnerHarness([{ name: "a", undo: "by" }]);
     const plan = { ...(await harness.plan()), risk: "R3" };
     const isAccepted = (powersOff, permitted) =>
-      harness.runner.explainManualApproval({ ...plan, powersOff }, permitted) === null;
+      harness.runner.explainManualApproval({ ...plan, powersOff }, { powersOff: permitted }) === null;
     expect(isAccepted("n1", "n1")).toBe(true);
     expect([
       isAccepted("n1", undefined),

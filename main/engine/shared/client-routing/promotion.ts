@@ -148,12 +148,23 @@ function planCommands(
   const leads = createMessage(prefixMessageCodeWithEngine(engine, "holds.leads-alone"), { member: candidate.member });
   const after = reachable.flatMap((one) => {
     const title = createMessage(prefixMessageCodeWithEngine(engine, "step.after-promotion"), { node: one.node });
-    return makeStep(title, one, one.settings.afterPromotionCommand, [leads]);
+    const steps = makeStep(title, one, one.settings.afterPromotionCommand, [leads]);
+    // The new leader must not take an address that another host has failed to release.
+    const isNeeded =
+      one === candidate || members.some((other) => other.node === one.node && mayHoldClientAddress(other));
+    return isNeeded ? steps : steps.map((step) => ({ ...step, independentPart: `client routing on ${one.node}` }));
   });
   const skipped = unreachable
     .filter(({ settings }) => Boolean(settings.beforePromotionCommand) || Boolean(settings.afterPromotionCommand))
     .map(({ node }) => createMessage(prefixMessageCodeWithEngine(engine, "warning.commands-skipped"), { node }));
   return { before: [...fences, ...before], after, warnings: skipped };
+}
+
+function mayHoldClientAddress({ server, hostAddresses, settings }: MemberClientRoutingStatus): boolean {
+  if (server === null || server.isLeader) return true;
+  return (
+    hostAddresses !== null && (hostAddresses.kind !== "value" || hostAddresses.value.includes(settings.clientHost))
+  );
 }
 
 /** Returns null if the member is the only leader, or otherwise a message saying that it is not. */

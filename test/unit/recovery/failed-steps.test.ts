@@ -1,0 +1,125 @@
+import { describe, expect, it } from "vitest";
+import { createMessage } from "../../../contract/i18n/message";
+import { getRunStateKey, listRunNotes } from "../../../contract/logic/run-caveat";
+import { runRecordSchema } from "../../../contract/model/recovery";
+import type { FakeStep } from "../../support/fake-service";
+import { createRunnerHarness } from "./runner-harness";
+
+const switchover: readonly FakeStep[] = [
+  { name: "stopped", undo: "by", takesBack: true },
+  { name: "promoted", undo: "none", unlessSeen: { standby: true } },
+  { name: "a-down", undo: "by", takesBack: true, part: "a" },
+  { name: "a-moved", undo: "by", part: "a" },
+  { name: "a-saved", undo: "by", part: "a" },
+  { name: "b-moved", undo: "by", part: "b" },
+  { name: "routed", undo: "needless" },
+];
+
+describe("an independent part that fails", () => {
+  it.each(["not-sent", "problem-without-effect", "zero-without-effect"] as const)(
+    "is rolled back alone and named, and the rest runs: %s",
+    async (fault) => {
+      const harness = createRunnerHarness(switchover);
+      harness.service.faults.set("turn on a-moved", fault);
+      const run = await harness.run();
+      expect(harness.service.sends.slice(-3)).toEqual(["turn off a-down", "turn on b-moved", "turn on routed"]);
+      expect([run.state, getRunStateKey(run), run.byHand]).toEqual(["failed", "done-partly", null]);
+      expect(listRunNotes(runRecordSchema.parse(run)).map(([{ facts }]) => facts.name)).toEqual(["a-moved", "a-saved"]);
+    },
+  );
+
+  it("does not hold up the rest if its outcome is unknown, and stays in doubt until its host answers", async () => {
+    const harness = createRunnerHarness(switchover);
+    harness.service.faults.set("turn on b-moved", "lost-without-effect");
+    const { runId, state } = await harness.run();
+    expect([state, harness.service.switches.routed]).toEqual(["in-doubt", true]);
+    expect((await harness.runner.resolve(runId)).state).toBe("in-doubt");
+    harness.service.memories.set(`${runId}.5`, { kind: "answered", output: "", problem: createMessage("fake/exit-1") });
+    expect((await harness.runner.resolve(runId)).state).toBe("failed");
+  });
+
+  it("ends the run if the lease is lost", async () => {
+    const harness = createRunnerHarness(switchover);
+    harness.options.lostAfter = 3;
+    expect([(await harness.run()).verdict?.code, harness.service.sends.length]).toEqual(["recovery/lease-lost", 3]);
+  });
+
+  it("is not rolled back for a later step's failure", async () => {
+    const harness = createRunnerHarness(switchover);
+    harness.service.faults.set("turn on routed", "problem-without-effect");
+    expect([(await harness.run()).state, harness.service.sends.at(-1)]).toEqual(["failed", "turn on routed"]);
+  });
+});
+
+it.each([
+  ["problem-without-effect", true, "undone"],
+  ["problem-without-effect", false, "failed"],
+  ["lost-without-effect", true, "in-doubt"],
+  ["zero-without-effect", true, "in-doubt"],
+] as const)("gives the writes back only after an error and with proof: %s, proof %s", async (fault, standby, state) => {
+  const harness = createRunnerHarness(switchover, { standby });
+  harness.service.faults.set("turn on promoted", fault);
+  expect([(await harness.run()).state, harness.service.switches.stopped]).toEqual([state, state !== "undone"]);
+});
+
+describe("a server that starts in the wrong role", () => {
+  const start: FakeStep = { name: "started", undo: "by", wrongRole: { leads: true } };
+  const restart: readonly FakeStep[] = [{ name: "stopped", undo: "by", takesBack: true }, start];
+
+  it("is stopped, even after a stop request, and no rollback starts it again", async () => {
+    const harness = createRunnerHarness(restart, { leads: true });
+    harness.service.onSend = (line) => line === "turn on started" && harness.runner.stop(harness.last().runId);
+    const run = await harness.run();
+    expect(harness.service.sends).toEqual(["turn on stopped", "turn on started", "turn off started"]);
+    expect([run.state, run.verdict?.code, run.byHand]).toEqual(["failed", "recovery/wrong-role", null]);
+    expect(run.undoObstacle).not.toBeNull();
+  });
+
+  it.each([
+    ["none", "recovery/done-partly", true],
+    ["not-sent", "recovery/wrong-role-not-stopped", false],
+  ] as const)(
+    "lets the rest continue only once it is down (fault in the stop: %s)",
+    async (fault, verdict, isRouted) => {
+      const harness = createRunnerHarness(
+        [
+          { ...start, part: "a" },
+          { name: "routed", undo: "needless" },
+        ],
+        { leads: true },
+      );
+      harness.service.faults.set("turn off started", fault);
+      expect([(await harness.run()).verdict?.code, harness.service.switches.routed]).toEqual([verdict, isRouted]);
+    },
+  );
+
+  it("is part of the fingerprint, as an independent part is", async () => {
+    const plain: FakeStep = { name: "started", undo: "by" };
+    const plans = await Promise.all(
+      [plain, start, { ...plain, part: "a" }].map((step) => createRunnerHarness([step]).plan()),
+    );
+    expect(new Set(plans.map(({ fingerprint }) => fingerprint)).size).toBe(3);
+  });
+});
+
+it.each([
+  ["the awaited member exits", "a", Infinity, "recovery/member-exited"],
+  ["it is replaced within seconds", "a", 3_000, "recovery/verified"],
+  ["another member exits", "b", Infinity, "recovery/verified"],
+])("a long wait ends early only for its own daemon: %s", async (_what, member, downMs, verdict) => {
+  const harness = createRunnerHarness(
+    [
+      { name: "a", undo: "none", isLong: true },
+      { name: "b", undo: "by" },
+    ],
+    { "a runs": true, "b runs": true },
+  );
+  const { service, clock } = harness;
+  const startedMs = clock.monotonicMs();
+  service.faults.set("turn on a", "zero-without-effect");
+  service.onLook = () => {
+    service.switches[`${member} runs`] = service.sends.length === 0 || clock.monotonicMs() - startedMs > downMs;
+    service.switches.a = clock.monotonicMs() - startedMs > 10_000;
+  };
+  expect((await harness.run()).verdict?.code).toBe(verdict);
+});
