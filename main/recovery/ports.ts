@@ -2,6 +2,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { PlanStep } from "../../contract/model/recovery";
 import type { Message } from "../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../engine/api/recovery";
+import type { HostCheckResult } from "../engine/api/start-checks";
 import type { Engine } from "../engine/api/engine";
 import type { SettingFields } from "../engine/api/member";
 import type { Probe, Probes, Reading } from "../probe/probe";
@@ -46,7 +47,7 @@ export interface RecoveryStepExecutor {
    * Checks on the host, without changing anything, that these commands are permitted. For commands that stop or start a
    * server, it also checks that they can work. Returns the problems found.
    */
-  verify(node: string, effects: readonly RecoveryStepCommand[]): Promise<readonly Message[]>;
+  verify(node: string, effects: readonly RecoveryStepCommand[]): Promise<readonly HostCheckResult[]>;
   /** Makes a read that a plan needs and that no poll includes. Never rejects. */
   read?(node: string, probe: Probe<unknown>): Promise<Reading<unknown>>;
   /**

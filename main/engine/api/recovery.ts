@@ -20,6 +20,7 @@ import type {
   RedisCall,
 } from "../../probe/probe";
 import type { Command, DialTarget } from "../../ssh/access";
+import type { StartCheck } from "./start-checks";
 
 /** `kill` terminates a hung server so that it can be restarted; `fence` prevents a replaced server from running. */
 export type ServiceControlAction = "start" | "stop" | "kill" | "fence";
@@ -43,7 +44,9 @@ export interface StartStopCommandDescription {
  * Something that a command needs and that no poll can show. It is tested on the command's host when the plan is made
  * and again when it is approved. The plan is refused with `blocker` only if the test proves that the need is not met.
  */
-export type HostPrerequisite = { readonly blocker: Message } & (
+export type HostPrerequisite = CommandPrerequisite | StartCheck;
+
+type CommandPrerequisite = { readonly blocker: Message } & (
   | { readonly kind: "reaches-any"; readonly targets: readonly DialTarget[] }
   /** A read-only command that exits with 0 if it finds the obstacle. */
   | { readonly kind: "finds-nothing"; readonly command: Command }

@@ -18,6 +18,7 @@ import type {
   RecoveryAction,
   Step,
 } from "../../engine/api/recovery";
+import type { HostCheckResult } from "../../engine/api/start-checks";
 import {
   observeCluster,
   createSnapshotConditionChecker,
@@ -283,7 +284,8 @@ async function buildPlanDraft(
   verifyWithinMs: number,
   metadata: PlanMetadata,
 ): Promise<PlanDraftResult> {
-  const unverified = await verifySteps(deps, steps);
+  const checked = await verifySteps(deps, steps);
+  const unverified = checked.filter(({ isWarning }) => isWarning !== true);
   if (unverified.length > 0) return { objections: unverified };
   const shown = await showSteps(deps, cluster, steps);
   const secret = shown
@@ -293,6 +295,7 @@ async function buildPlanDraft(
   const createdAt = deps.clock.nowMs();
   const plan: Plan = {
     ...metadata,
+    warnings: [...metadata.warnings, ...checked.map(({ code, facts }) => ({ code, facts }))],
     planId: deps.newId(),
     clusterId: cluster.clusterId,
     steps: shown,
@@ -307,7 +310,7 @@ async function buildPlanDraft(
  * Checks on each host, without changing anything, that a plan's shell commands and their rollback commands can run
  * there. Returns the problems found.
  */
-async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]): Promise<readonly Message[]> {
+async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]): Promise<readonly HostCheckResult[]> {
   const commands = steps
     .flatMap((step): readonly CommandWithConditions[] => [
       step,
