@@ -87,6 +87,8 @@ export interface AsynchronousOperation {
 /** Optional properties of any step's command. Those that are functions are not allowed in a rollback, which is stored. */
 interface StepCommandExtras {
   readonly prerequisites?: readonly HostPrerequisite[];
+  /** Set by the planner, for its host checks, on a command that is sent only after a failure. */
+  readonly isContingent?: true;
   readonly usesUniqueId?: true;
   /** For an HTTP request: the step's output is the operation's final status. */
   readonly operation?: AsynchronousOperation;

@@ -314,8 +314,8 @@ async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]):
   const commands = steps
     .flatMap((step): readonly CommandWithConditions[] => [
       step,
-      ...(step.undo.kind === "by" ? [step.undo] : []),
-      ...(step.wrongRole === undefined ? [] : [step.wrongRole.stop]),
+      ...(step.undo.kind === "by" ? [markContingent(step.undo)] : []),
+      ...(step.wrongRole === undefined ? [] : [markContingent(step.wrongRole.stop)]),
     ])
     .filter(({ effect }) => effect.kind === "run" || effect.prerequisites !== undefined);
   const checks = [...new Set(commands.map(({ node }) => node))].map((node) =>
@@ -325,6 +325,10 @@ async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]):
     ),
   );
   return (await Promise.all(checks)).flat();
+}
+
+function markContingent(command: CommandWithConditions): CommandWithConditions {
+  return { ...command, effect: { ...command.effect, isContingent: true } };
 }
 
 function listTargetBlockers<S>(

@@ -115,10 +115,12 @@ it.each([
     { "a runs": true, "b runs": true },
   );
   const { service, clock } = harness;
-  const startedMs = clock.monotonicMs();
+  let startedMs: number | undefined;
   service.faults.set("turn on a", "zero-without-effect");
   service.onLook = () => {
-    service.switches[`${member} runs`] = service.sends.length === 0 || clock.monotonicMs() - startedMs > downMs;
+    if (service.sends.length === 0) return;
+    startedMs ??= clock.monotonicMs();
+    service.switches[`${member} runs`] = clock.monotonicMs() - startedMs > downMs;
     service.switches.a = clock.monotonicMs() - startedMs > 10_000;
   };
   expect((await harness.run()).verdict?.code).toBe(verdict);
