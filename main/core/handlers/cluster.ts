@@ -43,6 +43,7 @@ type ClusterRequestName =
   | "automatic:upcoming"
   | "automatic:allow"
   | "automatic:set-notice"
+  | "automatic:set-max-lag"
   | "automatic:stop";
 
 const certificateTimeoutMs = 10_000;
