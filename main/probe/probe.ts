@@ -346,6 +346,8 @@ export interface Probe<T> {
   buildQuery?(others: Readings<Probes>): ProbeQuery;
   /** Several dependent requests to send in place of `ask`. Set it with `createSeriesProbe`. */
   readonly series?: RequestSeries<T>;
+  /** Removes the parts of a response that are large or may be secret, before the response is parsed or kept. */
+  condense?(text: string): string;
   /**
    * Parses the response without side effects. Throws `ValueUnavailableError` if the service reports that the value is
    * not available, and ParseError if the text is not recognized.

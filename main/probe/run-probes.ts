@@ -172,7 +172,8 @@ async function runProbe(
   const evidence = startEvidence(deps, access, id, probe);
   let raw: string;
   try {
-    raw = await sendProbeQuery(deps, access, probe);
+    const response = await sendProbeQuery(deps, access, probe);
+    raw = probe.condense?.(response) ?? response;
   } catch (error) {
     return {
       reading: { kind: "failed", reason: describeProbeError(error, access.node), evidence: evidence("failed", "") },
