@@ -2,6 +2,7 @@
 import type { Message } from "../../../contract/i18n/message";
 import type { FindingCode } from "../../../contract/model/health";
 import type { EvidenceId } from "../../../contract/model/metric";
+import type { PartialRecoveryPlan } from "./plan-parts";
 import type { HostPrerequisite, PlanLookup } from "./recovery";
 
 export interface EngineSafetyFacts<S> {
@@ -14,6 +15,8 @@ export interface EngineSafetyFacts<S> {
   describeStart(snapshot: S, member: string, lookUp?: PlanLookup): StartFacts | null;
   /** Lists the checks of what the member reads only when it starts, such as its configuration files. */
   listStartChecks(snapshot: S, member: string): readonly HostPrerequisite[];
+  /** Like `listStartChecks`, for configuration that Evenkeel reads and compares itself because the engine has no validator. */
+  inspectConfiguration?(snapshot: S, member: string, lookUp: PlanLookup): PartialRecoveryPlan;
 }
 
 /** A way in which a candidate is less than a full replacement for its leader. */
@@ -82,6 +85,8 @@ export type MemberData =
       readonly end?: LogPosition | undefined;
       /** The member holds confirmed writes at least up to this position. A crashed leader's unconfirmed tail does not count. */
       readonly committed?: LogPosition | undefined;
+      /** The exact position of the last write in the member's log, which may be unconfirmed. */
+      readonly lastWrite?: LogPosition | undefined;
     }
   | { readonly kind: "empty" }
   | { readonly kind: "unmounted"; readonly path: string }
@@ -91,6 +96,8 @@ export interface StartPeer {
   readonly member: string;
   readonly state: "leading" | "running" | "down" | "unknown";
   readonly data: MemberData;
+  /** True if the peer and the member would accept each other, although one would lose confirmed writes to the other. */
+  readonly hasOtherHistory?: boolean;
 }
 
 export interface StartFacts {
@@ -113,6 +120,7 @@ export interface StartObstacle {
   readonly kind:
     | "unmounted"
     | "other-cluster"
+    | "other-history"
     | "second-leader"
     | "would-overwrite"
     | "would-be-overwritten"

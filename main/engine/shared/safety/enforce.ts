@@ -26,6 +26,9 @@ export function enforceSafetyRules<S>(facts: EngineSafetyFacts<S>, recovery: Rec
       ),
       ...groups.filter(({ leader }) => leader === replacesByElection).map(assessElection),
       ...(start === null ? [] : [assessStart(start)]),
+      ...(starts === undefined || lookUp === undefined
+        ? []
+        : [facts.inspectConfiguration?.(snapshot, starts, lookUp) ?? {}]),
     ];
   };
   const addStartChecks = (snapshot: S, step: Step): Step => {

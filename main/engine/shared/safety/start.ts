@@ -1,6 +1,6 @@
 // No start is assumed harmless: an empty or stale member must not lead, form a majority or overwrite a member that has the data.
 import { createMessage } from "../../../../contract/i18n/message";
-import { stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
+import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { LogPosition, MemberData, StartFacts, StartObstacle, StartPeer } from "../../api/safety";
 
 /** Returns the blockers, warnings and effects of starting a member with the data that it has. */
@@ -22,10 +22,13 @@ function findStartObstacle(facts: StartFacts): StartObstacle | null {
   const { data, peers, role } = facts;
   if (data.kind === "unmounted") return { kind: "unmounted", members: [] };
   const leaders = peers.filter(({ state }) => state === "leading");
-  const foreign = describeObstacle(
-    "other-cluster",
-    listPeersOfOtherCluster(data, leaders.length > 0 ? leaders : peers),
-  );
+  const deciding = leaders.length > 0 ? leaders : peers;
+  const foreign =
+    describeObstacle("other-cluster", listPeersOfOtherCluster(data, deciding)) ??
+    describeObstacle(
+      "other-history",
+      deciding.filter(({ hasOtherHistory }) => hasOtherHistory),
+    );
   if (foreign !== null) return foreign;
   if (role.kind === "leader")
     return (
@@ -56,45 +59,94 @@ function listPeersOfOtherCluster(data: MemberData, peers: readonly StartPeer[]):
  * runs. They may therefore start only after that member, and only as a minority until it leads.
  */
 function findElectionObstacle({ data, peers }: StartFacts, quorumSize: number): StartObstacle | null {
-  const running = peers.filter(({ state }) => state === "running");
-  const outvoted = peers.filter((holder) => {
-    if (!lacksWritesOf(data, holder.data)) return false;
-    const lackingCount = running.filter((peer) => lacksWritesOf(peer.data, holder.data)).length;
-    return lackingCount + 1 >= quorumSize || (data.kind === "empty" && lackingCount === running.length);
-  });
-  return describeObstacle("majority-without-data", outvoted);
+  const voting = peers.filter(({ state }) => state !== "down");
+  const listLacking = (holder: MemberData): readonly StartPeer[] =>
+    voting.filter((peer) => lacksWritesOf(peer.data, holder));
+  const isDataOnline = voting.some((peer) => peer.state === "running" && !isEmpty(peer.data));
+  const outvoted = peers.filter(
+    (holder) =>
+      lacksWritesOf(data, holder.data) &&
+      (listLacking(holder.data).length + 1 >= quorumSize || (isEmpty(data) && !isDataOnline)),
+  );
+  // Such a majority may be running already, and about to elect its leader.
+  const rivals = listLacking(data);
+  return (
+    describeObstacle("majority-without-data", outvoted) ??
+    describeObstacle("other-history", rivals.length >= quorumSize ? rivals : [])
+  );
 }
 
 /** States what could not be checked, if the start decides whose data the cluster keeps. */
-function assessUncertainty({ member, data, peers, role }: StartFacts): PartialRecoveryPlan {
+function assessUncertainty(facts: StartFacts): PartialRecoveryPlan {
+  const { member, data, peers, role } = facts;
   if (role.kind === "follower" || peers.some(({ state }) => state === "leading")) return {};
-  if (data.kind === "unread") return { warnings: [createMessage("safety/start.data-unread", { member }), data.reason] };
-  const running = peers.filter(({ state }) => state === "running");
-  const voting = [data, ...running.map((peer) => peer.data)];
-  const intactCount = voting.filter(({ kind }) => kind !== "empty").length;
-  const reliesOnEmpty =
-    role.kind === "leader" ? data.kind === "empty" : voting.length >= role.quorumSize && intactCount < role.quorumSize;
-  if (!reliesOnEmpty) return {};
-  // An emptied member has forgotten the writes that it confirmed, so an absent member may hold their only copy.
+  const unread =
+    data.kind === "unread" ? { warnings: [createMessage("safety/start.data-unread", { member }), data.reason] } : {};
+  const running = role.kind === "voter" ? peers.filter(({ state }) => state === "running") : [];
+  const deciding = [data, ...running.map((peer) => peer.data)];
+  const quorumSize = role.kind === "voter" ? role.quorumSize : 1;
+  if (deciding.length < quorumSize) return unread;
+  const reliesOnEmpty = deciding.filter((one) => !isEmpty(one)).length < quorumSize;
+  return mergePartialRecoveryPlans(unread, (reliesOnEmpty ? assessEmptyVotes : assessLaterWrites)(facts, deciding));
+}
+
+/** An emptied member has forgotten the writes that it confirmed, so an absent member may hold their only copy. */
+function assessEmptyVotes({ member, peers }: StartFacts, deciding: readonly MemberData[]): PartialRecoveryPlan {
   const absent = peers.filter(
-    (peer) => peer.data.kind !== "empty" && (peer.state !== "running" || peer.data.kind === "unread"),
+    ({ state, data }) =>
+      data.kind !== "empty" &&
+      (state !== "running" || data.kind !== "present") &&
+      !deciding.some((one) => containsAllOf(one, data)),
   );
   if (absent.length > 0)
     return stateEffect(
       "possible-loss",
-      createMessage("safety/start.peers-absent", { member, members: absent.map((peer) => peer.member).join(", ") }),
+      createMessage("safety/start.peers-absent", { member, members: joinNames(absent) }),
     );
-  return intactCount === 0 ? stateEffect("possible-loss", createMessage("safety/start.all-empty", { member })) : {};
+  return deciding.every(isEmpty)
+    ? stateEffect("possible-loss", createMessage("safety/start.all-empty", { member }))
+    : {};
+}
+
+/** A crashed leader's unconfirmed writes look the same as those that a very recent copy lacks, so this is only a warning. */
+function assessLaterWrites({ member, peers }: StartFacts, deciding: readonly MemberData[]): PartialRecoveryPlan {
+  const ahead = peers.filter(
+    ({ data }) =>
+      data.kind === "present" && deciding.every((one) => lacksWritesOf(one, { ...data, committed: data.lastWrite })),
+  );
+  return ahead.length === 0
+    ? {}
+    : { warnings: [createMessage("safety/start.later-writes", { member, members: joinNames(ahead) })] };
 }
 
 /** Returns true only if `holder` is known to have confirmed writes that `data` does not contain. */
 function lacksWritesOf(data: MemberData, holder: MemberData): boolean {
   if (holder.kind !== "present") return false;
-  if (data.kind !== "present") return data.kind !== "unread";
-  return data.end !== undefined && holder.committed !== undefined && comparePositions(data.end, holder.committed) < 0;
+  if (data.kind !== "present") return isEmpty(data);
+  if (data.end === undefined || holder.committed === undefined || areOfDifferentClusters(data, holder)) return false;
+  return comparePositions(data.end, holder.committed) < 0;
 }
 
-function comparePositions(one: LogPosition, other: LogPosition): number {
+function containsAllOf(data: MemberData, other: MemberData): boolean {
+  if (data.kind !== "present" || other.kind !== "present" || areOfDifferentClusters(data, other)) return false;
+  const reached = data.lastWrite ?? data.committed;
+  return reached !== undefined && other.end !== undefined && comparePositions(other.end, reached) <= 0;
+}
+
+/** The positions of two clusters cannot be compared. */
+function areOfDifferentClusters(...pair: readonly [MemberData, MemberData]): boolean {
+  return new Set(pair.flatMap((data) => getClusterId(data) ?? [])).size > 1;
+}
+
+function isEmpty({ kind }: MemberData): boolean {
+  return kind === "empty" || kind === "unmounted";
+}
+
+function joinNames(peers: readonly StartPeer[]): string {
+  return peers.map(({ member }) => member).join(", ");
+}
+
+export function comparePositions(one: LogPosition, other: LogPosition): number {
   return one.map((value, at) => value - (other[at] ?? 0)).find(Boolean) ?? 0;
 }
 
