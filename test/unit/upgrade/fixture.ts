@@ -9,7 +9,7 @@ import { createCore } from "../../../main/core/core";
 import { buildHashChainedLine, initialChainDigest } from "../../../main/files/hash-chain";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
 
-export const releasedFormats = [1, 2];
+export const releasedFormats = [1, 2, 3];
 
 const fixtureFile = (format: number, ...names: string[]) =>
   join(import.meta.dirname, "../../fixtures", `format-${format}`, ...names);

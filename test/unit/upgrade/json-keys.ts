@@ -11,3 +11,13 @@ export function listKeys(value: unknown, path = "", found = new Set<string>()): 
     }
   return path === "" ? [...found].sort() : [];
 }
+
+/** Lists the path and type of every plain value, such as `.total number`. A null has no type to keep. */
+export function listTypedKeys(value: unknown, path = ""): readonly string[] {
+  if (value === null) return [path];
+  if (typeof value !== "object") return [path, `${path} ${typeof value}`];
+  const children = Array.isArray(value)
+    ? value.flatMap((item) => listTypedKeys(item, `${path}[]`))
+    : Object.entries(value).flatMap(([key, child]) => listTypedKeys(key === "facts" ? null : child, `${path}.${key}`));
+  return [...new Set([path, ...children])];
+}

@@ -2,7 +2,7 @@
  * Records the fixture of a released format: `tsx test/unit/upgrade/record-fixture.ts FORMAT CHECKOUT`.
  * CHECKOUT is the built commit of that release. Its own core and command line write the data, against a real PostgreSQL cluster.
  */
-import { execFileSync, fork } from "node:child_process";
+import { execFileSync, fork, spawnSync } from "node:child_process";
 import { EventEmitter, once } from "node:events";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -13,6 +13,7 @@ import type { RunRecord } from "../../../contract/model/recovery";
 import type { MessageToElectron } from "../../../main/core/ipc/process-protocol";
 import { startEmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
 import { listKeys } from "./json-keys";
+import { recordFlags, recordScript } from "./record-script";
 
 const format = Number(process.argv[2]);
 const checkout = process.argv[3];
@@ -65,18 +66,25 @@ function startCore(watch: boolean) {
   return { ask, recover, end };
 }
 
-function evenkeel(...argv: readonly string[]): string {
+function runCommand(...argv: readonly string[]) {
   const line = [...preload, join(build, "cli.cjs"), ...argv, "--data", data, "--ssh-config", sshConfigPath];
-  return execFileSync(process.execPath, line, { cwd: work, encoding: "utf8" });
+  return spawnSync(process.execPath, line, { cwd: work, encoding: "utf8" });
+}
+
+function evenkeel(...argv: readonly string[]): string {
+  const { status, stdout, stderr } = runCommand(...argv);
+  if (status !== 0) throw new Error(`${argv.join(" ")}: ${stdout}${stderr}`);
+  return stdout;
 }
 
 rmSync(work, { recursive: true, force: true });
 mkdirSync(work, { mode: 0o755 });
-const lab = await startEmbeddedCluster({ directory: join(work, "hosts"), binaries: "debian" });
+const lab = await startEmbeddedCluster({ directory: join(work, "hosts") });
 try {
   cpSync(lab.sshConfigPath, sshConfigPath);
   writeFileSync(join(work, "hosts.csv"), "name,address,user,port,groups\ndb01,192.0.2.11,ops,22,db\n");
   evenkeel("import", "hosts.csv", "--accept");
+  if (format >= 3) evenkeel("alerts", "add", "pager", "webhook", "--url", "env:FIXTURE_PAGER_URL");
   let core = startCore(true);
   const { clusters } = await core.ask("discovery:start", { discoveryId: "one", login: { host: "keel-1" } });
   const { clusterId } = await core.ask("discovery:keep", { name: "orders", cluster: clusters[0]! });
@@ -84,7 +92,6 @@ try {
   await core.ask("logins:change", { clusterId, nodes: ["keel-3"], change: { transport: "built-in" } });
   if (format >= 2) {
     await core.ask("cluster:set-environment", { clusterId, environment: "staging" });
-    await core.ask("cluster:mute", { clusterId, untilMs: Date.now() + 3_600_000, reason: "failover drill" });
     await core.ask("automatic:allow", { clusterId, kind: "start", mode: "dry-run" });
     await core.ask("settings:change", { clusterId, members: ["keel-3"], change: { serverName: "keel-3.example" } });
   }
@@ -100,6 +107,9 @@ try {
   await core.ask("recovery:acknowledge", { runId: failover.runId, note: "checked" });
   await pause(6_000);
   if (format >= 2) await core.ask("maintenance:begin", { node: "keel-3", forMs: 3_600_000, reason: "kernel update" });
+  // Muted only now, so that the failover has queued its alerts.
+  if (format >= 2)
+    await core.ask("cluster:mute", { clusterId, untilMs: Date.now() + 3_600_000, reason: "failover drill" });
   await core.end("close");
 
   // Creates the in-doubt run: the core is killed after it sends a step, and the hosts are down when it restarts.
@@ -119,6 +129,7 @@ const runs = await core.ask("recovery:runs", { clusterId });
 await core.end("close");
 if (runs.at(-1)?.state !== "in-doubt") throw new Error(`the second run is ${runs.at(-1)?.state}`);
 
+if (format >= 3) evenkeel("automatic", "orders", "notice=20");
 evenkeel("report", "orders", "--format", "json", "--out", "report.json");
 const report = JSON.parse(readFileSync(join(work, "report.json"), "utf8"));
 const csvHeaders = Object.fromEntries(
@@ -149,7 +160,11 @@ rmSync(join(fixture, "data"), { recursive: true, force: true });
 mkdirSync(join(fixture, "data"), { recursive: true });
 for (const name of readdirSync(data))
   writeFileSync(join(fixture, "data", `${name}.gz`), gzipSync(readFileSync(join(data, name)), { level: 9 }));
-writeFileSync(join(fixture, "released.json"), `${JSON.stringify(released, null, 2)}\n`);
+const answers = format >= 3 && {
+  flagsByCommand: recordFlags(runCommand),
+  script: recordScript(runCommand, runs[0]!.runId, runs[1]!.runId),
+};
+writeFileSync(join(fixture, "released.json"), `${JSON.stringify({ ...released, ...answers }, null, 2)}\n`);
 
 // Writes the message codes with their parameter names, one per line.
 const reader = startCore(false);

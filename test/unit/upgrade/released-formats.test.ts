@@ -80,19 +80,22 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
     expect(verified.code).toBe(0);
   });
 
-  it.each([[[]], [["--schema", String(format)]]])("has every key of its JSON report, with flags %j", async (flags) => {
-    const whole = JSON.parse(await exportReport(openFixture(format), "--format", "json", ...flags));
-    const keys = new Set(listKeys(whole));
-    expect(released.reportKeys.filter((key) => !keys.has(key))).toEqual([]);
-    expect(whole.report.schema).toBe(`evenkeel-report/${flags[1] ?? 2}`);
-    expect(whole.sha256).toBe(createHash("sha256").update(JSON.stringify(whole.report)).digest("hex"));
-    expect(whole.report).toMatchObject({ journalHead: released.journalHead, journalProblem: null });
-    const { step } = whole.report.runs[0].steps[0];
-    expect(step.achieved.length).toBeGreaterThan(0);
-    expect([step.preconditions, step.postconditions]).toEqual(
-      flags[1] === "1" ? [undefined, undefined] : [step.stillSafe, step.achieved],
-    );
-  });
+  it.each([[[]], [["--schema", format === 1 ? "1" : "2"]]])(
+    "has every key of its JSON report, with flags %j",
+    async (flags) => {
+      const whole = JSON.parse(await exportReport(openFixture(format), "--format", "json", ...flags));
+      const keys = new Set(listKeys(whole));
+      expect(released.reportKeys.filter((key) => !keys.has(key))).toEqual([]);
+      expect(whole.report.schema).toBe(`evenkeel-report/${flags[1] ?? 2}`);
+      expect(whole.sha256).toBe(createHash("sha256").update(JSON.stringify(whole.report)).digest("hex"));
+      expect(whole.report).toMatchObject({ journalHead: released.journalHead, journalProblem: null });
+      const { step } = whole.report.runs[0].steps[0];
+      expect(step.achieved.length).toBeGreaterThan(0);
+      expect([step.preconditions, step.postconditions]).toEqual(
+        flags[1] === "1" ? [undefined, undefined] : [step.stillSafe, step.achieved],
+      );
+    },
+  );
 
   it("shows its runs as translated text", async () => {
     const html = await exportReport(openFixture(format));
@@ -182,9 +185,9 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
   });
 });
 
-describe("data that only format 2 stored", () => {
+describe.each(releasedFormats.slice(1))("data that format %i has and format 1 lacked", (format) => {
   it("loads: environment, mute, permissions, maintenance, incident and past assessments", async () => {
-    const fixture = openFixture(2);
+    const fixture = openFixture(format);
     const [{ clusterId, addedAt }] = fixture.readJson("inventory.json");
     const { ask } = fixture.openCore();
     expect(await ask("fleet:read")).toMatchObject([{ environment: "staging", mute: { reason: "failover drill" } }]);
@@ -200,10 +203,10 @@ describe("data that only format 2 stored", () => {
   });
 
   it.each(["csv", "figures.csv"])("keeps the columns of the %s report first and in order", async (kind) => {
-    const fixture = openFixture(2);
+    const fixture = openFixture(format);
     const path = join(fixture.work, "report");
     expect((await fixture.evenkeel("report", "orders", "--format", kind, "--out", path)).code).toBe(0);
-    const header = readReleased(2).csvHeaders[kind];
+    const header = readReleased(format).csvHeaders[kind];
     expect(readFileSync(path, "utf8").slice(0, header.length)).toBe(header);
   });
 });

@@ -1,0 +1,29 @@
+// Replays what a released command line answered. Formats before 3 had neither `--json` nor help for each command.
+import { describe, expect, it } from "vitest";
+import { openFixture, readReleased, releasedFormats } from "./fixture";
+import { listTypedKeys } from "./json-keys";
+
+describe.each(releasedFormats.filter((format) => format >= 3))("a script written for format %i", (format) => {
+  const { script, flagsByCommand } = readReleased(format);
+
+  it("gets the same exit codes, JSON keys and types, and stored values", async () => {
+    const fixture = openFixture(format);
+    expect(script.length).toBeGreaterThan(20);
+    for (const { line, code, keys, stored = {} } of script) {
+      const result = await fixture.evenkeel(...line.split(" "), "--json");
+      const value = JSON.parse(result.out);
+      const found = listTypedKeys(value);
+      const lost = keys.filter((key) => !found.includes(key));
+      expect.soft({ line, code: result.code, lost, value }).toMatchObject({ line, code, lost: [], value: stored });
+    }
+  });
+
+  it("finds every flag on the command that had it", async () => {
+    const fixture = openFixture(format);
+    for (const [command, flags] of Object.entries<string>(flagsByCommand)) {
+      const { out } = await fixture.evenkeel(...command.split(" ").filter(Boolean), "--help");
+      expect(out).toContain(`evenkeel ${command}`);
+      expect([command, out.match(/--[a-z][a-z-]+/g)]).toEqual([command, expect.arrayContaining(flags.split(" "))]);
+    }
+  });
+});
