@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import react from "@vitejs/plugin-react";
 import { defineConfig } from "electron-vite";
 import type { Plugin } from "vite";
+import { completeLicences, license } from "./packaging/complete-licences";
 
 /**
  * Keeps ssh2's optional native modules out of the bundle. ssh2 works without them, and the bundler cannot include them
@@ -17,9 +18,6 @@ const withoutNativeHelpers: Plugin = {
 /** The oldest runtime versions that the bundles must support. */
 const node = "node20";
 const chrome = "chrome130";
-
-/** Each bundle lists the libraries that it contains, with their licences. */
-const license = { fileName: "THIRD-PARTY-NOTICES.md" };
 
 function bundle(inputs: Readonly<Record<string, string>>, directory: string): object {
   return {
@@ -44,7 +42,7 @@ function bundle(inputs: Readonly<Record<string, string>>, directory: string): ob
 
 export default defineConfig({
   main: {
-    plugins: [withoutNativeHelpers],
+    plugins: [withoutNativeHelpers, completeLicences],
     build: bundle(
       {
         index: resolve("main/electron/index.ts"),
@@ -54,10 +52,10 @@ export default defineConfig({
       "main",
     ),
   },
-  preload: { build: bundle({ index: resolve("preload/index.ts") }, "preload") },
+  preload: { plugins: [completeLicences], build: bundle({ index: resolve("preload/index.ts") }, "preload") },
   renderer: {
     root: "renderer",
-    plugins: [react()],
+    plugins: [react(), completeLicences],
     build: {
       target: chrome,
       minify: "oxc",
