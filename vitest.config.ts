@@ -32,6 +32,8 @@ export default defineConfig({
           maxWorkers: 2,
           // Most files import every engine. Sharing the modules loads them once per worker instead of once per file.
           isolate: false,
+          // Assessments create many short-lived objects, and the default of 16 MB is collected too often.
+          execArgv: ["--max-semi-space-size=128"],
           sequence: { groupOrder: 0 },
         },
       },

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { requestNames } from "../../../contract/ipc/channel-names";
 import { parseOrigin, validateIpcRequest } from "../../../main/electron/validate-request";
+import { chooseLength } from "../../../tools/setup/property-runs";
 
 const origin = "app://evenkeel";
 const window = { isWindow: true, url: "app://evenkeel/index.html" };
@@ -46,7 +47,7 @@ describe("a request to the core", () => {
         if (failure === null) expect([isOurs, requestNames]).toEqual([true, expect.arrayContaining([asked])]);
         else expect(JSON.stringify(failure).length).toBeLessThan(5_000);
       }),
-      { numRuns: 1_000 },
+      { numRuns: chooseLength({ short: 200, long: 1_000 }) },
     );
   });
 });

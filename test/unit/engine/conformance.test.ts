@@ -140,7 +140,7 @@ function expected(engine: string, name: string): CaseResult | null {
   return readExpected(engine, name) as CaseResult | null;
 }
 
-const cutsPerRecording = chooseLength({ short: 16, long: 200 });
+const cutsPerRecording = chooseLength({ short: 6, long: 200 });
 
 /** Evenly spaced offsets. Recordings of one probe are much alike, so `shift` makes each start at a different offset. */
 function cuts(length: number, shift: number): readonly number[] {

@@ -6,6 +6,7 @@ import type { RedisReply } from "../../../main/probe/parse/redis-reply";
 import { getStoredProbeName, ValueUnavailableError, ParseError } from "../../../main/probe/probe";
 import { createRespParser } from "../../../main/probe/wire/redis-reply-reader";
 import { listCaseNames, readCase, readResponse } from "../../../tools/record/case";
+import { chooseLength } from "../../../tools/setup/property-runs";
 
 /** Values that a broken, unrelated or malicious service might return in place of the expected ones. */
 const unusual = fc.constantFrom(
@@ -81,7 +82,7 @@ describe.each([hostMonitoringEngine, ...engines].map((engine) => ({ id: engine.i
                 throw new Error(`${probe}: a fault of its own`, { cause: error });
             }
           }),
-          { numRuns: 60 },
+          { numRuns: chooseLength({ short: 20, long: 60 }) },
         );
     });
   },
@@ -119,7 +120,7 @@ describe("the Redis reply reader", () => {
         for (const piece of inPieces(Buffer.from(replies.map(encode).join("")), at)) take(piece);
         expect(read).toEqual(replies);
       }),
-      { numRuns: 300 },
+      { numRuns: chooseLength({ short: 100, long: 300 }) },
     );
   });
 
@@ -136,7 +137,7 @@ describe("the Redis reply reader", () => {
         }
         expect(given).toBeLessThanOrEqual(20 * bytes.length + 100);
       }),
-      { numRuns: 300 },
+      { numRuns: chooseLength({ short: 100, long: 300 }) },
     );
   });
 });

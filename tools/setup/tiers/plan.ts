@@ -30,7 +30,8 @@ export interface TestPlan {
 export function planDefault(unit = stages.unitStage): TestPlan {
   const { stage, skipped } = chooseEndToEndStage();
   return {
-    phases: [runInSequence(...stages.staticCheckStages, stages.buildStage, unit, ...stage)],
+    // The main job mostly waits, and the static checks use one core.
+    phases: [[...runInSequence(unit), ...runInSequence(stages.buildStage, ...stage, ...stages.staticCheckStages)]],
     summary: [],
     outcomes: skipped.map(countSkipped),
   };

@@ -10,10 +10,10 @@ import { evaluateStage } from "./outcome";
 import type { FinishedTest, StageResult } from "./results";
 import { getStageId, type TestStage } from "./stages";
 
-/** Runs a stage and streams its output. Test files run side by side, so their lines start with the file's name. */
+/** Runs a stage and streams its output. Stages run side by side, so each line starts with the stage's name. */
 export async function runStage(stage: TestStage): Promise<StageResult> {
   const id = getStageId(stage);
-  const prefix = stage.tests === undefined ? "" : `${basename(id, ".ts")} | `;
+  const prefix = `${basename(id, ".ts")} | `;
   console.log(`\n== ${id}`);
   const startedAt = Date.now();
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-stage-"));

@@ -31,9 +31,13 @@ export const buildStage: TestStage = { name: "build", command: ["electron-vite",
 
 export const npmTestStage: TestStage = { name: "npm-test", command: ["npm", "test"], countsTests: true, builds: true };
 
+/** Both type checkers are Go programs, which by default spend much of their time collecting garbage. */
+const lazyCollection = { GOGC: "off", GOMEMLIMIT: "2500MiB" };
+
 export const staticCheckStages: readonly TestStage[] = [
-  { name: "types", command: ["tsc", "-p", "."] },
-  { name: "lint", command: ["oxlint"] },
+  // Each further checker would resolve the same shared types again.
+  { name: "types", command: ["tsc", "-p", ".", "--checkers", "1"], environment: lazyCollection },
+  { name: "lint", command: ["oxlint"], environment: { ...lazyCollection, GOMAXPROCS: "1" } },
   { name: "formatting", command: ["oxfmt", "--check", "."] },
 ];
 
