@@ -101,7 +101,7 @@ export const ipcRequests = {
 
   "fleet:read": defineRequest(voidSchema, z.array(clusterSummarySchema)),
   "cluster:read": defineRequest(clusterId, assessmentSchema.nullable()),
-  "cluster:refresh": defineRequest(clusterId, voidSchema),
+  "cluster:refresh": defineRequest(clusterId.extend({ takesSamples: z.literal(true).optional() }), voidSchema),
   "cluster:forget": defineRequest(clusterId, voidSchema),
   "cluster:rename": defineRequest(
     z.object({ clusterId: z.string().max(64), name: clusterNameSchema }).strict(),

@@ -14,6 +14,8 @@ export interface HostShutdownImpact {
     readonly member: string;
     readonly level: HealthLevel;
     readonly outcome: Message;
+    /** For a critical impact: why no other member could take over. */
+    readonly notes?: readonly Message[];
   }[];
   /** The most severe impact of stopping any of the cluster's servers on this host. */
   readonly level: HealthLevel;
@@ -80,7 +82,10 @@ function assessMemberImpact(
   isShared: boolean,
 ): MemberStopImpact {
   const impact = (isShared ? assessment.ifHostGone : assessment.ifGone).find((one) => one.member === member);
-  if (impact !== undefined) return { level: impact.level, outcome: impact.outcome };
+  if (impact !== undefined) {
+    const { level, outcome, notes = [] } = impact;
+    return { level, outcome, ...(level === "critical" && notes.length > 0 && { notes }) };
+  }
   const isStopped = role.state === "known" && String(role.value).endsWith("/role.stopped");
   return isStopped
     ? { level: "ok", outcome: createMessage("assess/stop.stopped") }

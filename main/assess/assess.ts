@@ -64,6 +64,8 @@ export interface AssessmentInput<
    * replicas.
    */
   readonly isUpstreamLost?: boolean;
+  /** True for the polls of a command such as `check`, which reports once and exits. */
+  readonly isOneShot?: boolean;
 }
 
 /**
@@ -114,7 +116,7 @@ export function buildAssessment<
       : trackUnexplainedDisagreements(consistency.witnesses, input.previous, takenAt);
   const found = linkFindingCauses(
     [...engine.health, ...host.health, ...anomalyRules] as readonly HealthRule<unknown>[],
-    [...detected, ...evaluateRules(disagreementRules, { checks, takenAt })],
+    [...detected, ...evaluateRules(disagreementRules, { checks, takenAt, isOneShot: input.isOneShot })],
   )
     .map((finding) => ({
       ...finding,

@@ -4,6 +4,8 @@ import type { HealthRule } from "../engine/api/rules";
 
 /** Members are not read at the same instant, and some readings are cached, so views may differ briefly after a change. */
 const settleMs = 60_000;
+/** A one-shot command has no old readings, and cannot wait a minute. */
+const oneShotSettleMs = 10_000;
 
 /**
  * The compared values on which no healthy cluster disagrees for long. The others have engine rules of their own, because
@@ -29,7 +31,7 @@ const valuesThatMustAgree = new Set([
   "zookeeper/claim.acceptedEpoch",
 ]);
 
-/** A single poll, as `check` makes, cannot show that a disagreement lasts. These values misdirect clients at once. */
+/** These values misdirect clients at once, so a disagreement in the first poll is reported without a wait. */
 const valuesReportedAtOnce = new Set(["kafka/claim.brokers", "cassandra/claim.ring"]);
 
 /** Records since when the members have disagreed on each value. Call it only if the poll has no findings. */
@@ -46,7 +48,13 @@ export function trackUnexplainedDisagreements(
   });
 }
 
+/** Returns true if members disagree and no finding says so yet. */
+export function hasUnsettledDisagreement({ consistency, findings }: Assessment): boolean {
+  return findings.length === 0 && consistency.witnesses.some(({ unexplainedSince }) => unexplainedSince !== undefined);
+}
+
 interface AgreementChecks {
+  readonly isOneShot?: boolean | undefined;
   readonly checks: readonly CrossServerAgreementCheck[];
   readonly takenAt: number;
 }
@@ -57,9 +65,13 @@ export const disagreementRules: readonly HealthRule<AgreementChecks>[] = [
     code: "assess/MembersDisagree",
     kind: "data",
     level: "watch",
-    find: ({ checks, takenAt }) =>
+    find: ({ checks, takenAt, isOneShot }) =>
       checks
-        .filter(({ unexplainedSince: since }) => since !== undefined && (since === 0 || takenAt - since >= settleMs))
+        .filter(
+          ({ unexplainedSince: since }) =>
+            since !== undefined &&
+            (since === 0 || takenAt - since >= (isOneShot === true ? oneShotSettleMs : settleMs)),
+        )
         .map(({ claim, witnesses }) => {
           const differing = witnesses.filter(({ agrees }) => agrees === false);
           return {

@@ -124,9 +124,39 @@ export async function resolveClusterId(context: CommandContext, name: string): P
   return failCommand(context, createMessage("request/cluster-unknown", { cluster: name }), ...hints);
 }
 
-export async function fetchFreshAssessment(context: CommandContext, name: string): Promise<Assessment> {
+/** Below the age at which an assessment becomes stale. */
+const maxSampleSpreadMs = 10_000;
+
+/**
+ * Samples several clusters in parallel, and polls again those whose result grew old while another took longer. A cluster
+ * that cannot be polled keeps no assessment, which its reader reports.
+ */
+export async function sampleClusters({ core }: CommandContext, clusterIds: readonly string[]): Promise<void> {
+  const sampled = await Promise.all(
+    clusterIds.map(async (clusterId) => {
+      await core.handle("cluster:refresh", { clusterId, takesSamples: true });
+      return { clusterId, atMs: performance.now() };
+    }),
+  );
+  const outdated = sampled.filter(({ atMs }) => performance.now() - atMs > maxSampleSpreadMs);
+  await Promise.all(outdated.map(({ clusterId }) => core.handle("cluster:refresh", { clusterId })));
+}
+
+/** With `takesSamples`, also waits for the findings that need more than one poll. */
+export async function fetchFreshAssessment(
+  context: CommandContext,
+  name: string,
+  options: { readonly takesSamples?: true } = {},
+): Promise<Assessment> {
   const clusterId = await resolveClusterId(context, name);
-  await sendCoreRequest(context, "cluster:refresh", { clusterId });
+  await sendCoreRequest(context, "cluster:refresh", { clusterId, ...options });
+  return readAssessment(context, { clusterId, name });
+}
+
+export async function readAssessment(
+  context: CommandContext,
+  { clusterId, name }: Pick<Assessment, "clusterId" | "name">,
+): Promise<Assessment> {
   const assessment = await sendCoreRequest(context, "cluster:read", { clusterId });
   return assessment ?? failCommand(context, createMessage("request/nothing-read-yet", { cluster: name }));
 }

@@ -27,6 +27,7 @@ import {
   type PollScheduler,
 } from "./poll-scheduler";
 import type { MetricBaselines } from "./metric-history-cache";
+import { sampleUntilSettled } from "./sampling";
 
 /**
  * Polls each monitored cluster and keeps its assessment up to date. It also provides fresh readings to running
@@ -41,6 +42,8 @@ export interface Monitor extends ClusterObserver {
   remove(clusterId: string): void;
   /** Polls the cluster now. Resolves when a poll that started after this call has finished. */
   refresh(clusterId: string): Promise<void>;
+  /** Like `refresh`, but takes as many samples as the health rules need. For commands that report once. */
+  sample(clusterId: string): Promise<void>;
   /**
    * Polls the cluster now without waiting for the result. The new assessment is published as usual, and errors are only
    * logged.
@@ -103,6 +106,7 @@ interface MonitoredCluster {
   readonly pace: PollScheduler;
   assessment: Assessment | null;
   isPollExpedited: boolean;
+  isOneShot?: true;
   /** The monotonic time since which the other hosts have confirmed that a host is lost; null if none is. */
   hostLostAtMs: number | null;
   /**
@@ -232,7 +236,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
       entry.isPollExpedited = false;
       entry.uncheckedNodes.clear();
       liveness.disarm(cluster.clusterId);
-      const { assessment, taken, startedAt } = await cycle();
+      const { assessment, taken, startedAt } = await cycle(entry.isOneShot === true);
       entry.assessment = startedAt > invalidatedAt ? assessment : { ...assessment, staleAfterMs: 0 };
       entry.taken = taken;
       entry.hostLostAtMs = peers.verdict() === "confirmed" ? (entry.hostLostAtMs ?? deps.clock.monotonicMs()) : null;
@@ -290,6 +294,10 @@ export function createMonitor(options: MonitorDeps): Monitor {
       if (connectionCheck !== null) await connectionCheck;
       await watched.get(clusterId)?.pace.now();
     },
+    sample: async (clusterId) => {
+      const entry = watched.get(clusterId);
+      if (entry !== undefined) await sampleCluster(deps, entry, () => lastObservations.get(clusterId));
+    },
     refreshSoon,
     expeditePoll,
     pollAt: (clusterId, atMs) => {
@@ -338,6 +346,26 @@ export function createMonitor(options: MonitorDeps): Monitor {
   };
 }
 
+function sampleCluster(
+  deps: MonitorDeps,
+  entry: MonitoredCluster,
+  findLastPoll: () => ClusterPollResults<never, never> | undefined,
+): Promise<void> {
+  if (!deps.watch) entry.isOneShot = true;
+  return deps.getEngineForCluster(entry.cluster).open((engine) =>
+    sampleUntilSettled(engine, {
+      clock: deps.clock,
+      pause: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+      refresh: async () => {
+        await entry.pace.now();
+        const [{ assessment }, seen] = [entry, findLastPoll()];
+        return assessment === null || seen === undefined ? null : { assessment, seen: seen as never };
+      },
+      peek: (previous) => pollClusterMembers(deps, engine, entry.cluster.members, previous),
+    }),
+  );
+}
+
 function isHealthyLevel(level: HealthLevel): boolean {
   return level === "ok" || level === "watch";
 }
@@ -372,7 +400,7 @@ function createPollCycle(
   cluster: Cluster,
   onObserved: (seen: ClusterPollResults<never, never>) => void,
   findRecoveryPollTime: () => number | undefined,
-): () => Promise<PollResult> {
+): (isOneShot: boolean) => Promise<PollResult> {
   const hosts = cluster.nodes.map((node) => ({ member: "host", node: node.node, settings: {} }));
   return deps.getEngineForCluster(cluster).open((engine) =>
     deps.host.open((host) => {
@@ -383,7 +411,7 @@ function createPollCycle(
         last: RecentMetricSamples;
       } | null = null;
       let count = 0;
-      return async (): Promise<PollResult> => {
+      return async (isOneShot: boolean): Promise<PollResult> => {
         const startedAt = deps.clock.monotonicMs();
         const gathering = Promise.all([
           pollClusterMembers(deps, engine, cluster.members, previous?.engine ?? null, "cycle", findRecoveryPollTime()),
@@ -413,6 +441,7 @@ function createPollCycle(
           previous: previous?.assessment ?? null,
           confirmsCriticalFindings: true,
           isUpstreamLost: deps.peers.verdict() === "confirmed",
+          isOneShot,
           cycle: count,
           takenAt: deps.clock.nowMs(),
           tookMs: deps.clock.monotonicMs() - startedAt,

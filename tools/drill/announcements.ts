@@ -1,5 +1,5 @@
 import type { Message } from "../../contract/i18n/message";
-import type { ServerContents } from "./targets";
+import type { ServerContents } from "./drill-target";
 import type { AcknowledgedWrite } from "./writes";
 
 /** What the drill read directly from the servers at one time. */

@@ -1,5 +1,5 @@
 import type { Announcements } from "./announcements";
-import type { ServerContents } from "./targets";
+import type { ServerContents } from "./drill-target";
 import type { AcknowledgedWrite } from "./writes";
 
 /** No leader is replaced and promoted again within this time. */

@@ -7,7 +7,8 @@ import { openLabConsole, summarizeRun } from "../lab/console";
 import { addCluster } from "./operator";
 import { startPowerController } from "./power-controller";
 import { runDrillRound, type RoundOutcome, type DrillRound } from "./round";
-import { password, type DrillTarget } from "./targets";
+import type { DrillTarget } from "./drill-target";
+import { password } from "./targets";
 
 export interface MeasureOptions extends Pick<DrillRound, "noticeSeconds" | "lastsMs"> {
   readonly roundCount: number;

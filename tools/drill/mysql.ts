@@ -7,7 +7,7 @@ import type { Lab } from "../lab/start-lab";
 import { buildAppendScript, type Configurator } from "./configurations";
 import type { Configuration, Opening } from "./draw";
 import { mariadbProcess, mysqlProcess, type ServerProcess } from "./process-control";
-import type { DrillClient, DrillTarget, RelayLogScripts } from "./targets";
+import type { DrillClient, DrillTarget, RelayLogScripts } from "./drill-target";
 import { responseTimeoutMs } from "./writes";
 
 /** What differs between the lab's MariaDB and MySQL clusters. */

@@ -2,7 +2,7 @@ import { listRootCauseFindings } from "../../contract/logic/findings";
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
 import { summarizeFindings, type LabConsole } from "../lab/console";
-import type { DrillTarget } from "./targets";
+import type { DrillTarget } from "./drill-target";
 
 export interface Advice {
   readonly action: string;

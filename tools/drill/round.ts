@@ -6,7 +6,7 @@ import type { Lab } from "../lab/start-lab";
 import type { LabConsole } from "../lab/console";
 import { drillFaults, type FaultContext } from "./faults";
 import { listAdvice, listProblems } from "./operator";
-import type { DrillTarget } from "./targets";
+import type { DrillTarget } from "./drill-target";
 import { startWriter } from "./writer";
 import { analyzeWrites, type WriteAnalysis, type AcknowledgedWrite } from "./writes";
 

@@ -2,7 +2,7 @@ import { restoreDisks, saveDisks } from "../lab/hosts/saved-disks";
 import type { Lab } from "../lab/start-lab";
 import type { Configuration } from "./draw";
 import { buildControlScript, buildStartScript } from "./process-control";
-import type { DrillTarget } from "./targets";
+import type { DrillTarget } from "./drill-target";
 
 /** Prepares a healthy cluster for the client, shuts it down and saves the disks from which every round starts. */
 export async function saveCluster(lab: Lab, subject: DrillTarget): Promise<void> {

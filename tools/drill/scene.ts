@@ -3,7 +3,7 @@ import type { LabConsole } from "../lab/console";
 import type { Lab } from "../lab/start-lab";
 import type { ApprovedPlan, EngineRisk, Survey } from "./announcements";
 import type { Configuration } from "./draw";
-import type { DrillTarget, ServerContents } from "./targets";
+import type { DrillTarget, ServerContents } from "./drill-target";
 import type { Writer } from "./writer";
 
 /** The faults that stay in place until they are mended. */

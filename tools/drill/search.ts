@@ -7,7 +7,8 @@ import { startLab, type Lab } from "../lab/start-lab";
 import { drawRound, type DrawnRound } from "./draw";
 import { appendResult, describeFailure, printSummary, type RoundResult, type SequenceOutcome } from "./results";
 import { saveCluster } from "./saved-cluster";
-import { drillTargets, type DrillTarget } from "./targets";
+import type { DrillTarget } from "./drill-target";
+import { drillTargets } from "./targets";
 import type { RoundRequest } from "./worker";
 
 export interface SearchOptions {

@@ -12,7 +12,8 @@ import type { SequenceOutcome } from "./results";
 import { resetCluster } from "./saved-cluster";
 import { createScene, listImpairedHosts, takeSurvey, type Scene } from "./scene";
 import { drillSteps, returnAbsentReplicas, runFirst } from "./steps";
-import { password, type DrillTarget } from "./targets";
+import type { DrillTarget } from "./drill-target";
+import { password } from "./targets";
 import { startWriter, type Writer } from "./writer";
 
 const startTimeoutMs = 90_000;

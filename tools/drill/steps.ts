@@ -6,7 +6,7 @@ import type { StepName } from "./draw";
 import { listAdvice, type Advice } from "./operator";
 import { buildSignalScript, buildStartScript } from "./process-control";
 import { getLeader, holdsRows, listImpairedHosts, takeSurvey, type Scene } from "./scene";
-import type { RelayLogScripts } from "./targets";
+import type { RelayLogScripts } from "./drill-target";
 
 /** Performs a step and describes it. Resolves to null if the cluster's state leaves nothing to do. */
 type Step = (scene: Scene, pick: number) => Promise<string | null>;

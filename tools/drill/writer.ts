@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Lab } from "../lab/start-lab";
 import type { Configuration } from "./draw";
-import type { DrillClient, DrillTarget } from "./targets";
+import type { DrillClient, DrillTarget } from "./drill-target";
 import type { AcknowledgedWrite } from "./writes";
 
 /** A client that keeps writing numbered rows to every server. */

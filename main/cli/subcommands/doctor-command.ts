@@ -4,11 +4,12 @@ import {
   listTargetsPassingPreflight,
   type RecoveryActionPreflightResult,
 } from "../../../contract/model/preflight";
-import { createMessage } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import { readPasswordFile } from "../../core/credentials/password-file";
-import { sendCoreRequest, resolveClusterId, type CommandContext } from "../context";
+import { fetchFreshAssessment, sendCoreRequest, resolveClusterId, type CommandContext } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { addTranslatedText } from "../output";
+import { describeSafetyFindings } from "../safety-findings";
 
 export const doctorCommand: CliCommandUsingBackend = {
   name: "doctor",
@@ -26,20 +27,25 @@ export const doctorCommand: CliCommandUsingBackend = {
  */
 async function runDoctor(context: CommandContext, name: string): Promise<number> {
   const { deps, translate } = context;
-  const preflight = await sendCoreRequest(context, "preflight:run", {
-    clusterId: await resolveClusterId(context, name),
-  });
+  const clusterId = await resolveClusterId(context, name);
+  const preflight = await sendCoreRequest(context, "preflight:run", { clusterId });
+  const findings = describeSafetyFindings(
+    context,
+    await fetchFreshAssessment(context, clusterId, { takesSamples: true }),
+  );
+  const isFailoverBlocked = findings.some((one) => one.code === "safety/FailoverBlocked");
   const counts = countPreflightResults(preflight);
   // Validate the password file even if these checks needed no password, because `evenkeel watch` refuses to start if
   // the file is unusable.
   const passwords = await readPasswordFile(process.env);
   const problems = [...("problem" in passwords ? [passwords.problem] : []), ...preflight.problems];
-  const code = counts.blocked + problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;
+  const code = isFailoverBlocked || counts.blocked + problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;
   const status = { 0: "OK", 1: "WARNING", 3: "UNKNOWN" }[code];
   context.data({
     status,
     cluster: preflight.name,
     problems: problems.map((one) => addTranslatedText(context, one)),
+    findings,
     recoveries: preflight.recoveries.map((recovery) => ({
       action: recovery.action,
       status: recovery.status,
@@ -48,6 +54,7 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
         ...addTranslatedText(context, blocker),
         targets,
       })),
+      warnings: listNextStartWarnings(recovery).map((one) => addTranslatedText(context, one)),
       reasons: recovery.reasons.map((one) => addTranslatedText(context, one)),
     })),
   });
@@ -55,6 +62,7 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
     `EVENKEEL ${status} - ${translate(createMessage("discover/preflight.summary", { name: preflight.name, ...counts }))}`,
   );
   for (const problem of problems) deps.out(translate(problem));
+  for (const { level, text } of findings) deps.out(`[${level}] ${text}`);
   for (const line of preflight.recoveries.flatMap((recovery) => formatRecovery(context, recovery))) deps.out(line);
   return code;
 }
@@ -84,8 +92,14 @@ function formatRecovery({ translate }: CommandContext, recovery: RecoveryActionP
       : []),
     ...scenarios,
     ...groupPreflightBlockers(recovery).map(({ blocker, targets }) => `[${targets.join(", ")}] ${translate(blocker)}`),
-    ...reasons.map(translate),
+    ...[...reasons, ...listNextStartWarnings(recovery)].map(translate),
   ];
   const title = `${translate(createMessage(`discover/preflight.${status}`))}\t${action}`;
   return [title, ...details.flatMap((text) => text.split("\n")).map((line) => `  ${line}`)];
+}
+
+/** Of a plan's warnings, these describe the set-up and can be dealt with before an outage. */
+function listNextStartWarnings({ checks }: RecoveryActionPreflightResult): readonly Message[] {
+  const found = checks.flatMap(({ warnings }) => warnings).filter(({ code }) => code.startsWith("control/next-start."));
+  return [...new Map(found.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -4,12 +4,20 @@ import {
   type HostShutdownSafety,
 } from "../../../contract/logic/host-stop";
 import { createMessage } from "../../../contract/i18n/message";
-import { sendCoreRequest, fetchFreshAssessment, failCommand, UsageError } from "../context";
+import {
+  sendCoreRequest,
+  fetchFreshAssessment,
+  readAssessment,
+  sampleClusters,
+  failCommand,
+  UsageError,
+} from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { parseDurationMs } from "../duration";
 import { addTranslatedText } from "../output";
 import { nagiosStatusNames } from "./status-commands";
 import { suggestCorrections } from "../suggest";
+import { describeSafetyFindings } from "../safety-findings";
 
 /**
  * Maps each result of `may-stop` to a Nagios-style exit code. Code 1 means that action is needed before or right after
@@ -34,12 +42,12 @@ export const hostSafeToStopCommand: CliCommandUsingBackend = {
   run: async (context, [node = ""]) => {
     const { deps, translate } = context;
     const fleet = await sendCoreRequest(context, "fleet:read", undefined);
-    // Poll all clusters in parallel, so that the first result is not stale when the last one arrives.
-    const assessments = await Promise.all(
-      fleet
-        .filter(({ nodes }) => nodes.includes(node))
-        .map(({ clusterId }) => fetchFreshAssessment(context, clusterId)),
+    const affected = fleet.filter(({ nodes }) => nodes.includes(node));
+    await sampleClusters(
+      context,
+      affected.map(({ clusterId }) => clusterId),
     );
+    const assessments = await Promise.all(affected.map((row) => readAssessment(context, row)));
     if (assessments.length === 0) {
       const hosts = [...new Set(fleet.flatMap(({ nodes }) => nodes))];
       return failCommand(
@@ -49,27 +57,33 @@ export const hostSafeToStopCommand: CliCommandUsingBackend = {
       );
     }
     const stops = assessHostShutdownImpact(assessments, node, Math.max(...assessments.map(({ takenAt }) => takenAt)));
+    const findings = new Map(assessments.map((one) => [one.clusterId, describeSafetyFindings(context, one)]));
     const verdict = decideIfHostCanStop(stops);
     const status = nagiosStatusNames[verdictExitCodes[verdict]] ?? "";
     context.data({
       status,
       host: node,
-      clusters: stops.map(({ name, members, first }) => ({
+      clusters: stops.map(({ clusterId, name, members, first }) => ({
         name,
+        findings: findings.get(clusterId),
         first: first.map(({ action, target }) => ({ action, target })),
-        members: members.map(({ member, level, outcome }) => ({
+        members: members.map(({ member, level, outcome, notes = [] }) => ({
           member,
           level,
           outcome: addTranslatedText(context, outcome),
+          notes: notes.map((one) => addTranslatedText(context, one)),
         })),
       })),
     });
     deps.out(`EVENKEEL ${status} - ${node}: ${translate(createMessage(`assess/may-stop.${verdict}`))}`);
-    for (const { name, members, first } of stops) {
+    for (const { clusterId, name, members, first } of stops) {
       for (const { action, target } of first)
         deps.out(`${name}: ${translate(createMessage("cli/may-stop.first", { act: `${action}.on`, target }))}`);
-      for (const { member, level, outcome } of members)
+      for (const { member, level, outcome, notes = [] } of members) {
         deps.out(`[${level}] ${name}: ${member}: ${translate(outcome)}`);
+        for (const note of notes) deps.out(`  ${translate(note)}`);
+      }
+      for (const { level, text } of findings.get(clusterId) ?? []) deps.out(`[${level}] ${name}: ${text}`);
     }
     deps.out(translate(createMessage("assess/may-stop.by-name")));
     return verdictExitCodes[verdict];

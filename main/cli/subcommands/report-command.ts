@@ -3,7 +3,14 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { reportFormatSchema, type ReportFormat } from "../../../contract/model/report";
 import { createMessage } from "../../../contract/i18n/message";
-import { sendCoreRequest, fetchFreshAssessment, parseChoice, UsageError, type CommandContext } from "../context";
+import {
+  sendCoreRequest,
+  fetchFreshAssessment,
+  sampleClusters,
+  parseChoice,
+  UsageError,
+  type CommandContext,
+} from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { parseDurationMs } from "../duration";
 
@@ -23,7 +30,10 @@ export function inferReportFormat(path: string): ReportFormat {
 /** Polls all clusters and ignores failures, so that one unreachable cluster does not prevent the report. */
 async function refreshAll(context: CommandContext): Promise<null> {
   const fleet = await sendCoreRequest(context, "fleet:read", undefined);
-  await Promise.all(fleet.map(({ clusterId }) => context.core.handle("cluster:refresh", { clusterId })));
+  await sampleClusters(
+    context,
+    fleet.map(({ clusterId }) => clusterId),
+  );
   return null;
 }
 
@@ -48,7 +58,9 @@ export const reportCommand: CliCommandUsingBackend = {
       return 3;
     }
     const clusterId =
-      name === undefined ? await refreshAll(context) : (await fetchFreshAssessment(context, name)).clusterId;
+      name === undefined
+        ? await refreshAll(context)
+        : (await fetchFreshAssessment(context, name, { takesSamples: true })).clusterId;
     const scratch = out === "-" ? mkdtempSync(join(tmpdir(), "evenkeel-report-")) : null;
     files.savePath = scratch === null ? path : join(scratch, "report");
     try {

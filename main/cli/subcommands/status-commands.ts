@@ -48,7 +48,9 @@ async function pollClusters(context: CommandContext, name: string | undefined): 
       ({ clusterId }) => requestedId === null || clusterId === requestedId,
     );
   const ids = new Set((await readRows()).map(({ clusterId }) => clusterId));
-  await Promise.all([...ids].map((clusterId) => sendCoreRequest(context, "cluster:refresh", { clusterId })));
+  await Promise.all(
+    [...ids].map((clusterId) => sendCoreRequest(context, "cluster:refresh", { clusterId, takesSamples: true })),
+  );
   const polled = (await readRows())
     .filter(({ clusterId }) => ids.has(clusterId))
     .map(async (row) => ({

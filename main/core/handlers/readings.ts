@@ -42,10 +42,10 @@ export function createClusterDataHandlers(
       deps.monitor.expeditePoll(getCluster(clusterId).clusterId);
       return Promise.resolve(deps.monitor.latest(clusterId));
     },
-    "cluster:refresh": ({ clusterId }) => {
+    "cluster:refresh": ({ clusterId, takesSamples }) => {
       deps.fleet.syncLogins();
       deps.access.retryNow(getCluster(clusterId).nodes.map(({ node }) => node));
-      return deps.monitor.refresh(clusterId);
+      return takesSamples ? deps.monitor.sample(clusterId) : deps.monitor.refresh(clusterId);
     },
     "evidence:read": ({ clusterId, evidenceId, atMs }) =>
       atMs !== undefined

@@ -122,7 +122,10 @@ describe("an automatic failover", () => {
   const getHoldReasonAfter = (...pollCount: readonly Assessment[]): string | undefined => {
     const planRequest = chooseAutoRecovery(killed, { "fail-over": "on" });
     if (planRequest === null) throw new Error("no failover would help");
-    const ready = [...pollCount, killed].reduce<FailoverReadiness | null>(updateFailoverReadiness, null);
+    const ready = [...pollCount, killed].reduce<FailoverReadiness | null>(
+      (before, one) => updateFailoverReadiness(before, one),
+      null,
+    );
     return findAutoRecoveryBlocker(planRequest, { assessment: killed, fleet: [], runs: [], ready, nowMs: 0 })?.code;
   };
 

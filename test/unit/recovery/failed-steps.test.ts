@@ -109,7 +109,7 @@ it.each([
 ])("a long wait ends early only for its own daemon: %s", async (_what, member, downMs, verdict) => {
   const harness = createRunnerHarness(
     [
-      { name: "a", undo: "none", isLong: true },
+      { name: "a", undo: "none", waits: true, until: { a: true } },
       { name: "b", undo: "by" },
     ],
     { "a runs": true, "b runs": true },

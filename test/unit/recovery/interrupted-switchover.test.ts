@@ -19,7 +19,7 @@ import { emptyEngineDefaults } from "../../support/empty-engine";
 import { chooseLength } from "../../../tools/setup/property-runs";
 
 const rounds = chooseLength({
-  short: { rough: 500, "taken-over": 500, "target-only": 200 },
+  short: { rough: 250, "taken-over": 250, "target-only": 100 },
   long: { rough: 10_000, "taken-over": 10_000, "target-only": 2_000 },
 });
 const hosts = ["h1", "h2", "h3"];

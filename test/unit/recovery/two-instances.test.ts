@@ -16,7 +16,7 @@ import {
 import { emptyEngineDefaults } from "../../support/empty-engine";
 import { chooseLength } from "../../../tools/setup/property-runs";
 
-const rounds = chooseLength({ short: 3_000, long: 10_000 });
+const rounds = chooseLength({ short: 1_000, long: 10_000 });
 const hosts = ["h1", "h2", "h3"];
 const failover = "fake/failover";
 

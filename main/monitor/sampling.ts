@@ -1,0 +1,54 @@
+import type { Assessment } from "../../contract/model/assessment";
+import { hasUnsettledDisagreement } from "../assess/disagreements";
+import type { Clock } from "../clock";
+import type { Engine } from "../engine/api/engine";
+import type { SettingFields } from "../engine/api/member";
+import type { Probes } from "../probe/probe";
+import type { ClusterPollResults } from "./gather";
+import { listSuspectedStalls } from "./suspected-stalls";
+import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
+
+const sampleIntervalMs = 1_000;
+/** Covers the slowest rule for stalled writes, and stays below the 60 seconds that Nagios and Icinga give a check. */
+const maxSamplingMs = 40_000;
+
+export interface SamplingDeps<F extends SettingFields, P extends Probes> {
+  readonly clock: Clock;
+  readonly pause: (ms: number) => Promise<void>;
+  /** Polls and assesses the cluster. Resolves to null if the cluster has been removed. */
+  readonly refresh: () => Promise<{ readonly assessment: Assessment; readonly seen: ClusterPollResults<F, P> } | null>;
+  /** Polls without an assessment, reusing what `previous` has cached. */
+  readonly peek: (previous: ClusterPollResults<F, P>) => Promise<ClusterPollResults<F, P>>;
+}
+
+/**
+ * Polls until the assessment shows what continuous monitoring would. That takes two polls, unless work is waiting without
+ * progress or the members disagree for no known reason.
+ */
+export async function sampleUntilSettled<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  { clock, pause, refresh, peek }: SamplingDeps<F, P>,
+): Promise<void> {
+  const untilMs = clock.monotonicMs() + maxSamplingMs;
+  let latest = await refresh();
+  if (latest === null) return;
+  const first = latest.seen.members;
+  let stalls = listSuspectedStalls(engine, first, first, first);
+  while (needsAnotherPoll(latest.assessment, stalls.length > 0) && clock.monotonicMs() < untilMs) {
+    await pause(sampleIntervalMs);
+    latest = await refresh();
+    if (latest === null) return;
+    if (stalls.length === 0 || latest.assessment.level === "critical") continue;
+    // A busy server always has work waiting. Reading its cached counters early shows at once that they move.
+    const suspected = new Set(stalls.flatMap(({ evidence }) => evidence));
+    const { members, taken } = latest.seen;
+    const fresh = await peek({ members, taken: new Map([...taken].filter(([id]) => !suspected.has(id))) });
+    stalls = listSuspectedStalls(engine, first, fresh.members, members);
+  }
+}
+
+function needsAnotherPoll(assessment: Assessment, isStallSuspected: boolean): boolean {
+  const { level, cycle, nodes, findings } = assessment;
+  if (level === "critical" || nodes.every(({ reachability }) => reachability.state !== "reachable")) return false;
+  return cycle < 2 || isStallSuspected || findings.some(isFindingSeenOnlyOnce) || hasUnsettledDisagreement(assessment);
+}

@@ -1,0 +1,60 @@
+import { expect, it } from "vitest";
+import { engines } from "../../../main/engine/registry";
+import { findDiskStall } from "../../../main/engine/shared/process/blocked-threads";
+import { sampleUntilSettled } from "../../../main/monitor/sampling";
+import { listSuspectedStalls } from "../../../main/monitor/suspected-stalls";
+import { listCaseNames, replayCase } from "../../../tools/record/case";
+import { createFakeClock } from "../../support/fake-clock";
+
+const listSuspects = (id: string, name: string) =>
+  engines
+    .find((one) => one.id === id)
+    .open((engine) => {
+      const members = replayCase(engine, name).map(({ previous: _previous, ...member }) => member);
+      return listSuspectedStalls(engine, members, members, members).map(({ code }) => code);
+    });
+
+it.each(engines.map(({ id }) => id))("a healthy %s cluster gives no reason to keep sampling", (id) => {
+  for (const name of listCaseNames(id).filter((one) => one.startsWith("healthy")))
+    expect(listSuspects(id, name), name).toEqual([]);
+});
+
+it("one sample of a server on a frozen disk gives a reason", () => {
+  expect(listSuspects("mysql", "writes-stalled")).toContain("mysql/WritesStalled");
+});
+
+it.each([
+  ["no thread waits", () => [], 2],
+  ["a thread waits but moves", (nowMs: number) => [["7", nowMs]], 2],
+  ["a thread does not move", () => [["7", 1]], 16],
+])("takes only the polls that a 15-second rule needs: %s", async (_what, listBlocked, pollCount) => {
+  const clock = createFakeClock();
+  const read = () => ({
+    kind: "value",
+    value: new Map(listBlocked(clock.nowMs())),
+    evidence: { id: "threads", takenAt: clock.nowMs() },
+  });
+  const find = ([{ previous, readings }]) =>
+    findDiskStall(previous?.threads, readings.threads) ? [{ evidence: ["threads"] }] : [];
+  const engine = { snapshot: (members) => members, health: [{ code: "fake/WritesStalled", level: "critical", find }] };
+  const cached = read();
+  let cycle = 0;
+  await sampleUntilSettled(engine, {
+    clock,
+    pause: clock.pause,
+    peek: async ({ taken }) => ({ members: [{ readings: { threads: taken.get("threads") ?? read() } }] }),
+    refresh: async () => {
+      const isCached = clock.nowMs() - cached.evidence.takenAt < 15_000;
+      const members = [{ previous: { threads: cached }, readings: { threads: isCached ? cached : read() } }];
+      const assessment = {
+        cycle: (cycle += 1),
+        level: find(members).length > 0 ? "critical" : "ok",
+        nodes: [{ reachability: { state: "reachable" } }],
+        findings: [],
+        consistency: { witnesses: [] },
+      };
+      return { assessment, seen: { members, taken: new Map([["threads", cached]]) } };
+    },
+  });
+  expect(cycle).toBe(pollCount);
+});
