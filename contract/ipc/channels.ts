@@ -180,6 +180,8 @@ export const ipcRequests = {
       .object({
         clusterId: z.string().max(64),
         mostLines: z.number().int().min(1).max(5000),
+        /** Also asks the service manager how the server's process ended. */
+        withExit: z.boolean().optional(),
         /** Reads only this server's log. */
         member: z.string().max(400).optional(),
         /**
