@@ -28,6 +28,7 @@ import { buildCassandraSnapshot } from "./snapshot";
 import { assessCassandraFailureImpact } from "./failure-impact";
 import { assessCassandraTolerance } from "./tolerance";
 import { cassandraVersions } from "./versions";
+import { cassandraSafety } from "./safety";
 
 /**
  * The engine for Cassandra 3.11 to 5.0. It reads each node's system and virtual tables, and uses JMX for values that
@@ -62,6 +63,7 @@ export const cassandra = defineEngine(
       decommissionNode,
       nodetoolCleanupAction,
     ],
+    safety: cassandraSafety,
     preflight: cassandraPreflight,
     evaluateCondition: createConditionEvaluator(cassandraEvaluators),
   }),

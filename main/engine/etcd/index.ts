@@ -27,6 +27,7 @@ import { buildEtcdSnapshot } from "./snapshot";
 import { assessEtcdFailureImpact } from "./failure-impact";
 import { computeEtcdTolerance } from "./tolerance";
 import { etcdVersions } from "./versions";
+import { etcdSafety } from "./safety";
 
 /** The engine for etcd 3.4 and later, which uses the JSON gateway. */
 export const etcd = defineEngine(
@@ -56,6 +57,7 @@ export const etcd = defineEngine(
       replaceMember,
       promoteLearner,
     ],
+    safety: etcdSafety,
     preflight: etcdPreflight,
     evaluateCondition: createConditionEvaluator(etcdConditionChecks),
   }),

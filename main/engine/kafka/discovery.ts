@@ -105,7 +105,7 @@ export interface KafkaListener {
  * Parses listeners such as `PLAINTEXT://k1:9092,CONTROLLER://k1:9093` and maps each name to its security protocol.
  * Names are case-insensitive, as in Kafka.
  */
-function parseListeners({ setting }: DiscoveredKafkaConfig): readonly KafkaListener[] {
+export function parseListeners({ setting }: Pick<DiscoveredKafkaConfig, "setting">): readonly KafkaListener[] {
   const protocols = new Map(
     (setting("listener.security.protocol.map") ?? "")
       .toUpperCase()

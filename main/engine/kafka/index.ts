@@ -30,6 +30,7 @@ import { buildKafkaSnapshot } from "./snapshot";
 import { assessKafkaFailureImpact } from "./failure-impact";
 import { kafkaVersions } from "./supported-versions";
 import { assessKafkaTolerance } from "./tolerance";
+import { kafkaSafety } from "./safety";
 
 /** The engine for Kafka in KRaft or ZooKeeper mode. It uses the Kafka wire protocol. */
 export const kafka = defineEngine(
@@ -67,6 +68,7 @@ export const kafka = defineEngine(
       moveDataOffBroker,
       removeThrottle,
     ].map(addZooKeeperModeBlockers),
+    safety: kafkaSafety,
     preflight: { routine: ["kafka/restart-server", "kafka/rolling-restart"] },
     evaluateCondition: createConditionEvaluator(kafkaEvaluators),
   }),

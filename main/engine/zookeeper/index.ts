@@ -23,6 +23,7 @@ import { buildEnsembleSnapshot } from "./snapshot";
 import { assessZookeeperFailureImpact } from "./failure-impact";
 import { assessZookeeperFaultTolerance } from "./tolerance";
 import { zookeeperSupportedVersions } from "./versions";
+import { zookeeperSafety } from "./safety";
 
 /** The engine for ZooKeeper. It monitors servers through the four-letter commands and the AdminServer. */
 export const zookeeper = defineEngine(
@@ -44,6 +45,7 @@ export const zookeeper = defineEngine(
     failureImpact: assessZookeeperFailureImpact,
     logs: zookeeperLogs,
     recoveries: [restartServer, transferZookeeperLeadershipAction, rollingRestart, resyncServer],
+    safety: zookeeperSafety,
     preflight: {
       routine: [
         "zookeeper/restart-server",

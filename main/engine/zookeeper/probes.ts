@@ -3,7 +3,12 @@ import { createActivityProbe, type ProcessActivityStats } from "../shared/proces
 import { parseHttpResponse } from "../../probe/parse/http-response";
 import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { ValueUnavailableError, ParseError, type Probe, type Readings } from "../../probe/probe";
-import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process/process-liveness";
+import {
+  buildLivenessScript,
+  parseLiveness,
+  type ProcessMatcher,
+  type ProcessRunningState,
+} from "../shared/process/process-liveness";
 import { buildDataDirectoryInspectionQuery } from "./disk-script";
 import {
   parseServerLines,
@@ -235,7 +240,7 @@ function parseLastSnapshot(text: string): LatestSnapshotFileInfo {
   return { at: seconds * 1000, ...parseZxid(`0x${zxid}`) };
 }
 
-function parseZxid(text: string): Pick<SrvrCommandOutput, "epoch" | "counter"> {
+export function parseZxid(text: string): Pick<SrvrCommandOutput, "epoch" | "counter"> {
   return { epoch: Number(BigInt(text) >> 32n), counter: Number(BigInt(text) & 0xffffffffn) };
 }
 
@@ -310,6 +315,16 @@ export interface ZookeeperProbes extends Readonly<Record<string, Probe<unknown>>
 
 const snapshotEveryMs = 60_000;
 
+/** Identifies the ZooKeeper process by its main class and, if it has one, its configuration file argument. */
+export function buildProcessMatcher({ settings }: ZookeeperMemberConfig): ProcessMatcher {
+  const { control, configFile, configArgument } = settings;
+  return {
+    name: "java",
+    words: ["org.apache.zookeeper.server.", configArgument || configFile].filter((one) => one !== ""),
+    control,
+  };
+}
+
 export function createZookeeperProbes(memberConfig: ZookeeperMemberConfig): ZookeeperProbes {
   const buildMessage = <T>(name: string, parse: (text: string) => T): Probe<T> => ({
     ask: buildFourLetterCommand(memberConfig, name),
@@ -331,13 +346,7 @@ export function createZookeeperProbes(memberConfig: ZookeeperMemberConfig): Zook
           everyMs,
           deadlineMs: 3_000,
         };
-  const { control, configFile, configArgument } = memberConfig.settings;
-  // Identifies the ZooKeeper process by its main class and, if it has one, its configuration file argument.
-  const process = {
-    name: "java",
-    words: ["org.apache.zookeeper.server.", configArgument || configFile].filter((one) => one !== ""),
-    control,
-  };
+  const process = buildProcessMatcher(memberConfig);
   return {
     mntr: buildMessage("mntr", parseMntr),
     srvr: buildMessage("srvr", parseSrvrCommandOutput),

@@ -16,6 +16,7 @@ import { buildNodetoolScript } from "./nodetool";
 import { buildPreventNodeStartupStep } from "./storage-steps";
 import { findRingMemberByName } from "./ring-checks";
 import { listRingNodes } from "./whole-ring";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 
 /** Removes a dead node from the ring. The remaining nodes take over its tokens and stream its data from each other. */
 export const removeNode: RecoveryAction<CassandraSnapshot> = {
@@ -39,32 +40,26 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
     // node is down.
     const isSeen = node?.memberState.kind === "stopped";
     const lock = isSeen ? buildPreventNodeStartupStep(node) : undefined;
-    const down = isSeen ? planMemberFencing("cassandra", node, lock && { lock }) : null;
-    const lost = listDataLossWarnings(snapshot, target);
-    const wide = listKeyspacesLeftUnderreplicated(snapshot, ringMember);
-    const isRisk = !isSeen || lost.length > 0;
-    const preview = previewNodeRemoval(snapshot, ringMember);
-    return {
-      steps: [...(down?.steps ?? []), buildRemoveStep(ringMember, by)],
-      warnings: [
-        ...preview.warnings,
-        ...(isSeen ? [] : [createMessage("cassandra/warning.not-seen-down", { member: target })]),
-        ...lost,
-        ...(wide.length === 0
-          ? []
-          : [createMessage("cassandra/warning.too-few-nodes", { keyspaces: wide.map(({ name }) => name).join(", ") })]),
-        ...(down?.warnings ?? []),
-      ],
-      assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
-      goal: [
-        conditions.left(getNodeIdentity(ringMember)),
-        ...(down?.goal ?? []),
-        ...(lock === undefined ? [] : [conditions.barred(target)]),
-      ],
-      blockers: preview.blockers,
-      ...(isRisk || down?.risk === "R3" ? { risk: "R3" as const } : {}),
-      ...(down !== null && { watchMs: down.watchMs }),
-    };
+    const wide = listKeyspacesLeftUnderreplicated(snapshot, ringMember).map(({ name }) => name);
+    const { warnings, blockers } = previewNodeRemoval(snapshot, ringMember);
+    return mergePartialRecoveryPlans(
+      { warnings, blockers, goal: [conditions.left(getNodeIdentity(ringMember))] },
+      stateEffect(
+        "possible-loss",
+        isSeen ? null : createMessage("cassandra/warning.not-seen-down", { member: target }),
+      ),
+      stateEffect("known-loss", ...listDataLossWarnings(snapshot, target)),
+      {
+        warnings:
+          wide.length === 0 ? [] : [createMessage("cassandra/warning.too-few-nodes", { keyspaces: wide.join(", ") })],
+      },
+      isSeen ? planMemberFencing("cassandra", node, lock && { lock }) : {},
+      {
+        steps: [buildRemoveStep(ringMember, by)],
+        assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
+        goal: lock === undefined ? [] : [conditions.barred(target)],
+      },
+    );
   },
 };
 

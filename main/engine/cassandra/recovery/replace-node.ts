@@ -1,11 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../api/recovery";
+import type { Step } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/safety/fencing";
-import {
-  listMemberStopStartBlockers,
-  buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
-} from "../../shared/process/member-process";
+import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { createServiceControlStepCommand } from "../../shared/control/service";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { isRemovedFromRing } from "../downtime";
@@ -26,36 +22,35 @@ import {
   getNextBackupSuffix,
   listStorageBlockers,
 } from "./storage-steps";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 
 /**
  * Replaces a dead node by starting it with empty data directories. It takes over its old tokens and streams its data
  * from the other replicas. The old directories are renamed, not deleted.
  */
-export const replaceNode: RecoveryAction<CassandraSnapshot> = {
+export const replaceNode = defineMemberAction<CassandraSnapshot, CassandraNode>({
   action: "cassandra/replace-node",
   baseEffect: "interruption",
+  preparesMembers: true,
   answers: ["cassandra/NodeStopped"],
   verifyWithinMs: 300_000,
 
   blockers: listUnknownPlacementBlockers,
-  targets: (snapshot) =>
-    snapshot.nodes
-      .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((node) => ({ target: node.member, blockers: listBlockers(snapshot, node) })),
+  listMembers: ({ nodes }) => nodes.filter(({ memberState }) => memberState.kind === "stopped"),
+  listMemberBlockers: listBlockers,
 
-  plan: (snapshot, target) => {
+  plan: (snapshot, node) => {
+    const target = node.member;
     const ringMember = findRingMember(snapshot, target);
-    const node = ringMember?.node ?? null;
-    if (ringMember === null || node === null) return emptyRecoveryPlan;
+    if (ringMember === null) return { blockers: [createMessage("cassandra/has-no-tokens", { member: target })] };
     const suffix = getNextBackupSuffix(node);
     const backupSteps = buildDataDirectoryBackupSteps(node, suffix);
     const bytes = findGossipDataSizeBytes(snapshot, ringMember);
     const join = buildReplacementStartStep(ringMember, node);
-    const lost = listDataLossWarnings(snapshot, target);
-    return {
+    return mergePartialRecoveryPlans(stateEffect("known-loss", ...listDataLossWarnings(snapshot, target)), {
       steps: [...planMemberFencing("cassandra", node).steps, ...backupSteps, ...addSeedListRemovalSteps(node, [join])],
       warnings: [
-        ...lost,
         bytes === null
           ? createMessage("cassandra/warning.copied-back-untold", { member: target })
           : createMessage("cassandra/warning.copied-back", { member: target, bytes }),
@@ -68,10 +63,9 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
       assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       goal: [...join.postconditions, conditions.serves(target)],
       blockers: listStorageBlockers(node, bytes),
-      ...(lost.length > 0 && { risk: "R3" as const }),
-    };
+    });
   },
-};
+});
 
 function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
   const { member, memberConfig } = node;
@@ -141,6 +135,7 @@ function buildReplacementStartStep(ringMember: RingMember, node: CassandraNode):
       control ?? { kind: "systemd", unit },
       memberConfig.settings.account,
     ),
+    starts: member,
     changes: true,
     deadlineMs: streamingTimeoutMs,
     preconditions: [

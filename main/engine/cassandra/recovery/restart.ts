@@ -1,21 +1,19 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
-import {
-  listMemberStopStartBlockers,
-  buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
-} from "../../shared/process/member-process";
+import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { findDowntimeBeyondGcGrace, isAnyNodeUpFor, isRemovedFromRing, getOldestHintAgeMs } from "../downtime";
-import { findNode, countNodesWithSameSchema, type CassandraSnapshot, type CassandraNode } from "../snapshot";
+import { isConfirmedDown, countNodesWithSameSchema, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 import { checks, conditions, checkGossipReadable } from "./conditions";
 import { formatKeyspacesNeedingAllReplicas } from "./level-tolerance";
-import { buildRestartSteps, startupTimeoutMs } from "./steps";
+import { buildDrainAndStopStep, cassandraStartStopStepBuilders, startupTimeoutMs } from "./steps";
 import { getTopologyChange } from "./whole-ring";
+import { createRestartAction } from "../../shared/plans/restart-action";
+import { stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 
 /** Drains and restarts a running node, starts a stopped node, or kills and restarts a hung node. */
-export const restartNode: RecoveryAction<CassandraSnapshot> = {
+export const restartNode = createRestartAction<CassandraSnapshot, CassandraNode>({
   action: "cassandra/restart-node",
-  baseEffect: "interruption",
+  engine: "cassandra",
+  steps: { ...cassandraStartStopStepBuilders, stop: buildDrainAndStopStep },
   answers: [
     "cassandra/NodeStopped",
     "cassandra/NodeHung",
@@ -28,26 +26,20 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
   verifyWithinMs: startupTimeoutMs,
   automatic: { kind: "start", answers: ["cassandra/NodeStopped"] },
 
-  blockers: () => [],
-  targets: (snapshot) =>
-    sortByRarestSchema(snapshot).map((node) => ({ target: node.member, blockers: listBlockers(snapshot, node) })),
+  listMembers: sortByRarestSchema,
+  listMemberBlockers: listBlockers,
 
-  plan: (snapshot, target) => {
-    const node = findNode(snapshot, target);
-    if (node === null) return emptyRecoveryPlan;
+  describeRestart: (snapshot, node) => {
+    const { member } = node;
     const isRunning = node.memberState.kind === "normal";
-    const recoveredConditions = [
-      checkGossipReadable(snapshot) === null ? conditions.serves(target) : conditions.answers(target),
-    ];
     return {
-      steps: buildRestartSteps(node, isRunning ? [conditions.rowsWithout(target)] : [], recoveredConditions),
-      warnings: isRunning ? listStopWarnings(snapshot, target) : listStartWarnings(snapshot, node),
+      ...(isRunning ? { warnings: listStopWarnings(snapshot, member) } : assessDowntime(snapshot, node)),
+      safeToStop: isRunning ? [conditions.rowsWithout(member)] : [],
+      recovered: [checkGossipReadable(snapshot) === null ? conditions.serves(member) : conditions.answers(member)],
       assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
-      goal: recoveredConditions,
-      ...(!isRunning && findDowntimeBeyondGcGrace(snapshot, node) !== null && { risk: "R3" as const }),
     };
   },
-};
+});
 
 function listStopWarnings(snapshot: CassandraSnapshot, member: string): readonly Message[] {
   const [keyspaces, changing] = [formatKeyspacesNeedingAllReplicas(snapshot), getTopologyChange(snapshot)];
@@ -57,12 +49,13 @@ function listStopWarnings(snapshot: CassandraSnapshot, member: string): readonly
   ];
 }
 
-function listStartWarnings(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
+function assessDowntime(snapshot: CassandraSnapshot, node: CassandraNode): PartialRecoveryPlan {
   const tooLong = findDowntimeBeyondGcGrace(snapshot, node);
-  if (tooLong !== null) return [createMessage("cassandra/warning.away-too-long", { ...tooLong })];
+  if (tooLong !== null)
+    return stateEffect("possible-loss", createMessage("cassandra/warning.away-too-long", { ...tooLong }));
   return getOldestHintAgeMs(snapshot, node) === null
-    ? [createMessage("cassandra/warning.time-away", { member: node.member })]
-    : [];
+    ? { warnings: [createMessage("cassandra/warning.time-away", { member: node.member })] }
+    : {};
 }
 
 /**
@@ -75,31 +68,11 @@ function sortByRarestSchema({ nodes }: CassandraSnapshot): readonly CassandraNod
   return nodes.toSorted((one, other) => rank(one) - rank(other));
 }
 
-function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
+function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly (Message | null)[] {
   const { member, memberState } = node;
-  const always = listMemberStopStartBlockers("cassandra", node);
-  switch (memberState.kind) {
-    case "unseen":
-    case "silent":
-    case "refusing":
-      return [...always, createMessage("cassandra/not-read", { member })];
-    case "stopped":
-    case "hung":
-    case "withdrawn":
-      return [...always, ...listStaleDataBlockers(snapshot, node)];
-    case "joining":
-    case "leaving":
-    case "moving":
-    case "left":
-      return [
-        ...always,
-        createMessage("cassandra/ring-changes", { member, standing: `cassandra/role.${memberState.kind}` }),
-      ];
-    case "normal": {
-      const risk = checks.rowsWithout(snapshot, { member });
-      return risk === null ? always : [...always, risk];
-    }
-  }
+  if (isConfirmedDown(node)) return listStaleDataBlockers(snapshot, node);
+  if (memberState.kind === "normal") return [checks.rowsWithout(snapshot, { member })];
+  return [createMessage("cassandra/ring-changes", { member, standing: `cassandra/role.${memberState.kind}` })];
 }
 
 /**

@@ -7,6 +7,7 @@ import { checks, conditions } from "./conditions";
 import { getConsistencyLevelTolerances, formatKeyspacesNeedingAllReplicas } from "./level-tolerance";
 import { buildRestartSteps, startupTimeoutMs } from "./steps";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 
 /**
  * Drains and restarts the nodes one at a time. As the action's target, the operator chooses the consistency level that
@@ -91,12 +92,10 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
     const blockers = racks.flatMap(
       (rack) => checks.rackSpared(snapshot, { ...formatRackMemberNames(rack), level }) ?? [],
     );
-    return {
-      ...plan,
-      steps,
-      blockers,
-      warnings: [createMessage("cassandra/warning.whole-rack"), ...plan.warnings],
-    };
+    return mergePartialRecoveryPlans(
+      { blockers, warnings: [createMessage("cassandra/warning.whole-rack")] },
+      { ...plan, steps },
+    );
   },
 };
 

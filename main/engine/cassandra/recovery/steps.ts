@@ -26,7 +26,7 @@ while [ "$1" != --then ]; do shift; done; shift; exec "$@"`;
  * the node instead. nodetool gets no more privileges than the node's own account, because its path was read from a
  * running process and is not trusted.
  */
-function buildDrainAndStopStep(node: CassandraNode, preconditions: readonly Condition[]): Step {
+export function buildDrainAndStopStep(node: CassandraNode, preconditions: readonly Condition[]): Step {
   const stop = cassandraStartStopStepBuilders.stop(node, preconditions);
   if (node.memberConfig.settings.nodetool === "" || stop.effect.kind !== "run") return stop;
   const { command } = stop.effect;

@@ -15,12 +15,12 @@ import {
   getQuorumSize,
   getQuotaBytes,
   listVoters,
-  listInSyncVoters,
   type RespondingMember,
   type EtcdMember,
   type EtcdSnapshot,
 } from "../snapshot";
 import { getEtcdDataDirectory } from "../settings";
+import { hasProcess } from "../../shared/quorum/voter-start";
 
 const maxLagEntries = 100;
 const maxQuotaRatio = 0.9;
@@ -51,6 +51,10 @@ export const {
     listRespondingMembers(now).some((one) => one.member === member)
       ? null
       : createMessage("etcd/does-not-answer", { member }),
+  processRuns: (now, { member }: MemberConditionParams) => {
+    const found = findEtcdMember(now, member);
+    return found !== null && hasProcess(found) ? null : createMessage("etcd/no-process", { member });
+  },
   compacted: (now, { revision }: { readonly revision: number }) => {
     const leader = findEtcdLeader(now);
     const at = leader?.metrics.kind === "value" ? leader.metrics.value.compactRevision : null;
@@ -267,15 +271,4 @@ export function listEtcdStartStopBlockers(target: EtcdMember): readonly Message[
   return lacksVariables && configuredBy === "environment"
     ? [createMessage("etcd/environment-lost", { member: target.member })]
     : memberProcess.listMemberStopStartBlockers("etcd", target);
-}
-
-/** Chooses the most up-to-date eligible follower to take over when the leader is about to stop. */
-export function chooseNextLeader(now: EtcdSnapshot): RespondingMember | null {
-  const followers = listInSyncVoters(now).filter(
-    ({ member, memberState }) =>
-      memberState.kind === "follower" &&
-      checks.reachesMajority(now, { member }) === null &&
-      checks.soundKeys(now, { member }) === null,
-  );
-  return [...followers].sort((one, other) => other.memberState.status.index - one.memberState.status.index)[0] ?? null;
 }

@@ -3,14 +3,9 @@ import type { RecoveryAction, Step } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { tagStepsWithMember } from "../../shared/plans/rolling-restart";
 import { findEtcdLeader, type EtcdMember, type EtcdSnapshot } from "../snapshot";
-import {
-  checks,
-  listEtcdStartStopBlockers,
-  conditions,
-  listUnchangedRolePreconditions,
-  chooseNextLeader,
-} from "./conditions";
-import { etcdStartStopStepBuilders, buildMoveLeaderStep } from "./steps";
+import { checks, listEtcdStartStopBlockers, conditions, listUnchangedRolePreconditions } from "./conditions";
+import { etcdStartStopStepBuilders, buildMoveLeaderStep, buildOtherClusterGuard } from "./steps";
+import { chooseNextLeader } from "../safety/takeover";
 
 /** The target name of the rolling restart, which always covers all etcd members. */
 const allMembersTarget = "all";
@@ -53,7 +48,10 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
         // Never stop the current leader. The member may have been elected since the plan was made.
         conditions.anotherLeads(target.member),
       ]),
-      etcdStartStopStepBuilders.start(target, [conditions.inSync(target.member), conditions.allInSync()]),
+      {
+        ...etcdStartStopStepBuilders.start(target, [conditions.inSync(target.member), conditions.allInSync()]),
+        wrongRole: buildOtherClusterGuard(target),
+      },
     ];
     return {
       steps: [

@@ -6,6 +6,7 @@ import { findServer, findBrokerProbeError, type KafkaSnapshot, type KafkaServer 
 import { formatTruncatedList } from "../name-lists";
 import { groupHangingTransactions, type HangingTransaction, type OpenTransaction } from "../transactions";
 import { conditions } from "./conditions";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 
 const abortTimeoutMs = 30_000;
 
@@ -35,12 +36,14 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
     const hanging = groupHangingTransactions(snapshot.transactions).get(target);
     const leader = findServer(snapshot, hanging?.[0].leader ?? "");
     if (hanging === undefined || leader === null) return emptyRecoveryPlan;
-    return {
+    const aborted = hanging.map(({ partition, startOffset, heldBack }) =>
+      heldBack === null
+        ? createMessage("kafka/warning.aborts-some", { partition, startOffset })
+        : createMessage("kafka/warning.aborts", { partition, startOffset, heldBack }),
+    );
+    return mergePartialRecoveryPlans(stateEffect("possible-loss", ...aborted), {
       steps: hanging.map((one) => buildAbortStep(leader, one)),
-      warnings: hanging.flatMap(({ partition, name, startOffset, heldBack, groups }) => [
-        heldBack === null
-          ? createMessage("kafka/warning.aborts-some", { partition, startOffset })
-          : createMessage("kafka/warning.aborts", { partition, startOffset, heldBack }),
+      warnings: hanging.flatMap(({ partition, name, groups }) => [
         ...(groups.length === 0
           ? []
           : [createMessage("kafka/warning.groups-wait", { partition, groups: formatTruncatedList(groups) })]),
@@ -51,7 +54,7 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
         ...hanging.map((one) => conditions.transactionHangs(getTransactionKey(one))),
       ],
       goal: hanging.map((one) => conditions.transactionEnded(getTransactionKey(one))),
-    };
+    });
   },
 };
 

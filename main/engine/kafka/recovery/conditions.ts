@@ -21,6 +21,7 @@ import {
   type KafkaSnapshot,
 } from "../snapshot";
 import { checkZooKeeperConfirmsController } from "./zookeeper-mode";
+import { hasProcess } from "../../shared/quorum/voter-start";
 
 /** Condition parameters that give the expected replica brokers of a set of partitions, such as `orders-0:2,3`. */
 interface PlacementParams {
@@ -59,6 +60,10 @@ export const {
     [...servingStates, "fenced"].includes(findServer(now, member)?.memberState.kind ?? "")
       ? null
       : createMessage("kafka/does-not-run", { member }),
+  processRuns: (now, { member }: MemberConditionParams) => {
+    const found = findServer(now, member);
+    return found !== null && hasProcess(found) ? null : createMessage("kafka/no-process", { member });
+  },
   /**
    * Passes if the server is in service. A broker must appear in the cluster metadata. A controller must have caught up
    * with the metadata log, because a controller answers requests long before it has joined the quorum.

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
+import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import type { OfflinePartition } from "../offline";
 import { formatReplicaPlacement } from "../placement/placement";
@@ -7,6 +7,7 @@ import { getServerName, findServer, findBrokerForAdminRequests, type KafkaSnapsh
 import { summarizePartitionCountAndNames } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildElectLeadersRequest, electionTimeoutMs } from "./steps";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 
 /**
  * The target name that selects all topics for an unclean election. It cannot clash with a topic, because `*` is not a
@@ -47,7 +48,9 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
     const params = { count: elected.length, placement: formatReplicaPlacement(candidates) };
     const holders = listEligibleBrokerNames(snapshot, elected);
     const assumptions = [conditions.wouldLead(params), ...holders.map((member) => conditions.notComingBack(member))];
+    const loss = assessDataLoss(elected);
     return {
+      ...loss,
       steps: [
         {
           title: createMessage("kafka/step.elect-unclean", summarizePartitionCountAndNames(elected)),
@@ -64,7 +67,7 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
         ...holders
           .filter((member) => (findServer(snapshot, member)?.memberState.kind ?? "unseen") === "unseen")
           .map((member) => createMessage("kafka/warning.holder-unseen", { member })),
-        ...listDataLossWarnings(elected),
+        ...loss.warnings,
         ...(elected.some(({ topic }) => topic.startsWith("__"))
           ? [createMessage("kafka/warning.internal-topics")]
           : []),
@@ -99,24 +102,35 @@ function listBlockers(snapshot: KafkaSnapshot, elected: readonly OfflinePartitio
 }
 
 /**
- * Builds warnings about how many messages an unclean election would lose. The count is only a lower bound, because the
+ * States how many messages an unclean election would lose. The count is only a lower bound, because the
  * old leader may have accepted writes after its last known offset. For that reason, a count of zero is reported as
  * "unknown" and not as "no loss".
  */
-function listDataLossWarnings(elected: readonly OfflinePartition[]): readonly Message[] {
+function assessDataLoss(elected: readonly OfflinePartition[]): PlannedSteps {
   const countLostMessages = ({ knownEnd, copies: [candidate] }: OfflinePartition): number =>
     Math.max(0, knownEnd - (candidate?.end ?? Infinity));
   const counted = elected.filter((one) => countLostMessages(one) > 0);
   const uncounted = elected.filter((one) => countLostMessages(one) === 0);
   const messages = counted.reduce((sum, one) => sum + countLostMessages(one), 0);
   const shorter = elected.filter(({ copies }) => copies.some(({ end }) => (end ?? 0) > (copies[0]?.end ?? Infinity)));
-  return [
-    counted.length === 0
-      ? null
-      : createMessage("kafka/warning.loses", { messages, ...summarizePartitionCountAndNames(counted) }),
-    uncounted.length === 0
-      ? null
-      : createMessage("kafka/warning.loses-unknown", summarizePartitionCountAndNames(uncounted)),
-    shorter.length === 0 ? null : createMessage("kafka/warning.shorter-copy", summarizePartitionCountAndNames(shorter)),
-  ].filter((one) => one !== null);
+  return mergePartialRecoveryPlans(
+    stateEffect(
+      "known-loss",
+      counted.length === 0
+        ? null
+        : createMessage("kafka/warning.loses", { messages, ...summarizePartitionCountAndNames(counted) }),
+    ),
+    stateEffect(
+      "possible-loss",
+      uncounted.length === 0
+        ? null
+        : createMessage("kafka/warning.loses-unknown", summarizePartitionCountAndNames(uncounted)),
+    ),
+    {
+      warnings:
+        shorter.length === 0
+          ? []
+          : [createMessage("kafka/warning.shorter-copy", summarizePartitionCountAndNames(shorter))],
+    },
+  );
 }

@@ -1,21 +1,18 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../api/recovery";
-import {
-  listMemberStopStartBlockers,
-  buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
-} from "../../shared/process/member-process";
+import type { Step } from "../../api/recovery";
+import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { listFailedLogDirectories, listLostReplicas } from "../directories";
 import type { LogDirectoryDiskState } from "../readings/on-disk";
-import { findServer, findBrokerProbeError, type KafkaSnapshot, type KafkaServer } from "../snapshot";
+import { findBrokerProbeError, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { kafkaStartStopStepBuilders } from "./steps";
+import { defineMemberAction } from "../../shared/plans/member-action";
 
 const formatTimeoutMs = 30_000;
 
 /** Brings a broker's failed log directories back online after their disk has been repaired or replaced. */
-export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
+export const restoreLogDirectories = defineMemberAction<KafkaSnapshot, KafkaServer>({
   action: "kafka/renew-directories",
   baseEffect: "interruption",
   answers: ["kafka/LogDirectoryFailed"],
@@ -25,17 +22,13 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
     servers.some((one) => listFailedLogDirectories(one).length > 0)
       ? []
       : [findBrokerProbeError(servers, ({ directories }) => directories) ?? createMessage("kafka/none-failed")],
-  targets: (snapshot) =>
-    snapshot.servers
-      .filter((server) => listFailedLogDirectories(server).length > 0)
-      .map((server) => ({ target: server.member, blockers: listBlockers(snapshot, server) })),
+  listMembers: ({ servers }) => servers.filter((server) => listFailedLogDirectories(server).length > 0),
+  listMemberBlockers: listBlockers,
 
-  plan: (snapshot, target) => {
-    const server = findServer(snapshot, target);
-    if (server === null) return emptyRecoveryPlan;
+  plan: (snapshot, server) => {
     const { member, onDisk, served } = server;
-    if (onDisk.kind !== "value") return { ...emptyRecoveryPlan, blockers: [onDisk.reason] };
-    if (served.kind !== "value") return { ...emptyRecoveryPlan, blockers: [served.reason] };
+    if (onDisk.kind !== "value") return { blockers: [onDisk.reason] };
+    if (served.kind !== "value") return { blockers: [served.reason] };
     const { clusterId } = served.value;
     const paths = listFailedLogDirectories(server).map(({ path }) => path);
     const unknown = paths.filter((path) => !onDisk.value.some((one) => one.path === path));
@@ -45,7 +38,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
       // starting.
       ...onDisk.value.flatMap((one) => checkDirectoryUsable(server, clusterId, one) ?? []),
     ];
-    if (blockers.length > 0) return { ...emptyRecoveryPlan, blockers };
+    if (blockers.length > 0) return { blockers };
     const lost = listLostReplicas(snapshot, server) ?? [];
     const works = conditions.directoriesWork(member);
     return {
@@ -77,7 +70,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
       goal: [conditions.serves(member), works],
     };
   },
-};
+});
 
 function listBlockers(snapshot: KafkaSnapshot, server: KafkaServer): readonly Message[] {
   const { member } = server;

@@ -18,6 +18,7 @@ import {
 import { formatTruncatedList } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildPreferredElectionStep, rollingRestartStepBuilders } from "./steps";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 
 /** The target name of the rolling restart, which always covers all brokers and controllers. */
 const allServersTarget = "all";
@@ -73,8 +74,10 @@ export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
     const blockers = racks.flatMap((rack) =>
       rack.length > 1 ? (checks.rackSpared(snapshot, formatRackMemberNames(rack)) ?? []) : [],
     );
-    const plan = buildPlan(snapshot, racks);
-    return { ...plan, blockers, warnings: [createMessage("kafka/warning.whole-rack"), ...plan.warnings] };
+    return mergePartialRecoveryPlans(
+      { blockers, warnings: [createMessage("kafka/warning.whole-rack")] },
+      buildPlan(snapshot, racks),
+    );
   },
 };
 

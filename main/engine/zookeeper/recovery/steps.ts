@@ -1,12 +1,41 @@
-import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryStepCommand, Step } from "../../api/recovery";
+import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
+import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
 import { buildHostOrContainerCommand } from "../../shared/control/container";
 import { createStopStartStepBuilders } from "../../shared/process/member-process";
 import { parseServiceControl } from "../../shared/control/service-control";
 import type { ZookeeperServer } from "../snapshot";
 import { conditions } from "./conditions";
+import { buildWrongRoleStop } from "../../shared/next-start/wrong-role";
+import { buildProcessMatcher } from "../probes";
 
 export const zookeeperServerStepBuilders = createStopStartStepBuilders("zookeeper", conditions);
+
+/** A server that starts without its server list accepts writes of its own. */
+export function buildStandaloneGuard(server: ZookeeperServer): NonNullable<Step["wrongRole"]> {
+  const { member, memberConfig } = server;
+  return {
+    when: [conditions.standing({ member, standing: "zookeeper/role.standalone" })],
+    stop: buildWrongRoleStop(server, conditions.stopped(member), buildProcessMatcher(memberConfig)),
+  };
+}
+
+/** Starts a server that must join the ensemble. */
+export function buildRejoinStep(server: ZookeeperServer, goal: readonly Condition[], noUndo?: MessageCode): Step {
+  return { ...zookeeperServerStepBuilders.start(server, goal, noUndo), wrongRole: buildStandaloneGuard(server) };
+}
+
+/** If the others elect no leader, the rollback of the first step starts the old leader again. */
+export function buildLeaderRestartSteps(leader: ZookeeperServer, goal: readonly Condition[]): readonly Step[] {
+  const { member } = leader;
+  const safeToStop = [conditions.leads(member), conditions.allInSync(), conditions.majorityWithout(member)];
+  return [
+    {
+      ...zookeeperServerStepBuilders.stop(leader, safeToStop, [conditions.anotherLeads(member)]),
+      replacesByElection: member,
+    },
+    buildRejoinStep(leader, goal),
+  ];
+}
 
 /**
  * Returns the name of the directory to which a server's old data is moved before a resync. The name includes the

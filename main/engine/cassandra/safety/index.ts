@@ -1,0 +1,16 @@
+import type { EngineSafetyFacts } from "../../api/safety";
+import { createStartFacts } from "../../shared/server-files/start-facts";
+import { findNode, type CassandraSnapshot } from "../snapshot";
+import { inspectCassandraConfiguration } from "./configuration";
+import { listOptionFiles } from "./launch-settings";
+import { describeCassandraStart } from "./start";
+
+export const cassandraSafety: EngineSafetyFacts<CassandraSnapshot> = {
+  listTakeoverGroups: () => [],
+  ...createStartFacts({
+    findMember: findNode,
+    describeStart: describeCassandraStart,
+    inspectConfiguration: inspectCassandraConfiguration,
+    listPartlyCheckedFiles: (node) => [node.memberConfig.settings.configFile, ...listOptionFiles(node)],
+  }),
+};

@@ -1,0 +1,203 @@
+import type { FindingCode } from "../../../../contract/model/health";
+import { createMessage } from "../../../../contract/i18n/message";
+import { withKind } from "../../api/rules";
+import { listMembersInUnknownState } from "../../shared/process/member-process";
+import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
+import type { EtcdMemberListEntry } from "../probes";
+import {
+  listRespondingMembers,
+  findEtcdLeader,
+  getMemberNameById,
+  getQuorumSize,
+  listVoters,
+  type RespondingMember,
+  type EtcdMember,
+  type EtcdSnapshot,
+} from "../snapshot";
+import { type Rule, cluster, joinMemberNames, createMemberRule } from "./common";
+
+const listStatusEvidence = ({ members }: EtcdSnapshot): readonly string[] =>
+  members.flatMap(({ status, liveness }) => [status.evidence.id, liveness.evidence.id]);
+
+const memberFindingCodes: readonly FindingCode[] = [
+  "etcd/MemberStopped",
+  "etcd/MemberHung",
+  "etcd/MemberCutOff",
+  "etcd/MemberPartlyRead",
+];
+
+export const availabilityRules: readonly Rule[] = [
+  {
+    code: "etcd/QuorumLost",
+    level: "critical",
+    explains: [...memberFindingCodes, "etcd/MemberNeverStarted"],
+    find: (snapshot) => {
+      if (!isClusterLeaderless(snapshot) || !isMajorityLost(snapshot, 0)) return [];
+      const params = {
+        gone: joinMemberNames(listLostVoters(snapshot)),
+        voters: listVoters(snapshot).length,
+        needs: getQuorumSize(snapshot) ?? 0,
+      };
+      return [{ subject: cluster, facts: params, evidence: listStatusEvidence(snapshot) }];
+    },
+  },
+  {
+    code: "etcd/AddedVoterMissing",
+    level: "critical",
+    explains: [...memberFindingCodes, "etcd/MemberNeverStarted"],
+    find: (snapshot) => {
+      if (!isClusterLeaderless(snapshot) || isMajorityLost(snapshot, 0) || !isMajorityLost(snapshot)) return [];
+      const awaited = listUnstartedVoters(snapshot);
+      const params = {
+        peerUrls: awaited.flatMap(({ peerUrls }) => peerUrls).join(", "),
+        voters: listVoters(snapshot).length,
+        needs: getQuorumSize(snapshot) ?? 0,
+      };
+      return [{ subject: cluster, facts: params, evidence: listStatusEvidence(snapshot) }];
+    },
+  },
+  {
+    code: "etcd/NoLeader",
+    level: "critical",
+    explains: memberFindingCodes,
+    find: (snapshot) => {
+      if (!isClusterLeaderless(snapshot) || isMajorityLost(snapshot)) return [];
+      const params = { members: joinMemberNames(listRespondingMembers(snapshot)) };
+      const detection = { subject: cluster, facts: params, evidence: listStatusEvidence(snapshot) };
+      if (!canUnreachableFormQuorum(snapshot) && listRespondingMembers(snapshot).length > 0) return [detection];
+      const unreachableNames = joinMemberNames(listMembersInUnknownState(snapshot.members));
+      return [{ ...detection, unconfirmedReason: createMessage("etcd/not-all-seen", { members: unreachableNames }) }];
+    },
+  },
+  {
+    code: "etcd/TwoLeaders",
+    kind: "data",
+    level: "critical",
+    explains: ["etcd/LeaderViewsDiffer", "etcd/MemberCutOff"],
+    find: (snapshot) => {
+      const leaders = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.kind === "leader");
+      if (leaders.length < 2) return [];
+      const right = findEtcdLeader(snapshot);
+      const params = {
+        members: leaders.map(({ member, memberState }) => `${member} (${memberState.status.term})`).join(", "),
+        newest: right?.member ?? "",
+      };
+      return [{ subject: cluster, facts: params, evidence: leaders.map(({ status }) => status.evidence.id) }];
+    },
+  },
+  withKind(
+    "data",
+    createDisagreementRule(
+      "etcd/LeaderViewsDiffer",
+      "degraded",
+      (snapshot) =>
+        listRespondingMembers(snapshot).flatMap(({ member, memberState, status: { evidence } }) =>
+          memberState.status.leaderId === null
+            ? []
+            : [
+                {
+                  member,
+                  says: memberState.status.leaderId,
+                  shown: getMemberNameById(snapshot, memberState.status.leaderId),
+                  evidence: evidence.id,
+                },
+              ],
+        ),
+      { fact: "views" },
+    ),
+  ),
+  createMemberRule(
+    "etcd/WritesStalled",
+    "critical",
+    ({ stalledMs }) => (stalledMs === null ? null : { facts: { forMs: stalledMs }, of: "quorumRead" }),
+    ["etcd/NoLeader", "etcd/TwoLeaders", "etcd/LeaderViewsDiffer", "etcd/MemberPartlyRead"],
+  ),
+  withKind(
+    "stopped",
+    createMemberRule("etcd/MemberStopped", "degraded", ({ memberState }) =>
+      memberState.kind === "stopped" ? { of: "liveness" } : null,
+    ),
+  ),
+  withKind(
+    "unresponsive",
+    createMemberRule("etcd/MemberHung", "degraded", ({ memberState }) =>
+      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
+    ),
+  ),
+  {
+    code: "etcd/MemberNotRead",
+    level: "unknown",
+    find: (snapshot) =>
+      listMembersInUnknownState(snapshot.members).map(({ member, memberState, status }) => ({
+        subject: { kind: "member", member },
+        facts: { member },
+        evidence: [status.evidence.id],
+        unconfirmedReason:
+          "reason" in memberState ? memberState.reason : createMessage("etcd/not-all-seen", { members: member }),
+      })),
+  },
+  // Reports members for which some queries failed, because a problem such as an exhausted quota could otherwise go
+  // unnoticed.
+  createProbeFailureRule("etcd/MemberPartlyRead", (snapshot) =>
+    listRespondingMembers(snapshot).map(({ member, members, metrics, liveness, quorumRead, memberState }) => ({
+      member,
+      readings: [members, metrics, liveness, ...(memberState.kind === "learner" ? [] : [quorumRead])],
+    })),
+  ),
+  withKind(
+    "data",
+    createMemberRule("etcd/MemberCutOff", "degraded", (member, snapshot) =>
+      member.memberState.kind === "leaderless" && !isClusterLeaderless(snapshot) ? {} : null,
+    ),
+  ),
+  withKind(
+    "start-failure",
+    createMemberRule("etcd/KeepsRestarting", "degraded", (member) =>
+      member.keepsRestarting ? { of: "liveness" } : null,
+    ),
+  ),
+];
+
+/** Lists voters that are confirmed to be unavailable: stopped, hung or in another cluster. */
+function listLostVoters(snapshot: EtcdSnapshot): readonly EtcdMember[] {
+  const voters = new Set(listVoters(snapshot).map(({ id }) => id));
+  return snapshot.members.filter(
+    ({ countedId, memberState: { kind } }) =>
+      countedId !== null && voters.has(countedId) && (kind === "stopped" || kind === "hung" || kind === "elsewhere"),
+  );
+}
+
+/**
+ * Lists voters that were added but never started and that match no monitored member. They still count towards the
+ * quorum size.
+ */
+function listUnstartedVoters(snapshot: EtcdSnapshot): readonly EtcdMemberListEntry[] {
+  const known = new Set(snapshot.members.map(({ countedId }) => countedId));
+  return listVoters(snapshot).filter(({ id, name }) => name === "" && !known.has(id));
+}
+
+function hasConfirmedLeader(member: RespondingMember): boolean {
+  return member.memberState.kind !== "leaderless" && member.quorumRead.kind === "value";
+}
+
+/** Returns true if no responding member has a leader confirmed by a linearizable read. */
+function isClusterLeaderless(snapshot: EtcdSnapshot): boolean {
+  return !listRespondingMembers(snapshot).some(hasConfirmedLeader);
+}
+
+/**
+ * Returns true if too few voting members remain for a quorum. Members that are confirmed down do not count. Neither do
+ * members that were added but never started, whose number is passed as `awaited`.
+ */
+function isMajorityLost(snapshot: EtcdSnapshot, awaited = listUnstartedVoters(snapshot).length): boolean {
+  const quorum = getQuorumSize(snapshot);
+  return quorum !== null && listVoters(snapshot).length - listLostVoters(snapshot).length - awaited < quorum;
+}
+
+/** Returns true if enough members are unreachable or unmonitored that they could have a leader among themselves. */
+function canUnreachableFormQuorum(snapshot: EtcdSnapshot): boolean {
+  const quorum = getQuorumSize(snapshot);
+  const known = new Set(snapshot.members.map(({ countedId }) => countedId));
+  const unmonitoredCount = listVoters(snapshot).filter(({ id }) => !known.has(id)).length;
+  return quorum === null || listMembersInUnknownState(snapshot.members).length + unmonitoredCount >= quorum;
+}

@@ -1,0 +1,18 @@
+import type { AffectedResource } from "../../../../contract/model/health";
+import { type HealthRule } from "../../api/rules";
+import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
+import { type EtcdMember, type EtcdSnapshot } from "../snapshot";
+
+export type Rule = HealthRule<EtcdSnapshot>;
+
+export const cluster: AffectedResource = { kind: "cluster" };
+export const joinMemberNames = (members: readonly EtcdMember[]): string =>
+  members.map(({ member }) => member).join(", ");
+
+type EvidenceReadings = Pick<EtcdMember, "status" | "metrics" | "liveness" | "members" | "quorumRead">;
+
+/** Creates a rule that checks each member separately. */
+export const createMemberRule = createMemberHealthRuleFactory<keyof EvidenceReadings, EtcdMember, EtcdSnapshot>(
+  ({ members }) => members,
+  "status",
+);

@@ -1,0 +1,128 @@
+import { withKind, type DetectedProblem } from "../../api/rules";
+import { detectOutdatedPeerAddresses } from "../../shared/advertised-addresses/outdated-views";
+import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
+import { isLocalOnlyAddress } from "../../shared/network/loopback";
+import { createDisagreementRule } from "../../shared/health/member-rule";
+import { markAsUnmonitoredMemberRule } from "../../shared/health/unmonitored";
+import type { MemberStatus } from "../probes";
+import { listRespondingMembers, findMemberWithConflictingId, type EtcdSnapshot } from "../snapshot";
+import { type Rule, joinMemberNames, createMemberRule } from "./common";
+
+export const membershipRules: readonly Rule[] = [
+  withKind(
+    "data",
+    createMemberRule("etcd/ClusterIdDiffers", "critical", ({ memberState }, snapshot) =>
+      memberState.kind === "elsewhere"
+        ? { facts: { clusterId: memberState.clusterId, others: joinMemberNames(listRespondingMembers(snapshot)) } }
+        : null,
+    ),
+  ),
+  createMemberRule("etcd/MemberRemoved", "degraded", (member, snapshot) => {
+    const { listed } = snapshot;
+    if (member.memberState.kind === "elsewhere") return null;
+    if (listed === null || listed.some(({ id }) => id === member.id)) return null;
+    const conflicting = findMemberWithConflictingId(snapshot, member);
+    const mayBeSameMember = conflicting !== null && !snapshot.members.some(({ id }) => id === conflicting.id);
+    return member.id === null && mayBeSameMember ? null : { of: "members" };
+  }),
+  {
+    code: "etcd/MemberNeverStarted",
+    level: "degraded",
+    find: (snapshot) => detectUnmonitoredMembers(snapshot, ({ name }) => name === ""),
+  },
+  markAsUnmonitoredMemberRule({
+    code: "etcd/MemberUnknownHere",
+    level: "watch",
+    find: (snapshot: EtcdSnapshot) => detectUnmonitoredMembers(snapshot, ({ name }) => name !== ""),
+  }),
+  withKind(
+    "data",
+    createDisagreementRule("etcd/MemberListsDiffer", "degraded", ({ members }) =>
+      members.flatMap(({ member, memberState, members: { evidence, ...list } }) =>
+        list.kind === "value" && memberState.kind !== "elsewhere"
+          ? [
+              {
+                member,
+                says: JSON.stringify(list.value.map(({ id }) => id)),
+                shown: list.value.length,
+                evidence: evidence.id,
+              },
+            ]
+          : [],
+      ),
+    ),
+  ),
+  {
+    code: "etcd/PeerAddressOutdated",
+    level: "watch",
+    find: ({ members: all }) =>
+      detectOutdatedPeerAddresses(
+        all.map(({ member, id, members, membersBefore }) => ({
+          member,
+          id: id ?? "",
+          now: members,
+          before: membersBefore,
+        })),
+        (list) =>
+          new Map(list.map(({ id, clientUrls, peerUrls }) => [id, [...clientUrls, ...peerUrls].toSorted().join(", ")])),
+      ),
+  },
+  createMemberRule("etcd/AdvertisesLoopback", "degraded", ({ id, node }, { listed, members }) => {
+    const urls = listed?.find((one) => one.id === id)?.clientUrls ?? [];
+    return areAllLocal(urls) && members.some((other) => other.node !== node)
+      ? { facts: { address: urls.join(", ") }, of: "members" }
+      : null;
+  }),
+  createMemberRule("etcd/PeerUrlIsLoopback", "degraded", ({ id, node }, { listed, members }) => {
+    const urls = listed?.find((one) => one.id === id)?.peerUrls ?? [];
+    // If all peer URLs are local, the members share one machine or talk through local proxies.
+    const isOdd = areAllLocal(urls) && listed?.some(({ peerUrls }) => !areAllLocal(peerUrls)) === true;
+    return isOdd && members.some((other) => other.node !== node)
+      ? { facts: { address: urls.join(", ") }, of: "members" }
+      : null;
+  }),
+  {
+    // The level is low, because all members may advertise a load balancer on purpose.
+    code: "etcd/MembersShareAddress",
+    level: "watch",
+    find: ({ listed, members }) =>
+      detectDuplicateAddresses(
+        (listed ?? []).flatMap(({ id, clientUrls }) => {
+          const found = members.find((one) => one.id === id);
+          if (found === undefined || clientUrls.length === 0 || areAllLocal(clientUrls)) return [];
+          return [{ member: found.member, address: clientUrls.join(", "), evidence: found.members.evidence.id }];
+        }),
+      ),
+  },
+  createDisagreementRule("etcd/VersionsDiffer", "watch", (snapshot) =>
+    listStatusValues(snapshot, ({ version }) => version),
+  ),
+];
+
+/** Extracts one value from each responding member's status. */
+function listStatusValues(snapshot: EtcdSnapshot, getValue: (status: MemberStatus) => string) {
+  return listRespondingMembers(snapshot).map(({ member, memberState, status }) => ({
+    member,
+    says: getValue(memberState.status),
+    evidence: status.evidence.id,
+  }));
+}
+
+/** Detects members that the cluster lists but Evenkeel does not monitor. */
+function detectUnmonitoredMembers(
+  snapshot: EtcdSnapshot,
+  which: (listed: { readonly name: string }) => boolean,
+): readonly DetectedProblem[] {
+  const known = new Set(snapshot.members.flatMap(({ countedId }) => countedId ?? []));
+  return (snapshot.listed ?? [])
+    .filter((listed) => !known.has(listed.id) && which(listed))
+    .map(({ id, name, peerUrls }) => ({
+      subject: { kind: "object", object: id, member: name === "" ? id : name },
+      facts: { id, name, peerUrls: peerUrls.join(", ") },
+      evidence: snapshot.members.map(({ members }) => members.evidence.id),
+    }));
+}
+
+function areAllLocal(urls: readonly string[]): boolean {
+  return urls.length > 0 && urls.every((url) => isLocalOnlyAddress(/^https?:\/\/(.*):\d+\/?$/.exec(url)?.[1] ?? ""));
+}

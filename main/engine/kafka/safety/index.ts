@@ -1,0 +1,17 @@
+import type { EngineSafetyFacts } from "../../api/safety";
+import { createStartFacts } from "../../shared/server-files/start-facts";
+import { findServer, type KafkaSnapshot } from "../snapshot";
+import { inspectKafkaConfiguration } from "./configuration";
+import { locateConfigFile } from "./launch-settings";
+import { describeKafkaStart } from "./start";
+import { listKafkaTakeoverGroups } from "./takeover";
+
+export const kafkaSafety: EngineSafetyFacts<KafkaSnapshot> = {
+  listTakeoverGroups: listKafkaTakeoverGroups,
+  ...createStartFacts({
+    findMember: findServer,
+    describeStart: describeKafkaStart,
+    inspectConfiguration: inspectKafkaConfiguration,
+    listPartlyCheckedFiles: (server) => [locateConfigFile(server) ?? []].flat(),
+  }),
+};

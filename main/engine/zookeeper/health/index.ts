@@ -1,0 +1,12 @@
+import type { Rule } from "./common";
+import { availabilityRules } from "./availability";
+import { dataRules } from "./data";
+import { loadRules } from "./load";
+import { membershipRules } from "./membership";
+
+export const zookeeperHealthRules: readonly Rule[] = [
+  ...availabilityRules,
+  ...membershipRules,
+  ...dataRules,
+  ...loadRules,
+];

@@ -1,0 +1,134 @@
+import type { FindingCode } from "../../../../contract/model/health";
+import { computeRequestCountAndDuration, type ZookeeperServer } from "../snapshot";
+import { type Rule, createServerRule, createMetricReader, hasState } from "./common";
+
+const mebibyte = 1 << 20;
+const latencyWatchMs = 10;
+const latencyDegradedMs = 100;
+/**
+ * The number of requests needed between two polls before their mean latency is checked, so that one slow request on a
+ * quiet ensemble raises no warning. With fewer requests, the mean is checked only if their total latency reaches
+ * `minTotalLatencyMs`.
+ */
+const minLatencySamples = 20;
+const minTotalLatencyMs = 1_000;
+const outstandingWatch = 10;
+const outstandingDegraded = 100;
+const fsyncWatchMs = 20;
+const fsyncDegradedMs = 100;
+const dataWatchBytes = 500 * mebibyte;
+const dataDegradedBytes = 1024 * mebibyte;
+const filesWatchRatio = 0.8;
+
+export const loadRules: readonly Rule[] = [
+  // Checks the mean request latency since the previous poll. `avg_latency` is not used, because it covers the server's
+  // entire uptime and barely reflects a recent stall.
+  createThresholdRule(
+    "zookeeper/LatencyHigh",
+    "latencyMs",
+    ({ since }) => {
+      const requestStats = since === null ? null : computeRequestCountAndDuration(since);
+      if (requestStats === null || requestStats.count === 0) return null;
+      const isEnough = requestStats.count >= minLatencySamples || requestStats.tookMs >= minTotalLatencyMs;
+      return isEnough ? requestStats.tookMs / requestStats.count : null;
+    },
+    latencyWatchMs,
+    latencyDegradedMs,
+  ),
+  // Fallback latency rule for versions without cumulative latency counters, such as ZooKeeper 3.5. It checks the mean
+  // latency since the server started.
+  createThresholdRule(
+    "zookeeper/LatencyHighSinceStart",
+    "latencyMs",
+    (server) =>
+      createMetricReader("cnt_readlatency")(server) === null ? createMetricReader("avg_latency")(server) : null,
+    latencyWatchMs,
+    latencyDegradedMs,
+  ),
+  createServerRule("zookeeper/StandaloneStalled", "critical", ({ standaloneStall }) =>
+    standaloneStall === null ? null : { facts: { ...standaloneStall } },
+  ),
+  createServerRule("zookeeper/WritesStalled", "critical", (server, { servers }) => {
+    const waiting = servers.reduce((sum, one) => sum + countRequestsStillWaiting(one), 0);
+    return waiting > 0 && hasStoppedCommitting(server) ? { facts: { waiting } } : null;
+  }),
+  createThresholdRule(
+    "zookeeper/RequestsWaiting",
+    "waiting",
+    createMetricReader("outstanding_requests"),
+    outstandingWatch,
+    outstandingDegraded,
+  ),
+  createThresholdRule(
+    "zookeeper/FsyncSlow",
+    "tookMs",
+    ({ since }) => {
+      const [took, count] = [since?.grown("sum_fsynctime") ?? null, since?.grown("cnt_fsynctime") ?? null];
+      return took === null || count === null || count === 0 ? null : took / count;
+    },
+    fsyncWatchMs,
+    fsyncDegradedMs,
+  ),
+  createThresholdRule(
+    "zookeeper/DataLarge",
+    "dataBytes",
+    createMetricReader("approximate_data_size"),
+    dataWatchBytes,
+    dataDegradedBytes,
+  ),
+  createServerRule("zookeeper/FilesNearLimit", "watch", (server) => {
+    const [openFiles, maxFiles] = [
+      createMetricReader("open_file_descriptor_count")(server),
+      createMetricReader("max_file_descriptor_count")(server),
+    ];
+    if (openFiles === null || maxFiles === null || maxFiles === 0 || openFiles / maxFiles < filesWatchRatio)
+      return null;
+    return { facts: { openFiles, maxFiles } };
+  }),
+  createServerRule("zookeeper/ConnectionsRejected", "watch", ({ since }) => {
+    const count = since?.grown("connection_rejected") ?? null;
+    return since !== null && count !== null && count > 0
+      ? { facts: { count, seconds: Math.round(since.seconds) } }
+      : null;
+  }),
+  createServerRule("zookeeper/RequestsRejected", "degraded", ({ since }) => {
+    if (since === null) return null;
+    const count = (since.grown("throttled_ops") ?? 0) + (since.grown("large_requests_rejected") ?? 0);
+    return count > 0 ? { facts: { count, seconds: Math.round(since.seconds) } } : null;
+  }),
+];
+
+/**
+ * Creates a rule that checks one metric on each server against two thresholds: one for the "watch" level and a higher
+ * one for "degraded".
+ */
+function createThresholdRule(
+  code: FindingCode,
+  paramName: string,
+  measure: (server: ZookeeperServer) => number | null,
+  watch: number,
+  degraded: number,
+): Rule {
+  return createServerRule(code, "watch", (server) => {
+    const value = measure(server);
+    if (value === null || value <= watch) return null;
+    return { facts: { [paramName]: value }, level: value > degraded ? "degraded" : "watch" };
+  });
+}
+
+/**
+ * Returns true if a leader had uncommitted proposals in the previous poll and has committed none since (3.6 and newer).
+ * That alone proves no stall, because the counters also differ for good after a reconfiguration or a lost leadership.
+ */
+function hasStoppedCommitting(server: ZookeeperServer): boolean {
+  const [proposed, committed] = ["proposal_count", "commit_count"].map((name) => createMetricReader(name)(server));
+  const newlyProposed = server.since?.grown("proposal_count") ?? null;
+  if (!hasState(server, "leader") || proposed == null || committed == null || newlyProposed === null) return false;
+  return server.since?.grown("commit_count") === 0 && proposed - newlyProposed > committed;
+}
+
+/** Returns how many requests were outstanding in the previous poll, or 0 if the queue has become shorter since. */
+function countRequestsStillWaiting(server: ZookeeperServer): number {
+  const added = server.since?.grown("outstanding_requests") ?? null;
+  return added === null ? 0 : (createMetricReader("outstanding_requests")(server) ?? added) - added;
+}

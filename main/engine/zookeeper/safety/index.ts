@@ -1,0 +1,15 @@
+import type { EngineSafetyFacts } from "../../api/safety";
+import { createStartFacts } from "../../shared/server-files/start-facts";
+import { findServer, type EnsembleSnapshot } from "../snapshot";
+import { inspectZookeeperConfiguration } from "./configuration";
+import { describeZookeeperStart } from "./start";
+import { listZookeeperTakeoverGroups } from "./takeover";
+
+export const zookeeperSafety: EngineSafetyFacts<EnsembleSnapshot> = {
+  listTakeoverGroups: listZookeeperTakeoverGroups,
+  ...createStartFacts({
+    findMember: findServer,
+    describeStart: describeZookeeperStart,
+    inspectConfiguration: inspectZookeeperConfiguration,
+  }),
+};
