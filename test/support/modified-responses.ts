@@ -85,6 +85,7 @@ export const modifiedResponses: readonly ModifiedResponse[] = [
   etcd("FilesNearLimit", "metrics", /^(process_open_fds) \d+$/m, "$1 19000"),
   etcd("Fragmented", "status", /"dbSize":"\d+"/, '"dbSize":"400000000"'),
   zookeeper("ConnectionsRejected", "connection_rejected", 12),
+  zookeeper("RequestsRejected", "throttled_ops", 12),
   zookeeper("DataLarge", "approximate_data_size", 2e9),
   zookeeper("FilesNearLimit", "open_file_descriptor_count", 19_000),
   zookeeper("RequestsWaiting", "outstanding_requests", 500),

@@ -1,4 +1,3 @@
-import { posix } from "node:path";
 import type { PlanLookup } from "../../api/recovery";
 import { parseFilteredYaml, type YamlSettings } from "../../shared/config-files/yaml";
 import { buildYamlFilter } from "../../shared/config-files/yaml-filter";
@@ -53,9 +52,7 @@ export function locateBesideConfigFile(
   { memberConfig: { settings } }: CassandraNode,
   ...names: readonly string[]
 ): readonly string[] {
-  return settings.configFile.startsWith("/")
-    ? names.map((name) => `${posix.dirname(settings.configFile)}/${name}`)
-    : [];
+  return settings.configFile.startsWith("/") ? names.map((name) => settings.configFile.replace(/[^/]*$/, name)) : [];
 }
 
 export function listOptionFiles(node: CassandraNode): readonly string[] {

@@ -80,8 +80,8 @@ it("warns that replacing a node loses rows with a single replica, and rates the 
       snapshotOf("node-killed", (raw) => raw.replace('"dc1": "3"', `"dc1": "${copies}"`)),
       "cs3",
     );
-  expect(planWith(3).risk).toBeUndefined();
-  expect(planWith(1).risk).toBe("R3");
+  expect(planWith(3).effects).toEqual([]);
+  expect(planWith(1).effects).toMatchObject([{ kind: "known-loss" }]);
   expect(codes(planWith(1).warnings)).toContain("cassandra/warning.rows-lost");
   expect(codes(planWith(3).warnings)).not.toContain("cassandra/warning.rows-lost");
 });
@@ -96,7 +96,7 @@ describe("a node that was down for longer than gc_grace_seconds, while another n
   it("can be started with operator confirmation if the whole ring may have been down, because it cannot be replaced", () => {
     expect(objections(afterOutage)).toEqual([]);
     expect(restartNode.plan(afterOutage, "cs3")).toMatchObject({
-      risk: "R3",
+      effects: [{ kind: "possible-loss" }],
       warnings: [{ code: "cassandra/warning.away-too-long" }],
     });
   });

@@ -4,7 +4,6 @@ import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { etcdHealthRules } from "../../../../main/engine/etcd/health";
 import { createEtcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
 import { checks } from "../../../../main/engine/etcd/recovery/conditions";
-import { moveLeaderRecovery } from "../../../../main/engine/etcd/recovery/move-leader";
 import { etcdSettings } from "../../../../main/engine/etcd/settings";
 import { findEtcdLeader, buildEtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
 import type { HistogramBucket } from "../../../../main/probe/parse/metrics";
@@ -52,6 +51,7 @@ it("does not transfer leadership to a member that is not connected to a majority
   const snapshot = buildEtcdSnapshot(cut);
   expect(findEtcdLeader(snapshot)?.member).not.toBe("e2");
   expect(checks.reachesMajority(snapshot, { member: "e2" })?.code).toBe("etcd/reaches-too-few");
-  const offered = moveLeaderRecovery.targets(snapshot).filter(({ blockers }) => blockers.length === 0);
+  const moveLeader = etcd.open(({ recoveries }) => recoveries.find(({ action }) => action === "etcd/move-leader"));
+  const offered = moveLeader.targets(snapshot).filter(({ blockers }) => blockers.length === 0);
   expect(offered.map(({ target }) => target)).not.toContain("e2");
 });
