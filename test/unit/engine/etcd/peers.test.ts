@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
+import { etcd } from "../../../../main/engine/etcd";
 import { etcdHealthRules } from "../../../../main/engine/etcd/health";
 import { createEtcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
 import { checks } from "../../../../main/engine/etcd/recovery/conditions";
