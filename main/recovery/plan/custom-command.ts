@@ -46,7 +46,7 @@ function isStopStartPair({ rollsBackOnFailure, undo, node }: Step, next: Step | 
     rollsBackOnFailure === true &&
     undo.kind === "by" &&
     next?.node === node &&
-    isDeepStrictEqual(undo.effect, next.effect)
+    isDeepStrictEqual({ ...undo.effect, prerequisites: [] }, { ...next.effect, prerequisites: [] })
   );
 }
 
