@@ -294,7 +294,7 @@ MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1; START SLAVE`;
   it("live: mysql / connections: reports a server that is near its connection limit", async () => {
     await setGlobal("ma3", "max_connections", 10, 151);
     for (let count = 0; count < 7; count += 1) await startSession("ma3", "DO SLEEP(20)");
-    await waitForOnly("watch ConnectionsNearLimit");
+    await waitForOnly("watch ConnectionsNearLimit", "watch SuccessorDiffers");
     await recordCase("connections-near-limit", "Seven clients are connected to a replica that allows ten.");
   });
 

@@ -1,9 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { assessFailoverImpact } from "../shared/safety/failover-impact";
-import { listMembersInUnknownState } from "../shared/process/member-process";
 import { assessQuorumFailureImpact } from "../shared/quorum/voting";
-import { listFitReplicas } from "./candidates";
+import { mayMissSuccessor } from "../shared/safety/takeover";
 import { getSemiSync } from "./health/writes";
 import { predictFailoverImpact } from "./readiness";
 import {
@@ -14,7 +13,8 @@ import {
   type MysqlSnapshot,
   type RunningServer,
 } from "./snapshot";
-import { clusterVoting, endlessTimeoutMs } from "./tolerance";
+import { clusterVoting, endlessTimeoutMs, keepsWeightedQuorum } from "./tolerance";
+import { listSuccessorServers, mysqlSafety } from "./safety/facts";
 
 /** Predicts the impact of losing each server. Asynchronous replication has no failover of its own. */
 export function assessMysqlFailureImpact(
@@ -22,17 +22,21 @@ export function assessMysqlFailureImpact(
   failedMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
   if (snapshot.clustering !== null)
-    return assessQuorumFailureImpact("mysql", clusterVoting, snapshot, failedMembers).filter(
-      ({ member }) => findServer(snapshot, member) !== null,
-    );
+    return assessQuorumFailureImpact("mysql", clusterVoting, snapshot, failedMembers)
+      .filter(({ member }) => findServer(snapshot, member) !== null)
+      .map((impact): FailureImpact =>
+        keepsWeightedQuorum(snapshot, [impact.member, ...failedMembers]) === true
+          ? { member: impact.member, level: "ok", outcome: createMessage("mysql/gone.others") }
+          : impact,
+      );
   const primary = findSolePrimary(snapshot);
   if (primary === null) return [];
-  const candidates = listFitReplicas(snapshot, primary).filter(({ member }) => !failedMembers.has(member));
+  const candidates = listSuccessorServers(snapshot).filter(({ member }) => !failedMembers.has(member));
   const succession = {
     leader: primary.member,
     copies: listReplicas(snapshot).map(({ member }) => member),
     candidates: candidates.map(({ member }) => member),
-    mayMiss: listMembersInUnknownState(snapshot.servers).length > 0,
+    mayMiss: mysqlSafety.listTakeoverGroups(snapshot).some(mayMissSuccessor),
   };
   const impacts = assessFailoverImpact("mysql", succession, predictFailoverImpact(snapshot, primary, failedMembers));
   return impacts.map(

@@ -5,10 +5,12 @@ import { serverRules } from "./health/servers";
 import { settingRules } from "./health/settings";
 import { unmonitoredMemberRule } from "./health/unmonitored";
 import { writeRules } from "./health/writes";
+import { lockQueueRule } from "./health/lock-queue";
 
 export const mysqlHealthRules: readonly Rule[] = [
   ...serverRules,
   ...writeRules,
+  lockQueueRule,
   ...replicationRules,
   ...clusterRules,
   ...settingRules,

@@ -12,19 +12,20 @@ import { assessMysqlFailureImpact } from "./failure-impact";
 import { mysqlHealthRules } from "./health";
 import { mysqlLogs } from "./logs";
 import { listMysqlMembers } from "./views/members";
-import en from "./messages.en.json";
-import zhCN from "./messages.zh-CN.json";
 import { createMysqlProbes } from "./readings/probes";
-import { mysqlRecoveries } from "./recovery";
 import { mysqlConditionChecks } from "./recovery/conditions";
 import { rememberPrimary } from "./recovery/history";
-import recoveryEn from "./recovery/messages.en.json";
-import recoveryZhCN from "./recovery/messages.zh-CN.json";
 import { mysqlPreflight } from "./recovery/preflight";
 import { mysqlSettings } from "./settings";
 import { buildMysqlSnapshot, listReplicationLinks } from "./snapshot";
 import { computeMysqlTolerance } from "./tolerance";
 import { mysqlVersions } from "./versions";
+import { mysqlRecoveries } from "./recovery/index";
+import { mysqlSafety } from "./safety/facts";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
+import recoveryEn from "./recovery/messages.en.json";
+import recoveryZhCN from "./recovery/messages.zh-CN.json";
 
 /** The engine for MySQL, Percona Server and MariaDB. */
 export const mysql = defineEngine(
@@ -54,6 +55,7 @@ export const mysql = defineEngine(
         failureImpact: assessMysqlFailureImpact,
         logs: mysqlLogs,
         recoveries: mysqlRecoveries,
+        safety: mysqlSafety,
         preflight: mysqlPreflight,
         evaluateCondition: createConditionEvaluator(mysqlConditionChecks),
       },

@@ -1,6 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact } from "../../../contract/model/tolerance";
+import { mayLoseData } from "../../../contract/logic/plan-risk";
 import { describePotentialDataLoss } from "../shared/safety/failover-impact";
+import { enforceSafetyRules } from "../shared/safety/enforce";
 import { uniteGtids } from "./gtid";
 import { listLinksOfServer, measureLagBytes } from "./lag";
 import { failover } from "./recovery/failover";
@@ -12,7 +14,12 @@ import {
   type MysqlServer,
   type MysqlSnapshot,
   type RunningServer,
+  listClusterChannels,
 } from "./snapshot";
+import { mysqlSafety } from "./safety/facts";
+import { selectClusterGtids } from "./recovery/history";
+
+const checkedFailover = enforceSafetyRules(mysqlSafety, failover);
 
 /** Predicts the result of a manual failover if the primary and the servers in `failedMembers` failed now. */
 export function predictFailoverImpact(
@@ -26,7 +33,7 @@ export function predictFailoverImpact(
       : server,
   );
   const simulated = simulateLostPrimary({ ...snapshot, servers }, primary);
-  const [blockers, targets] = [failover.blockers(simulated), failover.targets(simulated)];
+  const [blockers, targets] = [failover.blockers(simulated), checkedFailover.targets(simulated)];
   const candidate = findServer(snapshot, targets.find(({ blockers }) => blockers.length === 0)?.target ?? "");
   if (candidate === null || blockers.length > 0) {
     const notes = blockers.length > 0 ? [...blockers] : targets.flatMap(({ blockers }) => blockers.slice(0, 1));
@@ -35,7 +42,7 @@ export function predictFailoverImpact(
   const [link] = listLinksOfServer(snapshot, candidate);
   const lag = link?.source?.member === primary.member ? measureLagBytes(link, "received") : null;
   const lossBytes = typeof lag === "number" ? lag : null;
-  const isRisky = failover.plan(simulated, candidate.member).risk === "R3";
+  const isRisky = mayLoseData(checkedFailover.plan(simulated, candidate.member));
   return {
     level: "watch",
     outcome: createMessage("mysql/gone.by-hand", { heir: candidate.member }),
@@ -50,13 +57,20 @@ export function predictFailoverImpact(
  * slightly different times, so those that were connected are assumed to have received everything.
  */
 export function simulateLostPrimary<S extends MysqlSnapshot>(snapshot: S, primary: RunningServer): S {
-  const received = listRunningServers(snapshot).flatMap(({ memberState }) =>
-    memberState.state.channels.map(({ retrieved }) => retrieved),
+  const received = listRunningServers(snapshot).flatMap((server) =>
+    listClusterChannels(server).map(({ retrieved }) => selectClusterGtids(snapshot, server, retrieved)),
   );
   const everything = uniteGtids(primary.memberState.state.gtids.history, ...received);
   const servers = snapshot.servers.map((server): MysqlServer => {
     if (server.member === primary.member)
-      return { ...server, lastState: primary.memberState.state, receivers: [], wasLastLeader: true };
+      return {
+        ...server,
+        binaryLog: primary.binaryLog,
+        catalog: primary.catalog,
+        lastState: primary.memberState.state,
+        receivers: [],
+        wasLastLeader: true,
+      };
     if (!isRunning(server)) return server;
     const channels = server.memberState.state.channels.map((channel) => {
       const source = findChannelSource(snapshot.servers, server, channel);

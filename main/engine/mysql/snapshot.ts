@@ -7,7 +7,7 @@ import { isCrashLooping } from "../shared/process/process-liveness";
 import { hasChannelReceived, type ReplicationChannel } from "./readings/channels";
 import { toGtidPosition, uniteGtids, type Gtids } from "./gtid";
 import type { MysqlProbes, MysqlReadings } from "./readings/probes";
-import { recallPrimary, type RememberedPrimary } from "./recovery/memory";
+import { recallPrimary, type RememberedPrimary, recallRing } from "./recovery/memory";
 import { acceptsWrites, type GtidState, type ServerVariables } from "./readings/server-state";
 import type { MysqlMemberConfig, mysqlSettings } from "./settings";
 
@@ -51,6 +51,10 @@ export interface MysqlServer extends MysqlReadings {
   readonly wasLastLeader: boolean;
   readonly remembered: RememberedPrimary | null;
   readonly keepsRestarting: boolean;
+  /** True if the server replicates from one of its own replicas, as in a pair of masters. */
+  readonly isInRing: boolean;
+  /** The channels of a multi-source replica that lead to other clusters. No recovery changes them. */
+  readonly foreignChannelNames: readonly string[];
 }
 
 export type RunningServer = MysqlServer & {
@@ -91,25 +95,28 @@ export function buildMysqlSnapshot(
       wasLastLeader: remembered !== null,
     };
   });
-  const isStandalone =
-    known.length === 1 && known.every(({ lastState }) => lastState !== null && acceptsWrites(lastState));
-  const isGroupInUse =
-    known.some(({ groupMembers }) => groupMembers.kind === "value" && groupMembers.value.some(isInGroup)) ||
-    (!isStandalone && known.every(({ lastState }) => (lastState?.channels.length ?? 0) === 0));
+  const isGroupInUse = detectGroup(known);
+  const rememberedRing = recallRing(members[0]?.memory);
   const servers = known.map((server): MysqlServer => {
     const { member, state, liveness, activity, previous } = server;
     const receivers = known.filter((other) => hasReceivedFrom(known, other, server)).map((other) => other.member);
     const clustering = detectClustering(server, isGroupInUse);
+    const isInRing = detectRing(known, server, rememberedRing);
     const signals = { liveness, activity, activityBefore: previous?.activity, receivers };
     const memberState: MysqlMemberState =
       state.kind === "value"
-        ? { kind: clustering === null ? classifyRole(known, server, state.value) : "clustered", state: state.value }
+        ? {
+            kind: clustering === null ? classifyRole(known, server, state.value, isInRing) : "clustered",
+            state: state.value,
+          }
         : classifyUnresponsiveMember("mysql", member, state.reason, signals);
     return {
       ...server,
       memberState,
       clustering,
       receivers,
+      isInRing,
+      foreignChannelNames: listForeignChannelNames(known, server),
       keepsRestarting: isCrashLooping(previous?.liveness, liveness),
     };
   });
@@ -128,18 +135,68 @@ function isInGroup({ state }: { readonly state: string }): boolean {
 }
 
 /** A group's name can be left over in a server that now runs alone or replicates asynchronously. */
-function detectClustering({ lastState, memberConfig }: KnownServer, isGroupInUse: boolean): Clustering | null {
+function detectGroup(servers: readonly (KnownServer & Pick<MysqlServer, "groupMembers">)[]): boolean {
+  if (servers.some(({ groupMembers }) => groupMembers.kind === "value" && groupMembers.value.some(isInGroup)))
+    return true;
+  const withoutSource = servers.filter(({ lastState }) => (lastState?.channels.length ?? 0) === 0);
+  // Members that are all offline are still a group, also if they have asynchronous replicas.
+  if (withoutSource.filter(({ memberConfig }) => memberConfig.settings.clustering === "group").length > 1) return true;
+  const isStandalone =
+    servers.length === 1 && servers.every(({ lastState }) => lastState !== null && acceptsWrites(lastState));
+  return !isStandalone && withoutSource.length === servers.length;
+}
+
+/** The sources of a server that is down are unknown after Evenkeel has restarted, so the memory stands in for them. */
+function detectRing(servers: readonly KnownServer[], server: KnownServer, remembered: readonly string[]): boolean {
+  const upstream = listUpstreamServers(servers, server);
+  return (
+    upstream.includes(server) ||
+    (remembered.includes(server.member) &&
+      [server, ...upstream].some(({ member, lastState }) => lastState === null && remembered.includes(member)))
+  );
+}
+
+function listForeignChannelNames(servers: readonly KnownServer[], server: KnownServer): readonly string[] {
+  const channels = server.lastState?.channels ?? [];
+  if (channels.length < 2) return [];
+  const foreign = channels.filter((channel) => findChannelSource(servers, server, channel) === null);
+  return foreign.length === channels.length ? [] : foreign.map(({ name }) => name);
+}
+
+/** Lists a server's channels without those that lead to other clusters. */
+export function listClusterChannels({
+  memberState,
+  foreignChannelNames,
+}: RunningServer): readonly ReplicationChannel[] {
+  return memberState.state.channels.filter(({ name }) => !foreignChannelNames.includes(name));
+}
+
+function detectClustering(
+  { lastState, memberConfig, groupMembers }: KnownServer & Pick<MysqlServer, "groupMembers">,
+  isGroupInUse: boolean,
+): Clustering | null {
   if (lastState === null)
     return (["group", "galera"] as const).find((one) => one === memberConfig.settings.clustering) ?? null;
   if (lastState.galera !== null) return "galera";
-  return lastState.group !== null && isGroupInUse ? "group" : null;
+  const isFormerMember =
+    lastState.channels.length > 0 &&
+    memberConfig.settings.clustering === "" &&
+    groupMembers.kind === "value" &&
+    !groupMembers.value.some(isInGroup);
+  return lastState.group !== null && isGroupInUse && !isFormerMember ? "group" : null;
 }
 
-function classifyRole(servers: readonly KnownServer[], server: KnownServer, state: ServerState): RunningRole {
+function classifyRole(
+  servers: readonly KnownServer[],
+  server: KnownServer,
+  state: ServerState,
+  isInRing: boolean,
+): RunningRole {
   if (!acceptsWrites(state)) return state.channels.length === 0 ? "read-only" : "replica";
   const isHarmless = (channel: ReplicationChannel): boolean => {
     const source = findChannelSource(servers, server, channel);
     if (source !== null && isDownstreamOf(servers, source, server)) return true;
+    if (isInRing && source?.lastState === null) return true;
     const isStopped = channel.receiver === "stopped" && channel.applier === "stopped";
     const isSourceWritable = source?.state.kind === "value" && acceptsWrites(source.state.value);
     return isStopped && !isSourceWritable && servers.some((other) => isDownstreamOf(servers, other, server));

@@ -2,10 +2,10 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { listMembersInUnknownState } from "../shared/process/member-process";
 import { computeQuorumTolerance, type QuorumAdapter } from "../shared/quorum/voting";
-import { listFitReplicas } from "./candidates";
 import { getMembership, hasQuorum, isClusterWriter, listClusteredServers } from "./groups";
 import { getSemiSync } from "./health/writes";
-import { findSolePrimary, isDown, listPrimaries, type MysqlServer, type MysqlSnapshot } from "./snapshot";
+import { findSolePrimary, isDown, listPrimaries, type MysqlServer, type MysqlSnapshot, findServer } from "./snapshot";
+import { listSuccessorServers } from "./safety/facts";
 
 /** A semi-synchronous timeout of this length means that commits are meant to wait for good. */
 export const endlessTimeoutMs = 600_000;
@@ -30,10 +30,35 @@ function listVotingMembers(snapshot: MysqlSnapshot): readonly { readonly member:
   return [...servers, ...listArbitrators(snapshot)].slice(0, countVoters(snapshot));
 }
 
+/** Returns Galera's `pc.weight` of each voter, or null if all have the default of 1. An unread weight counts as 1. */
+function findVoteWeights(snapshot: MysqlSnapshot): ReadonlyMap<string, number> | null {
+  const weights = listVotingMembers(snapshot).map(({ member }) => {
+    const reading = findServer(snapshot, member)?.voteWeight;
+    return [member, reading?.kind === "value" ? reading.value : 1] as const;
+  });
+  return weights.every(([, weight]) => weight === 1) ? null : new Map(weights);
+}
+
+/** Returns whether more than half of the weight remains without these members, or null if the votes are not weighted. */
+export function keepsWeightedQuorum(snapshot: MysqlSnapshot, failed: readonly string[]): boolean | null {
+  const weights = findVoteWeights(snapshot);
+  if (weights === null) return null;
+  const margin = [...weights].reduce((sum, [member, weight]) => sum + (failed.includes(member) ? -weight : weight), 0);
+  return margin > countVoters(snapshot) - weights.size;
+}
+
+/** With weighted votes, this is how many members must remain if the heaviest fail first. */
+function countQuorum(snapshot: MysqlSnapshot): number {
+  const weights = findVoteWeights(snapshot);
+  if (weights === null) return Math.floor(countVoters(snapshot) / 2) + 1;
+  const members = [...weights].toSorted(([, one], [, other]) => other - one).map(([member]) => member);
+  return members.filter((_, at) => !keepsWeightedQuorum(snapshot, members.slice(0, at + 1))).length;
+}
+
 /** The size of a cluster is that of its current view, because both kinds expel a member that has failed. */
 export const clusterVoting: QuorumAdapter<MysqlSnapshot> = {
   voters: countVoters,
-  quorum: (snapshot) => Math.floor(countVoters(snapshot) / 2) + 1,
+  quorum: countQuorum,
   inSync: listVotingMembers,
   leaders: ({ servers }) =>
     servers.filter((one) => one.lastState?.group?.isSinglePrimary === true && isClusterWriter(one)),
@@ -45,7 +70,7 @@ export function computeMysqlTolerance(snapshot: MysqlSnapshot): readonly FaultTo
   if (snapshot.clustering !== null) return computeQuorumTolerance("mysql", clusterVoting, snapshot, evidence);
   const primary = findSolePrimary(snapshot);
   const isLost = listPrimaries(snapshot).length === 0 && listMembersInUnknownState(snapshot.servers).length === 0;
-  const copies = primary === null ? (isLost ? [] : null) : [primary, ...listFitReplicas(snapshot, primary)];
+  const copies = primary === null ? (isLost ? [] : null) : [primary, ...listSuccessorServers(snapshot)];
   const describe = (object: FaultTolerance["object"], has: number | null): FaultTolerance => ({
     object,
     needs: 1,

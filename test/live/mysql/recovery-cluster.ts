@@ -16,6 +16,24 @@ export interface Flavor {
   readonly changeSource: string;
 }
 
+export const mariadb: Flavor = {
+  recipe: "mariadb",
+  unit: "mariadb",
+  hosts: ["ma1", "ma2", "ma3"],
+  source: "master",
+  replica: "slave",
+  changeSource: "CHANGE MASTER TO",
+};
+
+export const mysql8: Flavor = {
+  recipe: "mysql",
+  unit: "mysqld",
+  hosts: ["my1", "my2", "my3"],
+  source: "source",
+  replica: "replica",
+  changeSource: "CHANGE REPLICATION SOURCE TO",
+};
+
 /** Writes numbered rows to every server that accepts them, and records which server acknowledged each. */
 function startWriter(lab: Lab, login: { readonly user: string; readonly password: string }, only?: string) {
   const acknowledged: { id: number; host: string }[] = [];

@@ -2,7 +2,12 @@ import type { MessageParam } from "../../../../contract/i18n/message";
 import type { FindingCode } from "../../../../contract/model/health";
 import { withKind, type DetectedProblem } from "../../api/rules";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
-import { compareBinlogPositions, hasChannelReceived, type ReplicationError } from "../readings/channels";
+import {
+  compareBinlogPositions,
+  hasChannelReceived,
+  type ReplicationError,
+  removeStatement,
+} from "../readings/channels";
 import { findErrantGtids, findGtidsLostByPrimary, listSourcesWithPurgedLogs } from "../divergence";
 import { abbreviateGtids } from "../gtid";
 import {
@@ -32,7 +37,7 @@ const slowReceiverMs = 5_000;
 type Level = NonNullable<DetectedProblem["level"]>;
 type Detection = { readonly facts?: Readonly<Record<string, MessageParam>>; readonly level?: Level } | null;
 
-/** Creates a rule that checks each channel. The channels of a primary are checked only if `ofPrimary` is set. */
+/** Creates a rule that checks each channel. With `ofPrimary`, it checks only those of a primary that nothing depends on. */
 function createLinkRule(
   code: FindingCode,
   level: Level,
@@ -45,7 +50,9 @@ function createLinkRule(
     find: (snapshot) =>
       listLinks(snapshot).flatMap((link): readonly DetectedProblem[] => {
         const { replica, channel, source } = link;
-        const seen = (replica.memberState.kind === "primary") === ofPrimary ? detect(link, snapshot) : null;
+        const isBetweenMasters = replica.isInRing && source?.memberState.kind === "primary";
+        const isLeftover = replica.memberState.kind === "primary" && !isBetweenMasters && channel.applierError === null;
+        const seen = isLeftover === ofPrimary ? detect(link, snapshot) : null;
         if (seen === null) return [];
         const { member } = replica;
         const isOnly = replica.memberState.state.channels.length === 1;
@@ -63,13 +70,12 @@ function createLinkRule(
   };
 }
 
-/** An applier's error can quote a whole statement, with the users' data. */
 function describeError(error: ReplicationError | null): Readonly<Record<string, MessageParam>> {
   if (error === null) return { hasError: "no", detail: "mysql/thread.no-error" };
   return {
     hasError: "yes",
     detail: "mysql/thread.error",
-    error: `${error.code}: ${error.text.replace(/\.? Query: [^]*/, "").slice(0, 400)}`,
+    error: `${error.code}: ${removeStatement(error)}`,
   };
 }
 

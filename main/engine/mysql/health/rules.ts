@@ -12,6 +12,8 @@ type ReadingName =
   | "status"
   | "liveness"
   | "bootOptions"
+  | "events"
+  | "transactions"
   | "historyLength"
   | "groupMembers";
 

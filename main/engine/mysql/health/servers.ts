@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import { withKind, type SuspectedProblem } from "../../api/rules";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
-import { listLinks, listLinksOfServer } from "../lag";
+import { listLinks, listLinksOfServer, isReplicating } from "../lag";
 import { buildMonitoringGrant } from "../privileges";
 import { isFenced } from "../recovery/history";
 import {
@@ -79,13 +79,13 @@ const noPrimaryRule: Rule = {
   },
 };
 
-/** Returns true if the primaries replicate from each other, as in a pair of masters, and none of their channels is broken. */
+/** Returns true if the primaries replicate from each other, and one of them still gets the others' writes. */
 function isWorkingRing(snapshot: MysqlSnapshot): boolean {
   const primaries = listPrimaries(snapshot);
-  return primaries.every(
-    (one) =>
-      primaries.every((other) => isDownstreamOf(snapshot.servers, one, other)) &&
-      one.memberState.state.channels.every(({ receiver, applier }) => receiver === "running" && applier === "running"),
+  const broken = primaries.filter(({ memberState }) => !memberState.state.channels.every(isReplicating));
+  return (
+    broken.length <= 1 &&
+    primaries.every((one) => primaries.every((other) => isDownstreamOf(snapshot.servers, one, other)))
   );
 }
 
@@ -119,8 +119,11 @@ function explainFailure(
 
 /** A reading that Evenkeel left out, or a value that the server does not have, is no failure. */
 function listFailedReadings(server: MysqlServer): readonly (Reading<unknown> & { readonly reason: Message })[] {
-  const { sessions, status, groupMembers, binaryLog, historyLength } = server;
-  return [sessions, status, groupMembers, binaryLog, historyLength].filter((reading) => reading.kind === "failed");
+  const { sessions, status, groupMembers, binaryLog, historyLength, transactions } = server;
+  const hasRowWaits = status.kind === "value" && status.value.rowLockWaitCount > 0;
+  return [sessions, status, groupMembers, binaryLog, historyLength, ...(hasRowWaits ? [transactions] : [])].filter(
+    (reading) => reading.kind === "failed",
+  );
 }
 
 export const serverRules: readonly Rule[] = [
@@ -185,6 +188,11 @@ export const serverRules: readonly Rule[] = [
     const level =
       ratio >= 1 && kind === "primary" ? "critical" : ratio >= connectionsDegradedRatio ? "degraded" : "watch";
     return { facts: { connectionCount, maxConnections }, level, of: "status" };
+  }),
+  createRunningServerRule("mysql/PreparedStatementsUsedUp", "degraded", ({ status, memberState }) => {
+    const limit = Number(memberState.state.compared.max_prepared_stmt_count ?? 0);
+    const isFull = status.kind === "value" && limit > 0 && (status.value.preparedStatementCount ?? 0) >= limit;
+    return isFull ? { facts: { limit }, of: "status" } : null;
   }),
   createRunningServerRule("mysql/UndoHistoryLong", "watch", ({ historyLength }) =>
     historyLength.kind === "value" && historyLength.value >= longUndoHistoryLength

@@ -1,11 +1,21 @@
 import type { FindingCode } from "../../../../contract/model/health";
-import type { DetectedProblem } from "../../api/rules";
+import { type DetectedProblem, withKind } from "../../api/rules";
 import { createDisagreementRule } from "../../shared/health/member-rule";
-import { findUnfitSetting, usesGtids } from "../candidates";
 import { startsReadOnly } from "../readings/option-files";
-import { acceptsWrites } from "../readings/server-state";
-import { findSolePrimary, listReplicas, listRunningServers, type MysqlSnapshot, type ServerState } from "../snapshot";
+import { acceptsWrites, listRelaxedDurability } from "../readings/server-state";
+import {
+  findSolePrimary,
+  listReplicas,
+  listRunningServers,
+  type MysqlSnapshot,
+  type ServerState,
+  assignsGtids,
+} from "../snapshot";
 import { getProductName } from "../versions";
+import { isDisabledByReplication, joinEventNames } from "../readings/catalog";
+import { listHiddenConflicts } from "../safety/filters";
+import { mysqlSafety } from "../safety/facts";
+import { unfitReasons } from "../safety/takeover";
 import { createRunningServerRule, joinNames, listStateEvidence, type Rule } from "./rules";
 
 function createSettingsDifferRule(code: FindingCode, pick: (state: ServerState) => string | null): Rule {
@@ -35,12 +45,22 @@ function findDuplicateIds(snapshot: MysqlSnapshot): readonly DetectedProblem[] {
 
 /** Other rules report the replicas that are down or not replicating. */
 function findNoCandidate(snapshot: MysqlSnapshot): readonly DetectedProblem[] {
-  const primary = findSolePrimary(snapshot);
-  const replicas = listReplicas(snapshot);
-  const reasons = replicas.map(findUnfitSetting).filter((reason) => reason !== null);
-  if (primary === null || reasons[0] === undefined || reasons.length < snapshot.servers.length - 1) return [];
-  const facts = { primary: primary.member, replica: replicas[0]?.member ?? "", reason: reasons[0] };
-  return [{ subject: { kind: "cluster" }, facts, evidence: listStateEvidence(replicas) }];
+  const [group] = mysqlSafety.listTakeoverGroups(snapshot);
+  const [replica] = group?.candidates ?? [];
+  const cause = replica?.shortfalls.find(({ reportedAs }) => reportedAs === "mysql/NoCandidate");
+  const reason = cause && unfitReasons[cause.message.code];
+  if (group?.leader == null || replica === undefined || reason === undefined) return [];
+  return [
+    {
+      subject: { kind: "cluster" },
+      facts: { primary: group.leader, replica: replica.member, reason },
+      evidence: group.evidence,
+    },
+  ];
+}
+
+function usesGtids(state: ServerState): boolean {
+  return assignsGtids(state) && state.channels.every(({ positioning }) => positioning !== "file");
 }
 
 export const settingRules: readonly Rule[] = [
@@ -71,17 +91,26 @@ export const settingRules: readonly Rule[] = [
       return [{ subject: { kind: "cluster" }, facts: { members: joinNames(replicas) }, evidence }];
     },
   },
+  withKind(
+    "data",
+    createRunningServerRule("mysql/ConflictsHidden", "watch", (server) => {
+      const settings = listHiddenConflicts(server).join(", ");
+      const hasSkipped = server.status.kind === "value" && (server.status.value.skippedErrorCount ?? 0) > 0;
+      return settings === "" ? null : { facts: { settings }, level: hasSkipped ? "degraded" : "watch" };
+    }),
+  ),
+  createRunningServerRule("mysql/EventsIdle", "watch", (server, snapshot) => {
+    const { events, memberState } = server;
+    if (server !== findSolePrimary(snapshot) || events.kind !== "value") return null;
+    const isSchedulerOn = memberState.state.eventScheduler === "ON";
+    const idle = events.value.filter(
+      (event) => isDisabledByReplication(event) || (event.status === "ENABLED" && !isSchedulerOn),
+    );
+    return idle.length === 0 ? null : { facts: { events: joinEventNames(idle) }, of: "events" };
+  }),
   { code: "mysql/NoCandidate", level: "watch", find: findNoCandidate },
   createRunningServerRule("mysql/CommitsNotDurable", "watch", ({ memberState: { kind, state } }) => {
-    const relaxed = [
-      ...(state.hasBinaryLog && !state.hasInnodbBinaryLog && state.syncBinlog !== 1
-        ? [`sync_binlog = ${state.syncBinlog}`]
-        : []),
-      // MariaDB's value 3 also flushes at every commit.
-      ...([1, 3].includes(state.flushLogAtCommit)
-        ? []
-        : [`innodb_flush_log_at_trx_commit = ${state.flushLogAtCommit}`]),
-    ];
+    const relaxed = listRelaxedDurability(state).map(({ setting, value }) => `${setting} = ${value}`);
     return kind === "primary" && relaxed.length > 0 ? { facts: { settings: relaxed.join(", ") } } : null;
   }),
   createSettingsDifferRule(

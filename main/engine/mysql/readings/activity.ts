@@ -28,6 +28,10 @@ export interface ServerStatus {
   readonly queryCount: number;
   readonly slowQueryCount: number;
   readonly rowLockWaitCount: number;
+  /** The errors that the applier has skipped since the server started. Only MariaDB counts them. */
+  readonly skippedErrorCount: number | null;
+  /** Null if the server does not report it. */
+  readonly preparedStatementCount: number | null;
   readonly bufferRequestCount: number;
   readonly bufferMissCount: number;
   /** Null if the plugin is not loaded. `isActive` turns false when the source falls back to asynchronous commits. */
@@ -46,7 +50,7 @@ export interface ServerStatus {
 const statusNames = `Uptime Threads_connected Threads_running Questions Slow_queries Innodb_row_lock_current_waits
 Innodb_buffer_pool_read_requests Innodb_buffer_pool_reads wsrep_cluster_status wsrep_ready wsrep_local_state_comment
 wsrep_cluster_state_uuid wsrep_cluster_size wsrep_incoming_addresses wsrep_last_committed wsrep_local_recv_queue
-wsrep_flow_control_paused_ns wsrep_flow_control_sent`.split(/\s/);
+wsrep_flow_control_paused_ns wsrep_flow_control_sent Slave_skipped_errors Prepared_stmt_count`.split(/\s/);
 
 export const statusStatement = buildShowStatement("STATUS", statusNames, "Rpl_semi_sync_");
 
@@ -54,6 +58,7 @@ export function parseStatus(response: string): ServerStatus {
   const values = parseNamedValues("the server's status", response);
   const source = ["rpl_semi_sync_source", "rpl_semi_sync_master"].find((one) => values.find(`${one}_status`) !== null);
   const replica = values.find("rpl_semi_sync_replica_status", "rpl_semi_sync_slave_status");
+  const findNumber = (name: string): number | null => (values.find(name) === null ? null : values.number(name));
   return {
     uptimeSeconds: values.number("uptime"),
     connectionCount: values.number("threads_connected"),
@@ -61,6 +66,8 @@ export function parseStatus(response: string): ServerStatus {
     queryCount: values.number("questions"),
     slowQueryCount: values.number("slow_queries"),
     rowLockWaitCount: values.number("innodb_row_lock_current_waits"),
+    skippedErrorCount: findNumber("slave_skipped_errors"),
+    preparedStatementCount: findNumber("prepared_stmt_count"),
     bufferRequestCount: values.number("innodb_buffer_pool_read_requests"),
     bufferMissCount: values.number("innodb_buffer_pool_reads"),
     semiSyncSource:
@@ -108,7 +115,9 @@ export interface Sessions {
   readonly globalLockWaitCount: number;
   /** The part of `globalLockWaitCount` that waits for a backup's lock. In MySQL, that lock holds up only schema changes. */
   readonly backupLockWaitCount: number;
+  /** The statements that wait for a lock on a whole table, and the longest of those waits. */
   readonly metadataLockWaitCount: number;
+  readonly metadataLockWaitSeconds: number;
   /** Null if no other client is running a statement. */
   readonly longestStatementSeconds: number | null;
 }
@@ -143,7 +152,7 @@ const statePatterns = {
   acknowledgement: /semi-sync ACK/i,
   globalLock: /global read lock|commit lock|backup lock|binlog lock/i,
   backupLock: /backup lock/i,
-  metadataLock: /metadata lock|table flush/i,
+  metadataLock: /metadata lock|table flush|table level lock/i,
 };
 
 /** Parses rows such as `{"reader":"10.0.0.2:40522","state":"…","waiting":"1","longest_seconds":"812"}`. */
@@ -161,6 +170,12 @@ export function parseSessions(response: string): Sessions {
     globalLockWaitCount: countWaiting(statePatterns.globalLock),
     backupLockWaitCount: countWaiting(statePatterns.backupLock),
     metadataLockWaitCount: countWaiting(statePatterns.metadataLock),
+    metadataLockWaitSeconds: Math.max(
+      0,
+      ...clients
+        .filter((row) => statePatterns.metadataLock.test(row.textOrNull("state") ?? ""))
+        .map((row) => row.number("longest_seconds")),
+    ),
     longestStatementSeconds: durations.length === 0 ? null : Math.max(0, ...durations),
   };
 }

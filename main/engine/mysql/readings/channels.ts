@@ -12,6 +12,11 @@ export interface ReplicationError {
   readonly text: string;
 }
 
+/** An applier's error can quote a whole statement, with the users' data. */
+export function removeStatement({ text }: ReplicationError): string {
+  return text.replace(/\.? Query: [^]*/, "").slice(0, 400);
+}
+
 /** One configured source of a replica: a row of SHOW REPLICA STATUS. */
 export interface ReplicationChannel {
   /** The channel name in MySQL or the connection name in MariaDB; empty for the default one. */

@@ -12,9 +12,8 @@ rpl_semi_sync_master_timeout rpl_semi_sync_source_timeout rpl_semi_sync_master_w
 rpl_semi_sync_master_wait_for_slave_count rpl_semi_sync_source_wait_for_replica_count rpl_semi_sync_master_wait_no_slave
 rpl_semi_sync_source_wait_no_replica log_bin relay_log innodb_data_home_dir innodb_temp_data_file_path
 innodb_log_group_home_dir innodb_undo_directory default_storage_engine port socket datadir basedir bind_address log_error
-server_id wsrep_on wsrep_cluster_name wsrep_cluster_address group_replication_group_name defaults_group_suffix`.split(
-    /\s/,
-  );
+server_id wsrep_on wsrep_cluster_name wsrep_cluster_address group_replication_group_name defaults_group_suffix
+binlog_do_db binlog_ignore_db`.split(/\s/);
 
 export interface BootOption {
   /** `ON` for an option that is given without a value. */

@@ -4,6 +4,7 @@ import { ValueUnavailableError, type Probe, type Probes, type Readings } from ".
 import { createActivityProbe, type ProcessActivityStats } from "../../shared/process/process-activity";
 import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../../shared/process/process-liveness";
 import { createServiceManagerProbe, type ServiceManagerState } from "../../shared/control/service-manager";
+import { getProcessMatcher, type MysqlMemberConfig } from "../settings";
 import {
   parseSessions,
   parseStatus,
@@ -24,7 +25,9 @@ import {
   type GtidState,
   type ServerVariables,
 } from "./server-state";
-import { buildMysqlLogin, getProcessMatcher, type MysqlMemberConfig, type MysqlSettings } from "../settings";
+import { type CatalogProbes, createCatalogProbes } from "./catalog";
+import { type LockProbes, createLockProbes } from "./locks";
+import { createSqlProbe, getSessions, getVariables } from "./sql-probe";
 
 export interface BinaryLogStatus extends BinlogPosition {
   /** The filters that keep changes out of the binary log, such as `Binlog_Do_DB=shop`. */
@@ -55,7 +58,7 @@ export interface GroupMember {
   readonly applierQueueLength: number | null;
 }
 
-interface OwnProbes extends RecoveryProbes {
+interface OwnProbes extends RecoveryProbes, LockProbes, CatalogProbes {
   readonly variables: Probe<ServerVariables>;
   readonly channels: Probe<readonly ReplicationChannel[]>;
   readonly gtids: Probe<GtidState>;
@@ -67,6 +70,8 @@ interface OwnProbes extends RecoveryProbes {
   /** The number of transactions whose undo records have not been purged. */
   readonly historyLength: Probe<number>;
   readonly groupMembers: Probe<readonly GroupMember[]>;
+  /** Galera's `pc.weight`. */
+  readonly voteWeight: Probe<number>;
   /** The account that Evenkeel is logged in as, as `user@host`. It is read only to word a missing GRANT. */
   readonly account: Probe<string>;
   readonly bootOptions: Probe<BootOptions>;
@@ -78,24 +83,14 @@ interface OwnProbes extends RecoveryProbes {
 export type MysqlProbes = OwnProbes & Probes;
 export type MysqlReadings = Readings<Pick<OwnProbes, keyof OwnProbes>>;
 
-/** Creates a probe that sends the first of `statements` that the server's version understands. */
-export function createSqlProbe<T>(
-  settings: MysqlSettings,
-  [statement, ...fallbackStatements]: readonly [string, ...string[]],
-  parse: (text: string) => T,
-): Probe<T> {
-  const login = buildMysqlLogin(settings);
-  return {
-    ask: { kind: "mysql", login, statement, ...(fallbackStatements.length > 0 && { fallbackStatements }) },
-    parse,
-  };
-}
-
 export const registeredReplicasStatements = ["SHOW REPLICAS", "SHOW SLAVE HOSTS"] as const;
 
 /** MySQL 5.7 has no applier queue column, and has statistics only for the queried member. */
 export const groupMembersStatement = `SELECT * FROM performance_schema.replication_group_members
  LEFT JOIN performance_schema.replication_group_member_stats USING (CHANNEL_NAME, MEMBER_ID)`;
+
+const voteWeightStatement =
+  "SELECT SUBSTRING_INDEX(SUBSTRING_INDEX(@@global.wsrep_provider_options, 'pc.weight = ', -1), ';', 1) AS weight";
 
 const historyLengthStatement =
   "SELECT `COUNT` AS history_length FROM information_schema.INNODB_METRICS WHERE NAME = 'trx_rseg_history_len'";
@@ -112,6 +107,13 @@ export function createMysqlProbes({ settings }: MysqlMemberConfig): MysqlProbes 
     groupMembers: {
       ...createSqlProbe(settings, [groupMembersStatement], parseGroupMembers),
       isNeeded: (others) => getVariables(others)?.group != null,
+    },
+    voteWeight: {
+      ...createSqlProbe(settings, [voteWeightStatement], (text) =>
+        parseOnlyRow("the vote's weight", text).number("weight"),
+      ),
+      isNeeded: (others) => getVariables(others)?.galera != null,
+      everyMs: 60_000,
     },
     registeredReplicas: {
       ...createSqlProbe(settings, registeredReplicasStatements, parseRegisteredReplicas),
@@ -147,17 +149,10 @@ export function createMysqlProbes({ settings }: MysqlMemberConfig): MysqlProbes 
     liveness: { ask: { kind: "read", script: buildLivenessScript(matcher) }, parse: parseLiveness },
     activity: createActivityProbe(matcher, settings.port),
     serviceManager: createServiceManagerProbe(settings.control),
+    ...createLockProbes(settings),
+    ...createCatalogProbes(settings),
     ...createRecoveryProbes(settings),
   };
-}
-
-/** The casts are safe because `createMysqlProbes` defines these probes. */
-function getVariables({ variables }: Readings<Probes>): ServerVariables | null {
-  return variables?.kind === "value" ? (variables.value as ServerVariables) : null;
-}
-
-function getSessions({ sessions }: Readings<Probes>): Sessions | null {
-  return sessions?.kind === "value" ? (sessions.value as Sessions) : null;
 }
 
 /**

@@ -9,9 +9,10 @@ import {
   type Readings,
 } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
-import type { BinlogPosition } from "./channels";
+import { type HaManager, createHaManagersProbe } from "../../shared/safety/other-managers";
+import type { MemberData } from "../../api/safety";
+import { buildMountCheckScript, parseUnmountedData } from "../../shared/next-start/mounts";
 import { normalizeGtids, type Gtids } from "../gtid";
-import { createBootOptionsProbe, type BootOptions } from "./option-files";
 import {
   buildDataDirectoryCommand,
   fileNames,
@@ -20,11 +21,16 @@ import {
   getHostDataDirectory,
 } from "../recovery/host-files";
 import { listStoredLogsArguments, parseStoredLogs, storedLogsScript, type StoredLogs } from "../recovery/stored-logs";
-import { parseOnlyRow, type ServerVariables } from "./server-state";
 import { buildMysqlLogin, isInContainer, type MysqlSettings } from "../settings";
+import type { BinlogPosition } from "./channels";
+import { createBootOptionsProbe, type BootOptions } from "./option-files";
+import { parseOnlyRow, type ServerVariables } from "./server-state";
+import { getValue } from "./sql-probe";
 
 export interface DataFiles {
   readonly isFenced: boolean;
+  /** Set if the directory has no system tables. */
+  readonly absence: Extract<MemberData, { kind: "empty" | "unmounted" }> | null;
   /** False if InnoDB keeps its files elsewhere, so that the fence would have no effect. */
   readonly hasInnodbFiles: boolean;
   /** True from MySQL 8.0, which has SET PERSIST and keeps a replica's source in a table. */
@@ -46,16 +52,6 @@ export interface ChannelOptions {
   readonly relayPosition?: BinlogPosition;
   /** By the suffix of the option's name in CHANGE MASTER. */
   readonly others: Readonly<Record<string, string | number>>;
-}
-
-export interface ScheduledEvent {
-  readonly schema: string;
-  readonly name: string;
-  /** In the form `user@host`. */
-  readonly definer: string;
-  readonly sqlMode: string;
-  /** `ENABLED`, `DISABLED`, or `SLAVESIDE_DISABLED` or its newer spelling for an event that came by replication. */
-  readonly status: string;
 }
 
 export interface GlobalPrivilege {
@@ -92,7 +88,7 @@ export interface RecoveryProbes {
   readonly tableChannels: Probe<readonly string[]>;
   /** The transactions that precede MariaDB's oldest binary log. */
   readonly purgedGtids: Probe<Gtids>;
-  readonly events: Probe<readonly ScheduledEvent[]>;
+  readonly managers: Probe<readonly string[]>;
   readonly privileges: Probe<readonly GlobalPrivilege[]>;
   readonly ownAccount: Probe<OwnAccount>;
   /** The global privileges of that account's active roles. MariaDB reports an error if there is none. */
@@ -102,15 +98,21 @@ export interface RecoveryProbes {
   readonly copySettings: Probe<CopySettings>;
 }
 
+const haManagers: readonly HaManager[] = [
+  { name: "orchestrator" },
+  { name: "maxscale" },
+  { name: "replication-manager" },
+  { name: "pacemakerd" },
+  { name: "masterha_manager" },
+  { name: "masterha_manager", interpreter: { name: "perl", argument: "masterha_manager" } },
+];
+
 const privilegesStatement = `SELECT GRANTEE AS grantee, PRIVILEGE_TYPE AS privilege FROM information_schema.USER_PRIVILEGES
  WHERE PRIVILEGE_TYPE IN ('SUPER', 'READ_ONLY ADMIN', 'REPLICATION SLAVE', 'RELOAD') ORDER BY 1, 2`;
 
 /** Only MariaDB runs the comment. MySQL 5.7 has no CURRENT_ROLE(), so there the roles are always asked for. */
 const ownAccountStatement = `SELECT CURRENT_USER() AS account, 1 /*M! AND CURRENT_ROLE() IS NOT NULL */ AS has_role, PRIVILEGE_TYPE AS privilege
  FROM information_schema.USER_PRIVILEGES WHERE BINARY REPLACE(GRANTEE, CHAR(39), '') = BINARY REPLACE(CURRENT_USER(), CHAR(39), '')`;
-
-const eventsStatement = `SELECT EVENT_SCHEMA AS db, EVENT_NAME AS name, DEFINER AS definer, SQL_MODE AS mode, STATUS AS status
- FROM information_schema.EVENTS ORDER BY 1, 2`;
 
 const longestWriteStatement = `SELECT GREATEST(
  (SELECT COALESCE(MAX(TIMESTAMPDIFF(SECOND, trx_started, NOW())), 0) FROM information_schema.INNODB_TRX WHERE trx_rows_modified > 0),
@@ -126,12 +128,6 @@ const copiedVariables = [
 
 const copySettingsStatement = `SELECT ${copiedVariables.map((name) => `@@global.${name} AS ${name}`).join(", ")},
  (SELECT GROUP_CONCAT(DISTINCT PLUGIN_LIBRARY ORDER BY PLUGIN_LIBRARY SEPARATOR ';') FROM information_schema.PLUGINS WHERE PLUGIN_STATUS = 'ACTIVE') AS plugins`;
-
-/** The casts are safe because `createMysqlProbes` defines these probes. */
-function getValue<T>(readings: Readings<Probes>, name: string): T | null {
-  const reading = readings[name];
-  return reading?.kind === "value" ? (reading.value as T) : null;
-}
 
 export function createRecoveryProbes(settings: MysqlSettings): RecoveryProbes {
   const getFlavor = (others: Readings<Probes>): string | undefined =>
@@ -204,7 +200,7 @@ export function createRecoveryProbes(settings: MysqlSettings): RecoveryProbes {
         getFlavor(others) === "mariadb" &&
         getValue<{ readonly commitWaitCount: number }>(others, "sessions")?.commitWaitCount === 0,
     },
-    events: createSqlProbe(eventsStatement, parseEvents),
+    managers: createHaManagersProbe(haManagers),
     privileges: createSqlProbe(privilegesStatement, parsePrivileges),
     ownAccount: createSqlProbe(ownAccountStatement, parseOwnAccount),
     grants: {
@@ -230,7 +226,11 @@ export function createRecoveryProbes(settings: MysqlSettings): RecoveryProbes {
 function buildDataFilesScript(settings: MysqlSettings): string {
   const optionFiles = isInContainer(settings) ? [] : settings.optionFiles.split(":").filter((file) => file !== "");
   return `d=${quoteShellArgs([getHostDataDirectory(settings)])}
+if [ ! -d "$d/mysql" ] && { [ -x "$d" ] || [ ! -e "$d" ]; }; then
+${buildMountCheckScript(getHostDataDirectory(settings))}
+fi
 if [ -r "$d" ] && [ -x "$d" ]; then
+ [ -d "$d/mysql" ] || echo empty
  [ ! -d "$d/${fileNames.fence}" ] || echo fenced
  [ ! -e "$d/ibdata1" ] || echo innodb
  [ ! -e "$d/mysql.ibd" ] || echo dictionary
@@ -248,11 +248,13 @@ else echo closed; fi`;
 export function parseDataFiles(text: string): DataFiles {
   const lines = text.trim().split("\n");
   if (lines[0] === "closed") throw new ValueUnavailableError(createMessage("mysql/data-directory-closed"));
-  if (lines.at(-1) !== "end") throw new ParseError("the files in the data directory", text);
+  const unmounted = parseUnmountedData(text);
+  if (lines.at(-1) !== "end" && unmounted === null) throw new ParseError("the files in the data directory", text);
   const listValues = (word: string): readonly string[] =>
     lines.flatMap((line) => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []));
   return {
     isFenced: lines.includes("fenced"),
+    absence: unmounted ?? (lines.includes("empty") ? { kind: "empty" } : null),
     hasInnodbFiles: lines.includes("innodb"),
     hasDataDictionary: lines.includes("dictionary"),
     hasSourceFile: lines.includes("source"),
@@ -302,16 +304,6 @@ function parsePurgedGtids(text: string): Gtids {
   const row = parseSqlRows("the oldest binary log", text).find((one) => one.text("Event_type") === "Gtid_list");
   if (row === undefined) throw new ValueUnavailableError(createMessage("mysql/no-binary-log"));
   return normalizeGtids(row.text("Info").replaceAll(/[[\]]/g, ""));
-}
-
-function parseEvents(text: string): readonly ScheduledEvent[] {
-  return parseSqlRows("the scheduled events", text).map((row) => ({
-    schema: row.text("db"),
-    name: row.text("name"),
-    definer: row.text("definer"),
-    sqlMode: row.text("mode"),
-    status: row.text("status"),
-  }));
 }
 
 /** Parses rows such as `{"grantee":"'repl'@'10.0.%'","privilege":"REPLICATION SLAVE"}`. */

@@ -19,6 +19,30 @@ export interface SemiSyncSourceSettings {
   readonly waitsWithoutReplicas: boolean;
 }
 
+/** The variables that are read only to compare a replica with its primary. */
+const comparedVariables = [
+  "bind_address",
+  "skip_networking",
+  "have_ssl",
+  "ssl_cert",
+  "require_secure_transport",
+  "max_allowed_packet",
+  "max_user_connections",
+  "max_prepared_stmt_count",
+  "lower_case_table_names",
+  "sql_mode",
+  "time_zone",
+] as const;
+export type ComparedVariable = (typeof comparedVariables)[number];
+
+/** The values that hide conflicts. MySQL 8.0.26 added a second name for each variable, with `replica` for `slave`. */
+const conflictPatterns = Object.entries({
+  slave_skip_errors: /^(?:ALL|\d)/i,
+  slave_exec_mode: /IDEMPOTENT/,
+  sql_slave_skip_counter: /^[1-9]/,
+  slave_type_conversions: /ALL_LOSSY/,
+}).map(([name, pattern]) => ({ names: [name.replace("slave", "replica"), name], pattern }));
+
 export interface ServerVariables {
   readonly flavor: Flavor;
   /** The numbers of the version, such as `8.4.2` or `10.11.19`. */
@@ -54,6 +78,10 @@ export interface ServerVariables {
   /** `ON`, `OFF` or `DISABLED`. */
   readonly eventScheduler: string;
   readonly maxConnections: number;
+  /** The values of those `comparedVariables` that the server has. */
+  readonly compared: Readonly<Partial<Record<ComparedVariable, string>>>;
+  /** The settings with which the applier passes over a conflict, such as `slave_skip_errors = ALL`. */
+  readonly conflictSettings: readonly string[];
   /** If true, a restart discards the relay log, including transactions that were received but not applied. */
   readonly recoversRelayLog: boolean;
   /** Null if the plugin is not loaded. */
@@ -76,6 +104,21 @@ export function acceptsWrites({ isReadOnly, hasReadOnlySessions }: ServerVariabl
   return !isReadOnly && !hasReadOnlySessions;
 }
 
+/** Lists the settings with which a crash of the host can lose commits. */
+export function listRelaxedDurability(
+  state: ServerVariables,
+): readonly { readonly setting: string; readonly value: number }[] {
+  return [
+    ...(state.hasBinaryLog && !state.hasInnodbBinaryLog && state.syncBinlog !== 1
+      ? [{ setting: "sync_binlog", value: state.syncBinlog }]
+      : []),
+    // MariaDB's value 3 also flushes at every commit.
+    ...([1, 3].includes(state.flushLogAtCommit)
+      ? []
+      : [{ setting: "innodb_flush_log_at_trx_commit", value: state.flushLogAtCommit }]),
+  ];
+}
+
 /** A server omits the variables that it does not have, so one statement serves every version. */
 const variableNames = `version server_id server_uuid hostname port report_host report_port read_only super_read_only
 tx_read_only transaction_read_only offline_mode log_bin log_slave_updates log_replica_updates binlog_format sync_binlog innodb_flush_log_at_trx_commit gtid_mode
@@ -91,7 +134,11 @@ export function buildShowStatement(what: "VARIABLES" | "STATUS", names: readonly
   return `SHOW GLOBAL ${what} WHERE Variable_name IN (${listed})${prefix === "" ? "" : ` OR Variable_name LIKE '${prefix}%'`}`;
 }
 
-export const variablesStatement = buildShowStatement("VARIABLES", variableNames, "rpl_semi_sync_");
+export const variablesStatement = buildShowStatement(
+  "VARIABLES",
+  [...variableNames, ...comparedVariables, ...conflictPatterns.flatMap(({ names }) => names)],
+  "rpl_semi_sync_",
+);
 
 /** The result of SHOW VARIABLES or SHOW STATUS. Names are lower case. */
 export interface NamedValues {
@@ -162,6 +209,13 @@ export function parseVariables(response: string): ServerVariables {
     isGtidStrict: findFlag("gtid_strict_mode"),
     eventScheduler: values.text("event_scheduler"),
     maxConnections: values.number("max_connections"),
+    compared: Object.fromEntries(
+      comparedVariables.flatMap((name) => (values.find(name) === null ? [] : [[name, values.text(name)]])),
+    ),
+    conflictSettings: conflictPatterns.flatMap(({ names, pattern }) => {
+      const name = names.find((one) => pattern.test(values.find(one) ?? ""));
+      return name === undefined ? [] : [`${name} = ${values.text(name)}`];
+    }),
     recoversRelayLog: values.flag("relay_log_recovery"),
     semiSyncSource: readSemiSyncSource(values),
     semiSyncReplica: readSemiSyncReplica(values),

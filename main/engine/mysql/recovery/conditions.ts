@@ -6,7 +6,7 @@ import {
   createProcessStateConditionChecks,
   isMemberStateUnknown,
 } from "../../shared/process/member-process";
-import type { ReplicationChannel } from "../readings/channels";
+import { type ReplicationChannel, removeStatement } from "../readings/channels";
 import { abbreviateGtids, countMissingTransactions, type Gtids } from "../gtid";
 import { startsReadOnly } from "../readings/option-files";
 import { acceptsWrites } from "../readings/server-state";
@@ -20,7 +20,9 @@ import {
   type MysqlServer,
   type MysqlSnapshot,
   type RunningServer,
+  listClusterChannels,
 } from "../snapshot";
+import { describeBackupLock, listBlockingSessions } from "../locks";
 import {
   countExtraTransactions,
   findDataFiles,
@@ -29,10 +31,14 @@ import {
   isKeptDown,
   joinNames,
   listConnectedReplicas,
+  selectClusterGtids,
 } from "./history";
 
 type Now = MysqlSnapshot;
 type Member = MemberConditionParams;
+interface Session extends Member {
+  readonly session: string;
+}
 interface Pair extends Member {
   readonly primary: string;
 }
@@ -133,18 +139,20 @@ export function areThreadsStopped({ receiver, applier }: ReplicationChannel): bo
 }
 
 export function findSource({ servers }: Now, server: RunningServer): MysqlServer | null {
-  const [channel] = server.memberState.state.channels;
+  const [channel] = listClusterChannels(server);
   return channel === undefined ? null : findChannelSource(servers, server, channel);
 }
 
-function checkReplicates({ member, memberState: { state } }: RunningServer): Message | null {
-  if (state.channels.length === 0) return createMessage("mysql/is-not-replica", { member });
-  const broken = state.channels.find(({ receiver, applier }) => receiver !== "running" || applier !== "running");
+function checkReplicates(server: RunningServer): Message | null {
+  const { member } = server;
+  const channels = listClusterChannels(server);
+  if (channels.length === 0) return createMessage("mysql/is-not-replica", { member });
+  const broken = channels.find(({ receiver, applier }) => receiver !== "running" || applier !== "running");
   if (broken === undefined) return null;
   const error = broken.applierError ?? broken.receiverError;
   return error === null
     ? createMessage("mysql/threads-not-running", { member })
-    : createMessage("mysql/thread-failed", { member, number: String(error.code), problem: error.text });
+    : createMessage("mysql/thread-failed", { member, number: String(error.code), problem: removeStatement(error) });
 }
 
 function checkPointsAt(now: Now, params: Pair): Message | null {
@@ -181,6 +189,17 @@ function checkCopyAccount(now: Now, member: string, isWanted: boolean): Message 
     if (privileges.kind !== "value") return privileges.reason;
     if (privileges.value.some(({ user }) => user === copyUser) === isWanted) return null;
     return createMessage(isWanted ? "mysql/copy-account-missing" : "mysql/copy-account-exists", { member });
+  });
+}
+
+function checkSessionBlocks(now: Now, { member, session }: Session, isWanted: boolean): Message | null {
+  return checkRunning(now, member, (server) => {
+    if (server.sessions.kind !== "value") return server.sessions.reason;
+    const blocks = listBlockingSessions(server).some(({ id }) => String(id) === session);
+    if (blocks !== isWanted)
+      return createMessage(blocks ? "mysql/session-blocks" : "mysql/session-blocks-nothing", { member, session });
+    const unread = [server.status, server.rowLockWaits, server.metadataLockWaits].find((one) => one.kind === "failed");
+    return blocks ? null : (unread?.reason ?? null);
   });
 }
 
@@ -244,14 +263,21 @@ export const {
       .split(", ")
       .map((other) =>
         checkPair(now, { member, primary: other }, (server, holder) => {
-          const count = countExtraTransactions(getHeldGtids(holder), server.memberState.state.gtids.history);
+          const count = countExtraTransactions(
+            selectClusterGtids(now, holder, getHeldGtids(holder)),
+            server.memberState.state.gtids.history,
+          );
           return count === 0 ? null : createMessage("mysql/is-behind", { member, other, count });
         }),
       )
       .find((one) => one !== null) ?? null,
   notDiverged: (now: Now, params: Pair) =>
     checkPair(now, params, (server, primary) =>
-      checkNoExtraGtids(server.member, server.memberState.state.gtids.history, primary),
+      checkNoExtraGtids(
+        server.member,
+        selectClusterGtids(now, server, server.memberState.state.gtids.history),
+        primary,
+      ),
     ),
   canCatchUp: (now: Now, params: Pair) =>
     checkPair(now, params, (server, primary) =>
@@ -274,6 +300,9 @@ export const {
       const ageMs = longestWrite.value * 1_000;
       return longestWrite.value < maxOpenWriteSeconds ? null : createMessage("mysql/has-long-write", { member, ageMs });
     }),
+  noBackupLock: (now: Now, { member }: Member) => checkRunning(now, member, describeBackupLock),
+  sessionBlocks: (now: Now, params: Session) => checkSessionBlocks(now, params, true),
+  sessionReleased: (now: Now, params: Session) => checkSessionBlocks(now, params, false),
   eventsEnabled: (now: Now, { member, events: names }: Member & { readonly events: string }) =>
     checkRunning(now, member, ({ events }) => {
       if (events.kind !== "value") return events.reason;

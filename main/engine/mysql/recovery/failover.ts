@@ -1,87 +1,46 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import type { FencingPlan } from "../../shared/safety/fencing";
-import { doesErrorProvePortOpen, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { planForUnreachableMembers } from "../../shared/safety/leader-replacement";
 import { hasReachedGtids } from "../gtid";
 import {
-  findServer,
   getReceivedGtids,
   isDown,
   isRunning,
-  listPrimaries,
   listReplicas,
   type MysqlServer,
   type MysqlSnapshot,
   type RunningServer,
 } from "../snapshot";
-import {
-  canFeed,
-  countLead,
-  describeOwnTransactions,
-  isDelayed,
-  isFit,
-  listGtidBlockers,
-  listPromotionBlockers,
-  rankCandidates,
-} from "./candidates";
-import {
-  areThreadsStopped,
-  conditions,
-  findSource,
-  isHostUnreachable,
-  mayBePrimary,
-  listRoleAssumptions,
-} from "./conditions";
+import { assessLoss } from "../safety/loss";
+import { isDisabledByReplication, joinEventNames } from "../readings/catalog";
+import { isNotListening, listOutageBlockers } from "../safety/outage";
+import { listRankedServers } from "../safety/facts";
+import { canFeed, countLead } from "./candidates";
+import { areThreadsStopped, conditions, isHostUnreachable, listRoleAssumptions } from "./conditions";
 import { buildFinalStopStep, planFailoverFence } from "./fence";
 import {
-  countExtraTransactions,
-  findKnownGtids,
   findLastPrimary,
   findOwnGtids,
-  findSeenGtids,
-  getHeldGtids,
   hasSource,
-  isKeptDown,
   joinNames,
   listConnectedReplicas,
   listFormerPrimaries,
 } from "./history";
-import { listFollowers, planPromotion } from "./promotion";
+import { listFollowers, planPromotion, canRepoint } from "./promotion";
 import { buildChangeSourceStatement, buildReplicaStatement } from "./sql";
-import { buildSqlStep } from "./steps";
-
-type Assessed = Pick<PlannedSteps, "warnings" | "risk">;
+import { buildSqlStep, markIndependent } from "./steps";
+import { planEndBackup } from "./end-session";
 
 const relayLogDeadlineMs = 30 * 60_000;
-/**
- * A busy primary nearly always dies with one group of commits in its binary log that it had not yet sent, nor confirmed
- * to its clients. A connected replica that lacks no more than this does not count as behind.
- */
-const maxInFlightCount = 16;
 
 /** Promotes a replica when the primary's host confirms that the server is stopped or hung. */
 export const failover: RecoveryAction<MysqlSnapshot> = {
-  ...createFailover("mysql/failover", "R2"),
+  ...createFailover("mysql/failover", false),
   automatic: { kind: "fail-over", answers: ["mysql/NoPrimary"] },
-  blockers: (snapshot) => {
-    const blockers = listCommonBlockers(snapshot);
-    if (blockers.length > 0) return blockers;
-    const former = listFormerPrimaries(snapshot);
-    const last = findLastPrimary(snapshot);
-    const unproven = (last === null ? former : [last]).find((server) => !isDown(server) && mayBePrimary(server));
-    if (unproven !== undefined) {
-      const { member, memberState } = unproven;
-      return [
-        createMessage("mysql/not-proven-down", { member }),
-        ...("reason" in memberState ? [memberState.reason] : []),
-      ];
-    }
-    const unknown = snapshot.servers.filter(
-      (server) => mayBePrimary(server) && !(former.includes(server) && isDown(server)),
-    );
-    return unknown.length === 0 ? [] : [createMessage("mysql/may-be-primary", { members: joinNames(unknown) })];
-  },
 };
 
 /**
@@ -89,101 +48,22 @@ export const failover: RecoveryAction<MysqlSnapshot> = {
  * respond is stopped first. Nothing is written on the host of a primary that is stopped or does not listen, so a full
  * disk is no obstacle.
  */
-export const attestedFailover: RecoveryAction<MysqlSnapshot> = {
-  ...createFailover("mysql/failover-on-attestation", "R3"),
-  blockers: (snapshot) => {
-    const blockers = listCommonBlockers(snapshot);
-    if (blockers.length > 0) return blockers;
-    const former = listFormerPrimaries(snapshot);
-    const canBeEnded = (server: MysqlServer): boolean =>
-      former.includes(server) &&
-      (server.memberState.kind === "hung" || server.memberState.kind === "silent" || isNotListening(server));
-    const members = joinNames(
-      snapshot.servers.filter((one) => mayBePrimary(one) && !isHostUnreachable(one) && !canBeEnded(one)),
-    );
-    if (members !== "")
-      return [createMessage("mysql/may-be-primary", { members }), createMessage("mysql/stop-it-first", { members })];
-    const feeding = former.find((server) => isHostUnreachable(server) && server.receivers.length > 0);
-    return feeding === undefined
-      ? []
-      : [createMessage("mysql/still-receives", { members: feeding.receivers.join(", "), primary: feeding.member })];
-  },
-};
+export const attestedFailover = createFailover("mysql/failover-on-attestation", true);
 
-/** Returns true for a process that has not opened its port, as during crash recovery or while it waits for disk space. */
-function isNotListening(server: MysqlServer): boolean {
-  const { memberState } = server;
-  return memberState.kind === "refusing" && !doesErrorProvePortOpen(memberState.reason) && !isKeptDown(server);
-}
-
-/** Returns a blocker if a replica is connected to a server that is not in the inventory, which may be the primary. */
-export function findUnmonitoredSource(snapshot: MysqlSnapshot): Message | null {
-  for (const replica of listReplicas(snapshot)) {
-    const [channel] = replica.memberState.state.channels;
-    if (channel?.receiver === "running" && findSource(snapshot, replica) === null)
-      return createMessage("mysql/follows-unknown-server", {
-        member: replica.member,
-        address: `${channel.sourceHost}:${channel.sourcePort}`,
-      });
-  }
-  return null;
-}
-
-function listCommonBlockers(snapshot: MysqlSnapshot): readonly Message[] {
-  const [primary] = listPrimaries(snapshot);
-  if (primary !== undefined) return [createMessage("mysql/is-the-primary-now", { primary: primary.member })];
-  const former = listFormerPrimaries(snapshot);
-  if (former.length === 0) return [createMessage("mysql/last-primary-unknown")];
-  const unmonitored = findUnmonitoredSource(snapshot);
-  const last = findLastPrimary(snapshot);
-  const running = (last === null ? former : [last]).find(isRunning);
-  // A replica that is connected to a stopped server may show that Evenkeel is looking at the wrong process. If it receives
-  // nothing, it may instead have missed the end of the connection, which only its timeout can tell.
-  const connected = former
-    .filter(({ memberState }) => memberState.kind === "stopped")
-    .flatMap((server) => {
-      const members = joinNames(listConnectedReplicas(snapshot, server));
-      const code = server.receivers.length > 0 ? "mysql/still-receives" : "mysql/still-connected";
-      return members === "" ? [] : [createMessage(code, { members, primary: server.member })];
-    });
-  return [
-    ...listGtidBlockers(snapshot),
-    ...(unmonitored === null ? [] : [unmonitored]),
-    ...(running === undefined ? [] : [createMessage("mysql/primary-only-read-only", { member: running.member })]),
-    ...connected,
-  ];
-}
-
-function createFailover(action: string, risk: "R2" | "R3"): Omit<RecoveryAction<MysqlSnapshot>, "blockers"> {
-  return {
+function createFailover(action: string, isAttested: boolean): RecoveryAction<MysqlSnapshot> {
+  return defineMemberAction<MysqlSnapshot, RunningServer>({
     action,
-    baseEffect: risk === "R3" ? "second-leader" : "interruption",
+    baseEffect: isAttested ? "second-leader" : "interruption",
     answers: ["mysql/NoPrimary"],
     verifyWithinMs: 60_000,
-    targets: (snapshot) =>
-      rankCandidates(snapshot).map((replica) => ({
-        target: replica.member,
-        blockers: listTargetBlockers(snapshot, replica),
-      })),
-    plan: (snapshot, targetName) => {
-      const target = findServer(snapshot, targetName);
-      return target === null || !isRunning(target) ? emptyRecoveryPlan : planFailover(snapshot, target, risk === "R3");
-    },
-  };
-}
-
-function listTargetBlockers(snapshot: MysqlSnapshot, target: RunningServer): readonly Message[] {
-  const better = listReplicas(snapshot).find(
-    (other) =>
-      countLead(snapshot, other, target) > 0 && countLead(snapshot, target, other) === 0 && isFit(snapshot, other),
-  );
-  const behind = (other: RunningServer): Message =>
-    createMessage("mysql/is-behind", {
-      member: target.member,
-      other: other.member,
-      count: countLead(snapshot, other, target),
-    });
-  return [...listPromotionBlockers(snapshot, target), ...(better === undefined ? [] : [behind(better)])];
+    blockers: (snapshot) => listOutageBlockers(snapshot, isAttested),
+    listMembers: (snapshot) =>
+      listRankedServers(snapshot)
+        .filter(isRunning)
+        .filter(({ memberState }) => memberState.kind === "replica"),
+    describeTarget: (_snapshot, { member }) => ({ promotes: member }),
+    plan: (snapshot, target) => planFailover(snapshot, target, isAttested),
+  });
 }
 
 function planFailover(snapshot: MysqlSnapshot, target: RunningServer, isAttested: boolean): PlannedSteps {
@@ -196,9 +76,13 @@ function planFailover(snapshot: MysqlSnapshot, target: RunningServer, isAttested
     .map((server) => planFence(server, isAttested && unreachable.length === 0));
   const moved = listFollowers(snapshot, target).filter(
     (replica) =>
-      countLead(snapshot, replica, target) === 0 && findOwnGtids(snapshot, replica) === "" && canFeed(target, replica),
+      canRepoint(replica) &&
+      countLead(snapshot, replica, target) === 0 &&
+      findOwnGtids(snapshot, replica) === "" &&
+      canFeed(target, replica),
   );
   const promotion = planPromotion(snapshot, target, {
+    occasion: "failover",
     old: last,
     moved,
     isOldAcknowledging: false,
@@ -215,12 +99,14 @@ function planFailover(snapshot: MysqlSnapshot, target: RunningServer, isAttested
         : conditions.noOtherPrimaryAttested({ member, attested: joinNames(unreachable) }),
     ],
   });
-  const relayLog = planApplyRelayLog(target);
-  const errant = describeOwnTransactions(snapshot, target);
   const stoppedReplicas = snapshot.servers.filter(
     (one) => isDown(one) && hasSource(one) === true && !former.includes(one),
   );
-  const risks: readonly Assessed[] = [
+  const plan = mergePartialRecoveryPlans(
+    stateEffect(
+      "unreplicated-writes",
+      createMessage("mysql/warning.unsent-lost", { primary: last?.member ?? joinNames(former) }),
+    ),
     ...[...new Set([...former, ...stoppedReplicas, ...listReplicas(snapshot)])].map((other) =>
       assessLoss(snapshot, target, other),
     ),
@@ -229,44 +115,36 @@ function planFailover(snapshot: MysqlSnapshot, target: RunningServer, isAttested
       member,
       [...stoppedReplicas, ...unreachable.filter((one) => one !== last)].map((one) => one.member),
     ),
-    errant === null ? { warnings: [] } : { warnings: [errant], risk: "R3" },
+    promotion.outcome,
     ...fences,
-    promotion,
-  ];
-  const isRisky = risks.some(({ risk }) => risk === "R3");
-  const [lostHost, ...otherLostHosts] = unreachable;
-  return {
-    steps: [
-      ...fences.flatMap(({ steps }) => steps),
-      ...relayLog.steps,
-      ...promotion.saveLogin,
-      ...promotion.promote,
-      ...promotion.saveRole,
-    ],
-    warnings: [
+    planEndBackup(target),
+    planApplyRelayLog(target),
+    {
+      steps: [...markIndependent("save-login", promotion.saveLogin), ...promotion.promote, ...promotion.saveRole],
+      warnings: [
+        ...unreachable.flatMap((server) => {
+          const members = joinNames(listConnectedReplicas(snapshot, server));
+          return members === ""
+            ? []
+            : [createMessage("mysql/warning.still-connected", { members, primary: server.member })];
+        }),
+        ...warnOfDisabledEvents(target),
+      ],
+      assumptions: listRoleAssumptions(snapshot.servers),
+    },
+  );
+  return mergePartialRecoveryPlans(
+    stateEffect(
+      "second-leader",
       ...unreachable.map(({ member: primary, node }) => createMessage("mysql/warning.attested", { primary, node })),
-      createMessage("mysql/warning.unsent-lost", { primary: last?.member ?? joinNames(former) }),
-      ...risks.flatMap(({ warnings }) => warnings),
-      ...unreachable.flatMap((server) => {
-        const members = joinNames(listConnectedReplicas(snapshot, server));
-        return members === ""
-          ? []
-          : [createMessage("mysql/warning.still-connected", { members, primary: server.member })];
-      }),
-      ...warnOfDisabledEvents(target),
-    ],
-    deferredFences: unreachable.map((server) => ({
-      action: "mysql/fence-primary",
-      member: server.member,
-      node: server.node,
-    })),
-    assumptions: listRoleAssumptions(snapshot.servers),
-    goal: [...promotion.goal, ...fences.flatMap(({ goal }) => goal)],
-    blockers: relayLog.blockers ?? [],
-    watchMs: Math.max(0, ...fences.map(({ watchMs }) => watchMs)),
-    ...(isRisky && { risk: "R3" }),
-    ...(!isRisky && lostHost !== undefined && otherLostHosts.length === 0 && { attestedNode: lostHost.node }),
-  };
+    ),
+    plan,
+    planForUnreachableMembers(
+      "mysql/fence-primary",
+      unreachable.map((server) => ({ ...server, wasLeader: server === last })),
+      plan,
+    ),
+  );
 }
 
 function planFence(server: MysqlServer, skipsStopped: boolean): FencingPlan {
@@ -286,36 +164,14 @@ function planFence(server: MysqlServer, skipsStopped: boolean): FencingPlan {
   if (!mustStop && (memberState.kind !== "stopped" || !skipsStopped)) return planFailoverFence(server);
   return {
     steps: mustStop ? [buildFinalStopStep(server, [conditions.noWritablePrimary()])] : [],
-    warnings: [
-      ...(mustStop ? [createMessage("mysql/warning.stops-starting-primary", { primary: member })] : []),
+    ...stateEffect(
+      "second-leader",
+      mustStop ? createMessage("mysql/warning.stops-starting-primary", { primary: member }) : null,
       createMessage("mysql/warning.left-alone", { primary: member, node }),
-    ],
+    ),
     goal: [serviceManager.kind === "value" ? conditions.keptDown(member) : conditions.stopped(member)],
     watchMs: 0,
   };
-}
-
-/** Warns of the transactions that another server is known to hold and the new primary will not. */
-function assessLoss(snapshot: MysqlSnapshot, target: RunningServer, other: MysqlServer): Assessed {
-  const held = getHeldGtids(target);
-  const count =
-    isRunning(other) && other.memberState.kind === "replica"
-      ? countLead(snapshot, other, target)
-      : countExtraTransactions(findKnownGtids(other) ?? "", held);
-  if (count === 0) return { warnings: [] };
-  // MariaDB can change the delay only with both threads stopped, which discards the relay log.
-  const canEndDelay = isRunning(other) && isDelayed(other) && other.memberState.state.flavor === "mysql";
-  const warnings = [
-    createMessage("mysql/warning.lacks", { member: target.member, other: other.member, count }),
-    ...(canEndDelay ? [createMessage("mysql/warning.delayed-has-more", { member: other.member })] : []),
-  ];
-  const wasConnected =
-    findSource(snapshot, target) === other &&
-    target.memberState.state.channels.every(
-      ({ receiver, receiverError }) => receiver !== "stopped" || receiverError !== null,
-    );
-  const wasSeenCommitted = countExtraTransactions(findSeenGtids(other) ?? "", held) > 0;
-  return wasConnected && count <= maxInFlightCount && !wasSeenCommitted ? { warnings } : { warnings, risk: "R3" };
 }
 
 /**
@@ -353,7 +209,6 @@ function planApplyRelayLog(target: RunningServer): Pick<PlannedSteps, "steps" | 
 
 /** A replica cannot tell which of the replicated events were enabled on the primary. */
 function warnOfDisabledEvents({ member, events }: RunningServer): readonly Message[] {
-  const disabled = events.kind === "value" ? events.value.filter(({ status }) => status.endsWith("SIDE_DISABLED")) : [];
-  const names = disabled.map(({ schema, name }) => `${schema}.${name}`).join(", ");
+  const names = joinEventNames(events.kind === "value" ? events.value.filter(isDisabledByReplication) : []);
   return names === "" ? [] : [createMessage("mysql/warning.events-disabled", { member, events: names })];
 }

@@ -1,8 +1,11 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
+import { createMessage } from "../../../../contract/i18n/message";
+import type { PlannedSteps } from "../../api/recovery";
 import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { canFence } from "../../shared/control/service";
 import { parseServiceControl } from "../../shared/control/service-control";
+import { type RivalLeaders, assessFence, listFenceDoubts, mayFenceUnattended } from "../../shared/safety/split-brain";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import {
   findServer,
   isRunning,
@@ -10,21 +13,21 @@ import {
   type MysqlServer,
   type MysqlSnapshot,
   type RunningServer,
+  findSolePrimary,
 } from "../snapshot";
 import { conditions, listRoleAssumptions } from "./conditions";
 import { buildFenceStep, buildFinalStopStep, canWriteFence } from "./fence";
 import {
   countExtraTransactions,
   findKnownGtids,
-  getHeldGtids,
   hasSource,
   isFenced,
-  joinNames,
   listConnectedReplicas,
+  findDataFiles,
 } from "./history";
 
 /** Ends a split brain by stopping one primary and preventing it from starting again. Its data is not changed. */
-export const fencePrimary: RecoveryAction<MysqlSnapshot> = {
+export const fencePrimary = defineMemberAction<MysqlSnapshot, RunningServer>({
   action: "mysql/fence-primary",
   baseEffect: "interruption",
   answers: ["mysql/TwoPrimaries"],
@@ -32,53 +35,50 @@ export const fencePrimary: RecoveryAction<MysqlSnapshot> = {
   automatic: { kind: "fence", answers: ["mysql/TwoPrimaries"] },
 
   blockers: (snapshot) => (listPrimaries(snapshot).length > 1 ? [] : [createMessage("mysql/no-second-primary")]),
-  targets: (snapshot) => {
-    const primaries = rankByStaleness(snapshot);
-    return primaries.length < 2
-      ? []
-      : primaries.map((server) => ({
-          target: server.member,
-          blockers: listMemberStopStartBlockers("mysql", server),
-        }));
-  },
+  listMembers: (snapshot) => (listPrimaries(snapshot).length > 1 ? rankByStaleness(snapshot) : []),
+  listMemberBlockers: (_snapshot, server) => listMemberStopStartBlockers("mysql", server),
 
   planDeferredFence: planFenceOfReturnedServer,
-  plan: (snapshot, targetName) => {
-    const primaries = rankByStaleness(snapshot);
-    const target = primaries.find(({ member }) => member === targetName);
-    const survivor = primaries.findLast(({ member }) => member !== targetName);
-    if (target === undefined || survivor === undefined) return emptyRecoveryPlan;
-    const doubts = listDoubts(snapshot, target, survivor);
-    const plan = planFence(target, survivor, [conditions.primary(survivor.member)]);
-    return {
-      ...plan,
-      warnings: [...doubts, ...plan.warnings],
-      assumptions: listRoleAssumptions(snapshot.servers),
-      goal: [...plan.goal, conditions.primary(survivor.member)],
-      ...(doubts.length > 0 && { risk: "R3" }),
-    };
+  plan: (snapshot, target) => {
+    const survivor = rankByStaleness(snapshot).findLast((other) => other !== target);
+    if (survivor === undefined) return {};
+    const rivals = describeRivals(snapshot, target, survivor);
+    const params = { member: target.member, primary: survivor.member };
+    const goal = [conditions.primary(survivor.member)];
+    return mergePartialRecoveryPlans(
+      assessFence(rivals, (doubt) =>
+        doubt === "followed"
+          ? createMessage("mysql/warning.fences-followed", { ...params, members: rivals.target.followers.join(", ") })
+          : createMessage("mysql/warning.fences-unproven", params),
+      ),
+      planFence(target, survivor, goal),
+      { assumptions: listRoleAssumptions(snapshot.servers), goal },
+    );
   },
-};
+});
 
-/** Lists the signs that `target`, and not `survivor`, is the primary that the applications rely on. */
-function listDoubts(snapshot: MysqlSnapshot, target: RunningServer, survivor: RunningServer): readonly Message[] {
-  const params = { member: target.member, primary: survivor.member };
-  const members = joinNames(listConnectedReplicas(snapshot, target));
-  const isOutdated =
-    countExtraTransactions(getHeldGtids(target), getHeldGtids(survivor)) === 0 &&
-    countExtraTransactions(getHeldGtids(survivor), getHeldGtids(target)) > 0;
-  const isReplaced =
-    !target.wasLastLeader && (survivor.wasLastLeader || listConnectedReplicas(snapshot, survivor).length > 0);
-  return [
-    ...(members === "" ? [] : [createMessage("mysql/warning.fences-followed", { ...params, members })]),
-    ...(isOutdated || isReplaced ? [] : [createMessage("mysql/warning.fences-unproven", params)]),
-  ];
+function describeRivals(snapshot: MysqlSnapshot, target: MysqlServer, survivor: MysqlServer): RivalLeaders {
+  const describeClaim = (server: MysqlServer): RivalLeaders["target"] => ({
+    followers: listConnectedReplicas(snapshot, server).map(({ member }) => member),
+    wasLastLeader: server.wasLastLeader,
+  });
+  const [own, other] = [findKnownGtids(target), findKnownGtids(survivor)];
+  const isContained =
+    own !== null &&
+    other !== null &&
+    countExtraTransactions(own, other) === 0 &&
+    countExtraTransactions(other, own) > 0;
+  return {
+    target: describeClaim(target),
+    survivor: describeClaim(survivor),
+    history: isContained ? "contained" : "unknown",
+  };
 }
 
 function rankByStaleness(snapshot: MysqlSnapshot): readonly RunningServer[] {
-  return listPrimaries(snapshot).toSorted(
-    (one, other) => listDoubts(snapshot, one, other).length - listDoubts(snapshot, other, one).length,
-  );
+  const countDoubts = (one: MysqlServer, other: MysqlServer): number =>
+    listFenceDoubts(describeRivals(snapshot, one, other)).length;
+  return listPrimaries(snapshot).toSorted((one, other) => countDoubts(one, other) - countDoubts(other, one));
 }
 
 function planFence(server: MysqlServer, successor: MysqlServer, preconditions: PlannedSteps["goal"]): PlannedSteps {
@@ -116,15 +116,18 @@ function planFenceOfReturnedServer(snapshot: MysqlSnapshot, member: string): Pla
     server.dataFiles.reason.code === "mysql/data-directory-closed"
   )
     return { ...emptyRecoveryPlan, blockers: [server.dataFiles.reason] };
+  const absence = findDataFiles(server)?.absence;
+  if (absence?.kind === "unmounted")
+    return {
+      ...emptyRecoveryPlan,
+      blockers: [createMessage("safety/start.unmounted", { member, path: absence.path })],
+    };
   const others = snapshot.servers.filter((other) => other !== server);
-  const own = findKnownGtids(server);
-  const isAhead = (other: MysqlServer): boolean =>
-    own !== null &&
-    !listConnectedReplicas(snapshot, server).some((replica) => replica === other) &&
-    countExtraTransactions(findKnownGtids(other) ?? "", own) > 0;
-  const successor = others.find((other) => other.memberState.kind === "primary") ?? others.find(isAhead);
+  const successor = [...listPrimaries(snapshot), ...others].find(
+    (other) => other !== server && mayFenceUnattended(describeRivals(snapshot, server, other)),
+  );
   if (successor !== undefined) return planFence(server, successor, []);
-  return memberState.kind === "primary" && others.every(isRunning)
+  return findSolePrimary(snapshot) === server && others.every(isRunning)
     ? emptyRecoveryPlan
     : { ...emptyRecoveryPlan, blockers: [createMessage("mysql/not-proven-replaced", { member })] };
 }

@@ -4,6 +4,7 @@ import type { CommandWithConditions, Condition, Step } from "../../api/recovery"
 import { planMemberFencing, type FencingPlan } from "../../shared/safety/fencing";
 import { canFence, createFenceStepCommand } from "../../shared/control/service";
 import { parseServiceControl } from "../../shared/control/service-control";
+import { stateEffect } from "../../api/plan-parts";
 import type { MysqlServer } from "../snapshot";
 import { conditions } from "./conditions";
 import { findDataFiles, isKeptDown } from "./history";
@@ -102,7 +103,7 @@ export function planFailoverFence(server: MysqlServer, end?: Step): FencingPlan 
   const isForecast = dataFiles.kind === "not-there" && dataFiles.reason.code === "probe/asked-seldom";
   const canLock = isForecast || canWriteFence(server);
   const plan = planMemberFencing("mysql", server, { ...(canLock && { lock }), ...(end !== undefined && { end }) });
-  if (!canLock) return plan.warnings.length === 0 ? plan : { ...plan, risk: "R3" };
+  if (!canLock) return { ...plan, ...stateEffect("second-leader", ...plan.warnings) };
   // A fenced server takes a second to fail at startup, during which it would not count as stopped. So a service manager
   // that is about to restart it is stopped first.
   const steps = memberState.kind === "stopped" ? [...plan.steps.filter((step) => step !== lock), lock] : plan.steps;

@@ -20,7 +20,9 @@ import {
   type MysqlServer,
   type MysqlSnapshot,
   type RunningServer,
+  listClusterChannels,
 } from "../snapshot";
+import { listBinlogFilters } from "../safety/filters";
 import { toEngineMemory, type RememberedPrimary } from "./memory";
 
 export function findDataFiles({ dataFiles, stoppedDataFiles }: MysqlServer): DataFiles | null {
@@ -63,17 +65,19 @@ export function findSeenGtids({ lastState, remembered }: MysqlServer): Gtids | n
 
 export function listConnectedReplicas(snapshot: MysqlSnapshot, source: MysqlServer): readonly RunningServer[] {
   return listDirectReplicas(snapshot, source).filter(
-    ({ memberState: { kind, state } }) =>
-      kind === "replica" && state.channels.some(({ receiver }) => receiver === "running"),
+    (replica) =>
+      replica.memberState.kind === "replica" &&
+      listClusterChannels(replica).some(({ receiver }) => receiver === "running"),
   );
 }
 
 /** Keeps the last primary in mind until it is seen as a replica, or another server is seen to have taken over. */
 export function rememberPrimary(snapshot: MysqlSnapshot): EngineMemory {
   const remembered = chooseRememberedPrimary(snapshot);
-  if (remembered === null) return toEngineMemory(null);
+  const ring = snapshot.servers.filter(({ isInRing }) => isInRing).map(({ member }) => member);
+  if (remembered === null) return toEngineMemory(null, ring);
   const replicas = new Set([...(remembered.replicas ?? []), ...listReplicas(snapshot).map(({ member }) => member)]);
-  return toEngineMemory({ ...remembered, replicas: [...replicas].toSorted() });
+  return toEngineMemory({ ...remembered, replicas: [...replicas].toSorted() }, ring);
 }
 
 function chooseRememberedPrimary(snapshot: MysqlSnapshot): RememberedPrimary | null {
@@ -95,6 +99,7 @@ function chooseRememberedPrimary(snapshot: MysqlSnapshot): RememberedPrimary | n
     gtids: gtids.history,
     semiSyncSource,
     isSchedulerOn: eventScheduler === "ON",
+    binlogFilters: listBinlogFilters(primary),
     replicas: primary.remembered?.replicas,
   };
 }
@@ -140,7 +145,23 @@ export function findOwnGtids({ servers }: MysqlSnapshot, replica: RunningServer)
 
 /** Returns what a replica has received from its sources, without what was written on it. */
 export function getReplicatedGtids(snapshot: MysqlSnapshot, replica: RunningServer): Gtids {
-  return subtractGtids(getHeldGtids(replica), findOwnGtids(snapshot, replica));
+  return subtractGtids(selectClusterGtids(snapshot, replica, getHeldGtids(replica)), findOwnGtids(snapshot, replica));
+}
+
+/** Leaves out the transactions that a multi-source replica has from other clusters. */
+export function selectClusterGtids({ servers }: MysqlSnapshot, replica: RunningServer, gtids: Gtids): Gtids {
+  if (replica.foreignChannelNames.length === 0) return gtids;
+  const known = uniteGtids(
+    ...servers.flatMap((one) => (one.foreignChannelNames.length > 0 ? [] : (findKnownGtids(one) ?? []))),
+  );
+  const origins = [
+    getGtidOrigin(replica.memberState.state),
+    ...listClusterChannels(replica).map((one) => one.sourceUuid ?? one.sourceServerId),
+  ];
+  return filterGtidsByServer(
+    gtids,
+    (origin) => origins.includes(origin) || filterGtidsByServer(known, (one) => one === origin) !== "",
+  );
 }
 
 /** Returns whether a server has a source, or null if it does not respond and nothing shows that. */

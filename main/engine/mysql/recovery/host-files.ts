@@ -42,12 +42,19 @@ pick() { for name; do [ ! -x "$base/bin/$name" ] || { echo "$base/bin/$name"; re
 
 /** Builds a command that runs a script where the server's programs are: on its host, or in its container. */
 export function buildProgramCommand(
-  { control, account, baseDirectory }: MysqlSettings,
+  settings: MysqlSettings,
   serverState: "running" | "stopped",
   script: string,
   args: readonly string[],
 ): Command {
-  const base = baseDirectory.replace(/\/$/, "") || "/usr";
-  const argv = ["/bin/sh", "-c", `${programPreamble}\n${script}`, "sh", base, ...args] as const;
-  return buildHostOrContainerCommand(parseServiceControl(control), account, argv, serverState);
+  const argv = buildProgramArgv(settings, script, args);
+  return buildHostOrContainerCommand(parseServiceControl(settings.control), settings.account, argv, serverState);
+}
+
+export function buildProgramArgv(
+  { baseDirectory }: MysqlSettings,
+  script: string,
+  args: readonly string[],
+): Command["argv"] {
+  return ["/bin/sh", "-c", `${programPreamble}\n${script}`, "sh", baseDirectory.replace(/\/$/, "") || "/usr", ...args];
 }

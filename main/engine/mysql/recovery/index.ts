@@ -1,5 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import type { MysqlSnapshot } from "../snapshot";
 import { attestedFailover, failover } from "./failover";
 import { fencePrimary } from "./fence-primary";
@@ -10,6 +11,7 @@ import { makeReadOnly, pointAtPrimary, startReplication } from "./rejoining/repl
 import { restartServer, rollingRestart } from "./restart";
 import { startPrimary, startReplica } from "./start";
 import { switchover } from "./switchover";
+import { endSession } from "./end-session";
 
 /** Group Replication and Galera choose their own writers, and any of these recoveries could split such a cluster. */
 function blockIfClustered(recovery: RecoveryAction<MysqlSnapshot>): RecoveryAction<MysqlSnapshot> {
@@ -28,8 +30,7 @@ function requirePrivileges(recovery: RecoveryAction<MysqlSnapshot>): RecoveryAct
     ...recovery,
     plan: (snapshot, ...rest) => {
       const plan = recovery.plan(snapshot, ...rest);
-      const blockers = listPrivilegeBlockers(snapshot, plan.steps);
-      return blockers.length === 0 ? plan : { ...plan, blockers: [...blockers, ...(plan.blockers ?? [])] };
+      return mergePartialRecoveryPlans({ blockers: listPrivilegeBlockers(snapshot, plan.steps) }, plan);
     },
   };
 }
@@ -51,4 +52,5 @@ export const mysqlRecoveries = [
   rollingRestart,
 ]
   .map(requirePrivileges)
-  .map(blockIfClustered);
+  .map(blockIfClustered)
+  .concat(endSession);

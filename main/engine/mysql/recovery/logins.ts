@@ -2,7 +2,14 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { quoteMysqlString } from "../../../probe/parse/mysql-quote";
 import type { HostPrerequisite, SecretLookupQuery, Step } from "../../api/recovery";
 import { buildMysqlLogin } from "../settings";
-import { isRunning, listReplicas, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
+import {
+  isRunning,
+  listReplicas,
+  type MysqlServer,
+  type MysqlSnapshot,
+  type RunningServer,
+  listClusterChannels,
+} from "../snapshot";
 import { conditions, findSource } from "./conditions";
 import { findDataFiles } from "./history";
 import { buildDataDirectoryCommand, buildProgramCommand, fileNames } from "./host-files";
@@ -33,8 +40,8 @@ export function getHeartbeatOption({ channelOptions }: MysqlServer, channel: str
 
 /** Returns the login that a server uses for its source, or null if it has no source. */
 export function findOwnLogin(server: RunningServer): ReplicationLogin | null {
-  const { member, node, memberConfig, memberState, channelOptions, tableChannels } = server;
-  const [channel] = memberState.state.channels;
+  const { member, node, memberConfig, channelOptions, tableChannels } = server;
+  const [channel] = listClusterChannels(server);
   if (channel === undefined) return null;
   const { name, user, usesTls, getsPublicKey, connectRetrySeconds } = channel;
   const { SSL_VERIFY_SERVER_CERT: verifies, ...tlsFiles } = channel.tlsOptions;
@@ -89,7 +96,7 @@ export function findLoginFor(
 ): ReplicationLogin | null {
   const replicas = listReplicas(snapshot).toSorted((one, other) => Number(other === server) - Number(one === server));
   const connected = replicas.filter(
-    (one) => findSource(snapshot, one) === primary && one.memberState.state.channels[0]?.receiver === "running",
+    (one) => findSource(snapshot, one) === primary && listClusterChannels(one)[0]?.receiver === "running",
   );
   const logins = [...connected.map(findOwnLogin), findSavedLogin(primary), ...replicas.map(findOwnLogin)];
   return logins.find((login) => login !== null) ?? null;

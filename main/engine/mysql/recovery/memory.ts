@@ -9,6 +9,8 @@ export interface RememberedPrimary {
   readonly gtids: Gtids;
   readonly semiSyncSource: SemiSyncSourceSettings | null;
   readonly isSchedulerOn?: boolean | undefined;
+  /** The filters that kept some of its data out of its binary log. */
+  readonly binlogFilters?: readonly string[] | undefined;
   /** The members that were seen as replicas since this server became the primary, and so may succeed it. */
   readonly replicas?: readonly string[] | undefined;
 }
@@ -27,6 +29,7 @@ const memorySchema = z.object({
     })
     .nullable(),
   isSchedulerOn: z.boolean().optional(),
+  binlogFilters: z.array(z.string()).optional(),
   replicas: z.array(z.string()).optional(),
 });
 
@@ -36,10 +39,17 @@ export function recallPrimary(memory: unknown, member: string): RememberedPrimar
   return data?.member === member ? data : null;
 }
 
-export function toEngineMemory(value: RememberedPrimary | null): EngineMemory {
+const ringSchema = z.object({ ring: z.array(z.string()) });
+
+/** Returns the members that replicated from each other when they were last seen. */
+export function recallRing(memory: unknown): readonly string[] {
+  return ringSchema.safeParse(memory).data?.ring ?? [];
+}
+
+export function toEngineMemory(primary: RememberedPrimary | null, ring: readonly string[]): EngineMemory {
   return {
-    value,
-    digest: JSON.stringify([value?.member, value?.semiSyncSource, value?.isSchedulerOn, value?.replicas]),
+    value: ring.length === 0 ? primary : { ...primary, ring },
+    digest: JSON.stringify({ ...primary, gtids: "", ring }),
   };
 }
 

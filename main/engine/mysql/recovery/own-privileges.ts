@@ -6,9 +6,20 @@ import { isRunning, listRunningServers, type MysqlSnapshot, type RunningServer }
 import type { Dialect } from "./sql";
 
 /** Lists what a change of role needs at least. Each entry has a privilege, and then those that can stand in for it. */
-function listNeededPrivileges({ flavor, version }: Dialect): readonly (readonly [string, ...string[]])[] {
+function listNeededPrivileges(
+  { flavor, version }: Dialect,
+  persists: boolean,
+): readonly (readonly [string, ...string[]])[] {
   const isBefore = (bound: string): boolean => compareVersionToBound(version, bound) === -1;
   if (isBefore(flavor === "mysql" ? "8.0" : "10.5.2")) return [["RELOAD"], ["SUPER"]];
+  // SUPER does not allow SET PERSIST_ONLY.
+  if (flavor === "mysql" && persists)
+    return [
+      ["RELOAD"],
+      ["REPLICATION_SLAVE_ADMIN", "SUPER"],
+      ["SYSTEM_VARIABLES_ADMIN"],
+      ["PERSIST_RO_VARIABLES_ADMIN"],
+    ];
   if (flavor === "mysql")
     return [["RELOAD"], ["REPLICATION_SLAVE_ADMIN", "SUPER"], ["SYSTEM_VARIABLES_ADMIN", "SUPER"]];
   // MariaDB 10.11 took READ_ONLY ADMIN out of SUPER, and 11.0 the others.
@@ -17,12 +28,15 @@ function listNeededPrivileges({ flavor, version }: Dialect): readonly (readonly 
 }
 
 /** Returns null also if the privileges were not read, as in a regular poll. */
-function findMissingPrivileges({ member, memberState, ownAccount, grants }: RunningServer): Message | null {
+function findMissingPrivileges(
+  { member, memberState, ownAccount, grants }: RunningServer,
+  persists: boolean,
+): Message | null {
   if (ownAccount.kind !== "value") return null;
   const { user, host, privileges, mayHaveRole } = ownAccount.value;
   if (mayHaveRole && grants.kind !== "value") return null;
   const held = [...privileges, ...(mayHaveRole && grants.kind === "value" ? grants.value : [])];
-  const missing = listNeededPrivileges(memberState.state)
+  const missing = listNeededPrivileges(memberState.state, persists)
     .filter((choices) => ![...choices, "ALL PRIVILEGES"].some((one) => held.includes(one)))
     .map(([name]) => name);
   const grant = `GRANT ALL PRIVILEGES ON *.* TO ${quoteMysqlString(user)}@${quoteMysqlString(host)} WITH GRANT OPTION;`;
@@ -42,5 +56,8 @@ export function listPrivilegeBlockers(snapshot: MysqlSnapshot, steps: readonly S
   const asked = involved.every(isRunning)
     ? involved
     : listRunningServers(snapshot).filter(({ memberConfig }) => users.includes(memberConfig.settings.user));
-  return asked.flatMap((server) => findMissingPrivileges(server) ?? []).slice(0, 1);
+  const persists = steps.some(
+    ({ effect }) => effect.kind === "mysql" && effect.statement.startsWith("SET PERSIST_ONLY"),
+  );
+  return asked.flatMap((server) => findMissingPrivileges(server, persists) ?? []).slice(0, 1);
 }

@@ -1,21 +1,26 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, PlannedSteps, Step } from "../../api/recovery";
+import type { Condition, Step } from "../../api/recovery";
+import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../api/plan-parts";
+import { assessHaManagers } from "../../shared/safety/other-managers";
 import { isOptionOn } from "../readings/option-files";
 import { isRunning, listReplicas, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
-import { listOlderServers } from "./candidates";
+import { describeBackupLock } from "../locks";
+import { warnOfUncompared } from "../safety/differences";
+import { listOlderServers, checkUsesGtids } from "./candidates";
 import { conditions, findSource } from "./conditions";
 import { joinNames } from "./history";
 import { buildSaveLoginStep, findOwnLogin } from "./logins";
 import { planSaveRole } from "./saved-role";
 import { acknowledges, planSourceSemiSync } from "./semi-sync";
-import { buildReplicaStatement, type GlobalValues } from "./sql";
+import { buildReplicaStatement, type GlobalValues, buildSetStatements, limitLockWaitStatement } from "./sql";
 import {
   buildRepointStep,
   buildSqlStep,
-  declareIrreversible,
   getFollowCondition,
   listMakeWritableStatements,
   willReceive,
+  addRoleCheck,
+  markIndependent,
 } from "./steps";
 
 /** Lists the replicas that need a new source. One that replicates from another replica keeps it. */
@@ -25,7 +30,23 @@ export function listFollowers(snapshot: MysqlSnapshot, target: RunningServer): r
   );
 }
 
+/** MariaDB must stop the applier to change the source, and would wait for a backup's lock to do so. */
+export function canRepoint(replica: RunningServer): boolean {
+  return (
+    checkUsesGtids(replica) === null &&
+    (replica.memberState.state.flavor === "mysql" || describeBackupLock(replica) === null)
+  );
+}
+
+export function assessOtherManagers({ servers }: MysqlSnapshot): PartialRecoveryPlan {
+  return assessHaManagers(servers, {
+    running: "mysql/warning.other-managers",
+    unchecked: "mysql/warning.managers-not-seen",
+  });
+}
+
 export interface PromotionOptions {
+  readonly occasion: "switchover" | "failover";
   readonly old: MysqlServer | null;
   /** The followers that can replicate from the new primary. */
   readonly moved: readonly RunningServer[];
@@ -35,7 +56,9 @@ export interface PromotionOptions {
   readonly awaited: readonly Condition[];
 }
 
-export interface PromotionPlan extends Pick<PlannedSteps, "warnings" | "goal" | "risk"> {
+export interface PromotionPlan {
+  /** The warnings, effects and goal. */
+  readonly outcome: PartialRecoveryPlan;
   readonly saveLogin: readonly Step[];
   /** The promotion, and the steps that point the other replicas at the new primary. */
   readonly promote: readonly Step[];
@@ -74,7 +97,7 @@ const isIpAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
 export function planPromotion(
   snapshot: MysqlSnapshot,
   target: RunningServer,
-  { old, moved, isOldAcknowledging, preconditions, awaited }: PromotionOptions,
+  { occasion, old, moved, isOldAcknowledging, preconditions, awaited }: PromotionOptions,
 ): PromotionPlan {
   const { member, memberState, dataFiles } = target;
   const { state } = memberState;
@@ -82,15 +105,29 @@ export function planPromotion(
   const acknowledging = [...moved, ...below].filter((replica) => acknowledges(replica) && willReceive(replica));
   const semiSync = planSourceSemiSync(target, old, acknowledging.length + Number(isOldAcknowledging));
   const needsScheduler =
-    state.flavor === "mariadb" && state.eventScheduler !== "DISABLED" && old !== null && wasSchedulerOn(old);
+    (state.flavor === "mariadb" ? state.eventScheduler !== "DISABLED" : state.eventScheduler === "OFF") &&
+    old !== null &&
+    wasSchedulerOn(old);
   const values = { ...semiSync.values, ...(needsScheduler && { event_scheduler: "ON" }) };
+  // The channel is erased as late as possible, so that a failed promotion leaves a replica that only needs to be started.
   const statements = [
-    ...state.channels.flatMap(({ name }) => [
-      buildReplicaStatement(state, "STOP", name),
-      buildReplicaStatement(state, "RESET", name, "ALL"),
-    ]),
-    ...listMakeWritableStatements(state, values),
+    limitLockWaitStatement,
+    ...state.channels.map(({ name }) => buildReplicaStatement(state, "STOP", name)),
+    ...buildSetStatements(values),
+    ...state.channels.map(({ name }) => buildReplicaStatement(state, "RESET", name, "ALL")),
+    ...listMakeWritableStatements(state, {}),
   ];
+  const promote = buildSqlStep(target, createMessage("mysql/step.promote", { member }), statements, {
+    promotes: member,
+    preconditions,
+    awaited: [...awaited, conditions.noBackupLock(member)],
+    postconditions: [conditions.primary(member)],
+    undo: {
+      kind: "none",
+      reason: createMessage("mysql/no-undo.promoted", { member }),
+      unlessSeen: [conditions.runs(member), conditions.noWritablePrimary()],
+    },
+  });
   const login = findOwnLogin(target);
   const saveRole = planSaveRole(target, state, "primary", values);
   const isMoved = (server: MysqlServer): boolean => [target, ...moved].some((one) => one.member === server.member);
@@ -104,29 +141,29 @@ export function planPromotion(
     leftBehind.length > 0 && createMessage("mysql/warning.not-repointed", { member, members: joinNames(leftBehind) }),
     older.length > 0 && createMessage("mysql/warning.newer-version", { member, members: joinNames(older) }),
     warnOfCertificateName(target, moved),
+    ...leftBehind.filter(isRunning).flatMap((replica) => checkUsesGtids(replica) ?? describeBackupLock(replica) ?? []),
+    ...warnOfUncompared(target, old),
   ];
   return {
     saveLogin: login === null || dataFiles.kind !== "value" ? [] : [buildSaveLoginStep(target, login)],
     promote: [
-      buildSqlStep(target, createMessage("mysql/step.promote", { member }), statements, {
-        preconditions,
-        awaited,
-        postconditions: [conditions.primary(member)],
-        undo: declareIrreversible("mysql/no-undo.promoted", member),
-      }),
+      addRoleCheck(promote, target, { role: "leader", occasion }),
       // Semi-synchronous commits wait until a replica that acknowledges them has connected.
       ...moved
         .toSorted((one, other) => Number(acknowledging.includes(other)) - Number(acknowledging.includes(one)))
-        .map((replica) => buildRepointStep(replica, target, "as-before")),
+        .map((replica) => ({ ...buildRepointStep(replica, target, "as-before"), independentPart: replica.member })),
     ],
-    saveRole: saveRole ?? [],
-    warnings: [...semiSync.warnings, ...warnings.filter((one) => one !== false)],
-    goal: [
-      conditions.solePrimary(member),
-      ...[...moved, ...below].map((replica) => getFollowCondition(replica, target)),
-      ...semiSync.goal,
-      conditions.commitsComplete(member),
-    ],
-    ...(semiSync.risk !== undefined && { risk: semiSync.risk }),
+    saveRole: markIndependent("save-role", saveRole ?? []),
+    outcome: mergePartialRecoveryPlans(
+      {
+        goal: [
+          conditions.solePrimary(member),
+          ...[...moved, ...below].map((replica) => getFollowCondition(replica, target)),
+        ],
+      },
+      semiSync,
+      { warnings: warnings.filter((one) => one !== false), goal: [conditions.commitsComplete(member)] },
+      assessOtherManagers(snapshot),
+    ),
   };
 }

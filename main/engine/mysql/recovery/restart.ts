@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
-import { emptyRecoveryPlan, getHungPid, listMemberStopStartBlockers } from "../../shared/process/member-process";
+import type { PlannedSteps, Step } from "../../api/recovery";
 import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/plans/rolling-restart";
+import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { createRestartAction } from "../../shared/plans/restart-action";
 import {
-  findServer,
   findSolePrimary,
   isRunning,
   listPrimaries,
@@ -11,39 +11,52 @@ import {
   type MysqlServer,
   type MysqlSnapshot,
 } from "../snapshot";
+import { describeBackupLock } from "../locks";
 import { checks, conditions, listRoleAssumptions, listSolePrimaryBlockers } from "./conditions";
 import { formatUnfenceCommand } from "./fence";
 import { findLastPrimary, hasSource, isFenced } from "./history";
-import { getSchedulerValues } from "./promotion";
 import { getCurrentValues } from "./semi-sync";
-import { buildReplicaStatement, buildSetStatements, getReadOnlyValues } from "./sql";
+import { buildReplicaStatement, buildSetStatements, getReadOnlyValues, getStrictReadOnlyValues } from "./sql";
 import { planResumeAsPrimary } from "./start";
-import { buildSqlStep, processSteps, willReplicate } from "./steps";
+import { buildSqlStep, processSteps, willReplicate, buildPrimaryStartStep, buildReplicaStartStep } from "./steps";
+import { assessOtherManagers } from "./promotion";
 
 /** Restarts a server in its role, with the settings for that role that it has now. A hung server is killed. */
-export const restartServer: RecoveryAction<MysqlSnapshot> = {
+export const restartServer = createRestartAction<MysqlSnapshot, MysqlServer>({
+  engine: "mysql",
   action: "mysql/restart-server",
-  baseEffect: "interruption",
   answers: ["mysql/ServerHung"],
   verifyWithinMs: 60_000,
 
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.servers
-      .filter(({ memberState: { kind } }) => kind === "primary" || kind === "replica" || kind === "hung")
-      .map((server) => ({
-        target: server.member,
-        blockers: [...listMemberStopStartBlockers("mysql", server), ...listRoleBlockers(snapshot, server)],
-      })),
-
-  plan: (snapshot, targetName) => {
-    const server = findServer(snapshot, targetName);
-    if (server === null) return emptyRecoveryPlan;
-    const plan =
-      hasSource(server) === true ? planReplicaRestart(snapshot, server) : planPrimaryRestart(snapshot, server);
-    return { ...plan, assumptions: listRoleAssumptions(snapshot.servers) };
+  steps: {
+    stop: (server, preconditions) => guardRollback(server, processSteps.stop(server, preconditions)),
+    endHung: (server, pid) => guardRollback(server, processSteps.endHung(server, pid)),
+    start: (server, recovered) => {
+      if (hasSource(server) !== true)
+        return buildPrimaryStartStep(server, [conditions.noOtherReachablePrimary(server.member)]);
+      // A standby master that starts writable is made read-only by the next step.
+      return (server.isInRing ? processSteps.start : buildReplicaStartStep)(server, recovered);
+    },
   },
-};
+  listMembers: ({ servers }) =>
+    servers.filter(({ memberState: { kind } }) => kind === "primary" || kind === "replica" || kind === "hung"),
+  listMemberBlockers: listRoleBlockers,
+  describeRestart: (snapshot, server) => {
+    const isReplica = hasSource(server) === true;
+    const { steps, ...plan } = mergePartialRecoveryPlans(
+      isReplica ? planReplicaRestart(snapshot, server) : planPrimaryRestart(snapshot, server),
+      stateEffect("interruption", isRunning(server) ? describeBackupLock(server) : null),
+      { assumptions: listRoleAssumptions(snapshot.servers) },
+    );
+    const primary = isReplica ? findSolePrimary(snapshot) : server;
+    return {
+      ...plan,
+      afterStart: steps,
+      safeToStop: [conditions.solePrimary(primary?.member ?? "")],
+      recovered: [conditions.runs(server.member)],
+    };
+  },
+});
 
 function listRoleBlockers(snapshot: MysqlSnapshot, server: MysqlServer): readonly Message[] {
   const { member, node } = server;
@@ -58,42 +71,39 @@ function listRoleBlockers(snapshot: MysqlSnapshot, server: MysqlServer): readonl
   return blocker === null ? [] : [blocker];
 }
 
-/** Builds the stop and the start. `mayStart` also governs the start by a rollback. */
-function buildRestartSteps(
-  server: MysqlServer,
-  before: readonly Condition[],
-  mayStart: readonly Condition[],
-  endedBy: readonly Condition[] = [],
-): readonly Step[] {
-  const pid = getHungPid(server);
-  const down = pid === null ? processSteps.stop(server, before) : processSteps.endHung(server, pid);
-  return [
-    down.undo.kind === "by" ? { ...down, undo: { ...down.undo, preconditions: mayStart, endedBy } } : down,
-    { ...processSteps.start(server, [conditions.runs(server.member)]), preconditions: mayStart },
-  ];
+/** A rollback must not start a primary that has been replaced meanwhile. */
+function guardRollback(server: MysqlServer, step: Step): Step {
+  const { member } = server;
+  if (step.undo.kind !== "by" || hasSource(server) === true) return step;
+  return {
+    ...step,
+    undo: {
+      ...step.undo,
+      preconditions: [conditions.noOtherReachablePrimary(member)],
+      endedBy: [conditions.otherPrimary(member)],
+    },
+  };
 }
 
 function planPrimaryRestart(snapshot: MysqlSnapshot, server: MysqlServer): PlannedSteps {
   const { member, lastState } = server;
-  const values = lastState === null ? {} : { ...getCurrentValues(lastState), ...getSchedulerValues(server, "ON") };
+  const values =
+    lastState === null
+      ? {}
+      : { ...getCurrentValues(lastState), ...(lastState.eventScheduler === "ON" && { event_scheduler: "ON" }) };
   const resume = planResumeAsPrimary(snapshot, server, true, values);
   const alone = conditions.noOtherReachablePrimary(member);
-  return {
-    ...resume,
-    steps: [
-      ...buildRestartSteps(server, [conditions.solePrimary(member)], [alone], [conditions.otherPrimary(member)]),
-      ...resume.steps.map((step, at) => (at === 0 ? { ...step, preconditions: [alone] } : step)),
-    ],
-    warnings: [createMessage("mysql/warning.writes-stop-meanwhile", { primary: member }), ...resume.warnings],
-  };
+  return mergePartialRecoveryPlans(
+    stateEffect("interruption", createMessage("mysql/warning.writes-stop-meanwhile", { primary: member })),
+    { ...resume, steps: resume.steps.map((step, at) => (at === 0 ? { ...step, preconditions: [alone] } : step)) },
+    assessOtherManagers(snapshot),
+  );
 }
 
-function planReplicaRestart(snapshot: MysqlSnapshot, server: MysqlServer): PlannedSteps {
+function planReplicaRestart(snapshot: MysqlSnapshot, server: MysqlServer): PartialRecoveryPlan {
   const { member, lastState: state } = server;
-  const hasPrimary = [conditions.solePrimary(findSolePrimary(snapshot)?.member ?? "")];
-  const steps = buildRestartSteps(server, hasPrimary, []);
   const isReplica = conditions.standing({ member, standing: "mysql/role.replica" });
-  if (state === null || !isRunning(server)) return { ...emptyRecoveryPlan, steps, goal: [isReplica] };
+  if (state === null || !isRunning(server)) return { goal: [isReplica] };
   const isReplicating = checks.replicates(snapshot, server) === null;
   const goal = [isReplicating ? conditions.replicates(member) : isReplica];
   // The option files may differ from the running settings, and `skip_replica_start` leaves the threads stopped. The
@@ -105,17 +115,23 @@ function planReplicaRestart(snapshot: MysqlSnapshot, server: MysqlServer): Plann
     ...state.channels.map(({ name }) => buildReplicaStatement(state, "STOP", name)),
     ...buildSetStatements(getCurrentValues(state)),
     ...state.channels.flatMap(({ name, receiver, applier }) => {
-      if (willReplicate(server)) return [buildReplicaStatement(state, "START", name)];
+      if (
+        server.foreignChannelNames.includes(name)
+          ? receiver !== "stopped" && applier === "running"
+          : willReplicate(server)
+      )
+        return [buildReplicaStatement(state, "START", name)];
       if (receiver === "stopped" && applier === "stopped") return [];
       return [buildReplicaStatement(state, "START", name, applier === "running" ? "SQL_THREAD" : "IO_THREAD")];
     }),
+    ...buildSetStatements(getStrictReadOnlyValues(state, state)),
   ];
   const restore = buildSqlStep(server, createMessage("mysql/step.restore-settings", { member }), statements, {
     preconditions: [],
     postconditions: goal,
     undo: { kind: "needless", reason: createMessage("mysql/no-undo.settings-restored") },
   });
-  return { ...emptyRecoveryPlan, steps: [...steps, restore], goal, warnings: warnOfWaitingCommits(snapshot, server) };
+  return { steps: [restore], goal, warnings: warnOfWaitingCommits(snapshot, server) };
 }
 
 function warnOfWaitingCommits(snapshot: MysqlSnapshot, { status }: MysqlServer): readonly Message[] {

@@ -75,7 +75,7 @@ function isLaunchedReadOnly({ memberConfig }: MysqlServer): boolean | null {
 const defaultValues = { _timeout: "10000", _count: "1", _wait_no_slave: "ON", _wait_no_replica: "ON" };
 
 function isAlreadySaved({ flavor }: Dialect, boot: BootOptions | null, values: GlobalValues): boolean {
-  if (boot === null || startsReadOnly(boot) !== (values["read_only"] === "ON")) return false;
+  if (boot === null || startsReadOnly(boot) !== (values["read_only"] !== "OFF")) return false;
   const defaults = Object.entries({
     ...defaultValues,
     _wait_point: flavor === "mysql" ? "AFTER_SYNC" : "AFTER_COMMIT",
@@ -161,7 +161,7 @@ function buildSaveEffect(
     return serverState === "running"
       ? buildSqlEffect(server, buildSetStatements(values, "PERSIST_ONLY"))
       : { kind: "run", command: buildDataDirectoryCommand(settings, persistScript, persistProgram) };
-  if (isLaunchedReadOnly(server) === (values["read_only"] !== "ON")) return null;
+  if (isLaunchedReadOnly(server) === (values["read_only"] === "OFF")) return null;
   const block = buildRoleBlock(server, values);
   const command = block === null ? null : buildOptionFileCommand(server, values, block);
   return command === null ? null : { kind: "run", command };

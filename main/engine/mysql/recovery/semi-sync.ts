@@ -1,5 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
+import { stateEffect } from "../../api/plan-parts";
 import { isOptionOn } from "../readings/option-files";
 import type { SemiSyncSourceSettings, ServerVariables } from "../readings/server-state";
 import type { MysqlServer, RunningServer } from "../snapshot";
@@ -68,7 +69,7 @@ export function acknowledges({ memberState }: RunningServer): boolean {
   return memberState.state.semiSyncReplica?.isEnabled === true;
 }
 
-export interface SemiSyncPlan extends Pick<PlannedSteps, "warnings" | "goal" | "risk"> {
+export interface SemiSyncPlan extends Pick<PlannedSteps, "warnings" | "goal" | "effects"> {
   readonly values: GlobalValues;
 }
 
@@ -94,11 +95,14 @@ export function planSourceSemiSync(target: RunningServer, old: MysqlServer | nul
   if (replicaCount >= count)
     return { values: getValues(wanted), warnings: [], goal: [conditions.acknowledged({ member, count })] };
   // Semi-synchronous replication stays enabled, so it resumes as soon as enough replicas are back.
+  const isStrict = wanted.waitsWithoutReplicas && wanted.timeoutMs > strictTimeoutMs;
   return {
     values: getValues({ ...wanted, waitsWithoutReplicas: false }),
-    warnings: [createMessage("mysql/warning.too-few-acknowledge", { member, count })],
     goal: [],
-    ...(wanted.waitsWithoutReplicas && wanted.timeoutMs > strictTimeoutMs && { risk: "R3" }),
+    ...stateEffect(
+      isStrict ? "possible-loss" : "change",
+      createMessage("mysql/warning.too-few-acknowledge", { member, count }),
+    ),
   };
 }
 

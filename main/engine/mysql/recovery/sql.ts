@@ -5,7 +5,7 @@ import type { ServerVariables } from "../readings/server-state";
 import { buildSqlStepCall } from "../settings";
 import type { MysqlServer } from "../snapshot";
 
-export type Dialect = Pick<ServerVariables, "flavor" | "version">;
+export type Dialect = Pick<ServerVariables, "flavor" | "version"> & { readonly channels?: readonly unknown[] };
 
 /** The options of a channel, by the suffix of their name in CHANGE MASTER, such as `HOST`. */
 export type SourceOptions = Readonly<Record<string, string | number>>;
@@ -24,9 +24,9 @@ function getWords(dialect: Dialect): { readonly replica: string; readonly source
     : { replica: "SLAVE", source: "MASTER", change: "CHANGE MASTER" };
 }
 
-/** MariaDB names the channel after the command, and MySQL at the end. */
-function addChannel({ flavor }: Dialect, channel: string, command: string, rest: string): string {
-  const name = channel === "" ? [] : [quoteMysqlString(channel)];
+/** MariaDB names the channel after the command, and MySQL at the end. Without a name, MySQL means all channels. */
+function addChannel({ flavor, channels = [] }: Dialect, channel: string, command: string, rest: string): string {
+  const name = channel === "" && channels.length < 2 ? [] : [quoteMysqlString(channel)];
   const words =
     flavor === "mariadb" ? [command, ...name, rest] : [command, rest, ...name.map((one) => `FOR CHANNEL ${one}`)];
   return words.filter((word) => word !== "").join(" ");
@@ -43,7 +43,7 @@ export function buildReplicaStatement(
 
 /** Works whether or not the server has a channel. */
 export function buildStopAllStatement(dialect: Dialect): string {
-  return dialect.flavor === "mariadb" ? "STOP ALL SLAVES" : buildReplicaStatement(dialect, "STOP", "");
+  return dialect.flavor === "mariadb" ? "STOP ALL SLAVES" : `STOP ${getWords(dialect).replica}`;
 }
 
 /** The comment also keeps the placeholder from being taken for a password and removed from the plan. */
@@ -75,6 +75,12 @@ export function buildSetStatements(
 
 export function getReadOnlyValues({ flavor }: Pick<Dialect, "flavor">, value: "ON" | "OFF"): GlobalValues {
   return flavor === "mariadb" ? { read_only: value } : { super_read_only: value, read_only: value };
+}
+
+/** Returns MariaDB 12's `read_only` for administrators too, if `model` uses it. It is set last, since it also binds Evenkeel. */
+export function getStrictReadOnlyValues({ flavor, version }: Dialect, model: ServerVariables | null): GlobalValues {
+  const isSupported = flavor === "mariadb" && compareVersionToBound(version, "12") !== -1;
+  return isSupported && model?.isSuperReadOnly === true ? { read_only: "NO_LOCK_NO_ADMIN" } : {};
 }
 
 /** The server's default is a day or a year, during which every other write would queue behind the waiting statement. */

@@ -1,27 +1,25 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
-import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/process/member-process";
-import { filterGtidsByServer, type Gtids } from "../gtid";
+import type { PlannedSteps, Step } from "../../api/recovery";
+import { listMemberStopStartBlockers } from "../../shared/process/member-process";
+import { createRestartAction } from "../../shared/plans/restart-action";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import {
-  findServer,
   findSolePrimary,
   isRunning,
   listDirectReplicas,
   listPrimaries,
-  listReplicas,
   listRunningServers,
   type MysqlServer,
   type MysqlSnapshot,
+  listClusterChannels,
 } from "../snapshot";
+import { findUnmonitoredSource } from "../safety/outage";
 import { checks, conditions, listRoleAssumptions } from "./conditions";
-import { findUnmonitoredSource } from "./failover";
 import { formatUnfenceCommand } from "./fence";
 import {
-  countExtraTransactions,
   findDataFiles,
-  findKnownGtids,
   findLastPrimary,
-  getReplicatedGtids,
   hasSource,
   isFenced,
   joinNames,
@@ -39,13 +37,15 @@ import {
   listMakeWritableStatements,
   processSteps,
   willReplicate,
+  buildPrimaryStartStep,
+  buildReplicaStartStep,
 } from "./steps";
 
 /** A refused login, and logs that the source lacks. A receiver with another error only needs its source to be back. */
 const lastingErrorCodes = [1045, 1236, 13114];
 
 /** Brings back the last primary, whether it is stopped or has come back read-only. No data is lost. */
-export const startPrimary: RecoveryAction<MysqlSnapshot> = {
+export const startPrimary = defineMemberAction<MysqlSnapshot, MysqlServer>({
   action: "mysql/start-primary",
   baseEffect: "interruption",
   answers: ["mysql/NoPrimary", "mysql/PrimaryReadOnly", "mysql/ServerStopped"],
@@ -59,31 +59,25 @@ export const startPrimary: RecoveryAction<MysqlSnapshot> = {
     if (unmonitored !== null) return [unmonitored];
     return listStartTargets(snapshot).length > 0 ? [] : [createMessage("mysql/last-primary-unknown")];
   },
-  targets: (snapshot) =>
-    listStartTargets(snapshot).map((server) => ({
-      target: server.member,
-      blockers: listPrimaryBlockers(snapshot, server),
-    })),
+  listMembers: listStartTargets,
+  listMemberBlockers: listPrimaryBlockers,
+  describeTarget: (_snapshot, { member }) => ({ starts: member }),
 
-  plan: (snapshot, targetName) => {
-    const server = findServer(snapshot, targetName);
-    if (server === null) return emptyRecoveryPlan;
+  plan: (snapshot, server) => {
     const { member, node } = server;
-    const alone = [conditions.noOtherPrimary(member)];
-    const start = {
-      ...processSteps.start(server, [conditions.runs(member)]),
-      preconditions: [...alone, conditions.unfenced(member)],
-    };
+    const start = buildPrimaryStartStep(server, [conditions.noOtherPrimary(member), conditions.unfenced(member)]);
     const resume = planResumeAsPrimary(snapshot, server, isRunning(server) || willStartReadOnly(server) !== false);
     const isUnreadable = !isRunning(server) && findDataFiles(server) === null;
-    return {
-      ...resume,
-      steps: [...(isRunning(server) ? [] : [start]), ...resume.steps],
-      assumptions: listRoleAssumptions(snapshot.servers),
-      blockers: isUnreadable ? [createMessage("mysql/role-not-seen", { member, node })] : [],
-    };
+    return mergePartialRecoveryPlans(
+      {
+        steps: isRunning(server) ? [] : [start],
+        assumptions: listRoleAssumptions(snapshot.servers),
+        blockers: isUnreadable ? [createMessage("mysql/role-not-seen", { member, node })] : [],
+      },
+      resume,
+    );
   },
-};
+});
 
 /** An interrupted switchover can leave two read-only servers with the same data. Either may then become the primary. */
 function listStartTargets(snapshot: MysqlSnapshot): readonly MysqlServer[] {
@@ -98,12 +92,6 @@ function listPrimaryBlockers(snapshot: MysqlSnapshot, server: MysqlServer): read
   const rivals = listFormerPrimaries(snapshot).filter(
     (one) => one !== server && !isRunning(one) && !isFenced(one) && willStartReadOnly(one) !== true,
   );
-  const own = findKnownGtids(server);
-  const ahead = listReplicas(snapshot).flatMap((replica) => {
-    const count =
-      own === null ? 0 : countExtraTransactions(selectComparable(server, getReplicatedGtids(snapshot, replica)), own);
-    return count === 0 ? [] : [createMessage("mysql/is-behind", { member, other: replica.member, count })];
-  });
   const others = joinNames(listRunningServers(snapshot, "read-only").filter((one) => one.member !== member));
   return [
     checks.noOtherPrimary(snapshot, server),
@@ -114,21 +102,8 @@ function listPrimaryBlockers(snapshot: MysqlSnapshot, server: MysqlServer): read
       ? createMessage("mysql/may-be-primary", { members: joinNames(rivals) })
       : null,
     others !== "" && isRunning(server) ? checks.holdsAllOf(snapshot, { member, others }) : null,
-    ...ahead,
     ...(isRunning(server) ? [] : listMemberStopStartBlockers("mysql", server)),
   ].filter((one) => one !== null);
-}
-
-/** Of a stopped server, only the end of its binary log is known exactly, and with it the server that wrote last. */
-function selectComparable(server: MysqlServer, gtids: Gtids): Gtids {
-  if (isRunning(server)) return gtids;
-  const newest = server.storedLogs.kind === "value" ? (server.storedLogs.value.newest ?? "") : "";
-  // MySQL's tagged transactions are numbered apart, and are not read from the log.
-  const untagged = gtids.split(",").filter((entry) => !/:[a-z_]/.test(entry));
-  return filterGtidsByServer(
-    untagged.join(","),
-    (origin) => filterGtidsByServer(newest, (one) => one === origin) !== "",
-  );
 }
 
 /** Returns the server's own dialect, or else that of the servers that it replicates with. */
@@ -150,9 +125,7 @@ export function planResumeAsPrimary(
   const replicas = listDirectReplicas(snapshot, server).filter(
     (replica) =>
       willReplicate(replica) &&
-      replica.memberState.state.channels.every(
-        ({ receiverError }) => !lastingErrorCodes.includes(receiverError?.code ?? 0),
-      ),
+      listClusterChannels(replica).every(({ receiverError }) => !lastingErrorCodes.includes(receiverError?.code ?? 0)),
   );
   const writable: Step = buildSqlStep(
     server,
@@ -191,30 +164,31 @@ export function planResumeAsPrimary(
 }
 
 /** Starts a stopped server that has a source. A former primary must rejoin instead, because it would accept writes. */
-export const startReplica: RecoveryAction<MysqlSnapshot> = {
+export const startReplica = createRestartAction<MysqlSnapshot, MysqlServer>({
+  engine: "mysql",
   action: "mysql/start-replica",
   baseEffect: "change",
   answers: ["mysql/ServerStopped"],
   verifyWithinMs: 60_000,
   automatic: { kind: "start", answers: ["mysql/ServerStopped"] },
 
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.servers
-      .filter((server) => server.memberState.kind === "stopped" && hasSource(server) === true && !isFenced(server))
-      .map((server) => ({ target: server.member, blockers: listMemberStopStartBlockers("mysql", server) })),
+  // One of a pair of masters may be meant to accept writes.
+  steps: {
+    ...processSteps,
+    start: (server, recovered) => (server.isInRing ? processSteps.start : buildReplicaStartStep)(server, recovered),
+  },
+  listMembers: ({ servers }) =>
+    servers.filter(
+      (server) => server.memberState.kind === "stopped" && hasSource(server) === true && !isFenced(server),
+    ),
 
-  plan: (snapshot, targetName) => {
-    const server = findServer(snapshot, targetName);
-    if (server === null) return emptyRecoveryPlan;
-    const { member } = server;
-    const goal = [conditions.standing({ member, standing: "mysql/role.replica" })];
+  describeRestart: (snapshot, server) => {
+    const { member, isInRing } = server;
     const mustRestore = willStartReadOnly(server) !== true && server.lastState?.isReadOnly === true;
     return {
-      steps: [
-        processSteps.start(server, goal),
-        ...(mustRestore ? [buildMakeReadOnlyStep(server, findDialect(snapshot, server), [])] : []),
-      ],
+      safeToStop: [],
+      recovered: [isInRing ? conditions.runs(member) : conditions.standing({ member, standing: "mysql/role.replica" })],
+      afterStart: mustRestore ? [buildMakeReadOnlyStep(server, findDialect(snapshot, server), [])] : [],
       warnings: [
         ...(findSolePrimary(snapshot) === null
           ? [createMessage("mysql/warning.start-discards-relay-log", { member })]
@@ -222,7 +196,6 @@ export const startReplica: RecoveryAction<MysqlSnapshot> = {
         ...(willStartReadOnly(server) === false ? [createMessage("mysql/warning.starts-writable", { member })] : []),
       ],
       assumptions: [conditions.stopped(member)],
-      goal,
     };
   },
-};
+});

@@ -2,8 +2,13 @@ import { createMessage, type Message, type MessageCode } from "../../../../contr
 import type { Condition, SecretLookupQuery, Step, StepRollback } from "../../api/recovery";
 import { addPrerequisites } from "../../shared/control/prerequisites";
 import { createStopStartStepBuilders } from "../../shared/process/member-process";
+import type { IntendedRole } from "../../api/start-checks";
+import { buildWrongRoleStop } from "../../shared/next-start/wrong-role";
+import { createRoleCheck } from "../../shared/next-start/checks";
 import type { ReplicationChannel } from "../readings/channels";
-import type { MysqlServer, RunningServer } from "../snapshot";
+import { type MysqlServer, type RunningServer, listClusterChannels } from "../snapshot";
+import { describeBackupLock } from "../locks";
+import { getProcessMatcher } from "../settings";
 import { conditions } from "./conditions";
 import { getHeartbeatOption, listLoginPrerequisites, type ReplicationLogin } from "./logins";
 import {
@@ -17,6 +22,7 @@ import {
   type Dialect,
   type GlobalValues,
   type SourceOptions,
+  getStrictReadOnlyValues,
 } from "./sql";
 
 /** A server writes out its buffer pool before it exits, and applies its redo log after a crash. */
@@ -31,7 +37,7 @@ export function declareIrreversible(code: MessageCode, member: string): StepRoll
 
 export interface SqlStepOptions extends Pick<
   Step,
-  "preconditions" | "postconditions" | "undo" | "awaited" | "rollsBackOnFailure"
+  "preconditions" | "postconditions" | "undo" | "awaited" | "rollsBackOnFailure" | "independentPart" | "promotes"
 > {
   readonly secret?: SecretLookupQuery;
 }
@@ -59,9 +65,13 @@ export function buildMakeReadOnlyStep(
   server: MysqlServer,
   dialect: Dialect,
   preconditions: readonly Condition[],
+  values: GlobalValues = getStrictReadOnlyValues(dialect, server.lastState),
 ): Step {
   const { member } = server;
-  const statements = [limitLockWaitStatement, ...buildSetStatements(getReadOnlyValues(dialect, "ON"))];
+  const statements = [
+    limitLockWaitStatement,
+    ...buildSetStatements({ ...getReadOnlyValues(dialect, "ON"), ...values }),
+  ];
   return buildSqlStep(server, createMessage("mysql/step.stop-writes", { member }), statements, {
     preconditions,
     postconditions: [conditions.readOnly(member)],
@@ -82,12 +92,12 @@ function listWantedThreads({ receiver, receiverError, applier }: ReplicationChan
 }
 
 /** The receiver alone acknowledges a semi-synchronous commit, whether or not the applier runs. */
-export function willReceive({ memberState }: RunningServer): boolean {
-  return memberState.state.channels.every((channel) => listWantedThreads(channel).includes("IO_THREAD"));
+export function willReceive(replica: RunningServer): boolean {
+  return listClusterChannels(replica).every((channel) => listWantedThreads(channel).includes("IO_THREAD"));
 }
 
-export function willReplicate({ memberState }: RunningServer): boolean {
-  return memberState.state.channels.every((channel) => listWantedThreads(channel).length === 2);
+export function willReplicate(replica: RunningServer): boolean {
+  return listClusterChannels(replica).every((channel) => listWantedThreads(channel).length === 2);
 }
 
 /** Returns the condition for a replica whose source is `primary` and whose threads run if they ran before. */
@@ -106,11 +116,13 @@ export function getFollowCondition(replica: RunningServer, primary: MysqlServer)
 export function buildRepointStep(replica: RunningServer, primary: MysqlServer, threads: "as-before" | "both"): Step {
   const { state } = replica.memberState;
   const params = { member: replica.member, primary: primary.member };
-  const statements = state.channels.flatMap((channel) => {
+  // Under a backup lock MySQL cannot stop the applier, but it can change the address while only the receiver is stopped.
+  const stopped = state.flavor === "mysql" && describeBackupLock(replica) !== null ? "IO_THREAD" : "";
+  const statements = listClusterChannels(replica).flatMap((channel) => {
     const { name } = channel;
     const wanted = listWantedThreads(channel);
     return [
-      buildReplicaStatement(state, "STOP", name),
+      buildReplicaStatement(state, "STOP", name, stopped),
       buildChangeSourceStatement(state, name, { ...getAddressOptions(primary), ...getHeartbeatOption(replica, name) }),
       ...(threads === "both" || wanted.length === 2 ? ([""] as const) : wanted).map((thread) =>
         buildReplicaStatement(state, "START", name, thread),
@@ -133,13 +145,15 @@ export interface AttachOptions {
   readonly values: GlobalValues;
   /** Statements to run before replication starts. */
   readonly statements?: readonly string[];
+  /** Variables to set once it has started. */
+  readonly finalValues: GlobalValues;
 }
 
 /** Makes a running, read-only server a replica of the primary, provided that it has no transaction of its own. */
 export function buildAttachStep(
   server: MysqlServer,
   primary: RunningServer,
-  { dialect, login, testedLogin = login, values, statements = [] }: AttachOptions,
+  { dialect, login, testedLogin = login, values, statements = [], finalValues }: AttachOptions,
 ): Step {
   const params = { member: server.member, primary: primary.member };
   const isMariadb = dialect.flavor === "mariadb";
@@ -161,6 +175,7 @@ export function buildAttachStep(
     ...(isMariadb ? ["SET GLOBAL gtid_slave_pos = @@global.gtid_current_pos"] : []),
     buildChangeSourceStatement(dialect, channel, options, true),
     buildReplicaStatement(dialect, "START", channel),
+    ...buildSetStatements(finalValues),
   ];
   const step = buildSqlStep(server, createMessage("mysql/step.attach", params), all, {
     secret: login.secret,
@@ -182,7 +197,7 @@ export function buildAttachStep(
  */
 export function buildReconnectStep(replica: RunningServer, primary: MysqlServer): Step {
   const { member, memberState } = replica;
-  const statements = memberState.state.channels.flatMap(({ name }) =>
+  const statements = listClusterChannels(replica).flatMap(({ name }) =>
     (["STOP", "START"] as const).map((verb) => buildReplicaStatement(memberState.state, verb, name, "IO_THREAD")),
   );
   const params = { member, primary: primary.member };
@@ -190,5 +205,34 @@ export function buildReconnectStep(replica: RunningServer, primary: MysqlServer)
     preconditions: [conditions.solePrimary(primary.member)],
     postconditions: [conditions.pointsAt(params)],
     undo: { kind: "needless", reason: createMessage("mysql/no-undo.reconnected") },
+    independentPart: member,
   });
+}
+
+/** Marks steps whose failure must not keep the rest of a plan from running. */
+export function markIndependent(independentPart: string, steps: readonly Step[]): readonly Step[] {
+  return steps.map((step) => ({ ...step, independentPart }));
+}
+
+/** Checks that the server's entry script or unit agrees with the role that the step gives it. */
+export function addRoleCheck(step: Step, server: MysqlServer, intended: IntendedRole): Step {
+  return addPrerequisites(step, [
+    createRoleCheck(server, { dataDirectory: server.memberConfig.settings.dataDirectory, ...intended }),
+  ]);
+}
+
+/** Builds the start of a server that is stopped again if it comes up as a primary. */
+export function buildReplicaStartStep(server: MysqlServer, postconditions: readonly Condition[]): Step {
+  const { member, memberConfig } = server;
+  const stop = buildWrongRoleStop(server, conditions.stopped(member), getProcessMatcher(memberConfig.settings));
+  const step = {
+    ...processSteps.start(server, postconditions),
+    wrongRole: { when: [conditions.primary(member)], stop },
+  };
+  return addRoleCheck(step, server, { role: "follower", occasion: "start", isAssignedAfterStart: true });
+}
+
+export function buildPrimaryStartStep(server: MysqlServer, preconditions: readonly Condition[]): Step {
+  const step = { ...processSteps.start(server, [conditions.runs(server.member)]), preconditions };
+  return addRoleCheck(step, server, { role: "leader", occasion: "start" });
 }

@@ -11,6 +11,8 @@ export interface StoredLogs {
   readonly gtids: Gtids | null;
   /** The last transaction of the binary log; null if it is not near the end of the file. */
   readonly newest: Gtids | null;
+  /** The last files of the binary log, oldest first. */
+  readonly files: readonly { readonly file: string; readonly sizeBytes: number }[];
   /** True if a relay log has events from a source. */
   readonly hasRelayedEvents: boolean;
 }
@@ -37,11 +39,12 @@ scan() { od -An -v -tu1 -j "$1" -N 32768 "$last" | awk -v from="$1" -v one="$2" 
 for index in *.index "\${2%.log}.index" "\${3%.log}.index"; do [ -f "$index" ] || continue
  case $index in */*) directory=\${index%/*};; *) directory=.;; esac
  file=$directory/$(sed -n '$s|.*/||p' "$index"); [ -f "$file" ] || continue
- if [ $(($(od -An -tu1 -j21 -N1 "$file") + 0 & 64)) = 0 ]; then [ "$last" -nt "$file" ] || last=$file
+ if [ $(($(od -An -tu1 -j21 -N1 "$file") + 0 & 64)) = 0 ]; then [ "$last" -nt "$file" ] || last=$file list=$index
  else [ -z "$(find "$directory/" -maxdepth 1 -name "$(basename "$index" .index).[0-9]*" -size +300c)" ] || echo relayed; fi
 done
 if [ "$last" ]; then size=$(wc -c <"$last") && scan 0 ${eventTypes.previousGtids} ${eventTypes.mariadbGtidList} &&
- scan $((size > 32768 ? size - 32768 : 0)) ${eventTypes.gtid} ${eventTypes.mariadbGtid} | tail -n 8; fi
+ scan $((size > 32768 ? size - 32768 : 0)) ${eventTypes.gtid} ${eventTypes.mariadbGtid} | tail -n 8
+ tail -n 16 "$list" | while read -r file; do file=\${file##*/}; echo "size $(wc -c <"\${last%/*}/$file") $file"; done; fi
 echo end`;
 
 export function listStoredLogsArguments(binaryLog: string, relayLog: string): readonly string[] {
@@ -62,6 +65,7 @@ export function parseStoredLogs(text: string): StoredLogs {
   return {
     gtids: events.length === 0 ? null : uniteGtids(...decoded),
     newest: decoded[events.findLastIndex(isTransaction)] ?? null,
+    files: [...text.matchAll(/^size (\d+) (.+)$/gm)].map(([, size, file = ""]) => ({ file, sizeBytes: Number(size) })),
     hasRelayedEvents: lines.includes("relayed"),
   };
 }

@@ -1,21 +1,18 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { quoteMysqlIdentifier, quoteMysqlString } from "../../../probe/parse/mysql-quote";
-import type { PlannedSteps, RecoveryAction, RollbackConditions, Step } from "../../api/recovery";
+import type { PlannedSteps, RollbackConditions, Step } from "../../api/recovery";
 import { addPrerequisites } from "../../shared/control/prerequisites";
 import { isLoopback } from "../../shared/network/loopback";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { findErrantGtids } from "../divergence";
-import { abbreviateGtids, hasReachedGtids } from "../gtid";
+import { hasReachedGtids } from "../gtid";
 import { listLinksOfServer, measureProvenLagMs } from "../lag";
-import {
-  findServer,
-  findSolePrimary,
-  isRunning,
-  type MysqlServer,
-  type MysqlSnapshot,
-  type RunningServer,
-} from "../snapshot";
-import { isDelayed, listGtidBlockers, listPromotionBlockers } from "./candidates";
+import { findSolePrimary, isRunning, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
+import { isDisabledByReplication, joinEventNames } from "../readings/catalog";
+import { listRankedServers } from "../safety/facts";
+import { isDelayed, checkUsesGtids } from "./candidates";
 import {
   checkNoWaitingCommits,
   checks,
@@ -25,7 +22,7 @@ import {
   listRoleAssumptions,
 } from "./conditions";
 import { asSavedLogin, findOwnLogin, listLoginPrerequisites } from "./logins";
-import { getSchedulerValues, listFollowers, planPromotion } from "./promotion";
+import { getSchedulerValues, listFollowers, planPromotion, canRepoint } from "./promotion";
 import { buildSaveRoleOperation, planSaveRole, willStartReadOnly } from "./saved-role";
 import { getCurrentValues, getReplicaValues } from "./semi-sync";
 import {
@@ -35,14 +32,23 @@ import {
   getReadOnlyValues,
   limitLockWaitStatement,
   type GlobalValues,
+  getStrictReadOnlyValues,
 } from "./sql";
-import { buildAttachStep, buildSqlStep, declareIrreversible, listMakeWritableStatements, willReplicate } from "./steps";
+import {
+  buildAttachStep,
+  buildSqlStep,
+  declareIrreversible,
+  listMakeWritableStatements,
+  willReplicate,
+  addRoleCheck,
+  markIndependent,
+} from "./steps";
 
 /** Clients cannot write while the target catches up. */
 const maxLagMs = 15_000;
 
 /** Moves the primary role to a replica without losing a transaction. The old primary keeps running. */
-export const switchover: RecoveryAction<MysqlSnapshot> = {
+export const switchover = defineMemberAction<MysqlSnapshot, MysqlServer>({
   action: "mysql/switchover",
   baseEffect: "interruption",
   answers: [],
@@ -53,46 +59,35 @@ export const switchover: RecoveryAction<MysqlSnapshot> = {
     if (primary === null) return [createMessage("mysql/no-sole-primary")];
     // The statement that stops writes would queue behind the waiting commits.
     const blockers = [checks.noOtherPrimary(snapshot, primary), checkNoWaitingCommits(primary)];
-    return [...listGtidBlockers(snapshot), ...blockers.filter((one) => one !== null)];
+    return [checkUsesGtids(primary), ...blockers].filter((one) => one !== null);
   },
-  targets: (snapshot) => {
-    const primary = findSolePrimary(snapshot);
-    return snapshot.servers
-      .filter(({ memberState }) => memberState.kind !== "primary")
-      .map((server) => ({
-        target: server.member,
-        blockers: primary === null ? [] : listTargetBlockers(snapshot, server, primary),
-        replacedLeader: primary?.member,
-      }));
-  },
+  listMembers: listRankedServers,
+  describeTarget: (snapshot, { member }) => ({ promotes: member, replacedLeader: findSolePrimary(snapshot)?.member }),
+  listMemberBlockers: listTargetBlockers,
 
-  plan: (snapshot, targetName) => {
-    const [old, target] = [findSolePrimary(snapshot), findServer(snapshot, targetName)];
-    return old === null || target === null || !isRunning(target)
-      ? emptyRecoveryPlan
-      : planSwitchover(snapshot, old, target);
+  plan: (snapshot, target) => {
+    const old = findSolePrimary(snapshot);
+    return old === null || !isRunning(target) ? {} : planSwitchover(snapshot, old, target);
   },
-};
+});
 
-function listTargetBlockers(snapshot: MysqlSnapshot, target: MysqlServer, old: RunningServer): readonly Message[] {
+/** Lists what only a switchover needs of its target. */
+function listTargetBlockers(snapshot: MysqlSnapshot, target: MysqlServer): readonly Message[] {
+  const old = findSolePrimary(snapshot);
   const { member } = target;
-  if (!isRunning(target) || target.memberState.kind !== "replica")
-    return [createMessage("mysql/is-not-replica", { member })];
+  if (old === null || !isRunning(target) || target.memberState.kind !== "replica") return [];
   const lagMs = Math.max(
     0,
     ...listLinksOfServer(snapshot, target).map((link) =>
       Math.max((link.channel.secondsBehind ?? 0) * 1_000, measureProvenLagMs(link, "applied")),
     ),
   );
-  const errant = abbreviateGtids(findErrantGtids(snapshot, target, old));
   const isStranded = (replica: RunningServer): boolean =>
     target.memberState.state.logsReplicaUpdates
       ? !hasReachedGtids(replica.memberState.state.gtids.executed, getUnavailableGtids(target))
       : isDelayed(replica) || !willReplicate(replica);
   return [
-    ...listPromotionBlockers(snapshot, target),
-    checks.follows(snapshot, { member, primary: old.member }),
-    errant === "" ? null : createMessage("mysql/candidate.errant", { member, gtids: errant }),
+    checks.pointsAt(snapshot, { member, primary: old.member }),
     lagMs <= maxLagMs || isDelayed(target)
       ? null
       : createMessage("mysql/candidate.lags", { member, lagMs, allowedMs: maxLagMs }),
@@ -102,14 +97,17 @@ function listTargetBlockers(snapshot: MysqlSnapshot, target: MysqlServer, old: R
   ].filter((one) => one !== null);
 }
 
-/** A replica with errant transactions keeps its source. */
+/** The other replicas keep their source, which passes on the new primary's transactions. */
 function listMovedReplicas(
   snapshot: MysqlSnapshot,
   old: RunningServer,
   target: RunningServer,
 ): readonly RunningServer[] {
   return listFollowers(snapshot, target).filter(
-    (replica) => findSource(snapshot, replica)?.member === old.member && findErrantGtids(snapshot, replica, old) === "",
+    (replica) =>
+      findSource(snapshot, replica)?.member === old.member &&
+      canRepoint(replica) &&
+      findErrantGtids(snapshot, replica, old) === "",
   );
 }
 
@@ -120,6 +118,7 @@ function planSwitchover(snapshot: MysqlSnapshot, old: RunningServer, target: Run
   const moved = listMovedReplicas(snapshot, old, target);
   const replicaValues = getReplicaValues(state, target.memberState.state, state.semiSyncSource?.isEnabled === true);
   const promotion = planPromotion(snapshot, target, {
+    occasion: "switchover",
     old,
     moved,
     isOldAcknowledging:
@@ -140,13 +139,21 @@ function planSwitchover(snapshot: MysqlSnapshot, old: RunningServer, target: Run
     conditions.solePrimary(old.member),
     conditions.follows({ member: target.member, primary: old.member }),
     conditions.noLongWrite(old.member),
+    conditions.noBackupLock(old.member),
+    conditions.noBackupLock(target.member),
   ];
-  const saveOldRole = planSaveDemotion(old, target, { ...replicaValues, ...getSchedulerValues(old, "OFF") });
+  const finalValues = getStrictReadOnlyValues(state, target.memberState.state);
+  const saveOldRole = planSaveDemotion(old, target, {
+    ...finalValues,
+    ...replicaValues,
+    ...getSchedulerValues(old, "OFF"),
+  });
   const attach = buildAttachStep(old, target, {
     dialect: state,
     login: lasting,
     testedLogin: promotion.saveLogin.length > 0 ? login : lasting,
     values: replicaValues,
+    finalValues,
     // Clients must reconnect to reach the new primary, and their open transactions would hold up the applier.
     statements:
       state.flavor === "mariadb"
@@ -158,32 +165,29 @@ function planSwitchover(snapshot: MysqlSnapshot, old: RunningServer, target: Run
     ...(saveOldRole ?? []),
     buildStopWritesStep(old, target, ready),
     ...promotion.promote.map((step) => addLoginTest(step, moved, target)),
-    attach,
+    { ...addRoleCheck(attach, old, { role: "follower", occasion: "switchover" }), independentPart: old.member },
     ...promotion.saveRole,
-    ...planEventHandover(old, target),
+    ...markIndependent("events", planEventHandover(old, target)),
   ];
   const longWrite = checks.noLongWrite(snapshot, old);
-  return {
-    // The operator's commands before the promotion take their preconditions from the first step.
-    steps: steps.map((step, at) => (at === 0 ? { ...step, preconditions: ready } : step)),
-    warnings: [
-      createMessage("mysql/warning.writes-pause", { primary: old.member }),
-      ...promotion.warnings,
-      ...(findSource(snapshot, old) === target
-        ? [createMessage("mysql/warning.ends-ring", { member: target.member, primary: old.member })]
-        : []),
-      ...(saveOldRole === null ? [createMessage("mysql/warning.role-not-saved", { member: old.member })] : []),
-      ...warnOfPrivilegedWriters(old),
-    ],
-    assumptions: listRoleAssumptions(snapshot.servers),
-    goal: [
-      ...promotion.goal,
-      conditions.follows({ member: old.member, primary: target.member }),
-      conditions.readOnly(old.member),
-    ],
-    blockers: longWrite === null ? [] : [longWrite],
-    ...(promotion.risk !== undefined && { risk: promotion.risk }),
-  };
+  return mergePartialRecoveryPlans(
+    stateEffect("interruption", createMessage("mysql/warning.writes-pause", { primary: old.member })),
+    promotion.outcome,
+    {
+      // The operator's commands before the promotion take their preconditions from the first step.
+      steps: steps.map((step, at) => (at === 0 ? { ...step, preconditions: ready } : step)),
+      warnings: [
+        ...(findSource(snapshot, old) === target
+          ? [createMessage("mysql/warning.ends-ring", { member: target.member, primary: old.member })]
+          : []),
+        ...(saveOldRole === null ? [createMessage("mysql/warning.role-not-saved", { member: old.member })] : []),
+        ...warnOfPrivilegedWriters(old),
+      ],
+      assumptions: listRoleAssumptions(snapshot.servers),
+      goal: [conditions.follows({ member: old.member, primary: target.member }), conditions.readOnly(old.member)],
+      blockers: longWrite === null ? [] : [longWrite],
+    },
+  );
 }
 
 function addLoginTest(step: Step, moved: readonly RunningServer[], target: RunningServer): Step {
@@ -278,18 +282,18 @@ function buildStopWritesStep(old: RunningServer, target: RunningServer, precondi
  * old one. ALTER EVENT would otherwise replace an event's definer and SQL mode with those of the session.
  */
 function planEventHandover({ events }: RunningServer, target: RunningServer): readonly Step[] {
-  const enabled = events.kind === "value" ? events.value.filter(({ status }) => status === "ENABLED") : [];
-  if (enabled.length === 0) return [];
-  const statements = enabled.flatMap(({ schema, name, definer, sqlMode }) => {
+  const own = events.kind === "value" ? events.value.filter((event) => !isDisabledByReplication(event)) : [];
+  if (own.length === 0) return [];
+  const statements = own.flatMap(({ schema, name, definer, sqlMode, status }) => {
     const at = definer.lastIndexOf("@");
     const account = [definer.slice(0, at), definer.slice(at + 1)].map(quoteMysqlIdentifier).join("@");
     return [
       `SET SESSION sql_mode = ${quoteMysqlString(sqlMode)}`,
-      `ALTER DEFINER = ${account} EVENT ${quoteMysqlIdentifier(schema)}.${quoteMysqlIdentifier(name)} ENABLE`,
+      `ALTER DEFINER = ${account} EVENT ${quoteMysqlIdentifier(schema)}.${quoteMysqlIdentifier(name)} ${status === "ENABLED" ? "ENABLE" : "DISABLE"}`,
     ];
   });
   const { member } = target;
-  const names = enabled.map(({ schema, name }) => `${schema}.${name}`).join(", ");
+  const names = joinEventNames(own.filter(({ status }) => status === "ENABLED"));
   return [
     buildSqlStep(target, createMessage("mysql/step.enable-events", { member }), statements, {
       preconditions: [conditions.solePrimary(member)],

@@ -272,3 +272,69 @@ it("says that a server whose process runs but does not listen may be starting", 
     ["mysql/ServerNotRead", "mysql/not-listening"],
   ]);
 });
+
+it.each([
+  ["slave_skip_errors", "ALL"],
+  ["slave_exec_mode", "IDEMPOTENT"],
+  ["sql_slave_skip_counter", "2"],
+])("reports a replica with %s = %s, and does not count it", (name, value) => {
+  const seen = edit("healthy", "ma3", "variables", addValue(name, value)).assess();
+  expect([listFindingLevels(seen), seen.tolerances[0]?.tolerates]).toEqual([["watch mysql/ConflictsHidden"], 1]);
+});
+
+it("reports a server that can prepare no more statements", () => {
+  const seen = editCase(mysql, "healthy", (raw, probe, member) =>
+    member === "ma1" && ["variables", "status"].includes(probe)
+      ? addValue(probe === "status" ? "Prepared_stmt_count" : "max_prepared_stmt_count", "50")(raw)
+      : raw,
+  ).assess();
+  expect(listFindingLevels(seen)).toEqual(["degraded mysql/PreparedStatementsUsedUp"]);
+});
+
+it("counts no replica below one that filters", () => {
+  const seen = edit("healthy-cascade", "ma2", "channels", (raw) =>
+    raw.replace('"Replicate_Do_DB":"', "$&shop"),
+  ).assess();
+  expect(seen.tolerances[0]?.tolerates).toBe(0);
+});
+
+it("weighs Galera's votes", () => {
+  const { tolerances, ifGone } = editCase(mysql, "healthy-galera")
+    .answer(/^ga1$/, "voteWeight", '[{"weight":"3"}]')
+    .assess();
+  expect([tolerances[0]?.tolerates, ifGone.map(({ level }) => level)]).toEqual([0, ["critical", "ok", "ok"]]);
+});
+
+it("reports the stopped applier of a second master, and no split brain", () => {
+  const seen = edit("writable-ring", "ma2", "channels", (raw) =>
+    raw.replace('"Slave_SQL_Running":"Yes', '"Slave_SQL_Running":"No'),
+  ).assess();
+  expect(listFindingLevels(seen).toSorted()).toEqual(["degraded mysql/ApplierStopped", "watch mysql/WritableRing"]);
+});
+
+it("keeps a group whose members are all offline, although it has an asynchronous replica", () => {
+  let channels = "";
+  edit("healthy-mysql-8", "my3", "channels", (raw) => (channels = raw));
+  const seen = editCase(mysql, "healthy-group", setValue("read_only", "ON"))
+    .answer(/^gr/, "groupMembers", '[{"MEMBER_ID":"","MEMBER_HOST":"","MEMBER_PORT":null,"MEMBER_STATE":"OFFLINE"}]')
+    .answer(/^gr3$/, "channels", channels)
+    .set(/^gr3$/, { clustering: "" })
+    .assess();
+  expect(listFindingLevels(seen)).toContain("critical mysql/NoQuorum");
+  expect(readAdvice(seen)).toContain("bootstrap");
+});
+
+it.each([
+  ["Do", "lab", 2],
+  ["Do", "shop", 0],
+  ["Ignore", "mysql,test", 2],
+  ["Ignore", "lab", 0],
+])("with Binlog_%s_DB=%s and only the database lab, tolerates %i failures", (kind, names, count) => {
+  const seen = editCase(mysql, "healthy-compared", (raw) =>
+    raw.replace(`"Binlog_${kind}_DB":"`, `$&${names}`),
+  ).assess();
+  expect([listFindingLevels(seen), seen.tolerances[0]?.tolerates]).toEqual([
+    count === 0 ? ["watch safety/SuccessorLacksData"] : [],
+    count,
+  ]);
+});

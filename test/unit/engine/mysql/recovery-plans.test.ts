@@ -2,6 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { redact } from "../../../../contract/logic/redact";
 import { mysqlRecoveries } from "../../../../main/engine/mysql/recovery";
+import { mysqlSafety } from "../../../../main/engine/mysql/safety/facts";
+import { enforceSafetyRules } from "../../../../main/engine/shared/safety/enforce";
+import { deriveRiskLevel } from "../../../../contract/logic/plan-risk";
 import { checks } from "../../../../main/engine/mysql/recovery/conditions";
 import { countExtraTransactions, rememberPrimary } from "../../../../main/engine/mysql/recovery/history";
 import { mysqlSettings } from "../../../../main/engine/mysql/settings";
@@ -37,7 +40,7 @@ function buildMember(id: number, readings: object, extra: object = {}) {
     optionFiles: "/etc/my.cnf",
   };
   const absent =
-    "variables channels gtids sessions status binaryLog groupMembers activity serviceManager dataFiles stoppedDataFiles storedLogs channelOptions tableChannels purgedGtids events privileges ownAccount grants liveness bootOptions ownBootOptions";
+    "variables channels gtids sessions status binaryLog groupMembers activity serviceManager dataFiles stoppedDataFiles storedLogs channelOptions tableChannels purgedGtids events privileges ownAccount grants liveness bootOptions ownBootOptions catalog backupLocks readLockTest rowLockWaits metadataLockWaits managers";
   return {
     memberConfig: { member: `db${id}`, node: `db${id}`, settings },
     reachability: { state: "reachable" },
@@ -62,6 +65,7 @@ function running(id: number, gtids: string, { source, channel, variables, readin
       usesTls: false,
       tlsOptions: {},
       connectRetrySeconds: 60,
+      readPosition: { file: "bin.1", offsetBytes: 400 },
     },
     ...{
       sourceServerId: String(source),
@@ -91,6 +95,8 @@ function running(id: number, gtids: string, { source, channel, variables, readin
         hasBinaryLog: true,
         logsReplicaUpdates: true,
         eventScheduler: "OFF",
+        compared: {},
+        conflictSettings: [],
       },
       semiSyncSource: { ...semiSync, isEnabled: source === undefined },
       semiSyncReplica: { isEnabled: true, prefix: "rpl_semi_sync_slave" },
@@ -118,7 +124,15 @@ function stopped(id: number, gtids: string, own: object = {}) {
   return buildMember(id, {
     liveness: read({ kind: "not-running" }),
     dataFiles: read({ ...files, ...own }),
-    storedLogs: read({ gtids, newest: gtids.split(",").at(-1), hasRelayedEvents: false }),
+    storedLogs: read({
+      gtids,
+      newest: gtids.split(",").at(-1),
+      files: [
+        { file: "bin.1", sizeBytes: 1_000 },
+        { file: "bin.2", sizeBytes: 300 },
+      ],
+      hasRelayedEvents: false,
+    }),
     bootOptions: read({ options: {}, files: ["/etc/my.cnf"], includeDirectories: [], unreadableFiles: [] }),
   });
 }
@@ -131,7 +145,11 @@ const receivingAt = (offsetBytes: number) =>
 
 function open(members: UntypedValue[], memory?: unknown) {
   const snapshot = buildMysqlSnapshot(members.map((one) => ({ ...one, memory })));
-  const find = (action: string) => mysqlRecoveries.find((one) => one.action === `mysql/${action}`)!;
+  const find = (action: string) =>
+    enforceSafetyRules(
+      mysqlSafety,
+      mysqlRecoveries.find((one) => one.action === `mysql/${action}`)!,
+    );
   const toNames = (messages: readonly { code: string }[] = []) =>
     messages.map(({ code }) => code.replace("mysql/", ""));
   return {
@@ -150,7 +168,7 @@ function open(members: UntypedValue[], memory?: unknown) {
       const titles = plan.steps.map(({ title, node }) => `${title.code.replace("mysql/step.", "")} ${node}`);
       return {
         ...plan,
-        risk: plan.risk ?? find(action).risk,
+        risk: deriveRiskLevel(find(action).baseEffect, plan.effects),
         titles,
         sql: sql.join("\n"),
         codes: toNames(plan.warnings),
@@ -162,7 +180,6 @@ function open(members: UntypedValue[], memory?: unknown) {
 describe("the candidates for a failover", () => {
   it.each([
     ["candidate.delayed", { channel: { delaySeconds: 3600 } }],
-    ["candidate.filtered", { channel: { filters: ["Replicate_Do_DB=shop"] } }],
     ["candidate.no-binary-log", { variables: { hasBinaryLog: false } }],
     ["innodb-restricted", { variables: { innodbRestriction: { setting: "innodb_force_recovery = 1" } } }],
     ["thread-failed", { channel: { applier: "stopped", applierError: { code: 1062, text: "Duplicate entry" } } }],
@@ -219,13 +236,65 @@ describe("a failover", () => {
   });
 
   it.each([
-    ["0-1-92", undefined, "R2"],
-    ["0-1-92", "0-1-91", "R3"],
-    ["0-1-200", undefined, "R3"],
-  ])("from a binary log at %s, last seen at %s, is %s", (logged, seen, risk) => {
-    const memory = seen && { member: "db1", gtids: seen, semiSyncSource: null };
-    const plan = open([stopped(1, logged), ...replicas], memory).plan("failover", "db2");
-    expect([plan.risk, plan.codes.includes("warning.lacks")]).toEqual([risk, true]);
+    ["0-1-90", "R2", []],
+    ["0-1-91", "R3", [900]],
+  ])("from a binary log at %s is %s, and loses %j bytes", (logged, risk, bytes) => {
+    const plan = open([stopped(1, logged), ...replicas]).plan("failover", "db2");
+    expect([plan.risk, plan.effects?.flatMap(({ lostBytes }) => lostBytes ?? [])]).toEqual([risk, bytes]);
+  });
+
+  it("states the loss in bytes if the binary log shows no GTIDs", () => {
+    const old = stopped(1, "");
+    Object.assign(old.readings.storedLogs.value, {
+      gtids: null,
+      newest: null,
+      files: [{ file: "bin.1", sizeBytes: 9_400 }],
+    });
+    expect(open([old, ...replicas]).plan("failover", "db2").effects).toContainEqual(
+      expect.objectContaining({ kind: "known-loss", lostBytes: 9_000 }),
+    );
+  });
+
+  it("leaves out a replica that follows by file and position", () => {
+    const cluster = open([
+      stopped(1, "0-1-90"),
+      replicas[0],
+      running(3, "0-1-90", { source: 1, channel: { positioning: "file", retrieved: "" } }),
+    ]);
+    expect([cluster.blockers("failover"), cluster.targets("failover")]).toEqual([
+      [],
+      ["db2", "db3 needs-gtids.mariadb"],
+    ]);
+    expect(cluster.plan("failover", "db2").titles).not.toContain("repoint db3");
+  });
+
+  it("repoints only this cluster's channel of a multi-source replica, whose other transactions are no loss", () => {
+    const reporting = running(3, "9-9-500,0-1-90", { source: 1 });
+    reporting.readings.channels.value.unshift(
+      ...running(3, "9-9-500", { source: 9, channel: { name: "other", receiver: "running" } }).readings.channels.value,
+    );
+    const cluster = open([stopped(1, "0-1-90"), replicas[0], reporting]);
+    const { risk, titles, sql } = cluster.plan("failover", "db2");
+    expect([cluster.blockers("failover"), risk, titles.includes("repoint db3"), sql.includes("other")]).toEqual([
+      [],
+      "R2",
+      true,
+      false,
+    ]);
+  });
+
+  it("is not offered while the other master of a remembered pair takes writes", () => {
+    const master = (id: number) => running(id, "0-1-90", { source: 3 - id, variables: { isReadOnly: false } });
+    const memory = rememberPrimary(open([master(1), master(2), replicas[1]]).snapshot).value;
+    const members = [stopped(1, "0-1-90", { hasSourceFile: true }), master(2), replicas[1]];
+    expect(open(members, memory).blockers("failover")).toEqual(["is-the-primary-now"]);
+    expect(open(members).targets("failover")).toEqual(["db2", "db3 second-master"]);
+  });
+
+  it("may lose data while another failover tool runs", () => {
+    const target = running(2, "0-1-90", { source: 1, readings: { managers: read(["orchestrator"]) } });
+    const { risk, codes } = open([stopped(1, "0-1-90"), target]).plan("failover", "db2");
+    expect([risk, codes.includes("warning.other-managers")]).toEqual(["R3", true]);
   });
 
   it("finds the last primary by its GTIDs, although the replica and the memory name another", () => {
@@ -337,10 +406,6 @@ describe("a failover", () => {
     ["still-connected", [stopped(1, "0-1-90"), running(2, "0-1-90", connected)]],
     ["still-receives", [stopped(1, "0-1-90"), { ...receivingAt(900), previous: receivingAt(400).readings }]],
     ["primary-only-read-only", [running(1, "0-1-90", { variables: { isReadOnly: true } }), ...replicas]],
-    [
-      "needs-gtids.mariadb",
-      [stopped(1, "0-1-90"), running(2, "0-1-90", { source: 1, channel: { positioning: "file", retrieved: "" } })],
-    ],
   ])("is refused with %s", (reason, members) => {
     const memory = { member: "db1", gtids: "0-1-90", semiSyncSource: null };
     expect(open(members, memory).blockers("failover")[0]).toBe(reason);
@@ -448,6 +513,27 @@ describe("a switchover", () => {
     expect(check({ bootOptions, ownBootOptions: read(options) })).toBeNull();
   });
 
+  it("gives the old primary the strict read_only of a MariaDB 12 replica, after replication has started", () => {
+    const variables = { version: "12.1.2" };
+    const planWith = (isSuperReadOnly: true | null) =>
+      open([
+        running(1, "0-1-90", { variables }),
+        running(2, "0-1-90", { ...connected, variables: { ...variables, isSuperReadOnly } }),
+      ]).plan("switchover", "db2").sql;
+    expect(planWith(true)).toContain("START SLAVE; SET GLOBAL read_only = NO_LOCK_NO_ADMIN");
+    expect(planWith(null)).not.toContain("NO_ADMIN");
+  });
+
+  it("needs more than SUPER to save a role in MySQL 8", () => {
+    const variables = { flavor: "mysql", version: "8.4.2" };
+    const readings = { ownAccount: read({ user: "dba", host: "%", privileges: ["SUPER", "RELOAD"] }) };
+    const { blockers } = open([
+      running(1, "0-1-90", { variables, readings }),
+      running(2, "0-1-90", { ...connected, variables }),
+    ]).plan("switchover", "db2");
+    expect(blockers?.[0]?.facts["privileges"]).toBe("SYSTEM_VARIABLES_ADMIN, PERSIST_RO_VARIABLES_ADMIN");
+  });
+
   it("is refused during a long transaction", () => {
     const old = running(1, "0-1-90", { readings: { longestWrite: read(600) } });
     expect(open([old, ...members.slice(1)]).plan("switchover", "db2").blockers).toEqual([
@@ -456,11 +542,13 @@ describe("a switchover", () => {
   });
 });
 
-it("offers no recovery on Galera", () => {
+it("changes no role on Galera", () => {
   const cluster = open(
     [1, 2].map((id) => running(id, "0-1-90", { variables: { galera: { name: "g", addresses: [] } } })),
   );
-  for (const action of mysqlRecoveries.map((one) => one.action.replace("mysql/", "")))
+  for (const action of mysqlRecoveries
+    .map((one) => one.action.replace("mysql/", ""))
+    .filter((one) => one !== "end-session"))
     expect([cluster.blockers(action), cluster.targets(action)]).toEqual([["no-recovery.galera"], []]);
 });
 

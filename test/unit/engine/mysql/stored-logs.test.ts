@@ -22,7 +22,7 @@ it.each([
   ["MySQL 8.4 with no transaction near the end", keepHeader(mysql8), `${uuid}:1-2`, null],
   ["an encrypted or missing log", "end\n", null, null],
 ])("reads the GTIDs of %s", (_, text, gtids, newest) => {
-  expect(parseStoredLogs(text)).toEqual({ gtids, newest, hasRelayedEvents: false });
+  expect(parseStoredLogs(text)).toEqual({ gtids, newest, files: [], hasRelayedEvents: false });
 });
 
 it("does not take incomplete output for an empty log", () => {

@@ -1,23 +1,20 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { quoteMysqlString } from "../../../../probe/parse/mysql-quote";
 import { parseSqlRows } from "../../../../probe/parse/rows";
-import type { HostPrerequisite, PlanLookup, PlannedSteps, RecoveryAction, Step } from "../../../api/recovery";
+import type { HostPrerequisite, PlanLookup, PlannedSteps, Step } from "../../../api/recovery";
 import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../../shared/process/member-process";
+import { defineMemberAction } from "../../../shared/plans/member-action";
+import { mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 import { filterGtidsByServer } from "../../gtid";
 import { buildMysqlLogin } from "../../settings";
-import {
-  findServer,
-  findSolePrimary,
-  isRunning,
-  type MysqlServer,
-  type MysqlSnapshot,
-  type RunningServer,
-} from "../../snapshot";
+import { findSolePrimary, isRunning, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../../snapshot";
 import { conditions, copyUser } from "../conditions";
 import { buildFenceStep, buildFinalStopStep, canWriteFence, planEndStartAttempts } from "../fence";
 import { isKeptDown } from "../history";
 import { buildDataDirectoryCommand, buildProgramCommand } from "../host-files";
 import { asSavedLogin, buildSaveLoginStep, findLoginFor, listClientArguments, type ReplicationLogin } from "../logins";
+import { buildSqlEffect, isMysqlFrom } from "../sql";
+import { buildSqlStep, declareIrreversible, processSteps } from "../steps";
 import {
   copyScripts,
   hasUnsafeTablesScript,
@@ -27,8 +24,6 @@ import {
   type CopyMethod,
 } from "./rebuild-scripts";
 import { listJoinBlockers, planJoin } from "./rejoin";
-import { buildSqlEffect, isMysqlFrom } from "../sql";
-import { buildSqlStep, declareIrreversible, processSteps } from "../steps";
 
 const copyDeadlineMs = 24 * 60 * 60_000;
 const dumpPrivileges = "SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES, RELOAD, PROCESS, REPLICATION CLIENT";
@@ -36,9 +31,10 @@ const dumpPrivileges = "SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES, RELOAD, 
 const unloggedStatement = "SET SESSION sql_log_bin = 0";
 
 /** Replaces a server's data with a copy of the primary's. The old data is kept, and is moved only once the copy is complete. */
-export const rebuildFromPrimary: RecoveryAction<MysqlSnapshot> = {
+export const rebuildFromPrimary = defineMemberAction<MysqlSnapshot, MysqlServer>({
   action: "mysql/rebuild-from-primary",
   baseEffect: "possible-loss",
+  preparesMembers: true,
   answers: [
     "mysql/ErrantTransactions",
     "mysql/ReplicaAhead",
@@ -49,22 +45,23 @@ export const rebuildFromPrimary: RecoveryAction<MysqlSnapshot> = {
   verifyWithinMs: 60_000,
 
   blockers: listJoinBlockers,
-  targets: (snapshot) =>
-    snapshot.servers
-      .filter((server) => ["stopped", "replica", "read-only"].includes(server.memberState.kind) || isKeptDown(server))
-      .map((server) => ({
-        target: server.member,
-        blockers: [...listMemberStopStartBlockers("mysql", server), ...listLayoutBlockers(server)],
-      })),
+  listMembers: ({ servers }) =>
+    servers.filter(
+      (server) => ["stopped", "replica", "read-only"].includes(server.memberState.kind) || isKeptDown(server),
+    ),
+  listMemberBlockers: (_snapshot, server) => [
+    ...listMemberStopStartBlockers("mysql", server),
+    ...listLayoutBlockers(server),
+  ],
 
-  plan: (snapshot, targetName, _options, lookUp = () => null) => {
-    const [primary, server] = [findSolePrimary(snapshot), findServer(snapshot, targetName)];
-    if (primary === null || server === null) return emptyRecoveryPlan;
+  plan: (snapshot, server, _options, lookUp = () => null) => {
+    const primary = findSolePrimary(snapshot);
+    if (primary === null) return {};
     const plan = planRebuild(snapshot, server, primary);
     const blockers = plan.steps.length === 0 ? [] : listVersionedTableBlockers(primary, lookUp);
-    return blockers.length === 0 ? plan : { ...emptyRecoveryPlan, blockers };
+    return blockers.length === 0 ? plan : { blockers };
   },
-};
+});
 
 const versionedTablesStatement = `SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name FROM information_schema.TABLES
 WHERE TABLE_TYPE = 'SYSTEM VERSIONED' ORDER BY 1 LIMIT 5`;
@@ -113,6 +110,9 @@ function planRebuild(snapshot: MysqlSnapshot, server: MysqlServer, primary: Runn
   if (privileges.kind !== "value") return refuse(privileges.reason);
   if (server.dataFiles.kind !== "value")
     return refuse(createMessage("mysql/files-not-read", { member }), server.dataFiles.reason);
+  const { absence } = server.dataFiles.value;
+  if (absence?.kind === "unmounted")
+    return refuse(createMessage("safety/start.unmounted", { member, path: absence.path }));
   const found = findLoginFor(snapshot, server, primary);
   if (found === null) return refuse(createMessage("mysql/login-unknown", { member, primary: primary.member }));
   // The server's own login is part of the data that is replaced.
@@ -138,26 +138,29 @@ function planRebuild(snapshot: MysqlSnapshot, server: MysqlServer, primary: Runn
   const method = chooseMethod(server, primary, copySettings.value.hasClonePlugin);
   const hasPrimary = [conditions.solePrimary(primary.member)];
   const [create, remove] = planCopyAccount(primary, accounts, login, method);
-  return {
-    ...join,
-    steps: [
-      ...saveLogin,
-      ...planStop(server, hasPrimary),
-      create,
-      buildCopyStep(server, primary, login, method, copySettings.value.options),
-      remove,
-      ...(canWriteFence(server) ? [buildFenceStep(server, hasPrimary)] : []),
-      buildInstallStep(server, hasPrimary),
-      ...join.steps,
-    ],
-    warnings: [
+  return mergePartialRecoveryPlans(
+    stateEffect(
+      "possible-loss",
       createMessage("mysql/warning.keeps-old-data", { member, directory: server.memberConfig.settings.dataDirectory }),
-      createMessage(method === "clone" ? "mysql/warning.clone-load" : "mysql/warning.dump-load", {
-        primary: primary.member,
-      }),
-      ...join.warnings,
-    ],
-  };
+    ),
+    {
+      steps: [
+        ...saveLogin,
+        ...planStop(server, hasPrimary),
+        create,
+        buildCopyStep(server, primary, login, method, copySettings.value.options),
+        remove,
+        ...(canWriteFence(server) ? [buildFenceStep(server, hasPrimary)] : []),
+        buildInstallStep(server, hasPrimary),
+      ],
+      warnings: [
+        createMessage(method === "clone" ? "mysql/warning.clone-load" : "mysql/warning.dump-load", {
+          primary: primary.member,
+        }),
+      ],
+    },
+    join,
+  );
 }
 
 /** If the copy fails, a replica is started again. A server without a source might start writable, so it stays down. */

@@ -1,11 +1,12 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction, Step } from "../../../api/recovery";
+import type { PlannedSteps, Step } from "../../../api/recovery";
 import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../../shared/process/member-process";
 import { canFence } from "../../../shared/control/service";
 import { parseServiceControl } from "../../../shared/control/service-control";
+import { defineMemberAction } from "../../../shared/plans/member-action";
+import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import { isOptionOn } from "../../readings/option-files";
 import {
-  findServer,
   findSolePrimary,
   isRunning,
   listReplicas,
@@ -13,6 +14,7 @@ import {
   type MysqlSnapshot,
   type RunningServer,
 } from "../../snapshot";
+import { describeBackupLock } from "../../locks";
 import { checkUsesGtids } from "../candidates";
 import { checkNoExtraGtids, checks, conditions, listRoleAssumptions, listSolePrimaryBlockers } from "../conditions";
 import { buildFinalStopStep, buildUnfenceStep, canWriteFence, planEndStartAttempts } from "../fence";
@@ -20,12 +22,12 @@ import { findKnownGtids, hasSource, isFenced, isKeptDown } from "../history";
 import { findLoginFor, type ReplicationLogin } from "../logins";
 import { planSaveRole } from "../saved-role";
 import { getReplicaValues } from "../semi-sync";
-import { buildSqlEffect, type GlobalValues } from "../sql";
-import { buildAttachStep, buildMakeReadOnlyStep, processSteps } from "../steps";
+import { buildSqlEffect, type GlobalValues, getStrictReadOnlyValues } from "../sql";
+import { buildAttachStep, buildMakeReadOnlyStep, buildReplicaStartStep } from "../steps";
 import { warnOfPrivilegedWriters } from "../switchover";
 
 /** Makes a former primary a replica with the data that it has, provided that the primary has all of its transactions. */
-export const rejoinAsReplica: RecoveryAction<MysqlSnapshot> = {
+export const rejoinAsReplica = defineMemberAction<MysqlSnapshot, MysqlServer>({
   action: "mysql/rejoin-as-replica",
   baseEffect: "change",
   answers: ["mysql/ServerStopped", "mysql/ReplicaDetached"],
@@ -33,30 +35,27 @@ export const rejoinAsReplica: RecoveryAction<MysqlSnapshot> = {
   automatic: { kind: "rejoin", answers: ["mysql/ServerStopped"] },
 
   blockers: listJoinBlockers,
-  targets: (snapshot) => {
+  listMembers: ({ servers }) =>
+    servers.filter((server) =>
+      server.memberState.kind === "stopped" || isKeptDown(server)
+        ? hasSource(server) !== true || isFenced(server)
+        : server.memberState.kind === "read-only",
+    ),
+  listMemberBlockers: (snapshot, server) => {
     const primary = findSolePrimary(snapshot);
-    return snapshot.servers
-      .filter((server) =>
-        server.memberState.kind === "stopped" || isKeptDown(server)
-          ? hasSource(server) !== true || isFenced(server)
-          : server.memberState.kind === "read-only",
-      )
-      .map((server) => ({
-        target: server.member,
-        blockers: primary === null ? [] : listTargetBlockers(snapshot, server, primary),
-      }));
+    return primary === null ? [] : listTargetBlockers(snapshot, server, primary);
   },
+  describeTarget: (_snapshot, server) => (isRunning(server) ? {} : { starts: server.member }),
 
-  plan: (snapshot, targetName) => {
-    const [primary, server] = [findSolePrimary(snapshot), findServer(snapshot, targetName)];
-    if (primary === null || server === null) return emptyRecoveryPlan;
-    const plan = planJoin(snapshot, server, primary, { isStopped: !isRunning(server), statements: [] });
-    return {
-      ...plan,
-      steps: [...planEndStartAttempts(server, [conditions.solePrimary(primary.member)]), ...plan.steps],
-    };
+  plan: (snapshot, server) => {
+    const primary = findSolePrimary(snapshot);
+    if (primary === null) return {};
+    return mergePartialRecoveryPlans(
+      { steps: planEndStartAttempts(server, [conditions.solePrimary(primary.member)]) },
+      planJoin(snapshot, server, primary, { isStopped: !isRunning(server), statements: [] }),
+    );
   },
-};
+});
 
 export function listJoinBlockers(snapshot: MysqlSnapshot): readonly Message[] {
   const primary = findSolePrimary(snapshot);
@@ -69,7 +68,11 @@ function listTargetBlockers(snapshot: MysqlSnapshot, server: MysqlServer, primar
   return [
     checkNoExtraGtids(member, findKnownGtids(server) ?? "", primary),
     ...(isRunning(server)
-      ? [checkUsesGtids(server), checks.canCatchUp(snapshot, { member, primary: primary.member })]
+      ? [
+          describeBackupLock(server),
+          checkUsesGtids(server),
+          checks.canCatchUp(snapshot, { member, primary: primary.member }),
+        ]
       : listMemberStopStartBlockers("mysql", server)),
   ].filter((one) => one !== null);
 }
@@ -112,7 +115,14 @@ export function planJoin(
   const model = listReplicas(snapshot).find((replica) => replica.member !== member)?.memberState.state ?? null;
   const scheduler = getSchedulerValues(server, primary);
   const values = { ...getReplicaValues(own, model, reference.semiSyncSource?.isEnabled === true), ...scheduler };
-  const saveFirst = planSaveRole(server, own, "replica", values, isStopped ? "stopped" : "running");
+  const finalValues = getStrictReadOnlyValues(own, model);
+  const saveFirst = planSaveRole(
+    server,
+    own,
+    "replica",
+    { ...values, ...finalValues },
+    isStopped ? "stopped" : "running",
+  );
   if (isStopped && saveFirst === null)
     return { ...emptyRecoveryPlan, blockers: [createMessage("mysql/cannot-start-read-only", { member })] };
   // For a stopped MySQL 8 server, the first step can save only that the server is read-only.
@@ -126,8 +136,9 @@ export function planJoin(
     testedLogin: given?.tested ?? login,
     values,
     statements,
+    finalValues,
   });
-  const makeReadOnly = buildMakeReadOnlyStep(server, own, hasPrimary);
+  const makeReadOnly = buildMakeReadOnlyStep(server, own, hasPrimary, {});
   return {
     steps: [
       ...(saveFirst ?? []),
@@ -158,7 +169,7 @@ function planReadOnlyStart(server: MysqlServer, preconditions: Step["preconditio
     preconditions: [],
     postconditions,
   } as const;
-  const start = processSteps.start(server, [conditions.runs(server.member)]);
+  const start = buildReplicaStartStep(server, [conditions.runs(server.member)]);
   return [
     ...(canWriteFence(server) || isFenced(server)
       ? [{ ...buildUnfenceStep(server, preconditions), rollsBackOnFailure: true as const }]

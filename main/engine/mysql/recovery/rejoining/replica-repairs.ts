@@ -1,16 +1,21 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction } from "../../../api/recovery";
+import type { RecoveryAction } from "../../../api/recovery";
 import { addPrerequisites } from "../../../shared/control/prerequisites";
-import { emptyRecoveryPlan } from "../../../shared/process/member-process";
+import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../../api/plan-parts";
+import { assessMissingWrites } from "../../../shared/safety/leader-replacement";
+import { defineMemberAction } from "../../../shared/plans/member-action";
 import { listSourcesWithPurgedLogs } from "../../divergence";
 import { countMissingTransactions } from "../../gtid";
 import {
   findSolePrimary,
   getReceivedGtids,
-  listReplicas,
   type MysqlSnapshot,
   type RunningServer,
+  listClusterChannels,
+  listPrimaries,
+  listRunningServers,
 } from "../../snapshot";
+import { removeStatement } from "../../readings/channels";
 import { checkUsesGtids } from "../candidates";
 import {
   areThreadsStopped,
@@ -20,7 +25,7 @@ import {
   listRoleAssumptions,
   listSolePrimaryBlockers,
 } from "../conditions";
-import { countExtraTransactions, getHeldGtids } from "../history";
+import { countExtraTransactions, getReplicatedGtids } from "../history";
 import { findOwnLogin, listLoginPrerequisites } from "../logins";
 import { planSaveRole, willStartReadOnly } from "../saved-role";
 import { getCurrentValues } from "../semi-sync";
@@ -35,51 +40,66 @@ interface ReplicaRepair extends Pick<RecoveryAction<MysqlSnapshot>, "action" | "
     replica: RunningServer,
     primary: RunningServer,
   ) => readonly (Message | null)[];
-  readonly plan: (replica: RunningServer, primary: RunningServer) => Omit<PlannedSteps, "assumptions">;
+  readonly plan: (replica: RunningServer, primary: RunningServer, snapshot: MysqlSnapshot) => PartialRecoveryPlan;
+  /** Set if the repair is also offered while several masters replicate from each other. */
+  readonly repairsRing?: true;
 }
 
 /** Creates a recovery that changes one running replica of a cluster with one primary. */
-function createReplicaRepair({ applies, listBlockers, plan, ...rest }: ReplicaRepair): RecoveryAction<MysqlSnapshot> {
-  return {
+function createReplicaRepair({
+  applies,
+  listBlockers,
+  plan,
+  repairsRing,
+  ...rest
+}: ReplicaRepair): RecoveryAction<MysqlSnapshot> {
+  const hasOnlyMasters = (snapshot: MysqlSnapshot): boolean =>
+    repairsRing === true &&
+    listPrimaries(snapshot).length > 1 &&
+    listPrimaries(snapshot).every(({ isInRing }) => isInRing);
+  return defineMemberAction({
     ...rest,
     baseEffect: "change",
     verifyWithinMs: 60_000,
-    blockers: listSolePrimaryBlockers,
-    targets: (snapshot) => {
-      const primary = findSolePrimary(snapshot);
-      if (primary === null) return [];
-      return listReplicas(snapshot)
-        .filter((replica) => applies(snapshot, replica, primary))
-        .map((replica) => ({
-          target: replica.member,
-          blockers: listBlockers(snapshot, replica, primary).filter((one) => one !== null),
-        }));
-    },
-    plan: (snapshot, targetName) => {
-      const [primary, replica] = [
-        findSolePrimary(snapshot),
-        listReplicas(snapshot).find(({ member }) => member === targetName),
-      ];
-      if (primary === null || replica === undefined) return emptyRecoveryPlan;
-      return { ...plan(replica, primary), assumptions: listRoleAssumptions([primary, replica]) };
-    },
-  };
+    blockers: (snapshot: MysqlSnapshot) => (hasOnlyMasters(snapshot) ? [] : listSolePrimaryBlockers(snapshot)),
+    listMembers: (snapshot: MysqlSnapshot) =>
+      listRunningServers(snapshot).flatMap((replica) => {
+        const primary = hasOnlyMasters(snapshot)
+          ? listPrimaries(snapshot).find((one) => one !== replica)
+          : findSolePrimary(snapshot);
+        const isReplica = replica.memberState.kind === "replica" || (replica.isInRing && hasOnlyMasters(snapshot));
+        return primary != null && isReplica && applies(snapshot, replica, primary)
+          ? [{ member: replica.member, replica, primary }]
+          : [];
+      }),
+    listMemberBlockers: (snapshot, { replica, primary }) => listBlockers(snapshot, replica, primary),
+    plan: (snapshot, { replica, primary }) =>
+      mergePartialRecoveryPlans(plan(replica, primary, snapshot), {
+        assumptions: listRoleAssumptions([primary, replica]),
+      }),
+  });
 }
 
 /** Warns if the replica's relay log, which is about to be discarded, has transactions that the primary cannot send again. */
-function assessRelayLogLoss(replica: RunningServer, primary: RunningServer): Pick<PlannedSteps, "warnings" | "risk"> {
+function assessRelayLogLoss(
+  snapshot: MysqlSnapshot,
+  replica: RunningServer,
+  primary: RunningServer,
+): PartialRecoveryPlan {
   const { member, memberState } = replica;
   const { state } = memberState;
   const isApplied = countMissingTransactions(state.gtids.executed, getReceivedGtids(state)) === 0n;
-  const count = isApplied ? 0 : countExtraTransactions(getHeldGtids(replica), primary.memberState.state.gtids.history);
+  const count = isApplied
+    ? 0
+    : countExtraTransactions(getReplicatedGtids(snapshot, replica), primary.memberState.state.gtids.history);
   return count === 0
-    ? { warnings: [] }
-    : { warnings: [createMessage("mysql/warning.discards-relay-log", { member, count })], risk: "R3" };
+    ? {}
+    : assessMissingWrites({ message: createMessage("mysql/warning.discards-relay-log", { member, count }) });
 }
 
 /** Returns true if a replica cannot connect, and uses another address than the one that is set for the primary. */
-function failsAtOtherAddress({ memberState }: RunningServer, { memberConfig: { settings } }: RunningServer): boolean {
-  return memberState.state.channels.some(
+function failsAtOtherAddress(replica: RunningServer, { memberConfig: { settings } }: RunningServer): boolean {
+  return listClusterChannels(replica).some(
     ({ receiver, receiverError, sourceHost }) =>
       receiver === "connecting" && receiverError !== null && sourceHost !== settings.peerHost,
   );
@@ -94,14 +114,14 @@ export const pointAtPrimary = createReplicaRepair({
     const params = { member: replica.member, primary: primary.member };
     return [checkUsesGtids(replica) ?? checks.notDiverged(snapshot, params) ?? checks.canCatchUp(snapshot, params)];
   },
-  plan: (replica, primary) => {
+  plan: (replica, primary, snapshot) => {
     const goal = [conditions.follows({ member: replica.member, primary: primary.member })];
     const step = { ...buildRepointStep(replica, primary, "both"), postconditions: goal };
     const login = replica.dataFiles.kind === "value" ? findOwnLogin(replica) : null;
     return {
       steps: [addPrerequisites(step, login === null ? [] : listLoginPrerequisites(replica, primary, login))],
       goal,
-      ...assessRelayLogLoss(replica, primary),
+      ...assessRelayLogLoss(snapshot, replica, primary),
     };
   },
 });
@@ -109,9 +129,10 @@ export const pointAtPrimary = createReplicaRepair({
 /** Starts the threads as they are. An applier that stopped at a conflict stops there again, because nothing is skipped. */
 export const startReplication = createReplicaRepair({
   action: "mysql/start-replication",
+  repairsRing: true,
   answers: ["mysql/ReceiverStopped", "mysql/ApplierStopped"],
-  applies: (_snapshot, { memberState }) =>
-    memberState.state.channels.some(({ receiver, applier }) => receiver === "stopped" || applier === "stopped"),
+  applies: (_snapshot, replica) =>
+    listClusterChannels(replica).some(({ receiver, applier }) => receiver === "stopped" || applier === "stopped"),
   listBlockers: (snapshot, replica) => {
     const source = findSource(snapshot, replica);
     const isUsable = source?.memberState.kind === "primary" || source?.memberState.kind === "replica";
@@ -120,22 +141,24 @@ export const startReplication = createReplicaRepair({
     );
     return [isUsable ? null : createMessage("mysql/source-not-usable", { member: replica.member }), ...purged];
   },
-  plan: (replica, primary) => {
+  plan: (replica, primary, snapshot) => {
     const { member, memberState } = replica;
     const { state } = memberState;
-    const statements = state.channels.map(({ name }) => buildReplicaStatement(state, "START", name));
+    const statements = listClusterChannels(replica).map(({ name }) => buildReplicaStatement(state, "START", name));
     const goal = [conditions.replicates(member)];
     const step = buildSqlStep(replica, createMessage("mysql/step.start-replication", { member }), statements, {
-      preconditions: [conditions.solePrimary(primary.member)],
+      preconditions: [(primary.isInRing ? conditions.primary : conditions.solePrimary)(primary.member)],
       postconditions: goal,
       undo: declareIrreversible("mysql/no-undo.started", member),
     });
     const discards = state.flavor === "mariadb" && state.channels.some(areThreadsStopped);
-    const loss = discards ? assessRelayLogLoss(replica, primary) : { warnings: [] };
+    const loss = discards ? assessRelayLogLoss(snapshot, replica, primary) : {};
     const errors = state.channels.flatMap(({ applierError: error }) =>
-      error === null ? [] : [createMessage("mysql/warning.applier-may-fail-again", { member, problem: error.text })],
+      error === null
+        ? []
+        : [createMessage("mysql/warning.applier-may-fail-again", { member, problem: removeStatement(error) })],
     );
-    return { ...loss, steps: [{ ...step, deadlineMs: 20_000 }], warnings: [...loss.warnings, ...errors], goal };
+    return mergePartialRecoveryPlans(loss, { steps: [{ ...step, deadlineMs: 20_000 }], warnings: errors, goal });
   },
 });
 

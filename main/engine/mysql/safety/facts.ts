@@ -1,0 +1,22 @@
+import { cacheTakeoverGroups } from "../../shared/safety/enforce";
+import { listSuccessors } from "../../shared/safety/takeover";
+import { type MysqlServer, type MysqlSnapshot, findServer } from "../snapshot";
+import { describeStart } from "./start";
+import { listStartChecks } from "./validate-options";
+import { listTakeoverGroups } from "./takeover";
+
+export const mysqlSafety = cacheTakeoverGroups<MysqlSnapshot>({ listTakeoverGroups, describeStart, listStartChecks });
+
+/** Lists the servers other than the last primary, the best successor first. */
+export function listRankedServers(snapshot: MysqlSnapshot): readonly MysqlServer[] {
+  return mysqlSafety
+    .listTakeoverGroups(snapshot)
+    .flatMap(({ candidates }) => candidates.flatMap(({ member }) => findServer(snapshot, member) ?? []));
+}
+
+export function listSuccessorServers(snapshot: MysqlSnapshot): readonly MysqlServer[] {
+  return mysqlSafety
+    .listTakeoverGroups(snapshot)
+    .flatMap(listSuccessors)
+    .flatMap((member) => findServer(snapshot, member) ?? []);
+}
