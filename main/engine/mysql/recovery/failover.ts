@@ -15,7 +15,7 @@ import {
   type MysqlSnapshot,
   type RunningServer,
 } from "../snapshot";
-import { assessLoss } from "../safety/loss";
+import { assessLoss, assessStoppedReceiver } from "../safety/loss";
 import { isDisabledByReplication, joinEventNames } from "../readings/catalog";
 import { isNotListening, listOutageBlockers } from "../safety/outage";
 import { listRankedServers } from "../safety/facts";
@@ -115,6 +115,7 @@ function planFailover(snapshot: MysqlSnapshot, target: RunningServer, isAttested
       member,
       [...stoppedReplicas, ...unreachable.filter((one) => one !== last)].map((one) => one.member),
     ),
+    assessStoppedReceiver(snapshot, target, last),
     promotion.outcome,
     ...fences,
     planEndBackup(target),

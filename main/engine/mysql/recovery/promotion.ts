@@ -6,7 +6,7 @@ import { isOptionOn } from "../readings/option-files";
 import { isRunning, listReplicas, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
 import { describeBackupLock } from "../locks";
 import { warnOfUncompared } from "../safety/differences";
-import { listOlderServers, checkUsesGtids } from "./candidates";
+import { listOlderServers, checkUsesGtids, canFeed } from "./candidates";
 import { conditions, findSource } from "./conditions";
 import { joinNames } from "./history";
 import { buildSaveLoginStep, findOwnLogin } from "./logins";
@@ -141,7 +141,16 @@ export function planPromotion(
     leftBehind.length > 0 && createMessage("mysql/warning.not-repointed", { member, members: joinNames(leftBehind) }),
     older.length > 0 && createMessage("mysql/warning.newer-version", { member, members: joinNames(older) }),
     warnOfCertificateName(target, moved),
-    ...leftBehind.filter(isRunning).flatMap((replica) => checkUsesGtids(replica) ?? describeBackupLock(replica) ?? []),
+    ...leftBehind
+      .filter(isRunning)
+      .flatMap(
+        (replica) =>
+          checkUsesGtids(replica) ??
+          describeBackupLock(replica) ??
+          (canFeed(target, replica)
+            ? []
+            : createMessage("mysql/needs-purged-logs", { member: replica.member, primary: member })),
+      ),
     ...warnOfUncompared(target, old),
   ];
   return {

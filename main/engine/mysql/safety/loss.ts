@@ -1,13 +1,21 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../api/plan-parts";
+import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { assessMissingWrites } from "../../shared/safety/leader-replacement";
-import { type MysqlServer, type MysqlSnapshot, type RunningServer, isRunning, listClusterChannels } from "../snapshot";
+import {
+  type MysqlServer,
+  type MysqlSnapshot,
+  type RunningServer,
+  isRunning,
+  listClusterChannels,
+  listReplicas,
+} from "../snapshot";
 import { countExtraTransactions, findKnownGtids, getHeldGtids } from "../recovery/history";
 import { countLead, isDelayed } from "../recovery/candidates";
 import { findSource } from "../recovery/conditions";
 
 /** Each restart adds a file with a few hundred bytes of headers, which are no loss. */
 const maxHeaderBytes = 512;
+const refusedLoginError = 1045;
 
 /**
  * States the transactions that another server is known to hold and the new primary will not. Semi-synchronous replication
@@ -51,4 +59,24 @@ function measureUnsentLog(
   return bytes <= 0
     ? null
     : { bytes, hidesTransactions: newest === null && bytes > (files.length - first) * maxHeaderBytes };
+}
+
+/** A receiver that has stopped may have done so days ago. Only the old primary's binary log could show that nothing is missing. */
+export function assessStoppedReceiver(
+  snapshot: MysqlSnapshot,
+  target: RunningServer,
+  old: MysqlServer | null,
+): PartialRecoveryPlan {
+  const isLogRead = old?.storedLogs.kind === "value" && old.storedLogs.value.gtids !== null;
+  const isCurrent = (replica: RunningServer): boolean =>
+    findSource(snapshot, replica)?.memberState.kind !== "replica" &&
+    listClusterChannels(replica).every(
+      ({ receiver, receiverError }) =>
+        receiver === "running" || (receiver === "connecting" && receiverError?.code !== refusedLoginError),
+    );
+  const isCovered = isLogRead || listReplicas(snapshot).some(isCurrent);
+  return stateEffect(
+    "possible-loss",
+    isCovered ? null : createMessage("mysql/warning.receiver-was-stopped", { member: target.member }),
+  );
 }

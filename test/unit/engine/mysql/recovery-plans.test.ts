@@ -427,6 +427,51 @@ it("refuses to rebuild from a primary whose binary log is in InnoDB", () => {
   expect(blockers?.map(({ code }) => code)).toEqual(["mysql/rebuild.innodb-binary-log"]);
 });
 
+describe("a failover in a set-up from orchestrator's bug reports", () => {
+  const withSource = { hasSourceFile: true };
+
+  it("states the loss if a standby master's replication was stopped", () => {
+    const standby = running(2, "0-1-80", { source: 1, channel: { receiver: "stopped", applier: "stopped" } });
+    const { risk, codes } = open([stopped(1, "0-1-90", withSource), standby]).plan("failover", "db2");
+    expect([risk, codes.includes("warning.lacks")]).toEqual(["R3", true]);
+  });
+
+  it("may lose data if the receiver had failed, and the primary's log cannot be read", () => {
+    const old = stopped(1, "");
+    old.readings.storedLogs = refused;
+    const channel = { receiver: "stopped", receiverError: { code: 1236, text: "Could not find first log file" } };
+    expect(open([old, running(2, "0-1-80", { source: 1, channel })]).plan("failover", "db2").risk).toBe("R3");
+  });
+
+  it("says why a replica is left behind without log_slave_updates", () => {
+    const options = { source: 1, variables: { logsReplicaUpdates: false } };
+    const { codes } = open([stopped(1, "0-1-90"), running(2, "0-1-90", options), running(3, "0-1-80", options)]).plan(
+      "failover",
+      "db2",
+    );
+    expect(codes).toContain("needs-purged-logs");
+  });
+
+  it("applies the relay log of writable replicas whose appliers are stopped", () => {
+    const options = {
+      source: 1,
+      channel: { applier: "stopped", retrieved: "0-1-90" },
+      variables: { isReadOnly: false },
+    };
+    const { risk, blockers, sql } = open([
+      stopped(1, "0-1-90"),
+      running(2, "0-1-89", options),
+      running(3, "0-1-89", options),
+    ]).plan("failover", "db2");
+    expect([risk, blockers, sql.includes("START SLAVE SQL_THREAD")]).toEqual(["R2", [], true]);
+  });
+
+  it("replaces a primary that had a source outside the cluster", () => {
+    const cluster = open([stopped(1, "9-9-5,0-1-90", withSource), running(2, "9-9-5,0-1-90", { source: 1 })]);
+    expect([cluster.blockers("failover"), cluster.targets("failover")]).toEqual([[], ["db2"]]);
+  });
+});
+
 describe("the last primary", () => {
   const remember = (...polls: UntypedValue[][]) =>
     polls.reduce(
