@@ -1,10 +1,21 @@
 import { getFindingKind } from "./finding-kinds";
+import {
+  getLineBody,
+  isServiceManagerLine,
+  listExceptionChain,
+  splitIntoEntries,
+  splitIntoRuns,
+  type LogEntry,
+  type PlainLogLine,
+} from "./log-entries";
+import { createMessage, type Message } from "../i18n/message";
 import type { Finding } from "../model/health";
-import type { LogLine } from "../model/logs";
+import type { LogLine, Logs } from "../model/logs";
 
 /** Lines that are this much older than the end of the log belong to an earlier event, not to the exit. */
 const exitWindowMs = 2 * 60_000;
 const maxLines = 3;
+const maxSummaryLength = 600;
 
 /** The number of log lines to read, which is enough for the Java stack traces that follow an error. */
 export const exitLogLineCount = 1_000;
@@ -21,37 +32,148 @@ export function listExitedMembers(findings: readonly Finding[]): readonly string
   return [...new Set(names)];
 }
 
-/**
- * Selects the lines at the end of one server's log that say why it exited: the last line of each critical kind that
- * Evenkeel can explain, or else the last errors. The result is empty if the server logged no error, as after SIGKILL.
- */
-export function selectExitCauseLines(log: readonly LogLine[]): readonly LogLine[] {
-  const endMs = log.at(-1)?.at ?? null;
-  const recent = log.filter(({ at }) => endMs === null || (at !== null && endMs - at <= exitWindowMs));
-  const explained = recent.filter(({ explanation }) => explanation?.level === "critical");
-  // A Java server ends with a general line, so the root cause in its stack trace takes precedence.
-  const rootCauses = explained.filter(({ text }) => text.includes("Caused by: "));
-  const lastOfKind = new Map([...explained, ...rootCauses].map((line) => [line.explanation?.code, line]));
-  // Servers also log errors that they survive, such as a lost client.
-  const suspects = dropHandledExceptions(recent).filter(
-    ({ explanation }) => explanation?.level !== "ok" && explanation?.level !== "watch",
-  );
-  const causes =
-    explained.length > 0
-      ? explained.filter((line) => lastOfKind.get(line.explanation?.code) === line)
-      : suspects.filter(({ text }) =>
-          /\b(?:FATAL|PANIC|ERROR)\b|^Caused by: |^panic: |"level":"(?:fatal|panic)"| C \| /.test(text),
-        );
-  return causes.slice(-maxLines);
+export interface ExitExplanation {
+  readonly lines: readonly LogLine[];
+  /** What the service manager knows about a process that was killed. */
+  readonly kill: Message | null;
+  /** Why the log could not be read. */
+  readonly problems: readonly Message[];
 }
 
-/** Leaves out the stack traces that a Java server logged as information or as a warning, because it survived those. */
-function dropHandledExceptions(log: readonly LogLine[]): readonly LogLine[] {
-  let isHandled = false;
-  return log.filter(({ text }) => {
-    const level = /^\[?\d{4}-\d\d-\d\d[ T][\d:,.]+\]? +([A-Z]+) /.exec(text)?.[1];
-    if (level !== undefined) isHandled = level === "INFO" || level === "WARN";
-    if (text.startsWith("Exception in thread ")) isHandled = false;
-    return !isHandled || !text.startsWith("Caused by: ");
+/** Explains an exit from one server's log, read with `withExit`. */
+export function explainExit({ lines, sources }: Logs): ExitExplanation {
+  const exit = sources[0]?.exit;
+  const problems = sources.flatMap(({ reason }) => reason ?? []);
+  const causes = selectExitCauseLines(lines);
+  if (exit === undefined) return { lines: causes, kill: null, problems };
+  if (exit === "restarted")
+    return {
+      lines: causes.length > 0 ? causes : selectExitCauseLines(splitIntoRuns(lines).at(-2) ?? []),
+      kill: null,
+      problems,
+    };
+  // A JVM can be set to kill itself when its heap is full. No other error leads to SIGKILL.
+  return {
+    lines: causes.filter(({ text }) => text.includes("OutOfMemoryError")),
+    kill: createMessage(`logs/exit.${exit}`),
+    problems,
+  };
+}
+
+/** A server survived the errors that it logged before such a line. */
+const readyPattern =
+  /ready to accept (?:read.only )?connections|ready for connections|ready to serve client requests|Kafka Server started|Startup complete/i;
+/** Errors of one connection, which include Evenkeel's own logins and probes. */
+const sessionPattern =
+  /\S@\S{1,80} FATAL: |(?:ERROR|STATEMENT): {2}|FATAL: {2}.{0,200}(?:authentication|pg_hba\.conf (?:entry|rejects)|(?:role|database) "|the database system is|terminating |too many (?:clients|connections)|connection slots|connection to client|frontend protocol|user name|primary server|WAL stream|archive command)|Access denied for user|Aborted connection|(?:Replica|Slave) (?:I\/O|SQL)|EndOfStreamException|InvalidReceiveException|in REST handler|\.rest\.handler\.\S{1,100} +\[|Unexpected exception during request|DataXceiver error|rejected connection|^\d+:C /;
+/** Critical states in which a server keeps running. */
+const survivedCodePattern =
+  /\/log\.(?:state-fail|objectively-down|no-majority|no-good-replica|wraparound|no-space|no-replicas|cleaner-failed)$/;
+const errorPattern =
+  /\b(?:FATAL|PANIC|ERROR|CRITICAL)\b|^(?:Caused by:|panic:|fatal error:|Error:|Exception in thread|Traceback) |"level":"(?:fatal|panic)"| C \| | # .{0,300}(?:[Ee]xiting\.|aborting|Fatal|Unrecoverable|crashed by signal|Guru Meditation|Can't (?:open|chdir)|Could not create|Out Of Memory|reading the append only file)/;
+const noticePattern =
+  /^.{0,60}?(?:\b(?:INFO|WARN|WARNING|LOG)\b|\[(?:Note|Warning|System)\]|"level":"(?:info|warn)"| [IWN] \| )|^\d+:[MSX] /;
+const exitNoticePattern = /status FAILED|Exiting|[Ss]hutting down due/;
+
+/**
+ * Selects the lines that say why a server's last run ended: the last line of each critical kind that Evenkeel can explain,
+ * or else the last errors, with their innermost exception. The result is empty if the server logged no cause.
+ */
+export function selectExitCauseLines<L extends PlainLogLine>(log: readonly L[]): readonly L[] {
+  const entries = listSuspectEntries(splitIntoRuns(log).at(-1) ?? []);
+  const explained = entries.flat().filter(({ explanation }) => explanation?.level === "critical");
+  // A Java server ends with a general line, so the root cause in its stack trace takes precedence.
+  const rootCauses = explained.filter(({ text }) => text.includes("Caused by: "));
+  const lastOfKind = new Set(
+    new Map([...explained, ...rootCauses].map((line) => [line.explanation?.code, line])).values(),
+  );
+  const errors = entries.filter(isError);
+  const chosen = explained.length > 0 ? [...lastOfKind] : errors.slice(-maxLines).map(([head]) => head);
+  const chains = entries.filter((entry) => entry.some((line) => chosen.includes(line))).map(listExceptionChain);
+  const chain = chains.findLast((one) => one.length > 0) ?? [];
+  // An innermost exception such as "unexpected end of input" needs the one around it, which says what was being done.
+  const added = chain.at(-1)?.explanation?.level === "critical" ? [] : chain.slice(-2);
+  // Redis gives the line number and the complaint after its heading. The line that it quotes may hold a password.
+  const details = entries
+    .filter(([head]) => head.text.includes("FATAL CONFIG FILE ERROR"))
+    .flatMap((entry) => entry.slice(1, 4));
+  const shown = new Set([
+    ...chosen.slice(-maxLines),
+    ...added,
+    ...details.filter(({ text }) => !text.includes(">>> ")),
+  ]);
+  return entries.flat().filter((line) => shown.has(line));
+}
+
+function isError([head]: LogEntry<PlainLogLine>): boolean {
+  const level = head.explanation?.level;
+  const body = getLineBody(head);
+  const isNotice = noticePattern.test(body) && !/^\d+:[MSX] /.test(body);
+  return level !== "ok" && level !== "watch" && !isNotice && errorPattern.test(body);
+}
+
+/** Leaves out what the process is known to have survived, and what other processes logged. */
+function listSuspectEntries<L extends PlainLogLine>(run: readonly L[]): readonly LogEntry<L>[] {
+  const endMs = run.at(-1)?.at ?? null;
+  const readyAt = run.findLastIndex(({ text }) => readyPattern.test(text));
+  const recent = run
+    .slice(readyAt + 1)
+    .filter(({ at }) => endMs === null || (at !== null && endMs - at <= exitWindowMs));
+  const own = splitIntoEntries(recent).filter(
+    (entry) =>
+      !entry.slice(0, 2).some((line) => sessionPattern.test(getLineBody(line))) &&
+      !survivedCodePattern.test(entry[0].explanation?.code ?? "") &&
+      !isPostgresqlChildError(entry[0], run[readyAt], run),
+  );
+  // A warning can hold the detail of an exit, but only if an error follows it.
+  const lastAt = own.findLastIndex((entry) => {
+    const body = getLineBody(entry[0]);
+    const isCritical = entry.some(({ explanation }) => explanation?.level === "critical");
+    return isError(entry) || (isCritical && (!noticePattern.test(body) || exitNoticePattern.test(body)));
   });
+  return own.slice(0, lastAt + 1);
+}
+
+/** In a running PostgreSQL server, FATAL ends only the process that logs it, unless the postmaster reports that exit. */
+function isPostgresqlChildError(
+  { text }: PlainLogLine,
+  ready: PlainLogLine | undefined,
+  run: readonly PlainLogLine[],
+): boolean {
+  const findPid = (line = ""): string | undefined => /\[(\d+)\][^[]{0,200}(?:FATAL|LOG): {2}/.exec(line)?.[1];
+  const [pid, postmasterPid] = [findPid(text), findPid(ready?.text)];
+  if (!text.includes("FATAL:  ") || pid === undefined || postmasterPid === undefined || pid === postmasterPid)
+    return false;
+  // A new postmaster checks these before it logs that it is starting.
+  if (
+    /configuration file|lock file|data directory|control file|database files|shared memory|could not (?:load|access)|private key/.test(
+      text,
+    )
+  )
+    return false;
+  return !run.some(
+    (line) =>
+      line.text.includes(`process (PID ${pid})`) || (findPid(line.text) === pid && line.text.includes("is shut down")),
+  );
+}
+
+/** Summarizes the output of a server that exited right after its start. */
+export function summarizeStartFailure(output: string): string {
+  const log = output.split("\n").flatMap((text) => (text.trim() === "" ? [] : [{ at: null, text, explanation: null }]));
+  const run = (splitIntoRuns(log).at(-1) ?? log).filter(({ text }) => !sessionPattern.test(text));
+  const own = run.filter((line) => !isServiceManagerLine(line));
+  const complaints = own.filter(({ text }) =>
+    /\b(fatal|error|panic|failed|cannot|can't|could not|invalid|denied|unrecognized)\b|exception\b/i.test(text),
+  );
+  const causes = selectExitCauseLines(log);
+  // PostgreSQL and the JVM give the detail on the line before a general error.
+  const detail = own[own.findIndex((line) => line === causes[0]) - 1];
+  const detailed = [...complaints.filter((line) => line === detail), ...causes];
+  const exits = run.filter(({ text }) => /code=killed|OOM killer/.test(text));
+  const lines = [detailed, exits, complaints, own, run].find((one) => one.length > 0)?.slice(-maxLines - 1) ?? [];
+  const texts = lines.map(({ text }) => text.trim().replace(/,"stacktrace":.*/, "}"));
+  const share =
+    texts.join("").length > maxSummaryLength ? Math.floor(maxSummaryLength / texts.length) : maxSummaryLength;
+  // Times and class names come first in a line, so a long one keeps its end.
+  return texts.map((text) => (text.length > share ? `…${text.slice(-share)}` : text)).join(" | ");
 }

@@ -63,6 +63,10 @@ export type LogCursor = z.infer<typeof logCursorSchema>;
 /** The maximum number of lines kept while following logs. The oldest lines are dropped. */
 export const maxFollowedLines = 10_000;
 
+/** How a process ended, according to its service manager. `restarted` means that another process has taken its place. */
+const processExitSchema = z.enum(["killed", "out-of-memory", "timed-out", "restarted"]);
+export type ProcessExit = z.infer<typeof processExitSchema>;
+
 /** The last lines of the members' logs, merged by time, with the result of reading each source. */
 export const logsSchema = z.object({
   takenAt: z.number(),
@@ -77,6 +81,8 @@ export const logsSchema = z.object({
       reason: messageSchema.nullable(),
       /** The position from which to read further lines; null if this log cannot be followed. */
       cursor: logCursorSchema.nullable(),
+      /** Read only on request. */
+      exit: processExitSchema.optional(),
     }),
   ),
 });

@@ -1,20 +1,18 @@
-import { createMessage, type Message } from "../../contract/i18n/message";
+import { createMessage } from "../../contract/i18n/message";
 import {
   exitLogLineCount,
   listExitedMembers,
   maxExitCauses,
-  selectExitCauseLines,
+  explainExit,
+  type ExitExplanation,
 } from "../../contract/logic/exit-cause";
 import type { Assessment } from "../../contract/model/assessment";
 import type { LogLine } from "../../contract/model/logs";
 import { joinSentences, type CommandContext, type CommandOutput } from "./context";
 import { addTranslatedText, isKnownMessageCode } from "./output";
 
-interface ExitCause {
+interface ExitCause extends ExitExplanation {
   readonly member: string;
-  readonly lines: readonly LogLine[];
-  /** Why the log could not be read. */
-  readonly problems: readonly Message[];
 }
 
 /** Reads why the first few exited servers stopped. An unreadable log is part of the result and fails no command. */
@@ -23,10 +21,10 @@ export function readExitCauses(
   { clusterId, findings }: Assessment,
 ): Promise<readonly ExitCause[]> {
   const read = async (member: string): Promise<ExitCause> => {
-    const logs = await core.handle("logs:read", { clusterId, member, mostLines: exitLogLineCount });
-    if (!logs.ok) return { member, lines: [], problems: [logs.sentence] };
-    const { lines, sources } = logs.value;
-    return { member, lines: selectExitCauseLines(lines), problems: sources.flatMap(({ reason }) => reason ?? []) };
+    const logs = await core.handle("logs:read", { clusterId, member, mostLines: exitLogLineCount, withExit: true });
+    return logs.ok
+      ? { member, ...explainExit(logs.value) }
+      : { member, lines: [], kill: null, problems: [logs.sentence] };
   };
   return Promise.all(listExitedMembers(findings).slice(0, maxExitCauses).map(read));
 }
@@ -39,16 +37,20 @@ export function formatExitCauses(
   const { translate } = output;
   const unreadCount = listExitedMembers(findings).length - causes.length;
   return [
-    ...causes.flatMap(({ member, lines, problems }) => {
+    ...causes.flatMap(({ member, lines, kill, problems }) => {
       const reasons = problems.length > 0 ? problems : [createMessage("cli/exit-cause.none")];
-      const body = lines.length > 0 ? lines.flatMap((line) => formatLogLine(output, line)) : reasons.map(translate);
+      const known = [
+        ...lines.flatMap((line) => formatLogLine(output, line)),
+        ...(kill === null ? [] : [translate(kill)]),
+      ];
+      const body = known.length > 0 ? known : reasons.map(translate);
       return ["", translate(createMessage("cli/exit-cause", { member })), ...body.map((text) => `  ${text}`)];
     }),
     ...(unreadCount > 0 ? ["", translate(createMessage("cli/exit-cause.more", { count: unreadCount }))] : []),
   ];
 }
 
-export function toExitCauseJson(output: CommandOutput, { member, lines, problems }: ExitCause): object {
+export function toExitCauseJson(output: CommandOutput, { member, lines, kill, problems }: ExitCause): object {
   return {
     member,
     lines: lines.map((line) => ({
@@ -57,6 +59,7 @@ export function toExitCauseJson(output: CommandOutput, { member, lines, problems
       explanation: line.explanation && addTranslatedText(output, { code: line.explanation.code, facts: {} }),
       remedy: findRemedy(output, line),
     })),
+    ...(kill !== null && { kill: addTranslatedText(output, kill) }),
     problems: problems.map((one) => addTranslatedText(output, one)),
   };
 }

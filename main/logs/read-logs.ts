@@ -17,6 +17,7 @@ import { parseLogLines, mergeLogLines } from "./explain-lines";
 import { parseHostTimeZone, buildTimeZoneCommand } from "./host-zone";
 import { buildLogQueries, elevateLogQueryToRoot, type LogQuery } from "./log-queries";
 import { readLogAroundTime } from "./read-earlier";
+import { readProcessExit } from "./read-exit";
 
 export interface ReadLogsDeps {
   readonly access: SshConnectionPool;
@@ -61,7 +62,7 @@ export async function readLogs(
   deps: ReadLogsDeps,
   engine: AnyEngine,
   members: readonly Member[],
-  { mostLines, after, atMs }: Omit<RequestInput<"logs:read">, "clusterId">,
+  { mostLines, after, atMs, withExit }: Omit<RequestInput<"logs:read">, "clusterId">,
 ): Promise<Logs> {
   const context: LogReadContext = {
     ...deps,
@@ -76,7 +77,14 @@ export async function readLogs(
       members.map(async (member) => {
         const memberConfig = context.resolveMemberConfig(opened, member);
         if (after === undefined) {
-          const end = await readTail(context, opened.logs, memberConfig);
+          const { control } = memberConfig.settings;
+          const [tail, exit] = await Promise.all([
+            readTail(context, opened.logs, memberConfig),
+            withExit && typeof control === "string"
+              ? readProcessExit(deps.access.node(memberConfig.node), control)
+              : null,
+          ]);
+          const end = exit === null ? tail : { ...tail, source: { ...tail.source, exit } };
           return atMs === undefined ? end : addEarlierLines(context, opened.logs, memberConfig, end, atMs);
         }
         const cursor = after.find((one) => one.member === memberConfig.member);

@@ -1,4 +1,5 @@
 import type { PlanStep } from "../../../contract/model/recovery";
+import { summarizeStartFailure } from "../../../contract/logic/exit-cause";
 import { redact } from "../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../../engine/api/recovery";
@@ -6,7 +7,6 @@ import type { ExecutionDeps } from "./live-run";
 
 /** The minimum interval between checks for a failed server start. Each check spawns processes on the host. */
 const checkEveryMs = 1_500;
-const maxSummaryLength = 600;
 
 interface FailedStart {
   readonly reason: Message;
@@ -37,7 +37,7 @@ export function createStartFailureCheck(
     if (read === null || !isConfirmed) return null;
     const first = redact(read).trim();
     const output = commandOutput.includes(first) ? commandOutput : `${commandOutput}${first}\n`;
-    const outputSummary = summarizeOutput(first === "" ? commandOutput : first);
+    const outputSummary = summarizeStartFailure(first === "" ? commandOutput : first);
     return {
       reason: createMessage(outputSummary === "" ? "control/exited-silently" : "control/exited", {
         node: step.node,
@@ -46,18 +46,4 @@ export function createStartFailureCheck(
       output,
     };
   };
-}
-
-/**
- * Summarizes a failed server's startup output: up to three lines that mention an error, or else the first three lines.
- */
-function summarizeOutput(output: string): string {
-  const lines = output
-    .split("\n")
-    .map((line) => line.trim())
-    .filter((line) => line !== "");
-  const errors = lines.filter((line) =>
-    /\b(fatal|error|panic|failed|cannot|could not|invalid|denied)\b|exception/i.test(line),
-  );
-  return (errors.length > 0 ? errors : lines).slice(0, 3).join(" | ").slice(0, maxSummaryLength);
 }

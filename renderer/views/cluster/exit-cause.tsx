@@ -1,8 +1,6 @@
 import { useState, type ReactElement } from "react";
-import type { Message } from "../../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
-import { exitLogLineCount, selectExitCauseLines } from "../../../contract/logic/exit-cause";
-import type { LogLine } from "../../../contract/model/logs";
+import { exitLogLineCount, explainExit, type ExitExplanation } from "../../../contract/logic/exit-cause";
 import { request } from "../../api";
 import { Timestamp } from "../../components/time";
 import { useTranslator } from "../../i18n/translator";
@@ -12,26 +10,14 @@ interface ExitCauseProps {
   readonly member: string;
 }
 
-interface LogExcerpt {
-  readonly lines: readonly LogLine[];
-  readonly problems: readonly Message[];
-}
-
 /** Shows the log lines that say why a server exited. The log is read on opening, because reading it may need sudo. */
 export function ExitCause({ clusterId, member }: ExitCauseProps): ReactElement {
   const { t, translateMessage, has } = useTranslator();
-  const [excerpt, setExcerpt] = useState<LogExcerpt | null>(null);
+  const [excerpt, setExcerpt] = useState<ExitExplanation | null>(null);
   const readLog = async (): Promise<void> => {
     setExcerpt(null);
-    const logs = await request("logs:read", { clusterId, mostLines: exitLogLineCount, member });
-    setExcerpt(
-      logs.ok
-        ? {
-            lines: selectExitCauseLines(logs.value.lines.filter((line) => line.member === member)),
-            problems: logs.value.sources.flatMap(({ reason }) => reason ?? []),
-          }
-        : { lines: [], problems: [logs.sentence] },
-    );
+    const logs = await request("logs:read", { clusterId, mostLines: exitLogLineCount, member, withExit: true });
+    setExcerpt(logs.ok ? explainExit(logs.value) : { lines: [], kill: null, problems: [logs.sentence] });
   };
   return (
     <details style={{ marginTop: 4 }} onToggle={({ currentTarget }) => currentTarget.open && void readLog()}>
@@ -50,7 +36,8 @@ export function ExitCause({ clusterId, member }: ExitCauseProps): ReactElement {
           )}
         </div>
       ))}
-      {excerpt?.lines.length === 0 && (
+      {excerpt?.kill && <p style={{ marginTop: 4 }}>{translateMessage(excerpt.kill)}</p>}
+      {excerpt?.lines.length === 0 && excerpt.kill === null && (
         <p style={{ marginTop: 4 }}>
           {excerpt.problems.length > 0 ? excerpt.problems.map(translateMessage).join(" ") : t("ui/exit-cause.none")}
         </p>

@@ -28,8 +28,8 @@ const locateStateScript = `given=$PATH; PATH=/usr/sbin:/usr/bin:/sbin:/bin; at=/
 const createStateScript = `${locateStateScript}
 mkdir -p -m 700 "$at" && [ -O "$at" ] && [ ! -L "$at" ] || { echo "$at belongs to another account or cannot be created" >&2; exit 1; }
 at=$at/$1`;
-const printOutputScript = `head -c 4096 "$at.out" 2>/dev/null; from=$(cat "$at.from" 2>/dev/null)
-if [ -r "$log" ]; then [ "$(wc -c <"$log")" -gt "\${from:-0}" ] || from=0; tail -c "+$((from + 1))" "$log" | head -c 4096; fi`;
+const printOutput = (filter: string): string => `${filter} "$at.out" 2>/dev/null; from=$(cat "$at.from" 2>/dev/null)
+if [ -r "$log" ]; then [ "$(wc -c <"$log")" -gt "\${from:-0}" ] || from=0; tail -c "+$((from + 1))" "$log" | ${filter}; fi`;
 
 /**
  * A shell script that runs the server in a detached session and records its exit code. Output goes to the server's
@@ -46,7 +46,7 @@ umask "$5"; [ -z "$6" ] || ulimit -Sn "$6" || echo "The limit of open files stay
 shift 7; setsid /bin/sh -c "$detached" sh "$at" "\${tenths:+$log}" "$given" "$@" </dev/null >/dev/null 2>&1 &
 while [ ! -s "$at.rc" ] && [ "$tenths" != 0 ]; do sleep 0.1; tenths=\${tenths:+$((tenths - 1))}; done
 code=$(cat "$at.rc" 2>/dev/null); [ "\${code:-0}" != 0 ] || exit 0
-sleep 0.2; ${printOutputScript}; exit "$code"`;
+sleep 0.2; ${printOutput("head -c 4096")}; exit "$code"`;
 
 /**
  * Returns the base name of the files in /dev/shm that hold a server's startup output and exit code. A short FNV-1a hash
@@ -175,7 +175,7 @@ if [ "$code" = 0 ]; then [ "$3" ] || exit 0
   line=; read -r line <"$p/cmdline"; [ "$line" ] || continue; ${matches}exit 0
  done 2>/dev/null
 fi
-echo failed; ${printOutputScript}`;
+echo failed; ${printOutput("tail -c 262144")}`;
   const words = [control.outputFile ?? "", control.processName ?? ""];
   return buildScriptCommand({ ...control, environment: {} }, account, script, ...words);
 }

@@ -3,7 +3,7 @@ import { redact } from "../../../../contract/logic/redact";
 import { dialFromPeer } from "../../../probe/dial-from-peer";
 import type { CommandLimits, DialTarget, HostSshClient } from "../../../ssh/access";
 import type { HostPrerequisite, SecretLookupQuery, Step } from "../../api/recovery";
-import type { HostCheckResult, StartCheck, ValidatorCheck } from "../../api/start-checks";
+import type { HostCheckResult, ValidatorCheck } from "../../api/start-checks";
 import { hasZeroExitCode, runIfSudoAllows } from "./host-access";
 
 const limits: CommandLimits = { deadlineMs: 30_000, maxBytes: 1 << 16 };
@@ -24,7 +24,7 @@ export type SecretFetcher = (query: SecretLookupQuery) => Promise<string | Messa
 /** Returns the blocker if the prerequisite is proven not to be met. Throws SshError. */
 export async function verifyPrerequisite(
   access: HostSshClient,
-  needed: Exclude<HostPrerequisite | StartCheck, { kind: "starts-as" }>,
+  needed: Exclude<HostPrerequisite, { kind: "starts-as" }>,
   fetchSecret?: SecretFetcher,
 ): Promise<readonly HostCheckResult[]> {
   if (needed.kind === "validates") return runValidator(access, needed);

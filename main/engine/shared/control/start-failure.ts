@@ -1,3 +1,4 @@
+import { redact } from "../../../../contract/logic/redact";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, CommandLimits, HostSshClient } from "../../../ssh/access";
 import type { RecoveryStepCommand } from "../../api/recovery";
@@ -8,13 +9,24 @@ import { buildInspectCommand, parseContainerInspection } from "./inspect-contain
 import { buildStartupFailureCheckCommand } from "./launch-commands";
 import { buildShowUnitCommand } from "./systemd";
 
-const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 8 << 10 };
+const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
+const maxOutputLength = 8 << 10;
 
 /**
  * Returns the startup output of a server that a recovery step started `elapsedMs` ago and that has since exited.
  * Returns null if the server is running, its state is unknown, or the step is not a start. Throws SshError.
  */
 export async function readStartFailure(
+  access: HostSshClient,
+  effect: RecoveryStepCommand,
+  elapsedMs: number,
+): Promise<string | null> {
+  const output = await readOutputIfExited(access, effect, elapsedMs);
+  // The cause is at the end, after a banner and stack frames that may be much longer than the limit.
+  return output && redact(output.replace(/^\s+at \S+\(.*\n/gm, "")).slice(-maxOutputLength);
+}
+
+async function readOutputIfExited(
   access: HostSshClient,
   effect: RecoveryStepCommand,
   elapsedMs: number,
@@ -78,10 +90,7 @@ async function readContainerFailure(
   seconds: number,
 ): Promise<string | null> {
   if (container.unit !== undefined) return readUnitFailure(access, container.unit, seconds);
-  const output = await runIfSudoAllows(access, buildInspectCommand(container, container.name), {
-    ...limits,
-    maxBytes: 1 << 20,
-  });
+  const output = await runIfSudoAllows(access, buildInspectCommand(container, container.name), limits);
   const status = parseContainerInspection(output?.stdout ?? "")?.status ?? "";
   if (!["exited", "restarting", "dead", "stopped"].includes(status)) return null;
   return readCommandOutput(

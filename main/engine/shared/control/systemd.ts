@@ -1,5 +1,11 @@
 import type { Command } from "../../../ssh/access";
-import type { ExternalOrchestrator, SystemdUnit } from "./service-control";
+import type { ExternalOrchestrator, ServiceControl, SystemdUnit } from "./service-control";
+
+/** Returns the unit through which a server or its container is stopped and started. */
+export function findUnit(control: ServiceControl | null): SystemdUnit | null {
+  if (control?.kind === "container") return control.container.unit ?? null;
+  return control?.kind === "systemd" ? control : null;
+}
 
 /** Builds a `systemctl` command that runs as root or, for a user unit, as the unit's owner. */
 export function buildSystemctlCommand({ user }: SystemdUnit, ...args: readonly string[]): Command {

@@ -14,7 +14,7 @@ export const pathIsAbsentShellFunction = `absent() { [ ! -e "$1" ] || return 1; 
 
 /**
  * A shell script that checks whether a systemd unit can be stopped and started. From ExecStart it prints only the paths
- * of missing files, because the arguments may contain secrets.
+ * of missing files, because the arguments may contain secrets. Its text is part of the sudoers lines for a user unit.
  */
 const unitCheckScript = `${pathIsAbsentShellFunction}; set -f
 ctl show "$1" -p LoadState -p ActiveState -p SubState -p MainPID -p ControlPID -p RefuseManualStart -p RefuseManualStop -p DropInPaths -p Transient || exit
@@ -55,6 +55,8 @@ export interface PlannedStopOrStart {
    * start it again.
    */
   readonly needsStart: boolean;
+  /** True if the plan only kills or fences a failed server. Side effects that lose no data then do not block it. */
+  readonly isOnlyFenced?: boolean;
 }
 
 /**

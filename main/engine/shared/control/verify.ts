@@ -1,51 +1,28 @@
-import { redact } from "../../../../contract/logic/redact";
-import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { parseKeyValueLines } from "../../../probe/parse/key-values";
-import type { Command, CommandLimits, HostSshClient, CommandOutput } from "../../../ssh/access";
-import type { HostPrerequisite, RecoveryStepCommand } from "../../api/recovery";
-import type { HostCheckResult, StartCheck } from "../../api/start-checks";
-import { chooseAccountForCustomCommands, buildServiceStartCommand } from "./service";
-import { parseServiceControl, type Container, type ServiceControl, type SystemdUnit } from "./service-control";
-import { isUnknownContainerRuntimeCommand } from "./container";
-import {
-  describeMissingSudoRules,
-  findForbiddenCommands,
-  hasZeroExitCode,
-  runElevated,
-  runIfSudoAllows,
-} from "./host-access";
-import { buildInspectCommand, parseContainerInspection } from "./inspect-container";
-import { buildStartPrerequisitesCommand, getStartArguments, type DirectOrScriptLaunchConfig } from "./launch-commands";
+import { createMessage } from "../../../../contract/i18n/message";
+import type { HostSshClient } from "../../../ssh/access";
+import { removeDuplicates } from "../../api/plan-parts";
+import type { RecoveryStepCommand } from "../../api/recovery";
+import type { HostCheckResult, RoleCheck } from "../../api/start-checks";
+import { readUnitGraph } from "../next-start/read-start";
+import { assessUnitGraph } from "../next-start/unit-graph";
+import { verifyNextStart } from "../next-start/verify-start";
 import { listUnsupportedStopStartReasons } from "./blockers";
-import {
-  findOtherProcessesInUnit,
-  findUnitBystanders,
-  listProcessTree,
-  listUnitProcesses,
-  formatProcessList,
-  parseProcessTable,
-  processTableScript,
-  type ProcessRow,
-} from "./process-table";
+import { isUnknownContainerRuntimeCommand } from "./container";
+import { describeMissingSudoRules, findForbiddenCommands } from "./host-access";
 import { verifyPrerequisite, type SecretFetcher } from "./prerequisites";
-import { findCgroupUnit, findOrchestratorForUnit, isGenericLauncherUnit, buildShowUnitCommand } from "./systemd";
-import {
-  pathIsAbsentShellFunction,
-  listSystemdUnitBlockers,
-  parseMissingStartPrerequisites,
-  buildUnitPrerequisitesCommand,
-  type PlannedStopOrStart,
-} from "./unit-check";
+import { buildServiceStartCommand } from "./service";
+import { parseServiceControl, type ServiceControl } from "./service-control";
+import { findUnit } from "./systemd";
+import type { PlannedStopOrStart } from "./unit-check";
+import { listPrivilegedChecks, VerificationAborted, verifyControl, verifyTools } from "./verify-control";
 
-const limits: CommandLimits = { deadlineMs: 30_000, maxBytes: 4 << 20 };
+/** `isContingent` marks a command that is sent only if something goes wrong, such as a rollback. */
+type PlannedCommand = RecoveryStepCommand & { readonly isContingent?: true };
 
-/** Thrown to end the checks of one member early. */
-class VerificationAborted extends Error {
-  readonly blocker: Message;
-  constructor(blocker: Message) {
-    super(blocker.code);
-    this.blocker = blocker;
-  }
+interface PlannedMember {
+  readonly control: ServiceControl | null;
+  readonly intent: PlannedStopOrStart;
+  readonly roles: readonly RoleCheck[];
 }
 
 /**
@@ -54,25 +31,13 @@ class VerificationAborted extends Error {
  */
 export async function verifyPlanCommandsOnHost(
   access: HostSshClient,
-  effects: readonly RecoveryStepCommand[],
+  effects: readonly PlannedCommand[],
   fetchSecret?: SecretFetcher,
 ): Promise<readonly HostCheckResult[]> {
   const { node } = access;
   const runs = effects.filter((effect) => effect.kind === "run");
-  const allTags = runs.flatMap(({ controls }) => controls ?? []);
-  const members = [...new Set(allTags.map(({ control }) => control))].map((text) => {
-    const tags = allTags.filter(({ control }) => control === text);
-    return {
-      control: parseServiceControl(text),
-      intent: {
-        node,
-        account: tags[0]?.account ?? "",
-        pid: tags.find(({ pid }) => pid > 0)?.pid ?? 0,
-        stops: tags.some(({ act }) => act !== "start"),
-        needsStart: tags.some(({ act }) => act === "start" || act === "stop"),
-      },
-    };
-  });
+  const planned = listPlannedMembers(node, effects);
+  const members = planned.filter(({ intent }) => intent.stops || intent.needsStart);
   const known = members.flatMap(({ control, intent }) => (control === null ? [] : [{ control, intent }]));
   if (known.length < members.length) return [createMessage("control/unknown", { node })];
   // Skip the checks of how to start a server if the plan only stops it. Otherwise a broken start command could block a
@@ -101,298 +66,67 @@ export async function verifyPlanCommandsOnHost(
     return [describeMissingSudoRules(access, [...forbidden, ...(await findForbiddenCommands(access, checks))])];
   }
 
+  const startedUnits = known.flatMap(({ control, intent }) =>
+    intent.isOnlyFenced ? [] : (findUnit(control)?.unit ?? []),
+  );
   const tools = runs.filter(({ controls }) => controls === undefined).map(({ command }) => command.argv[0]);
   const checks = [
     () => verifyTools(access, tools),
-    ...known.map(
-      ({ control, intent }) =>
-        () =>
-          verifyControl(access, control, intent),
-    ),
-    ...effects
-      .flatMap(({ prerequisites = [] }): readonly (HostPrerequisite | StartCheck)[] => prerequisites)
+    ...planned.map((member) => () => verifyMember(access, member, startedUnits)),
+    ...removeDuplicates(effects.flatMap(({ prerequisites = [] }) => prerequisites))
       .filter((one) => one.kind !== "starts-as")
       .map((one) => () => verifyPrerequisite(access, one, fetchSecret)),
   ];
-  const blockers: Message[] = [];
+  const results: HostCheckResult[] = [];
   for (const check of checks)
     try {
-      blockers.push(...(await check()));
+      results.push(...(await check()));
     } catch (error) {
       if (!(error instanceof VerificationAborted)) throw error;
-      blockers.push(error.blocker);
+      results.push(error.blocker);
     }
-  return blockers;
+  return removeDuplicates(results);
 }
 
-/**
- * Checks that the tools exist, because a missing one would otherwise be noticed only after the server has been stopped.
- */
-async function verifyTools(access: HostSshClient, programs: readonly string[]): Promise<readonly Message[]> {
-  const paths = [...new Set(programs)].filter((program) => program.startsWith("/") && program !== "/bin/sh");
-  return (await listAbsentPaths(access, paths)).map((program) =>
-    createMessage("control/tool-missing", { node: access.node, program }),
+/** Lists the servers that the commands stop, start or give a role. */
+function listPlannedMembers(node: string, effects: readonly PlannedCommand[]): readonly PlannedMember[] {
+  const allTags = effects.flatMap((effect) =>
+    effect.kind === "run" && effect.controls ? [{ ...effect.controls, isContingent: effect.isContingent }] : [],
   );
-}
-
-async function listAbsentPaths(access: HostSshClient, paths: readonly string[]): Promise<readonly string[]> {
-  if (paths.length === 0) return [];
-  const script = `${pathIsAbsentShellFunction}\nfor path; do absent "$path" && echo "$path"; done; exit 0`;
-  const text = requireSuccessOutput(
-    access,
-    await runCheckCommand(access, { argv: ["/bin/sh", "-c", script, "sh", ...paths] }),
-  );
-  return text.split("\n").filter((line) => line !== "");
-}
-
-function listPrivilegedChecks(
-  control: ServiceControl,
-  { account, pid, needsStart }: PlannedStopOrStart,
-): readonly Command[] {
-  if (control.kind === "container") return [buildInspectCommand(control.container, control.container.name)];
-  if (control.kind === "systemd") return [buildUnitPrerequisitesCommand(control, true)];
-  if (!needsStart) return [];
-  if (control.kind === "supervisor") return [{ argv: ["supervisorctl", "status", control.program], runAs: "root" }];
-  return control.kind === "plain" || control.kind === "script"
-    ? [buildStartPrerequisitesCommand(control, account, pid)]
-    : [];
-}
-
-function verifyControl(
-  access: HostSshClient,
-  control: ServiceControl,
-  intent: PlannedStopOrStart,
-): Promise<readonly Message[]> {
-  switch (control.kind) {
-    case "systemd":
-      return verifyUnit(access, control, intent, true);
-    case "container":
-      return verifyContainer(access, control.container, intent);
-    case "plain":
-    case "script":
-      return verifyLaunch(access, control, intent);
-    case "supervisor":
-      return Promise.all([
-        verifySupervisor(access, control.program, intent),
-        verifyDirectChild(access, "supervisord", intent),
-      ]).then((all) => all.flat());
-    case "runit":
-      return Promise.all([
-        findMissingPaths(access, intent, "program", [`${control.directory}/run`]),
-        verifyDirectChild(access, "runsv", intent),
-      ]).then((all) => all.flat());
-    case "commands":
-      return verifyCommands(access, control, intent);
-    case "managed":
-      return Promise.resolve(listUnsupportedStopStartReasons(control, intent.node));
-  }
-}
-
-async function runCheckCommand(access: HostSshClient, command: Command): Promise<CommandOutput> {
-  const output = await runIfSudoAllows(access, command, limits);
-  if (output === null) throw new VerificationAborted(describeMissingSudoRules(access, [command]));
-  return output;
-}
-
-function requireSuccessOutput({ node }: HostSshClient, output: CommandOutput): string {
-  if (hasZeroExitCode(output)) return output.stdout;
-  const errorText = redact(output.stderr.trim().split("\n").at(-1) ?? "") || output.ending.kind;
-  throw new VerificationAborted(createMessage("control/check-failed", { node, said: errorText }));
-}
-
-async function readProcessTable(access: HostSshClient): Promise<readonly ProcessRow[]> {
-  const argv = ["/bin/sh", "-c", `${processTableScript}\nexit 0`] as const;
-  const text = requireSuccessOutput(access, await access.run({ argv }, limits));
-  if (!text.startsWith("hidden\n")) return parseProcessTable(text);
-  const { output, problem } = await runElevated(access, argv, limits);
-  if (problem !== null) throw new VerificationAborted(createMessage("control/hidepid", problem.facts));
-  return parseProcessTable(requireSuccessOutput(access, output));
-}
-
-async function verifyUnit(
-  access: HostSshClient,
-  unit: SystemdUnit,
-  intent: PlannedStopOrStart,
-  runsServer: boolean,
-): Promise<readonly Message[]> {
-  const check = async (): Promise<readonly Message[]> => {
-    const output = await runCheckCommand(access, buildUnitPrerequisitesCommand(unit, runsServer));
-    const text = requireSuccessOutput(access, output);
-    return listSystemdUnitBlockers(unit, intent, text, runsServer ? await readProcessTable(access) : null);
-  };
-  const blockers = await check();
-  // The unit and the process table are read one after the other, so a short command can look like a second service.
-  return blockers.some(({ code }) => code === "control/unit-shared") ? check() : blockers;
-}
-
-async function findMissingPaths(
-  access: HostSshClient,
-  { node, needsStart }: PlannedStopOrStart,
-  part: "program" | "file",
-  paths: readonly string[],
-): Promise<readonly Message[]> {
-  const absent = needsStart ? await listAbsentPaths(access, paths) : [];
-  return absent.map((name) => createMessage(`control/start-needs.${part}`, { node, name }));
-}
-
-async function verifyContainer(
-  access: HostSshClient,
-  container: Container,
-  intent: PlannedStopOrStart,
-): Promise<readonly Message[]> {
-  const { node, pid, stops, needsStart } = intent;
-  const { name, unit, restartPolicy } = container;
-  const params = { node, name };
-  const blockers = unit === undefined ? [] : [...(await verifyUnit(access, unit, intent, false))];
-  const output = await runCheckCommand(access, buildInspectCommand(container, name));
-  // A missing container is not a problem if a systemd unit runs it, because the unit recreates it at each start.
-  if (/no such (container|object)/i.test(output.stderr))
-    return unit === undefined ? [createMessage("control/container-missing", params)] : blockers;
-  const now = parseContainerInspection(requireSuccessOutput(access, output));
-  if (now === null) return [createMessage("control/check-failed", { node, said: output.stdout.slice(0, 200) })];
-  if (unit === undefined && now.isRemovedOnStop && needsStart)
-    blockers.push(createMessage("control/container-removed", params));
-  // Block the plan if the container's restart policy has changed since discovery, because Evenkeel's start command
-  // would put the old policy back. Accept a change to `no`, which Evenkeel itself sets to keep a container stopped.
-  if (needsStart && now.restartPolicy !== "no" && now.restartPolicy !== restartPolicy)
-    blockers.push(createMessage("control/container-changed", params));
-  if (stops && needsStart && now.isRemovedOnStop && unit !== undefined && container.mountMarks.length === 0)
-    blockers.push(createMessage("control/container-without-volume", params));
-  if (stops && now.pid > 0) {
-    const table = await readProcessTable(access);
-    const group = listProcessTree(table, now.pid);
-    const bystanders = findOtherProcessesInUnit(group, now.pid, pid);
-    if (table.some((row) => row.pid === pid) && !group.some((row) => row.pid === pid))
-      blockers.push(createMessage("control/container-changed", params));
-    else if (bystanders.length > 0)
-      blockers.push(createMessage("control/container-shared", { ...params, processes: formatProcessList(bystanders) }));
-  }
-  // Check that the host path of each mount exists. Otherwise the runtime would create an empty directory, and the
-  // server would start without its data.
-  const sources = now.mounts.map(({ source }) => source).filter((source) => source.startsWith("/"));
-  return [...blockers, ...(await findMissingPaths(access, intent, "file", sources))];
-}
-
-async function verifyLaunch(
-  access: HostSshClient,
-  control: DirectOrScriptLaunchConfig,
-  intent: PlannedStopOrStart,
-): Promise<readonly Message[]> {
-  const { node, account, pid, stops, needsStart } = intent;
-  const [program] = getStartArguments(control);
-  // Refuse to stop a process with an unknown PID by signal, because `kill 0` would signal the whole process group.
-  if (stops && pid === 0 && (control.kind === "plain" || control.stop === null))
-    return [createMessage("control/pid-unknown", { node, program })];
-  if (!needsStart) return [];
-  const text = requireSuccessOutput(
-    access,
-    await runCheckCommand(access, buildStartPrerequisitesCommand(control, account, pid)),
-  );
-  const blockers = [
-    ...parseMissingStartPrerequisites(text, node),
-    ...(stops ? await verifyOutsideUnit(access, intent, text) : []),
-  ];
-  const owner = /^owner (.+)$/m.exec(text)?.[1] ?? account;
-  if (owner !== account) blockers.push(createMessage("control/other-account", { node, pid, owner, account }));
-  const directory = /^cwd (.+)$/m.exec(text)?.[1] ?? control.workingDirectory;
-  if (control.environment === undefined && directory !== control.workingDirectory)
-    blockers.push(
-      createMessage("control/other-directory", { node, program, directory, stored: control.workingDirectory }),
-    );
-  const { required = [] } = control;
-  if (required.length > 0 && pid === 0 && !/^saved$/m.test(text))
-    blockers.push(createMessage("control/variables-withheld", { node, program, names: required.join(", ") }));
-  return blockers;
-}
-
-/**
- * Checks that the server is not the main process of a systemd unit. Signalling a main process would stop the whole
- * unit, or make systemd restart the server while the plan is running.
- */
-async function verifyOutsideUnit(
-  access: HostSshClient,
-  { node, pid, account }: PlannedStopOrStart,
-  check: string,
-): Promise<readonly Message[]> {
-  const [unit] = (check.match(/(?<=^cgroup ).+/gm) ?? []).flatMap((cgroup) => findCgroupUnit(cgroup, account) ?? []);
-  if (unit === undefined) return [];
-  const manager = findOrchestratorForUnit(unit.unit);
-  if (manager !== null) return [createMessage("control/managed", { node, manager })];
-  if (isGenericLauncherUnit(unit.unit)) return [];
-  // Ask systemd for the unit's main PID. The answer is empty if this systemd does not know the unit, for example if the
-  // machine is itself a container and the unit belongs to the outer host.
-  const shown = parseKeyValueLines(
-    (await runCheckCommand(access, buildShowUnitCommand(unit, ["MainPID", "ControlPID"]))).stdout,
-  );
-  if (Number(shown.get("MainPID")) !== pid) return [];
-  const group = listUnitProcesses(await readProcessTable(access), unit.unit, unit.user?.uid);
-  const bystanders = findUnitBystanders(group, shown, pid);
-  const params = { node, unit: unit.unit };
-  return bystanders.length > 0
-    ? [createMessage("control/main-of-shared-unit", { ...params, processes: formatProcessList(bystanders) })]
-    : [createMessage("control/now-in-unit", params)];
-}
-
-/**
- * Checks that the server is a direct child of supervisord or runsv, which signal only their own child. A server started
- * by a shell without `exec` would survive the stop.
- */
-async function verifyDirectChild(
-  access: HostSshClient,
-  manager: "supervisord" | "runsv",
-  { node, pid, stops, needsStart }: PlannedStopOrStart,
-): Promise<readonly Message[]> {
-  if (!stops || !needsStart || pid === 0) return [];
-  const table = await readProcessTable(access);
-  const parentPid = table.find((row) => row.pid === pid)?.parentPid;
-  const parent = table.find((row) => row.pid === parentPid);
-  // These wrappers pass SIGTERM on to their child.
-  const forwarders = [manager, "sudo", "runuser", "su", "tini", "dumb-init"];
-  if (parent === undefined || forwarders.includes(parent.name)) return [];
-  return [createMessage("control/not-direct-child", { node, manager, pid, parent: parent.name })];
-}
-
-async function verifySupervisor(
-  access: HostSshClient,
-  program: string,
-  { node, needsStart }: PlannedStopOrStart,
-): Promise<readonly Message[]> {
-  if (!needsStart) return [];
-  // `supervisorctl status` exits with a nonzero code even for a program that is merely stopped, so check its output
-  // instead.
-  const { stdout, stderr } = await runCheckCommand(access, {
-    argv: ["supervisorctl", "status", program],
-    runAs: "root",
+  const allRoles = effects
+    .flatMap(({ prerequisites = [], isContingent }) => (isContingent ? [] : prerequisites))
+    .filter((one) => one.kind === "starts-as");
+  return [...new Set([...allTags, ...allRoles].map(({ control }) => control))].map((text) => {
+    const tags = allTags.filter(({ control }) => control === text);
+    const restarts = tags.filter(({ act }) => act === "start" || act === "stop");
+    return {
+      control: parseServiceControl(text),
+      roles: removeDuplicates(allRoles.filter(({ control }) => control === text)),
+      intent: {
+        node,
+        account: tags[0]?.account ?? "",
+        pid: tags.find(({ pid }) => pid > 0)?.pid ?? 0,
+        // The fence for a start in the wrong role is a last resort, and must not keep a stopped server from starting.
+        stops: tags.some(({ act, isContingent }) => act !== "start" && !(isContingent && act === "fence")),
+        needsStart: restarts.length > 0,
+        isOnlyFenced: restarts.every(({ isContingent }) => isContingent),
+      },
+    };
   });
-  if (/\s(STOPPED|STARTING|RUNNING|BACKOFF|STOPPING|EXITED|FATAL)\b/.test(stdout)) return [];
-  return [createMessage("control/check-failed", { node, said: `${stdout}${stderr}`.trim().split("\n").at(-1) ?? "" })];
 }
 
-/**
- * A shell script that validates the operator's custom stop and start commands without running them. It checks that the
- * account `$1` exists and that each command is valid shell syntax. If a command starts with an absolute path, that
- * program must exist and be executable.
- */
-const commandsScript = `${pathIsAbsentShellFunction}
-id "$1" >/dev/null 2>&1 || echo "account $1"; shift
-for line; do /bin/sh -n -c "$line" || exit; program=\${line%% *}
- case $program in *[!A-Za-z0-9_./+-]*) ;; /*) if absent "$program" || { [ -f "$program" ] && [ -z "$(find -L "$program" -perm /111)" ]; }; then echo "program $program"; fi;;
- *) command -v "$program" >/dev/null || echo "program $program";; esac
-done; exit 0`;
-
-async function verifyCommands(
+async function verifyMember(
   access: HostSshClient,
-  control: Extract<ServiceControl, { kind: "commands" }>,
-  { node, account, needsStart }: PlannedStopOrStart,
-): Promise<readonly Message[]> {
-  const lines = needsStart ? [control.stop, control.start] : [control.stop];
-  const argv = [
-    "/bin/sh",
-    "-c",
-    commandsScript,
-    "sh",
-    chooseAccountForCustomCommands(control, account),
-    ...lines,
-  ] as const;
-  return parseMissingStartPrerequisites(requireSuccessOutput(access, await runCheckCommand(access, { argv })), node);
+  { control, intent, roles }: PlannedMember,
+  startedUnits: readonly string[],
+): Promise<readonly HostCheckResult[]> {
+  if (control === null) return [];
+  const unit = findUnit(control);
+  const blockers = intent.stops || intent.needsStart ? await verifyControl(access, control, intent) : [];
+  const graph = unit && (await readUnitGraph(access, unit));
+  const nextStart = await verifyNextStart(access, control, graph, intent, roles);
+  if (unit === null || graph === null) return [...blockers, ...nextStart];
+  // The unit's own check sees only direct dependents. It counts where sudo does not allow reading a user's other units.
+  const others = blockers.filter(({ code }) => code !== "control/unit-required");
+  return [...others, ...assessUnitGraph(graph, unit.unit, intent, startedUnits), ...nextStart];
 }

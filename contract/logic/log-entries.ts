@@ -1,0 +1,80 @@
+// Divides a server's log into the runs of its process, and a run into entries with their stack traces.
+import type { LogLine } from "../model/logs";
+
+export type PlainLogLine = Pick<LogLine, "at" | "text" | "explanation">;
+export type LogEntry<L> = readonly [L, ...L[]];
+
+/** Removes the `java[412]: ` that the journal puts before each line. */
+export function getLineBody({ text }: PlainLogLine): string {
+  return text.replace(/^(?:\S{1,80}\[\d+\]|container): /, "");
+}
+
+const managerPattern =
+  /^systemd\[\d+\]: |^(?:(?:Start(?:ing|ed)|Stopp(?:ing|ed)|Failed to start) )?\S{1,200}\.service\b/;
+const managerEndPattern =
+  /Failed with result|Deactivated successfully|: Succeeded\.|entered failed state|(?:^|: )Stopped /;
+const managerStartPattern = /(?:^|: )Start(?:ing|ed) |Scheduled restart job/;
+const firstLinePattern =
+  /LOG: {2}starting PostgreSQL|oO0OoO0OoO0Oo|\*\*\* FATAL CONFIG FILE ERROR|starting as process \d|\[Note\] Starting MariaDB|etcdmain: etcd Version|"msg":"Running: "|STARTUP_MSG: Starting| Starting \w+ \(Version: |Reading configuration from: |Registered .?kafka:type=kafka\.Log4jController|Configuration location: /;
+const lastLinePattern =
+  /LOG: {2}database system is shut down|ready to exit, bye bye|: Shutdown complete|^pg_ctl: could not start server/;
+const entryStartPattern =
+  /^.{0,40}\d\d:\d\d:\d\d|^\[?(?:INFO|WARN(?:ING)?|ERROR|FATAL|PANIC|LOG)\b|^Exception in thread |^panic: |^\{"/;
+
+export function isServiceManagerLine({ text }: PlainLogLine): boolean {
+  return managerPattern.test(text);
+}
+
+/** Returns the runs, oldest first. A start that the service manager refused is no run. */
+export function splitIntoRuns<L extends PlainLogLine>(log: readonly L[]): readonly (readonly L[])[] {
+  const runs: L[][] = [[]];
+  let [hasUnitEnded, hasServerEnded] = [false, false];
+  for (const line of log) {
+    const body = getLineBody(line);
+    const isManager = isServiceManagerLine(line);
+    const isFirst = isManager
+      ? hasUnitEnded && managerStartPattern.test(line.text)
+      : firstLinePattern.test(body) || (hasServerEnded && /(?:LOG|FATAL): {2}|\[ERROR\]/.test(body));
+    if (isFirst) {
+      runs.push([]);
+      hasUnitEnded = hasServerEnded = false;
+    }
+    hasUnitEnded ||= isManager && managerEndPattern.test(line.text);
+    hasServerEnded ||= lastLinePattern.test(body);
+    runs.at(-1)?.push(line);
+  }
+  return runs.filter((run) => run.some((line) => !isServiceManagerLine(line) || line.text.includes("process exited")));
+}
+
+export function splitIntoEntries<L extends PlainLogLine>(run: readonly L[]): readonly LogEntry<L>[] {
+  const entries: [L, ...L[]][] = [];
+  for (const line of run.filter((one) => !isServiceManagerLine(one))) {
+    const last = entries.at(-1);
+    const body = getLineBody(line);
+    const continues =
+      /^\s|^Caused by: /.test(body) ||
+      isExceptionLine(body) ||
+      (!entryStartPattern.test(body) && !isPlainError(line, last));
+    if (last !== undefined && continues) last.push(line);
+    else entries.push([line]);
+  }
+  return entries;
+}
+
+/** Launchers and interpreters print their errors without a time or a level. */
+function isPlainError(line: PlainLogLine, last: readonly PlainLogLine[] = []): boolean {
+  const isInTrace = last.some((one) => isExceptionLine(getLineBody(one)));
+  const isLogged = last.length === 1 && /\b(?:ERROR|WARNING|CRITICAL): /.test(last[0]?.text ?? "");
+  return getLineBody(line).startsWith("Traceback ") ? !isLogged : !isInTrace && line.explanation?.level === "critical";
+}
+
+function isExceptionLine(body: string): boolean {
+  return /^[\w.$]{1,200}(?:Exception|Error|Throwable)(?::|$)/.test(body);
+}
+
+/** Lists the exceptions of an entry from the outermost to the innermost. Suppressed ones are indented, and left out. */
+export function listExceptionChain<L extends PlainLogLine>(entry: LogEntry<L>): readonly L[] {
+  return entry.filter(
+    (line) => /^(?:Caused by:|Exception in thread) /.test(getLineBody(line)) || isExceptionLine(getLineBody(line)),
+  );
+}

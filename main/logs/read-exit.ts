@@ -1,0 +1,57 @@
+import type { ProcessExit } from "../../contract/model/logs";
+import { buildContainerRuntimeCommand } from "../engine/shared/control/container";
+import { runIfSudoAllows } from "../engine/shared/control/host-access";
+import { getUnderlyingProcessControl, parseServiceControl } from "../engine/shared/control/service-control";
+import { buildShowUnitCommand, findUnit, isGenericLauncherUnit } from "../engine/shared/control/systemd";
+import { parseKeyValueLines } from "../probe/parse/key-values";
+import type { Command, HostSshClient } from "../ssh/access";
+import { SshError } from "../ssh/ssh-error";
+
+const limits = { deadlineMs: 5_000, maxBytes: 4_096 };
+const containerFormat = "Status={{.State.Status}} ExitCode={{.State.ExitCode}} OOMKilled={{.State.OOMKilled}}";
+
+/** Asks the service manager or container runtime how a member's process ended. Returns null if it does not say. */
+export async function readProcessExit(access: HostSshClient, controlSetting: string): Promise<ProcessExit | null> {
+  const command = buildExitCommand(controlSetting);
+  try {
+    const output = command && (await runIfSudoAllows(access, command, limits, false));
+    return output && parseProcessExit(output.stdout);
+  } catch (error) {
+    // The read of the log reports a host that cannot be reached.
+    if (error instanceof SshError) return null;
+    throw error;
+  }
+}
+
+function buildExitCommand(controlSetting: string): Command | null {
+  const control = getUnderlyingProcessControl(parseServiceControl(controlSetting));
+  const unit = findUnit(control);
+  if (unit !== null)
+    return isGenericLauncherUnit(unit.unit)
+      ? null
+      : buildShowUnitCommand(unit, ["SubState", "Result", "ExecMainCode", "ExecMainStatus"]);
+  if (control?.kind !== "container" || control.container.runtime === "other") return null;
+  return buildContainerRuntimeCommand(
+    control.container,
+    "container",
+    "inspect",
+    "--format",
+    containerFormat,
+    control.container.name,
+  );
+}
+
+export function parseProcessExit(text: string): ProcessExit | null {
+  const shown = parseKeyValueLines(text.replaceAll(" ", "\n"));
+  const [result, status] = [shown.get("Result"), shown.get("ExecMainStatus") ?? shown.get("ExitCode")];
+  if (/^(running|start.*)$/.test(shown.get("SubState") ?? shown.get("Status") ?? "")) return "restarted";
+  // Docker also sets its flag if the server survived the loss of a child process.
+  if (result === "oom-kill" || (shown.get("OOMKilled") === "true" && status === "137")) return "out-of-memory";
+  // Code 2 means a signal. A shell or a runtime reports it as 128 plus its number.
+  if (status !== "137" && !(status === "9" && shown.get("ExecMainCode") === "2")) return null;
+  if (result === "timeout") return "timed-out";
+  // A later start that failed before it had a main process leaves the old status in place.
+  return result === undefined || result === (status === "9" ? "signal" : "exit-code") || result === "success"
+    ? "killed"
+    : null;
+}
