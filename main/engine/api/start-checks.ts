@@ -28,7 +28,7 @@ export interface IntendedRole {
   readonly occasion: "start" | "switchover" | "failover";
   /** As the server sees it. */
   readonly dataDirectory?: string | undefined;
-  /** For a follower, the known names and addresses of its leader's host. Empty if there is no leader. */
+  /** For a follower, the known names and addresses of its leader's host. Without them, no start may wipe its data. */
   readonly leaderHosts?: readonly string[] | undefined;
   /** Set if the plan or the cluster assigns the role after the start, so that it may come up in another one. */
   readonly isAssignedAfterStart?: boolean | undefined;

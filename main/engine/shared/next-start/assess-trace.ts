@@ -25,7 +25,7 @@ export function assessStartTrace(trace: StartTrace, situation: StartSituation): 
   const source = findOtherSource(forcedRole, situation);
   if (wipe !== undefined) {
     const params = { node, name, where: wipe.where };
-    const getsCopy = role === "follower" && source === null && situation.leaderHosts?.length !== 0;
+    const getsCopy = role === "follower" && source === null && (situation.leaderHosts ?? []).length > 0;
     if (wipe.isCertain) add(createMessage("control/next-start.wipes", params), !getsCopy);
     else add(createMessage("control/next-start.may-wipe", params), role === "leader" && occasion === "start");
   }

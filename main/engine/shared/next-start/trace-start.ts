@@ -360,6 +360,8 @@ class Tracer {
         return decide(state, name === "true");
       case "exit":
       case "return":
+        // An official entry script exits only to reject settings, which the server has already run with.
+        if (name === "exit" && frame.isOfficial && frame.script.endsWith("entrypoint.sh")) return ended;
         return leave(
           name === "exit" ? frame.exits : frame.returns,
           decide(state, /^\d+$/.test(first) ? first === "0" : null),
