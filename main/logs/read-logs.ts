@@ -5,6 +5,7 @@ import {
   type LogCursor,
   type LogLine,
   type Logs,
+  type ProcessExit,
 } from "../../contract/model/logs";
 import type { Member } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
@@ -17,7 +18,6 @@ import { parseLogLines, mergeLogLines } from "./explain-lines";
 import { parseHostTimeZone, buildTimeZoneCommand } from "./host-zone";
 import { buildLogQueries, elevateLogQueryToRoot, type LogQuery } from "./log-queries";
 import { readLogAroundTime } from "./read-earlier";
-import { readProcessExit } from "./read-exit";
 
 export interface ReadLogsDeps {
   readonly access: SshConnectionPool;
@@ -28,6 +28,8 @@ export interface ReadLogsDeps {
   /** Returns how far a host's clock is ahead of this computer's, or null if unknown. */
   readonly clockOffsetMs: (node: string) => number | null;
   readonly nowMs: () => number;
+  /** Needed for requests with `withExit`. */
+  readonly readProcessExit?: (access: HostSshClient, control: string) => Promise<ProcessExit | null>;
 }
 
 const deadlineMs = 20_000;
@@ -77,12 +79,9 @@ export async function readLogs(
       members.map(async (member) => {
         const memberConfig = context.resolveMemberConfig(opened, member);
         if (after === undefined) {
-          const { control } = memberConfig.settings;
           const [tail, exit] = await Promise.all([
             readTail(context, opened.logs, memberConfig),
-            withExit && typeof control === "string"
-              ? readProcessExit(deps.access.node(memberConfig.node), control)
-              : null,
+            withExit ? readExit(deps, memberConfig) : null,
           ]);
           const end = exit === null ? tail : { ...tail, source: { ...tail.source, exit } };
           return atMs === undefined ? end : addEarlierLines(context, opened.logs, memberConfig, end, atMs);
@@ -103,6 +102,18 @@ export async function readLogs(
       ),
     ],
   };
+}
+
+async function readExit(
+  { access, readProcessExit }: ReadLogsDeps,
+  { node, settings: { control } }: MemberConfig<SettingFields>,
+): Promise<ProcessExit | null> {
+  if (readProcessExit === undefined || typeof control !== "string") return null;
+  return readProcessExit(access.node(node), control).catch((error: unknown) => {
+    // The read of the log reports a host that cannot be reached.
+    if (error instanceof SshError) return null;
+    throw error;
+  });
 }
 
 function createTimeZoneCache({ access, nowMs }: ReadLogsDeps): LogReadContext["getTimeZone"] {

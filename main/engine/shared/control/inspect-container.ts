@@ -58,20 +58,25 @@ export function buildInspectCommand(
 }
 
 type Fields = Readonly<Record<string, unknown>>;
-const asFields = (value: unknown): Fields => (typeof value === "object" && value !== null ? (value as Fields) : {});
-const asList = (value: unknown): readonly Fields[] => Object.values(asFields(value)).map(asFields);
-const asText = (value: unknown): string => (typeof value === "string" ? value : "");
+export const asFields = (value: unknown): Fields =>
+  typeof value === "object" && value !== null ? (value as Fields) : {};
+export const asList = (value: unknown): readonly Fields[] => Object.values(asFields(value)).map(asFields);
+export const asText = (value: unknown): string => (typeof value === "string" ? value : "");
+
+/** Parses the JSON array that an inspection prints. It is empty if the inspection failed. */
+export function parseInspectedValues(text: string): readonly unknown[] {
+  try {
+    return Object.values(asFields(JSON.parse(text)));
+  } catch (error) {
+    if (error instanceof SyntaxError) return [];
+    throw error;
+  }
+}
 
 /** Parses the output of `buildInspectCommand`. Returns null if it is not valid. */
 export function parseContainerInspection(text: string): ContainerInspection | null {
-  let values: unknown;
-  try {
-    values = JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
-  const read = (name: keyof typeof fields): unknown => asFields(values)[Object.keys(fields).indexOf(name)];
+  const values = parseInspectedValues(text);
+  const read = (name: keyof typeof fields): unknown => values[Object.keys(fields).indexOf(name)];
   if (asText(read("id")) === "") return null;
   const { Name: policy, MaximumRetryCount: retries } = asFields(read("policy"));
   const networkMode = asText(read("networkMode"));

@@ -1,7 +1,7 @@
 // Decides whether what a start does to a server's role and data blocks a plan.
-import { isIP } from "node:net";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { HostCheckResult, IntendedRole } from "../../api/start-checks";
+import { isIpv4Address } from "../advertised-addresses/foreign-address";
 import type { ForcedRole } from "./script-state";
 import type { StartTrace } from "./trace-start";
 
@@ -51,7 +51,7 @@ export function assessStartTrace(trace: StartTrace, situation: StartSituation): 
 /** Only an address proves a difference, because a name may be an alias that moves with the leader. */
 function findOtherSource(forced: ForcedRole | undefined, { leaderHosts = [] }: StartSituation): string | null {
   const source = forced?.source ?? "";
-  return isIP(source) && leaderHosts.some((host) => isIP(host)) && !leaderHosts.includes(source) ? source : null;
+  return isIpv4Address(source) && leaderHosts.some(isIpv4Address) && !leaderHosts.includes(source) ? source : null;
 }
 
 function describeForcedRole(

@@ -1,5 +1,5 @@
 // What single commands of a start script do to a server's role and data.
-import { posix } from "node:path";
+import { getFileName } from "../paths";
 import { getVariable, resolvePath, type ForcedRole, type ScriptState } from "./script-state";
 import { isKnown, matchPattern, unknownText, type Truth } from "./shell-words";
 
@@ -56,7 +56,7 @@ export function writeFile(state: ScriptState, path: string, text: string, where:
 
 /** Returns true for a command that only works on an empty data directory, if the directory has data. */
 export function failsOnData(state: ScriptState, argv: readonly string[], dataDirectory: string | undefined): boolean {
-  const name = posix.basename(argv[0] ?? "");
+  const name = getFileName(argv[0] ?? "");
   if (state.wipe !== undefined || (name !== "pg_basebackup" && name !== "initdb")) return false;
   const target = findDirectoryOption(argv);
   return target !== undefined && holdsData(state, resolvePath(state, target), dataDirectory);
@@ -69,7 +69,7 @@ export function findDirectoryOption(argv: readonly string[]): string | undefined
 export function applyCommand(state: ScriptState, argv: readonly string[], context: CommandContext): ScriptState {
   const { where, input } = context;
   const [program = "", ...args] = argv;
-  const name = posix.basename(program);
+  const name = getFileName(program);
   const line = args.join(" ");
   const paths = args.filter((word) => word !== "" && !word.startsWith("-")).map((word) => resolvePath(state, word));
   const action = { where, isCertain: true };

@@ -1,7 +1,7 @@
 // Turns a container's or a unit's settings into the commands and variables of its next start.
-import { z } from "zod";
 import type { Command } from "../../../ssh/access";
 import { buildContainerRuntimeCommand } from "../control/container";
+import { asFields, asList, asText, parseInspectedValues } from "../control/inspect-container";
 import type { Container } from "../control/service-control";
 import type { StartDefinition, StartFile } from "./trace-start";
 import type { UnitProperties } from "./unit-graph";
@@ -15,16 +15,6 @@ const fields = [
   ".HostConfig.Tmpfs",
   ".Mounts",
 ];
-const wordsSchema = z.array(z.string()).nullable();
-const inspectionSchema = z.tuple([
-  z.string(),
-  wordsSchema,
-  wordsSchema,
-  z.string(),
-  z.string(),
-  z.record(z.string(), z.string()).nullable(),
-  z.array(z.object({ Type: z.string(), Destination: z.string() })).nullable(),
-]);
 
 export function buildContainerDefinitionCommand(container: Container): Command {
   const format = `[${fields.map((field) => `{{json ${field}}}`).join(",")}]`;
@@ -33,25 +23,24 @@ export function buildContainerDefinitionCommand(container: Container): Command {
 
 /** Returns null if the text is not the output of `buildContainerDefinitionCommand`. */
 export function parseContainerDefinition(text: string): StartDefinition | null {
-  let values: unknown;
-  try {
-    values = JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
-  const parsed = inspectionSchema.safeParse(values).data;
-  if (parsed === undefined) return null;
-  const [path, args, environment, directory, hostname, tmpfs, mounts] = parsed;
+  const [path, args, environment, directory, hostname, tmpfs, mounts] = parseInspectedValues(text);
+  if (typeof path !== "string") return null;
+  const asWords = (value: unknown): readonly string[] => Object.values(asFields(value)).map(asText);
   const listMounts = (isMemory: boolean): readonly string[] =>
-    (mounts ?? []).filter(({ Type }) => (Type === "tmpfs") === isMemory).map(({ Destination }) => Destination);
+    asList(mounts)
+      .filter(({ Type }) => (Type === "tmpfs") === isMemory)
+      .map(({ Destination }) => asText(Destination));
   return {
     // Podman repeats a command of one word as its argument.
-    commands: [{ where: "command", argv: [path, ...(args?.join() === path ? [] : (args ?? []))] }],
-    variables: parseAssignments([`HOSTNAME=${hostname}`, ...(environment ?? []), `PWD=${directory || "/"}`]),
+    commands: [{ where: "command", argv: [path, ...(asWords(args).join() === path ? [] : asWords(args))] }],
+    variables: parseAssignments([
+      `HOSTNAME=${asText(hostname)}`,
+      ...asWords(environment),
+      `PWD=${asText(directory) || "/"}`,
+    ]),
     hasUnreadVariables: false,
     mountedPaths: listMounts(false),
-    memoryPaths: [...Object.keys(tmpfs ?? {}), ...listMounts(true)],
+    memoryPaths: [...Object.keys(asFields(tmpfs)), ...listMounts(true)],
   };
 }
 

@@ -1,5 +1,5 @@
 // The programs and entry scripts whose behaviour is known from their source.
-import { posix } from "node:path";
+import { getFileName } from "../paths";
 import { findRedisRole } from "./command-effects";
 import { getVariable, type ScriptState, type StartActions } from "./script-state";
 
@@ -10,11 +10,11 @@ const toolPattern =
 
 /** Returns true for a server or its vendor's launcher, which start it as its files say. */
 export function isServerProgram(path: string): boolean {
-  return serverPattern.test(posix.basename(path)) || /^\/etc\/(kafka|confluent)\/docker\/run$/.test(path);
+  return serverPattern.test(getFileName(path)) || /^\/etc\/(kafka|confluent)\/docker\/run$/.test(path);
 }
 
 export function isKnownTool(path: string): boolean {
-  return toolPattern.test(posix.basename(path));
+  return toolPattern.test(getFileName(path));
 }
 
 /**
@@ -30,7 +30,7 @@ export function isVendorScript(path: string, text: string): boolean {
 
 /** Strips a program that only runs another one, such as `gosu postgres`. Returns null for any other command. */
 export function unwrapCommand([program = "", ...args]: readonly string[]): readonly string[] | null {
-  const name = posix.basename(program);
+  const name = getFileName(program);
   if (/^(su|runuser)$/.test(name) && args.includes("-c")) return ["sh", ...args.slice(args.indexOf("-c"))];
   const takesOperand = /^(gosu|su-exec|timeout|chroot|taskset)$/.test(name);
   if (

@@ -1,5 +1,5 @@
-import { posix } from "node:path";
-import { isKnown, unknownText } from "./shell-words";
+import { resolveHostPath } from "../paths";
+import { unknownText } from "./shell-words";
 
 /** Something that a start does. It holds no text of a command, which could contain a secret. */
 export interface StartAction {
@@ -46,8 +46,7 @@ export function setVariable(state: ScriptState, name: string, value: string): Sc
 }
 
 export function resolvePath(state: ScriptState, path: string): string {
-  const base = path.startsWith("/") || !isKnown(path.charAt(0)) ? "" : `${getVariable(state, "PWD")}/`;
-  return posix.normalize(`${base}${path}`).replace(/(?<=.)\/$/, "");
+  return resolveHostPath(getVariable(state, "PWD"), path);
 }
 
 /** Joins the states of branches of which any one may be taken. Null is a branch that does not get here. */

@@ -1,5 +1,4 @@
 // Expands shell words and evaluates tests without running anything.
-import { posix } from "node:path";
 import { skipWordPart, splitTokens } from "./shell-syntax";
 
 /** Stands for text that only running the script would show. No shell word can contain this character. */
@@ -73,7 +72,8 @@ function predictOutput([program, ...args]: readonly string[], scope: WordScope):
   const path = args.find((word) => !word.startsWith("-")) ?? unknownText;
   if (args.includes("|")) return unknownText;
   if (program === "hostname" && args.length === 0) return scope.get("HOSTNAME");
-  if (program === "dirname" && isKnown(path)) return posix.dirname(path);
+  if (program === "dirname" && isKnown(path))
+    return path.includes("/") ? path.slice(0, path.lastIndexOf("/")) || "/" : ".";
   if (program === "which" || (program === "command" && args[0] === "-v")) return path;
   // The listing of a directory that holds data is unknown, but not empty.
   return program === "ls" && scope.testFile(`${path}/*`) === true ? `-${unknownText}` : unknownText;
@@ -86,6 +86,7 @@ function expandParameter(expression: string, scope: WordScope): string {
   const value = getParameter(name, scope);
   if (operator.endsWith("?") || operator + operand === "") return value;
   if (!isKnown(value)) return unknownText;
+  if (operator + operand === "[0]") return value.replace(/ .*/s, "");
   if (operator === "") return operand === ":0:1" ? value.slice(0, 1) : unknownText;
   const other = expandValue(operand, scope);
   if (operator.endsWith("+")) return value === "" ? "" : other;

@@ -1,6 +1,6 @@
 // Follows a server's start commands through its scripts without running them. Where a condition cannot be decided, both
 // branches are followed, and what only one of them does is uncertain.
-import { posix } from "node:path";
+import { getFileName } from "../paths";
 import { applyCommand, failsOnData, findDirectoryOption, holdsData, predictFile, writeFile } from "./command-effects";
 import {
   findBitnamiApplication,
@@ -360,8 +360,6 @@ class Tracer {
         return decide(state, name === "true");
       case "exit":
       case "return":
-        // An official entry script exits only to reject settings, which the server has already run with.
-        if (name === "exit" && frame.isOfficial && frame.script.endsWith("entrypoint.sh")) return ended;
         return leave(
           name === "exit" ? frame.exits : frame.returns,
           decide(state, /^\d+$/.test(first) ? first === "0" : null),
@@ -402,7 +400,7 @@ class Tracer {
     if (variable !== undefined) return this.runProgram(args, setVariable(state, variable, value), frame, where);
     const inner = unwrapCommand(argv);
     if (inner !== null) return this.runProgram(inner, state, frame, where);
-    const name = posix.basename(program);
+    const name = getFileName(program);
     if (state.failedCopy && (isServerProgram(program) || !isKnownTool(program)))
       return this.runProgram(argv, { ...state, failedCopy: undefined }, frame, where);
     if (shellPattern.test(name) || /^(python[\d.]*|perl)$/.test(name))
@@ -468,7 +466,7 @@ class Tracer {
     if (application !== null)
       return path.endsWith("/entrypoint.sh") && args.length > 0
         ? this.runProgram(
-            args[0] === "/run.sh" ? [`${posix.dirname(path)}/run.sh`, ...args.slice(1)] : args,
+            args[0] === "/run.sh" ? [path.replace("/entrypoint.sh", "/run.sh"), ...args.slice(1)] : args,
             state,
             frame,
             where,
@@ -482,7 +480,7 @@ class Tracer {
     }
     const isOfficial = isVendorScript(path, text);
     // The script that each image or runit service has counts as checked if all its commands are understood.
-    if (!isOfficial && !/^(docker-entrypoint\.sh|run)$/.test(posix.basename(path))) this.unchecked.add(path);
+    if (!isOfficial && !/^(docker-entrypoint\.sh|run)$/.test(getFileName(path))) this.unchecked.add(path);
     const named = setVariable(setVariable(state, "0", path), "BASH_SOURCE", path);
     return this.runChild(text, args, named, {
       ...frame,

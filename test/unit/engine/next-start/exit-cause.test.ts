@@ -3,7 +3,7 @@ import { explainExit, selectExitCauseLines, summarizeStartFailure } from "../../
 import type { ProcessExit } from "../../../../contract/model/logs";
 import { engines } from "../../../../main/engine/registry";
 import { parseLogLines } from "../../../../main/logs/explain-lines";
-import { parseProcessExit } from "../../../../main/logs/read-exit";
+import { parseProcessExit } from "../../../../main/engine/shared/process/read-exit";
 
 const origin = { member: "m", node: "m", kind: "file", clockOffsetMs: 0, zone: [] } as const;
 const parse = (id: string, lines: readonly string[]) =>

@@ -1,26 +1,19 @@
-import type { ProcessExit } from "../../contract/model/logs";
-import { buildContainerRuntimeCommand } from "../engine/shared/control/container";
-import { runIfSudoAllows } from "../engine/shared/control/host-access";
-import { getUnderlyingProcessControl, parseServiceControl } from "../engine/shared/control/service-control";
-import { buildShowUnitCommand, findUnit, isGenericLauncherUnit } from "../engine/shared/control/systemd";
-import { parseKeyValueLines } from "../probe/parse/key-values";
-import type { Command, HostSshClient } from "../ssh/access";
-import { SshError } from "../ssh/ssh-error";
+import type { ProcessExit } from "../../../../contract/model/logs";
+import { buildContainerRuntimeCommand } from "../control/container";
+import { runIfSudoAllows } from "../control/host-access";
+import { getUnderlyingProcessControl, parseServiceControl } from "../control/service-control";
+import { buildShowUnitCommand, findUnit, isGenericLauncherUnit } from "../control/systemd";
+import { parseKeyValueLines } from "../../../probe/parse/key-values";
+import type { Command, HostSshClient } from "../../../ssh/access";
 
 const limits = { deadlineMs: 5_000, maxBytes: 4_096 };
 const containerFormat = "Status={{.State.Status}} ExitCode={{.State.ExitCode}} OOMKilled={{.State.OOMKilled}}";
 
-/** Asks the service manager or container runtime how a member's process ended. Returns null if it does not say. */
+/** Asks the service manager or container runtime how a member's process ended. Returns null if it does not say. Throws SshError. */
 export async function readProcessExit(access: HostSshClient, controlSetting: string): Promise<ProcessExit | null> {
   const command = buildExitCommand(controlSetting);
-  try {
-    const output = command && (await runIfSudoAllows(access, command, limits, false));
-    return output && parseProcessExit(output.stdout);
-  } catch (error) {
-    // The read of the log reports a host that cannot be reached.
-    if (error instanceof SshError) return null;
-    throw error;
-  }
+  const output = command && (await runIfSudoAllows(access, command, limits, false));
+  return output && parseProcessExit(output.stdout);
 }
 
 function buildExitCommand(controlSetting: string): Command | null {
