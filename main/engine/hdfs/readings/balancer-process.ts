@@ -22,19 +22,19 @@ const processMarker = ["hdfs-balancer", "rounds"];
 export const maxBalancerIterations = 200;
 
 /**
- * The Hadoop 3.4.3 balancer crashes at the start of its second round. This script restarts it after that crash, but
- * only if the first round moved data.
+ * The Hadoop 3.4.3 balancer crashes at the start of its second round. This script restarts it after that crash. Like
+ * the balancer itself, it gives up after five rounds in a row that moved nothing.
  * ```
  * Dec 25, 2026, 1:04:39 AM 0 2 MB 31.41 MB 2 MB 2 hdfs://lab
  * org.apache.hadoop.metrics2.MetricsException: Metrics source Balancer-BP-1179706568-127.0.0.1-1798158863341 already exists!
  * ```
  */
 export const balancerLoopScript = [
-  `log=$2 left=${maxBalancerIterations}; shift 2`,
+  `log=$2 left=${maxBalancerIterations} idle=0; shift 2`,
   'trap "kill \\$!; wait; exit 143" TERM',
   'while :; do "$@" >"$log" 2>&1 & wait $!; code=$?',
   'grep -q "Metrics source Balancer-.* already exists" "$log" || exit $code',
-  'grep -Eq " 0 +[0-9.,]+ [KMGTP]B .*hdfs://" "$log" || exit $code',
+  'if grep -Eq " 0 +[0-9.,]+ [KMGTP]B .*hdfs://" "$log"; then idle=0; else [ $((idle += 1)) -lt 5 ] || exit $code; fi',
   `[ $((left -= 1)) -gt 0 ] || { echo "Not started again after ${maxBalancerIterations} rounds." >>"$log"; exit $code; }`,
   "done",
   // The script must be a single line, because Evenkeel reads only the first line of a process's command line when it

@@ -66,14 +66,17 @@ it("reports whether other hosts with enough space could take the blocks of a sto
   );
 });
 
-it("does not endlessly restart a balancer that exits after each round", { timeout: 120_000 }, () => {
+it.each([
+  ["2 MB", maxBalancerIterations],
+  ["0 B", 5],
+])("starts a balancer that exits after each round of %s at most %i times", { timeout: 120_000 }, (moved, starts) => {
   const cwd = mkdtempSync(join(tmpdir(), "hdfs-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const dies = `printf . >>starts
-echo "Dec 25, 2026, 1:04:39 AM          0                 2 MB            31.41 MB               2 MB                  2  hdfs://lab"
+echo "Dec 25, 2026, 1:04:39 AM          0                 ${moved}            31.41 MB               2 MB                  2  hdfs://lab"
 echo "Metrics source Balancer-BP-1179706568-127.0.0.1-1798158863341 already exists!"; exit 255`;
   spawnSync("/bin/sh", ["-c", balancerLoopScript, "sh", "", "log", "/bin/sh", "-c", dies], { cwd, timeout: 100_000 });
-  expect(readFileSync(join(cwd, "starts"), "utf8")).toHaveLength(maxBalancerIterations);
+  expect(readFileSync(join(cwd, "starts"), "utf8")).toHaveLength(starts);
 });
 
 it("measures a running balancer against the threshold that it was started with", () => {
