@@ -3,7 +3,8 @@ import type { FailureImpact } from "../../../contract/model/tolerance";
 import { listMembersInUnknownState } from "../shared/process/member-process";
 import { computeCheckpointAgeMs, listActiveJobsWithMemory } from "./jobs";
 import type { FlinkSnapshot, TaskManager } from "./model";
-import { listFailoverCandidates, listWorkingTaskManagers } from "./tolerance";
+import { listWorkingTaskManagers } from "./tolerance";
+import { listReadyStandbys } from "./safety/candidates";
 
 export function assessFlinkFailureImpact(
   snapshot: FlinkSnapshot,
@@ -31,7 +32,7 @@ function assessJobManagerLoss(
   failed: ReadonlySet<string>,
 ): readonly FailureImpact[] {
   const { jobManagers, configuration, highAvailability } = snapshot;
-  const heirs = listFailoverCandidates(snapshot).flatMap(({ member }) => (failed.has(member) ? [] : [member]));
+  const heirs = listReadyStandbys(snapshot).filter((member) => !failed.has(member));
   const mayMissHeir = listMembersInUnknownState(jobManagers).length > 0;
   return jobManagers.flatMap(({ member, memberState }): readonly FailureImpact[] => {
     if (memberState.kind === "standby") {

@@ -21,6 +21,8 @@ import { flinkSettings } from "./settings";
 import { buildFlinkSnapshot, rememberFlinkCluster } from "./snapshot";
 import { assessFlinkFaultTolerance } from "./tolerance";
 import { flinkSupportedVersions } from "./versions";
+import { getJobManagerGroup } from "./safety/candidates";
+import { listFlinkStartChecks } from "./safety/configuration";
 
 /** The engine for Apache Flink, standalone and on YARN. It reads the jobs over REST and the leader from ZooKeeper. */
 export const flink = defineEngine(
@@ -45,6 +47,12 @@ export const flink = defineEngine(
     failureImpact: assessFlinkFailureImpact,
     logs: flinkLogs,
     recoveries: flinkRecoveries,
+    safety: {
+      listTakeoverGroups: (snapshot) => [getJobManagerGroup(snapshot)],
+      // The jobs and their state are in ZooKeeper and the shared storage, of which no process holds a copy.
+      describeStart: () => null,
+      listStartChecks: listFlinkStartChecks,
+    },
     preflight: flinkPreflight,
     evaluateCondition: createConditionEvaluator(flinkEvaluators),
   }),

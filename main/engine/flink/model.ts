@@ -209,6 +209,15 @@ interface Mount {
 
 export type MountTable = readonly Mount[];
 
+/** The cluster's files in `high-availability.storageDir`. */
+export interface RecoveryFiles {
+  /** False if the cluster's directory is absent. */
+  readonly exists: boolean;
+  readonly jobGraphs: readonly string[];
+  /** The entries of the job result store that a full disk left empty. */
+  readonly emptyResults: readonly string[];
+}
+
 interface MemberStatus {
   readonly memberConfig: FlinkMemberConfig;
   readonly member: string;
@@ -233,6 +242,7 @@ export interface JobManager extends ProcessStatus {
   /** The Flink version; the value is null while the JobManager knows no leader. */
   readonly answer: Reading<string | null>;
   readonly configuration: Reading<JobManagerConfiguration>;
+  readonly recoveryFiles: Reading<RecoveryFiles> | undefined;
   readonly election: Reading<Election> | null;
   readonly report: Reading<ClusterReport>;
 }

@@ -23,7 +23,14 @@ import { parseServiceControl } from "../shared/control/service-control";
 import { createServiceManagerProbe, type ServiceManagerState } from "../shared/control/service-manager";
 import { buildLeaderCall, combineElection, isSameAddress, listElectionRequests } from "./election";
 import { findOtherClusterReason, isOwnJobManager } from "./identity";
-import type { ClusterReport, Election, JobManagerConfiguration, MountTable, YarnApplication } from "./model";
+import type {
+  ClusterReport,
+  Election,
+  JobManagerConfiguration,
+  MountTable,
+  YarnApplication,
+  RecoveryFiles,
+} from "./model";
 import { condenseConfiguration, parseConfiguration, parseVersion } from "./rest/cluster";
 import { buildGetCall, combineReport, findReportAddress, listReportRequests } from "./rest/report";
 import {
@@ -40,11 +47,13 @@ import {
   parseFlinkApplications,
   selectCurrentApplication,
 } from "./yarn-application";
+import { createRecoveryFilesProbe } from "./safety/recovery-files";
 
 /** The probes of a member. Probes that do not apply to its kind are absent. */
 export interface FlinkProbes extends Probes {
   readonly answer?: Probe<string | null>;
   readonly configuration?: Probe<JobManagerConfiguration>;
+  readonly recoveryFiles?: Probe<RecoveryFiles>;
   readonly election?: Probe<Election>;
   readonly report?: Probe<ClusterReport>;
   readonly applications?: Probe<readonly YarnApplication[]>;
@@ -105,6 +114,7 @@ function createJobManagerProbes(memberConfig: FlinkMemberConfig): FlinkProbes {
     }),
     ...createElectionProbe(memberConfig, null),
     report: { ...createReportProbe(memberConfig), isNeeded: mayLead },
+    recoveryFiles: createRecoveryFilesProbe(memberConfig),
   };
 }
 

@@ -116,7 +116,9 @@ function buildJobManager(results: Results): readonly JobManager[] {
       : classifyUnresponsiveMember("flink", results.memberConfig.member, answer.reason, signals);
   const keepsRestarting = isCrashLooping(results.previous?.liveness, liveness);
   const status = { memberState, answer, configuration, election, report, liveness, serviceManager, keepsRestarting };
-  return [{ ...buildMemberStatus(results), kind: "jobmanager", ...status }];
+  return [
+    { ...buildMemberStatus(results), kind: "jobmanager", recoveryFiles: results.readings.recoveryFiles, ...status },
+  ];
 }
 
 function assignRole(jobManager: JobManager, leadership: Leadership): JobManager {

@@ -2,8 +2,9 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { listMembersInUnknownState } from "../shared/process/member-process";
 import { countSpareServers } from "../shared/views/spare-capacity";
-import type { FlinkSnapshot, JobManager, TaskManager, TaskManagerRegistration } from "./model";
+import type { FlinkSnapshot, TaskManager, TaskManagerRegistration } from "./model";
 import { listRegistrations } from "./snapshot";
+import { listReadyStandbys } from "./safety/candidates";
 
 /** With high availability and no value of its own, Flink asks YARN for two attempts. */
 const defaultYarnAttempts = 2;
@@ -12,14 +13,6 @@ export function assessFlinkFaultTolerance(snapshot: FlinkSnapshot): readonly Fau
   return snapshot.deployment.on === "yarn"
     ? [assessAttempts(snapshot)]
     : [assessJobManagers(snapshot), assessTaskManagers(snapshot)];
-}
-
-/** Lists the standbys that can take over. One whose host cannot read the election cannot win it either. */
-export function listFailoverCandidates({ jobManagers }: FlinkSnapshot): readonly JobManager[] {
-  return jobManagers.filter(
-    ({ memberState, election }) =>
-      memberState.kind === "standby" && election?.kind === "value" && election.value.kind === "read",
-  );
 }
 
 /** Lists the registered TaskManagers without those whose process is known to be stopped or suspended. */
@@ -42,7 +35,7 @@ function assessJobManagers(snapshot: FlinkSnapshot): FaultTolerance {
     leadership.kind === "unknown" ||
     leadership.kind === "unmonitored" ||
     listMembersInUnknownState(jobManagers).length > 0;
-  const has = leadership.kind === "known" ? 1 + listFailoverCandidates(snapshot).length : 0;
+  const has = leadership.kind === "known" ? 1 + listReadyStandbys(snapshot).length : 0;
   return {
     object: createMessage("flink/tolerance.jobManagers"),
     needs: 1,

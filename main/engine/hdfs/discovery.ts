@@ -36,6 +36,7 @@ import {
   type HdfsDaemonKind,
   type HdfsMemberConfig,
 } from "./settings";
+import { parseDirectoryList } from "./storage";
 
 /** A NameNode listed in the configuration. Its ID is empty if the cluster has only one NameNode. */
 interface ConfiguredNameNode {
@@ -304,10 +305,8 @@ function computeDeadAfterMs({ setting }: HadoopConfiguration): number {
   return Number.isFinite(deadAfterMs) ? deadAfterMs : hdfsSettings.deadAfterMs.default;
 }
 
-/** Returns the plain paths from directory settings such as `file:///data/1/name,[SSD]/data/2/name`. */
 function listDirectories(values: readonly (string | null)[]): string {
-  const paths = values.flatMap((value) => splitCommaList(value ?? ""));
-  return [...new Set(paths.map((path) => path.replace(/^(?:\[\w+\]\s*)?(?:file:(?:\/\/)?)?/, "")))].join(",");
+  return parseDirectoryList(values.join(",")).join(",");
 }
 
 /** Parses a size such as `104857600` or `100m` into bytes. */

@@ -37,6 +37,9 @@ import { buildHdfsSnapshot } from "./snapshot";
 import { assessHdfsFailureImpact } from "./failure-impact";
 import { assessHdfsFaultTolerance } from "./tolerance";
 import { hdfsVersions } from "./versions";
+import { getNameNodeGroup } from "./safety/candidates";
+import { hdfsFileChecks } from "./safety/start-files";
+import { describeHdfsStart } from "./safety/start";
 
 /**
  * The engine for HDFS with or without high availability. It monitors the daemons over JMX and Hadoop RPC, without
@@ -86,7 +89,13 @@ export const hdfs = defineEngine(
       runHdfsFsck,
     ]
       .map(blockUnsafeFederatedRecovery)
+      .map(hdfsFileChecks.addToRecovery)
       .map(addKerberosTicketCheck),
+    safety: {
+      listTakeoverGroups: (snapshot) => [getNameNodeGroup(snapshot)],
+      describeStart: describeHdfsStart,
+      listStartChecks: hdfsFileChecks.listStartChecks,
+    },
     preflight: hdfsPreflight,
     evaluateCondition: createConditionEvaluator(hdfsEvaluators),
   }),

@@ -1,4 +1,3 @@
-import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults } from "../api/member";
 import type { ServiceManagerState } from "../shared/control/service-manager";
@@ -14,9 +13,12 @@ import { listZooKeeperElectionStatuses, type ZooKeeperElectionStatus } from "./e
 import type { FencingConfig } from "./fencing";
 import type { JournalNodeStatus } from "./readings/journal-node";
 import type { ReportedDataNodeStatus, NameNodeStatus } from "./readings/name-node";
-import { getNameNodeHealthCheckError, type HdfsProbes, type NameNodeFailoverReadiness } from "./readings/probes";
+import type { HdfsProbes, NameNodeFailoverReadiness } from "./readings/probes";
 import type { SecondaryNameNodeStatus } from "./secondary";
 import { getDaemonKind, type HdfsDaemonKind, type HdfsMemberConfig, type hdfsSettings } from "./settings";
+import { findActiveMaster, listActiveMasters } from "../shared/hadoop/masters";
+import { combineStartFiles } from "../shared/hadoop/start-files/probes";
+import { getHdfsFileSpec } from "./safety/file-spec";
 
 type Daemon = AnyHadoopDaemon<HdfsMemberConfig>;
 
@@ -121,6 +123,7 @@ function buildDaemon(read: Readings, all: readonly Readings[]): HdfsDaemon {
     memberState: getDaemonState("hdfs", memberConfig.member, reading, state, livenessSignals),
     liveness,
     keepsRestarting: isCrashLooping(previous?.liveness, liveness),
+    startFiles: combineStartFiles(getHdfsFileSpec(memberConfig), memberConfig, readings),
   };
   if (nameNode !== undefined && serviceManager !== undefined && fencing !== undefined && balancer !== undefined)
     return {
@@ -196,7 +199,7 @@ export function isStoppedWithoutFsImage({ memberState, image }: NameNode): boole
 }
 
 export function listActiveNameNodes({ nameNodes }: HdfsSnapshot): readonly NameNode[] {
-  return nameNodes.filter(({ memberState }) => memberState.kind === "active");
+  return listActiveMasters(nameNodes);
 }
 
 /** Lists the NameNodes that take part in failovers. An observer does not, so it needs no controller and no fencing. */
@@ -206,8 +209,7 @@ export function listElectableNameNodes({ nameNodes }: HdfsSnapshot): readonly Na
 
 /** Returns the active NameNode, or null if there is none or more than one. */
 export function findActiveNameNode(snapshot: HdfsSnapshot): NameNode | null {
-  const [first, ...others] = listActiveNameNodes(snapshot);
-  return others.length === 0 ? (first ?? null) : null;
+  return findActiveMaster(snapshot.nameNodes);
 }
 
 /** Returns the file system status from the active NameNode. A standby's values lag behind. */
@@ -339,29 +341,6 @@ export function findDataNodesUnknownToStandby(
     facts: { count: unknown.length, example: unknown[0]?.name ?? "" },
     mayHideBlocks: isAll || unknown.length >= getDefaultReplication(snapshot),
   };
-}
-
-/** Lists the reasons why a NameNode cannot take over now; empty if it is ready. */
-export function listNameNodeTakeoverBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Message[] {
-  const { member, memberState, answer, readiness, health } = nameNode;
-  const reasons: Message[] = [];
-  if (memberState.kind !== "standby") reasons.push(createMessage("hdfs/not-standby", { member }));
-  if (answer.kind === "value" && answer.value.safeMode !== "")
-    reasons.push(createMessage("hdfs/in-safe-mode", { member }));
-  if (readiness?.kind === "value" && readiness.value.notReady !== null)
-    reasons.push(createMessage("hdfs/says-not-ready", { member, said: readiness.value.notReady }));
-  if (readiness !== null && readiness.kind !== "value") reasons.push(readiness.reason);
-  const unfit = getNameNodeHealthCheckError(health);
-  if (unfit !== null) reasons.push(createMessage("hdfs/says-not-ready", { member, said: unfit }));
-  const lag = findStandbyLag(snapshot, nameNode);
-  if (lag !== null) reasons.push(createMessage("hdfs/StandbyBehind", { member, ...lag }));
-  const unknown = findDataNodesUnknownToStandby(snapshot, nameNode);
-  if (unknown?.mayHideBlocks === true)
-    reasons.push(createMessage("hdfs/StandbyLacksDataNodes", { member, ...unknown.facts }));
-  const needs = getJournalQuorumSize(snapshot);
-  const has = listInSyncJournalNodes(snapshot).length;
-  if (needs !== null && has < needs) reasons.push(createMessage("hdfs/journals-short", { has, needs }));
-  return reasons;
 }
 
 /**

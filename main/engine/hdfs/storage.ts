@@ -50,3 +50,8 @@ done`;
       liveness.kind === "value" && liveness.value.kind === "not-running",
   };
 }
+
+/** Returns the plain paths from a directory setting such as `file:///data/1/name,[SSD]/data/2/name`. */
+export function parseDirectoryList(value: string): readonly string[] {
+  return [...new Set(splitCommaList(value).map((path) => path.replace(/^(?:\[\w+\]\s*)?(?:file:(?:\/\/)?)?/, "")))];
+}

@@ -5,17 +5,17 @@ import { getOfflineDataNodes, listServingDataNodes } from "./offline-data-nodes"
 import type { NameNodeStatus } from "./readings/name-node";
 import {
   findActiveNameNode,
-  findFailoverController,
   getActiveNameNodeStatus,
   getJournalQuorumSize,
   listInSyncJournalNodes,
   countWritableJournalNodes,
   getDefaultReplication,
-  listNameNodeTakeoverBlockers,
   type HdfsSnapshot,
   type NameNode,
 } from "./snapshot";
-import { lacksZooKeeperSession, listUnfenceableNameNodes } from "./takeover";
+import { listUnfenceableNameNodes } from "./takeover";
+import { listSuccessors, mayMissSuccessor } from "../shared/safety/takeover";
+import { getNameNodeGroup } from "./safety/candidates";
 
 /** Computes how many more daemons can fail before HDFS becomes unavailable, stops accepting writes or loses data. */
 export function assessHdfsFaultTolerance(snapshot: HdfsSnapshot): readonly FaultTolerance[] {
@@ -38,22 +38,24 @@ function assessNameNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
  * Returns true if Evenkeel cannot determine whether a standby NameNode could take over, because a NameNode or failover
  * controller was not fully read.
  */
-export function isFailoverReadinessUnknown({ nameNodes: all, controllers }: HdfsSnapshot): boolean {
-  const isPartlyRead = ({ memberState, fencing, readiness }: NameNode): boolean =>
-    memberState.kind === "standby" && [fencing, readiness].some((one) => one !== null && one.kind !== "value");
-  return listMembersInUnknownState([...all, ...controllers]).length > 0 || all.some(isPartlyRead);
+export function isFailoverReadinessUnknown(snapshot: HdfsSnapshot): boolean {
+  const { nameNodes: all, controllers } = snapshot;
+  const isPartlyRead = ({ memberState, fencing }: NameNode): boolean =>
+    memberState.kind === "standby" && fencing.kind !== "value";
+  return (
+    listMembersInUnknownState([...all, ...controllers]).length > 0 ||
+    all.some(isPartlyRead) ||
+    mayMissSuccessor(getNameNodeGroup(snapshot))
+  );
 }
 
-/** Returns true if the NameNode is ready, its failover controller is running, and the other NameNode can be fenced. */
+/** A successor takes over from a crashed NameNode by itself only if it has a failover controller that can fence. */
 export function canTakeOverAutomatically(snapshot: HdfsSnapshot, nameNode: NameNode): boolean {
-  const { fencing } = nameNode;
-  const controller = findFailoverController(snapshot, nameNode);
-  const isControlled = controller?.memberState.kind === "running" && !lacksZooKeeperSession(snapshot, controller);
-  const isAutomatic = fencing.kind === "value" && fencing.value.isAutomatic;
+  const { member, fencing } = nameNode;
   return (
-    isAutomatic &&
-    isControlled &&
-    listNameNodeTakeoverBlockers(snapshot, nameNode).length === 0 &&
+    listSuccessors(getNameNodeGroup(snapshot)).includes(member) &&
+    fencing.kind === "value" &&
+    fencing.value.isAutomatic &&
     listUnfenceableNameNodes(snapshot, nameNode).length === 0
   );
 }

@@ -1,15 +1,15 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { listMembersInUnknownState } from "../shared/process/member-process";
 import { assessFailoverImpact } from "../shared/safety/failover-impact";
 import {
   findActiveResourceManager,
-  listFailoverCandidates,
   listKnownNodeManagers,
   findNodeManagerMember,
   isNodeManagerServing,
   type YarnSnapshot,
 } from "./snapshot";
+import { getResourceManagerGroup, listReadyStandbys } from "./safety/candidates";
+import { mayMissSuccessor } from "../shared/safety/takeover";
 
 export function assessYarnFailureImpact(
   snapshot: YarnSnapshot,
@@ -22,10 +22,8 @@ export function assessYarnFailureImpact(
     copies: snapshot.resourceManagers
       .filter(({ memberState }) => memberState.kind === "standby")
       .map(({ member }) => member),
-    candidates: listFailoverCandidates(snapshot)
-      .map(({ member }) => member)
-      .filter((member) => !failedMembers.has(member)),
-    mayMiss: listMembersInUnknownState(snapshot.resourceManagers).length > 0,
+    candidates: listReadyStandbys(snapshot).filter((member) => !failedMembers.has(member)),
+    mayMiss: mayMissSuccessor(getResourceManagerGroup(snapshot)),
   });
   return [...resourceManagerImpacts, ...assessNodeManagerLoss(snapshot, failedMembers)];
 }

@@ -1,5 +1,4 @@
 import type { FindingCode, AffectedResource } from "../../../contract/model/health";
-import { createMessage } from "../../../contract/i18n/message";
 import { withKind, type DetectedProblem, type HealthRule } from "../api/rules";
 import {
   createHadoopDaemonHealthRules,
@@ -9,7 +8,6 @@ import {
 import { detectUnregisteredWorkers } from "../shared/hadoop/registration";
 import { rewordRuleForSingleMaster } from "../shared/hadoop/single-master";
 import { isLoopback } from "../shared/network/loopback";
-import { listMembersInUnknownState } from "../shared/process/member-process";
 import { createUnmonitoredMemberRule } from "../shared/health/unmonitored";
 import type { NodeManagerReport, ResourceManagerStatus } from "./resource-manager";
 import { yarnDaemonDisplayNames } from "./settings";
@@ -27,6 +25,9 @@ import {
   type YarnSnapshot,
   hasSingleResourceManager,
 } from "./snapshot";
+import { createTwoActiveRule, detectNoActiveMaster } from "../shared/hadoop/masters";
+import { yarnFileChecks } from "./safety/start-files";
+import { formatNameList } from "../../../contract/logic/verdicts";
 
 /**
  * Warn if a YARN daemon is still starting after this long. Startup normally takes seconds, but a ResourceManager that
@@ -45,7 +46,6 @@ const fullRatio = 0.95;
 type Rule = HealthRule<YarnSnapshot>;
 
 const clusterSubject: AffectedResource = { kind: "cluster" };
-const joinMemberNames = (daemons: readonly YarnDaemon[]): string => daemons.map(({ member }) => member).join(", ");
 
 const { each, hung, notRead, keepsRestarting } = createHadoopDaemonHealthRules<YarnSnapshot, YarnDaemon>(
   "yarn",
@@ -108,36 +108,10 @@ const rules: readonly Rule[] = [
     code: "yarn/NoActiveResourceManager",
     level: "critical",
     explains: ["yarn/ResourceManagerStopped", "yarn/NoZooKeeper"],
-    find: (snapshot) => {
-      const { resourceManagers } = snapshot;
-      if (listActiveResourceManagers(snapshot).length > 0 || resourceManagers.length === 0) return [];
-      const unknown = [
-        ...listMembersInUnknownState(resourceManagers).map(({ member }) => member),
-        ...listUnmonitoredResourceManagers(snapshot),
-      ];
-      const seen = {
-        subject: clusterSubject,
-        facts: { members: joinMemberNames(resourceManagers) },
-        evidence: resourceManagers.flatMap(({ answer, liveness }) => [answer.evidence.id, liveness.evidence.id]),
-      };
-      return [
-        unknown.length === 0
-          ? seen
-          : { ...seen, unconfirmedReason: createMessage("yarn/not-all-seen", { members: unknown.join(", ") }) },
-      ];
-    },
+    find: (snapshot) =>
+      detectNoActiveMaster("yarn", snapshot.resourceManagers, () => listUnmonitoredResourceManagers(snapshot)),
   },
-  {
-    code: "yarn/TwoActiveResourceManagers",
-    kind: "data",
-    level: "critical",
-    find: (snapshot) => {
-      const active = listActiveResourceManagers(snapshot);
-      if (active.length < 2) return [];
-      const evidence = active.map(({ answer }) => answer.evidence.id);
-      return [{ subject: clusterSubject, facts: { members: joinMemberNames(active) }, evidence }];
-    },
-  },
+  createTwoActiveRule("yarn/TwoActiveResourceManagers", listActiveResourceManagers),
   {
     ...createClusterRule("yarn/NoNodeManager", "critical", ({ nodeManagers }, snapshot) =>
       nodeManagers.some((one) => isNodeManagerServing(snapshot, one) && one.hasNoMemory !== true)
@@ -256,6 +230,23 @@ const rules: readonly Rule[] = [
       ];
     },
   },
+  {
+    code: "yarn/QueuesRejectApplications",
+    level: "degraded",
+    find: (snapshot) => {
+      const loaded = findActiveResourceManager(snapshot)?.loadedQueues;
+      if (loaded?.kind !== "value") return [];
+      const leaves = (loaded.value ?? []).filter(({ isLeaf }) => isLeaf);
+      const isNoneOpen = leaves.every(({ isRunning, isAtLimit }) => !isRunning || isAtLimit);
+      // Stopping some queues is routine.
+      const closed = isNoneOpen ? leaves : leaves.filter(({ isAtLimit }) => isAtLimit);
+      if (closed.length === 0) return [];
+      const facts = { queues: formatNameList(closed.map(({ path }) => path)) };
+      return [
+        { subject: clusterSubject, facts, evidence: [loaded.evidence.id], level: isNoneOpen ? "critical" : "degraded" },
+      ];
+    },
+  },
   createClusterRule("yarn/QueueFull", "watch", ({ queues }) => {
     const full = queues.filter(
       ({ pendingMb, usedMb, maxMb }) => pendingMb > 0 && maxMb !== null && maxMb > 0 && usedMb >= maxMb * fullRatio,
@@ -303,6 +294,7 @@ const rules: readonly Rule[] = [
     ({ memberState, info, gone, waiting }) => [info, ...(memberState.kind === "active" ? [gone, waiting] : [])],
   ),
   keepsRestarting,
+  yarnFileChecks.rule,
 ];
 
 export const yarnHealthRules = rules.map((rule) => rewordRuleForSingleMaster(rule, hasSingleResourceManager));

@@ -26,6 +26,8 @@ import { yarnSettings } from "./settings";
 import { buildYarnSnapshot, type YarnSnapshot } from "./snapshot";
 import { assessYarnFaultTolerance } from "./tolerance";
 import { yarnSupportedVersions } from "./versions";
+import { getResourceManagerGroup } from "./safety/candidates";
+import { yarnFileChecks } from "./safety/start-files";
 
 const addKerberosCheck = createKerberosPreconditionWrapper(
   "yarn",
@@ -63,7 +65,15 @@ export const yarn = defineEngine(
       decommissionNodeManager,
       recommissionNodeManager,
       refreshNodes,
-    ].map(addKerberosCheck),
+    ]
+      .map(yarnFileChecks.addToRecovery)
+      .map(addKerberosCheck),
+    safety: {
+      listTakeoverGroups: (snapshot) => [getResourceManagerGroup(snapshot)],
+      // The applications are in the state store, of which no daemon holds a copy.
+      describeStart: () => null,
+      listStartChecks: yarnFileChecks.listStartChecks,
+    },
     preflight: {
       routine: ["yarn/restart-daemon", "yarn/failover", "yarn/rolling-restart"],
       roleBlockers: ["yarn/is-active"],

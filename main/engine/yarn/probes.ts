@@ -20,9 +20,12 @@ import {
   type PendingApplication,
 } from "./resource-manager";
 import { getDaemonKind, yarnDaemonMainClasses, buildYarnHttpLogin, type YarnMemberConfig } from "./settings";
+import { createStartFileProbes, type StartFileProbes } from "../shared/hadoop/start-files/probes";
+import { getYarnFileSpec } from "./safety/file-spec";
+import { parseLoadedQueues, type LoadedQueue } from "./safety/loaded-queues";
 
 /** The probes of a YARN daemon. Probes that do not apply to its kind are absent. */
-export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
+export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>>, StartFileProbes {
   readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
   readonly serviceManager: Probe<ServiceManagerState>;
@@ -41,6 +44,7 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
    */
   readonly waitingEarlier?: Probe<readonly PendingApplication[]>;
   readonly running?: Probe<readonly RunningApplication[]>;
+  readonly loadedQueues?: Probe<readonly LoadedQueue[] | null>;
   readonly addresses?: Probe<readonly string[]>;
   readonly zooKeepers?: Probe<readonly string[]>;
   readonly excluded?: Probe<readonly string[]>;
@@ -80,6 +84,7 @@ export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
     activity: createActivityProbe(process, memberConfig.settings.port),
     serviceManager: createServiceManagerProbe(memberConfig.settings.control),
+    ...createStartFileProbes(getYarnFileSpec(memberConfig), memberConfig),
   } as const;
   switch (kind) {
     case "resourcemanager":
@@ -94,6 +99,11 @@ export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
         },
         waiting: createRestProbe(pendingAppsPath, parsePendingApplications),
         running: { ...createRestProbe(runningAppsPath, parseRunningApplications), everyMs: 30_000 },
+        loadedQueues: {
+          ...createRestProbe("scheduler", parseLoadedQueues),
+          everyMs: 30_000,
+          isChangedByRecoveries: true,
+        },
         waitingEarlier: {
           ...createRestProbe(pendingAppsPath, parsePendingApplications),
           everyMs: 15 * 60_000,

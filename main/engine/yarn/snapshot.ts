@@ -15,8 +15,12 @@ import type {
   PendingApplication,
   RunningApplication,
 } from "./resource-manager";
-import { type YarnDaemonKind, type YarnMemberConfig, type yarnSettings } from "./settings";
+import type { YarnDaemonKind, YarnMemberConfig, yarnSettings } from "./settings";
 import { detectStalledStateStore, type StoreStall } from "./stalled-writes";
+import { findActiveMaster, listActiveMasters } from "../shared/hadoop/masters";
+import { combineStartFiles } from "../shared/hadoop/start-files/probes";
+import { getYarnFileSpec } from "./safety/file-spec";
+import type { LoadedQueue } from "./safety/loaded-queues";
 
 interface Daemon extends AnyHadoopDaemon<YarnMemberConfig> {
   readonly serviceManager: Reading<ServiceManagerState>;
@@ -29,6 +33,7 @@ export interface ResourceManager extends Daemon {
   /** NodeManagers that no longer send heartbeats. Only the active ResourceManager reports them. */
   readonly gone: Reading<readonly NodeManagerReport[]>;
   readonly waiting: Reading<readonly PendingApplication[]>;
+  readonly loadedQueues: Reading<readonly LoadedQueue[] | null> | undefined;
   readonly storeStall: StoreStall | null;
   readonly running: Reading<readonly RunningApplication[]>;
   readonly addresses: Reading<readonly string[]>;
@@ -115,6 +120,7 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
     liveness,
     serviceManager,
     keepsRestarting: isCrashLooping(previous?.liveness, liveness),
+    startFiles: combineStartFiles(getYarnFileSpec(memberConfig), memberConfig, readings),
   };
   // Only a ResourceManager has all of these probe results. Any other daemon is a NodeManager.
   if (resourceManager && info && gone && waiting && running && addresses && zooKeepers)
@@ -126,6 +132,7 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
         info,
         gone: readings.goneWithoutShutdown?.kind === "value" ? readings.goneWithoutShutdown : gone,
         waiting: measureWaits(waiting, [previous?.waiting, readings.waitingEarlier, previous?.waitingEarlier]),
+        loadedQueues: readings.loadedQueues,
         storeStall: detectStalledStateStore(previous?.waiting, waiting),
         running,
         addresses,
@@ -188,13 +195,12 @@ export function findResourceManager({ resourceManagers }: YarnSnapshot, member: 
 }
 
 export function listActiveResourceManagers({ resourceManagers }: YarnSnapshot): readonly ResourceManager[] {
-  return resourceManagers.filter(({ memberState }) => memberState.kind === "active");
+  return listActiveMasters(resourceManagers);
 }
 
 /** Returns the active ResourceManager, or null if there is none or more than one. */
 export function findActiveResourceManager(snapshot: YarnSnapshot): ResourceManager | null {
-  const [first, ...others] = listActiveResourceManagers(snapshot);
-  return others.length === 0 ? (first ?? null) : null;
+  return findActiveMaster(snapshot.resourceManagers);
 }
 
 /** Returns the cluster status from the active ResourceManager. A standby has no cluster status. */
@@ -212,11 +218,6 @@ export function hasZooKeeperSession({ info, zooKeepers }: ResourceManager): bool
   const reportedState = info.kind === "value" ? info.value.zooKeeper : null;
   if (reportedState !== "TERMINATED") return reportedState === null ? null : reportedState === "CONNECTED";
   return zooKeepers.kind === "value" ? zooKeepers.value.length > 0 : null;
-}
-
-/** Lists the standby ResourceManagers that can take over automatically. */
-export function listFailoverCandidates({ resourceManagers }: YarnSnapshot): readonly ResourceManager[] {
-  return resourceManagers.filter((one) => one.memberState.kind === "standby" && hasZooKeeperSession(one) === true);
 }
 
 interface NodeManagerIndex {

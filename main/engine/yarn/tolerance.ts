@@ -1,15 +1,15 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
-import { listMembersInUnknownState } from "../shared/process/member-process";
 import { countSpareServers } from "../shared/views/spare-capacity";
 import type { ResourceManagerStatus } from "./resource-manager";
 import {
   findActiveResourceManager,
   getActiveResourceManagerStatus,
   isNodeManagerServing,
-  listFailoverCandidates,
   type YarnSnapshot,
 } from "./snapshot";
+import { getResourceManagerGroup, listReadyStandbys } from "./safety/candidates";
+import { mayMissSuccessor } from "../shared/safety/takeover";
 
 /** Computes how many more daemons can fail before scheduling stops or the running containers no longer fit. */
 export function assessYarnFaultTolerance(snapshot: YarnSnapshot): readonly FaultTolerance[] {
@@ -17,8 +17,8 @@ export function assessYarnFaultTolerance(snapshot: YarnSnapshot): readonly Fault
 }
 
 function assessResourceManagerTolerance(snapshot: YarnSnapshot): FaultTolerance {
-  const isUnknown = listMembersInUnknownState(snapshot.resourceManagers).length > 0;
-  const has = findActiveResourceManager(snapshot) === null ? 0 : 1 + listFailoverCandidates(snapshot).length;
+  const isUnknown = mayMissSuccessor(getResourceManagerGroup(snapshot));
+  const has = findActiveResourceManager(snapshot) === null ? 0 : 1 + listReadyStandbys(snapshot).length;
   return {
     object: createMessage("yarn/tolerance.resourceManagers"),
     needs: 1,

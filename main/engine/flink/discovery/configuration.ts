@@ -29,6 +29,8 @@ export interface Socket {
   readonly remoteAddress: string | null;
 }
 
+type CommandLine = Pick<HostProcess, "argv">;
+
 const wantedNames: readonly string[] = Object.values(optionNames).flat();
 
 /** Lists the ways to write a dotted option name in config.yaml, where every dot may also be a level of nesting. */
@@ -62,18 +64,18 @@ exit 0`;
 }
 
 /** Returns the value of an argument such as `--configDir /opt/flink/conf`. */
-export function findArgument({ argv }: HostProcess, ...names: readonly string[]): string | null {
+export function findArgument({ argv }: CommandLine, ...names: readonly string[]): string | null {
   const at = argv.findLastIndex((arg) => names.includes(arg));
   return at < 0 ? null : (argv[at + 1] ?? null);
 }
 
 /** Returns the arguments that follow the main class. */
-export function listProgramArguments({ argv }: HostProcess): readonly string[] {
+export function listProgramArguments({ argv }: CommandLine): readonly string[] {
   return argv.slice(argv.findIndex((arg) => /^org\.apache\.flink\.[\w.]+$/.test(arg)) + 1);
 }
 
 /** Reads the options given as `-D name=value` or `-Dname=value`, and the arguments that override options. */
-function readCommandLineOptions(process: HostProcess): readonly (readonly [string, string])[] {
+function readCommandLineOptions(process: CommandLine): readonly (readonly [string, string])[] {
   const args = listProgramArguments(process);
   const properties = args.flatMap((arg, at) => {
     const [, name, value] =
@@ -88,7 +90,7 @@ function readCommandLineOptions(process: HostProcess): readonly (readonly [strin
 }
 
 export function parseConfigurationOutput(
-  process: HostProcess,
+  process: CommandLine,
   text: string,
 ): Omit<ProcessConfiguration, "directory" | "home" | "problems"> {
   const yaml = parseFilteredYaml("nested", text);

@@ -13,7 +13,8 @@ import { getDetailValue } from "../rest/response";
 import { listDismissalCodes } from "../snapshot";
 import { classifyStorage } from "../storage";
 import { areAllTasksRunning } from "./jobs";
-import { createJobRule, describeJobProblem } from "./job-rule";
+import { createJobRule, describeJobProblem, createClusterRule } from "./job-rule";
+import { findStorageFault, getJobManagerGroup } from "../safety/candidates";
 
 const minOverdueMs = 60_000;
 const minConsecutiveFailures = 3;
@@ -144,8 +145,17 @@ const duplicateJobs: HealthRule<FlinkSnapshot> = {
   },
 };
 
+const recoveryFilesDamaged = withKind(
+  "data",
+  createClusterRule("flink/RecoveryFilesDamaged", "degraded", (snapshot) => {
+    const fault = findStorageFault(snapshot);
+    return fault && { facts: { ...fault.facts, fault: fault.code }, evidence: getJobManagerGroup(snapshot).evidence };
+  }),
+);
+
 export const checkpointRules: readonly HealthRule<FlinkSnapshot>[] = [
   duplicateJobs,
+  recoveryFilesDamaged,
   startedWithoutState,
   checkpointsFailing,
   checkpointOverdue,

@@ -3,12 +3,12 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { JsonFieldReader } from "../../../probe/parse/json";
 import { ParseError, ValueUnavailableError, type HttpCall, type Probe, type Reading } from "../../../probe/probe";
 import type { Command } from "../../../ssh/access";
-import type { PlanLookup, PlannedSteps, RecoveryAction, StepResult } from "../../api/recovery";
+import type { PlanLookup, RecoveryAction, StepResult } from "../../api/recovery";
 import { buildHostOrContainerCommand, findContainer } from "../../shared/control/container";
-import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { parseServiceControl } from "../../shared/control/service-control";
 import type { FlinkMember, FlinkSnapshot, RestEndpoint } from "../model";
 import { parseRestResponse } from "../rest/response";
+import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 
 /** What the parts of a plan are built from. */
 export interface PlanContext {
@@ -23,22 +23,25 @@ class PlanRefusal extends Error {
   }
 }
 
-/** Ends the building of a plan. Call it only within a function that was passed to `definePlan`. */
+/** Ends the building of a plan. Call it only within a function that was passed to `definePlan` or `catchRefusal`. */
 export function refuse(...blockers: readonly Message[]): never {
   throw new PlanRefusal(blockers);
 }
 
 export function definePlan(
-  build: (context: PlanContext, target: string) => PlannedSteps,
+  build: (context: PlanContext, target: string) => PartialRecoveryPlan,
 ): RecoveryAction<FlinkSnapshot>["plan"] {
-  return (snapshot, target, options = {}, lookUp = () => null) => {
-    try {
-      return build({ snapshot, options, lookUp }, target);
-    } catch (error) {
-      if (error instanceof PlanRefusal) return { ...emptyRecoveryPlan, blockers: error.blockers };
-      throw error;
-    }
-  };
+  return (snapshot, target, options = {}, lookUp = () => null) =>
+    mergePartialRecoveryPlans(catchRefusal(() => build({ snapshot, options, lookUp }, target)));
+}
+
+export function catchRefusal<T>(build: () => T): T | { readonly blockers: readonly Message[] } {
+  try {
+    return build();
+  } catch (error) {
+    if (error instanceof PlanRefusal) return { blockers: error.blockers };
+    throw error;
+  }
 }
 
 /** Returns the result of a lookup. If the planner has yet to make that lookup, this attempt at the plan ends here. */

@@ -1,34 +1,35 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, PlannedSteps, RecoveryAction } from "../../api/recovery";
-import {
-  createStopStartStepBuilders,
-  isMemberStateUnknown,
-  listMemberStopStartBlockers,
-} from "../../shared/process/member-process";
+import type { Condition } from "../../api/recovery";
+import { createStopStartStepBuilders } from "../../shared/process/member-process";
 import { findOtherClusterReason } from "../identity";
 import { formatJobNames } from "../jobs";
 import type { FlinkSnapshot, Job, JobManager, TaskManager } from "../model";
 import { getDetailValue } from "../rest/response";
-import { findProcessMember, listActiveJobs } from "../snapshot";
-import { listFailoverCandidates } from "../tolerance";
+import { listActiveJobs } from "../snapshot";
 import { isVersionAtLeast } from "./checkpoint-settings";
 import { checks, conditions } from "./conditions";
 import { listActiveJobTargets, toJobParams } from "./job-targets";
-import { createRestProbe, definePlan, refuse, requireEndpoint, requireValue, type PlanContext } from "./lookups";
+import { createRestProbe, refuse, requireEndpoint, requireValue, type PlanContext, catchRefusal } from "./lookups";
 import { listRestartLimitWarnings } from "./restart-limits";
+import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
+import { createRestartAction, type RestartDetails } from "../../shared/plans/restart-action";
+import { assessElection } from "../../shared/safety/takeover";
+import type { RememberedJob } from "../memory";
+import { findLeader, findStorageFault, getJobManagerGroup, listReadyStandbys } from "../safety/candidates";
+import { assessEditedHighAvailability } from "../safety/configuration";
+import { assessStoredJobs, lookUpJobZnode } from "../safety/stored-jobs";
 
 /** Flink's start scripts run several JVMs before the process itself. */
 const daemonSteps = createStopStartStepBuilders("flink", conditions, { stopMs: 100_000, startMs: 180_000 });
 
 /** What restarting one process requires and must achieve. */
-type Impact = Pick<PlannedSteps, "warnings" | "goal" | "risk" | "watchMs"> & {
-  readonly preconditions: readonly Condition[];
-};
+type Impact = Omit<RestartDetails, "recovered">;
 
 /** Restarts a running JobManager or TaskManager, starts a stopped one, or kills and restarts a hung one. */
-export const restartDaemon: RecoveryAction<FlinkSnapshot> = {
+export const restartDaemon = createRestartAction<FlinkSnapshot, JobManager | TaskManager>({
   action: "flink/restart-daemon",
-  baseEffect: "interruption",
+  engine: "flink",
+  steps: daemonSteps,
   answers: [
     "flink/JobManagerStopped",
     "flink/TaskManagerStopped",
@@ -40,30 +41,23 @@ export const restartDaemon: RecoveryAction<FlinkSnapshot> = {
   automatic: { kind: "start", answers: ["flink/JobManagerStopped", "flink/TaskManagerStopped"] },
 
   blockers: ({ yarn }) => (yarn === null ? [] : [createMessage("flink/yarn-manages-processes")]),
-  targets: (snapshot) =>
-    [...snapshot.jobManagers, ...snapshot.taskManagers].map((daemon) => {
-      const blocker = findRestartBlocker(snapshot, daemon);
-      return {
-        target: daemon.member,
-        blockers: [...listMemberStopStartBlockers("flink", daemon), ...(blocker === null ? [] : [blocker])],
-      };
-    }),
+  listMembers: ({ jobManagers, taskManagers }) => [...jobManagers, ...taskManagers],
+  listMemberBlockers: (snapshot, daemon) => [findRestartBlocker(snapshot, daemon)],
 
-  plan: definePlan((context, target) => {
-    const daemon =
-      findProcessMember(context.snapshot, target) ?? refuse(createMessage("recovery/target-unknown", { target }));
-    const { preconditions, goal, ...impact } =
-      daemon.kind === "jobmanager"
-        ? assessJobManagerRestart(context.snapshot, daemon)
-        : assessTaskManagerRestart(context, daemon);
+  describeRestart: (snapshot, daemon, lookUp = () => null) => {
+    const [context, { member, memberState }] = [{ snapshot, options: {}, lookUp }, daemon];
     return {
-      ...impact,
-      steps: daemonSteps.restart(daemon, preconditions, [conditions.runs(target)]),
-      assumptions: [conditions.standing({ member: target, standing: `flink/role.${daemon.memberState.kind}` })],
-      goal: [...goal, conditions.runs(target)],
+      safeToStop: [],
+      ...catchRefusal(() =>
+        daemon.kind === "jobmanager"
+          ? assessJobManagerRestart(context, daemon)
+          : assessTaskManagerRestart(context, daemon),
+      ),
+      recovered: [conditions.runs(member)],
+      assumptions: [conditions.standing({ member, standing: `flink/role.${memberState.kind}` })],
     };
-  }),
-};
+  },
+});
 
 function isDown({ memberState }: JobManager | TaskManager): boolean {
   return memberState.kind === "stopped" || memberState.kind === "hung";
@@ -83,7 +77,6 @@ function mayRunJobs(snapshot: FlinkSnapshot, { memberState }: JobManager): boole
 /** The jobs on a TaskManager are looked up and checked when the plan is made. */
 function findRestartBlocker(snapshot: FlinkSnapshot, daemon: JobManager | TaskManager): Message | null {
   const { member } = daemon;
-  if (isMemberStateUnknown(daemon.memberState)) return createMessage("flink/not-read", { member });
   if (daemon.kind === "jobmanager" && findOtherClusterReason(daemon.configuration) !== null)
     return createMessage("flink/port-taken", { member, port: String(daemon.memberConfig.settings.port) });
   if (isDown(daemon)) return null;
@@ -91,7 +84,12 @@ function findRestartBlocker(snapshot: FlinkSnapshot, daemon: JobManager | TaskMa
   if (!hasHighAvailability(snapshot)) return checks.noJobs(snapshot);
   if (!mayRunJobs(snapshot, daemon)) return null;
   const stale = listActiveJobs(snapshot).flatMap((job) => checks.freshCheckpoint(snapshot, toJobParams(job)) ?? []);
-  return checks.hasLeader(snapshot) ?? stale[0] ?? null;
+  return (
+    checks.hasLeader(snapshot) ??
+    (daemon === findLeader(snapshot) ? findStorageFault(snapshot) : null) ??
+    stale[0] ??
+    null
+  );
 }
 
 function requireRecovery(job: Job): Condition {
@@ -110,70 +108,90 @@ function listRepeatedWorkWarnings({ nowMs }: FlinkSnapshot, jobs: readonly Job[]
   return [createMessage("flink/warning.jobs-restart", { names, ageMs: Math.max(0, nowMs - oldestMs) })];
 }
 
-function assessJobManagerRestart(snapshot: FlinkSnapshot, daemon: JobManager): Impact {
-  const { member, memberState, memberConfig } = daemon;
+/** Assesses the start of a JobManager while no other one leads. */
+function assessFirstStart(context: PlanContext, { member, memberState, memberConfig }: JobManager): Impact {
+  const { snapshot } = context;
+  const unseen = snapshot.rememberedJobs.filter(({ outcome, isBatch }) => outcome === "active" && !isBatch);
+  const isApplication = memberConfig.settings.mode === "application";
+  // An application deletes its high availability data and exits when its job ends, which can happen between two polls.
+  const isStored = ({ id }: RememberedJob): boolean => !isApplication || lookUpJobZnode(context, id).state !== "absent";
+  const isRecovered = hasHighAvailability(snapshot) && unseen.length > 0 && unseen.every(isStored);
+  const lost =
+    isRecovered || unseen.length === 0
+      ? []
+      : [createMessage("flink/warning.jobs-not-recovered", { names: formatJobNames(unseen) })];
+  // No JobManager can lead while ZooKeeper is down, but starting this one is still a step towards that.
+  const leads = snapshot.zooKeeperOutage === null ? [conditions.hasLeader()] : [];
+  const recovered = isRecovered && leads.length > 0 && snapshot.taskManagers.every((one) => !isDown(one)) ? unseen : [];
+  const sessionLoss = memberState.kind === "hung" ? stateEffect("possible-loss", ...lost) : { warnings: lost };
+  return {
+    safeToStop: [],
+    ...(isApplication && !isRecovered ? stateResubmission(member) : sessionLoss),
+    goal: [
+      ...recovered.map((job) =>
+        job.checkpoint === null
+          ? conditions.jobRuns(toJobParams(job))
+          : conditions.jobRecovered({ ...toJobParams(job), restoredId: 0 }),
+      ),
+      ...leads,
+    ],
+  };
+}
+
+function stateResubmission(member: string): PartialRecoveryPlan {
+  return stateEffect("possible-loss", createMessage("flink/warning.application-resubmits-job", { member }));
+}
+
+function assessJobManagerRestart(context: PlanContext, daemon: JobManager): Impact {
+  const [{ snapshot }, { member, memberState, memberConfig }] = [context, daemon];
   const isApplication = memberConfig.settings.mode === "application";
   const isOtherLeading = snapshot.endpoint !== null && snapshot.endpoint.member !== member;
-  const jobs = listActiveJobs(snapshot);
+  if (isDown(daemon) && !isOtherLeading) return assessFirstStart(context, daemon);
   const hasOwnUploads = !isApplication && memberState.kind !== "stopped";
-  const uploadWarnings = hasOwnUploads ? [createMessage("flink/warning.jars-lost", { member })] : [];
-  if (isDown(daemon) && !isOtherLeading) {
-    const unseen = snapshot.rememberedJobs.filter(({ outcome, isBatch }) => outcome === "active" && !isBatch);
-    const names = formatJobNames(unseen);
-    const isRecovered = hasHighAvailability(snapshot) && unseen.length > 0;
-    const isLosing = !isRecovered && unseen.length > 0 && !isApplication;
-    const resubmitsJob = !isRecovered && isApplication;
-    // No JobManager can lead while ZooKeeper is down, but starting this one is still a step towards that.
-    const leads = snapshot.zooKeeperOutage === null ? [conditions.hasLeader()] : [];
-    const recovered =
-      isRecovered && leads.length > 0 && snapshot.taskManagers.every((one) => !isDown(one)) ? unseen : [];
-    return {
-      preconditions: [],
-      warnings: [
-        ...(resubmitsJob ? [createMessage("flink/warning.application-resubmits-job", { member })] : []),
-        ...(isLosing ? [createMessage("flink/warning.jobs-not-recovered", { names })] : []),
-      ],
-      ...((resubmitsJob || (isLosing && memberState.kind === "hung")) && { risk: "R3" }),
-      goal: [
-        ...recovered.map((job) =>
-          job.checkpoint === null
-            ? conditions.jobRuns(toJobParams(job))
-            : conditions.jobRecovered({ ...toJobParams(job), restoredId: 0 }),
-        ),
-        ...leads,
-      ],
-    };
-  }
+  const uploads = { warnings: hasOwnUploads ? [createMessage("flink/warning.jars-lost", { member })] : [] };
   if (!hasHighAvailability(snapshot))
     return {
-      preconditions: [conditions.noJobs()],
-      warnings: isApplication ? [createMessage("flink/warning.application-resubmits-job", { member })] : uploadWarnings,
-      ...(isApplication && { risk: "R3" }),
+      ...(isApplication ? stateResubmission(member) : uploads),
+      safeToStop: [conditions.noJobs()],
       goal: [conditions.hasLeader()],
     };
-  if (isDown(daemon) || !mayRunJobs(snapshot, daemon)) {
-    const standing = conditions.standing({ member, standing: `flink/role.${memberState.kind}` });
+  const common = mergePartialRecoveryPlans(uploads, assessEditedHighAvailability(context, daemon));
+  if (isDown(daemon) || !mayRunJobs(snapshot, daemon))
     return {
-      preconditions: [standing],
-      warnings: uploadWarnings,
+      ...common,
+      safeToStop: [conditions.standing({ member, standing: `flink/role.${memberState.kind}` })],
       goal: isOtherLeading ? [conditions.hasLeader()] : [],
     };
-  }
+  const jobs = listActiveJobs(snapshot);
   const isLeader =
     memberState.kind === "leader" && (isVersionAtLeast(snapshot.version, "1.15") || snapshot.jobManagers.length === 1);
-  const hasStandby = listFailoverCandidates(snapshot).some((one) => one !== daemon);
+  const hasStandby = listReadyStandbys(snapshot).some((one) => one !== member);
   return {
-    preconditions: jobs.map((job) => conditions.freshCheckpoint(toJobParams(job))),
-    warnings: [
-      ...listRepeatedWorkWarnings(snapshot, jobs),
-      ...(hasStandby ? [] : [createMessage("flink/warning.no-standby", { member })]),
-      ...uploadWarnings,
-    ],
+    ...mergePartialRecoveryPlans(
+      {
+        warnings: [
+          ...listRepeatedWorkWarnings(snapshot, jobs),
+          ...(hasStandby ? [] : [createMessage("flink/warning.no-standby", { member })]),
+        ],
+      },
+      common,
+      ...(memberState.kind === "standby" ? [] : [assessSuccession(snapshot), assessStoredJobs(context, daemon)]),
+    ),
+    safeToStop: jobs.map((job) => conditions.freshCheckpoint(toJobParams(job))),
     goal: [
       ...jobs.map((job) => (isLeader ? requireRecovery(job) : conditions.jobRuns(toJobParams(job)))),
       conditions.hasLeader(),
     ],
   };
+}
+
+/** Only the standbys in the election count, because without one the restarted leader recovers the jobs itself. */
+function assessSuccession(snapshot: FlinkSnapshot): PartialRecoveryPlan {
+  const group = getJobManagerGroup(snapshot);
+  const candidates = group.candidates.filter(({ shortfalls }) =>
+    shortfalls.every(({ kind }) => kind !== "down" && kind !== "unread"),
+  );
+  return assessElection({ ...group, candidates });
 }
 
 /** The leader lists a killed TaskManager until two heartbeats, ten seconds apart by default, have failed. */
@@ -189,8 +207,7 @@ function assessTaskManagerRestart(context: PlanContext, daemon: TaskManager): Im
   if (isDown(daemon)) {
     const waiting = isLast ? listActiveJobTargets(snapshot).filter(({ job }) => !job.isBatch) : [];
     return {
-      preconditions: [],
-      warnings: [],
+      safeToStop: [],
       goal: [...registered, ...waiting.map(({ job }) => conditions.jobRuns(toJobParams(job)))],
       watchMs: registrations.length > 0 ? staleRegistrationMs : 0,
     };
@@ -199,11 +216,11 @@ function assessTaskManagerRestart(context: PlanContext, daemon: TaskManager): Im
   const stale = jobs.flatMap((job) => checks.freshCheckpoint(snapshot, toJobParams(job)) ?? []);
   if (stale.length > 0) refuse(...stale);
   const limits = jobs.flatMap((job) => listRestartLimitWarnings(context, job));
-  const mayLoseState = limits.some(({ code }) => code === "flink/warning.few-restarts-not-retained");
+  const losses = limits.filter(({ code }) => code === "flink/warning.few-restarts-not-retained");
   return {
-    preconditions: [conditions.slotsSpare(member), ...jobs.map((job) => conditions.freshCheckpoint(toJobParams(job)))],
+    safeToStop: [conditions.slotsSpare(member), ...jobs.map((job) => conditions.freshCheckpoint(toJobParams(job)))],
     warnings: [...listRepeatedWorkWarnings(snapshot, jobs), ...limits],
-    ...(mayLoseState && { risk: "R3" }),
+    effects: stateEffect("possible-loss", ...losses).effects,
     goal: [
       ...jobs.map((job) => (registrations.length === 1 ? requireRecovery(job) : conditions.jobRuns(toJobParams(job)))),
       ...registered,

@@ -16,6 +16,7 @@ import {
 import { planJobStart } from "./submit";
 import { parallelismOption, submitOptionNames } from "./submit-options";
 import { listSavepointTargets } from "./take-savepoint";
+import { stateEffect } from "../../api/plan-parts";
 
 /** Stops a job with a savepoint and starts it again from that savepoint, with another parallelism if one is chosen. */
 export const restartJob: RecoveryAction<FlinkSnapshot> = {
@@ -66,11 +67,16 @@ export const restartJob: RecoveryAction<FlinkSnapshot> = {
       blockers: listSavepointDirectoryProblems(context, directory),
       warnings: [
         createMessage("flink/warning.job-pauses", { name: job.name }),
-        ...(isRestartedByManager ? [createMessage("flink/warning.manager-restarts-job")] : []),
         ...listSiblingWarnings(snapshot, job),
         ...start.warnings,
       ],
-      ...((isRestartedByManager || start.mayDropState) && { risk: "R3" }),
+      effects: [
+        ...stateEffect(
+          "possible-loss",
+          isRestartedByManager ? createMessage("flink/warning.manager-restarts-job") : null,
+        ).effects,
+        ...start.effects,
+      ],
       assumptions: [conditions.jobRuns(params), conditions.noCopy(params)],
       goal: start.goal,
     };

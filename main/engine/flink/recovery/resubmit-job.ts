@@ -1,30 +1,20 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseHttpResponse } from "../../../probe/parse/http-response";
-import { parseJsonObject } from "../../../probe/parse/json";
 import type { Probe } from "../../../probe/probe";
 import type { RecoveryAction } from "../../api/recovery";
-import { splitCommaList } from "../../shared/hadoop/configuration";
-import { buildLeaderCall } from "../election";
 import type { RememberedJob } from "../memory";
 import type { FlinkSnapshot } from "../model";
 import { findLatestRestorePoint } from "../remember-jobs";
 import { getDetailValue } from "../rest/response";
-import { isVersionAtLeast } from "./checkpoint-settings";
 import { conditions } from "./conditions";
 import { checkJobEnded, checkNoCopyRuns, listSiblingWarnings } from "./job-end";
 import { listAbsentJobTargets, requireTargetJob, toJobParams } from "./job-targets";
-import {
-  awaitReading,
-  buildRestCall,
-  chooseWorkingMember,
-  definePlan,
-  refuse,
-  requireValue,
-  type PlanContext,
-} from "./lookups";
+import { buildRestCall, definePlan, refuse, requireValue, type PlanContext } from "./lookups";
 import { chooseRestorePoint } from "./restore-point";
 import { planJobStart } from "./submit";
 import { parallelismOption, submitOptionNames } from "./submit-options";
+import { stateEffect } from "../../api/plan-parts";
+import { lookUpJobZnode } from "../safety/stored-jobs";
 
 /** Starts a job that has ended again, from its newest checkpoint or savepoint. */
 export const resubmitJob: RecoveryAction<FlinkSnapshot> = {
@@ -52,6 +42,7 @@ export const resubmitJob: RecoveryAction<FlinkSnapshot> = {
     const start = planJobStart(context, job, state.path, { heldSlots: 0, preconditions: assumptions });
     return {
       steps: [...start.preparations, ...start.steps],
+      effects: [...stateEffect("possible-loss", ...state.warnings).effects, ...start.effects],
       warnings: [
         ...state.warnings,
         ...(dead.outcome === "failed" && dead.lastFailure !== null
@@ -93,29 +84,17 @@ function requireUnknownToLeader(context: PlanContext, { id, name }: RememberedJo
   if (!requireValue(context, endpoint.node, probe, blocker)) refuse(blocker);
 }
 
-const noSuchZnode = -101;
-
 /** Refuses the plan if ZooKeeper still has the job, because the next leader would start it. Warns if that is unknown. */
 function listHighAvailabilityDoubts(
   context: PlanContext,
   { id, name, applicationId }: RememberedJob,
 ): readonly Message[] {
   const { snapshot } = context;
-  const { node, memberConfig } = chooseWorkingMember(snapshot);
-  const { highAvailability, zooKeepers, electionPath } = snapshot.configuration ?? memberConfig.settings;
   // The data of an ended YARN application is under that application's ID, and no other application reads it.
   const isOtherApplication =
     snapshot.yarn !== null && (snapshot.endpoint === null || applicationId !== snapshot.yarn.application?.id);
-  if (highAvailability !== "zookeeper" || isOtherApplication) return [];
-  const path = `${electionPath}/${isVersionAtLeast(snapshot.version, "2") ? "execution-plans" : "jobgraphs"}/${id}`;
-  for (const server of splitCommaList(zooKeepers)) {
-    const probe: Probe<number> = {
-      ask: { ...buildLeaderCall(server, electionPath), path },
-      parse: (text) => parseJsonObject("the job in ZooKeeper", text).number("error"),
-    };
-    const error = awaitReading(context, node, probe);
-    if (error.kind === "value" && error.value === noSuchZnode) return [];
-    if (error.kind === "value" && error.value === 0) refuse(createMessage("flink/end-unproven.znode", { name, path }));
-  }
-  return [createMessage("flink/warning.znode-unread", { name, path })];
+  if (snapshot.highAvailability !== "zookeeper" || isOtherApplication) return [];
+  const { path, state } = lookUpJobZnode(context, id);
+  if (state === "present") refuse(createMessage("flink/end-unproven.znode", { name, path }));
+  return state === "absent" ? [] : [createMessage("flink/warning.znode-unread", { name, path })];
 }

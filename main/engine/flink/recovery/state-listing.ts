@@ -3,6 +3,7 @@ import { ValueUnavailableError, type Probe, type Reading } from "../../../probe/
 import type { FlinkMember } from "../model";
 import { awaitReading, listReadCommands, type PlanContext } from "./lookups";
 import { normalizeStatePath, toLocalPath } from "./paths";
+import type { Command } from "../../../ssh/access";
 
 /** A checkpoint or savepoint that has its `_metadata` file, which Flink writes last. */
 export interface StoredState {
@@ -22,6 +23,10 @@ done; echo listed`;
 const hadoopScript = `cd /; for tool in hdfs "$HADOOP_HOME/bin/hdfs" /opt/hadoop/bin/hdfs /usr/local/hadoop/bin/hdfs ""; do command -v "$tool" >/dev/null && break; done
 [ "$tool" ] || { echo "error: hdfs: command not found"; exit; }
 TZ=UTC LC_ALL=C.UTF-8 "$tool" dfs -ls -d "$@" 2>&1; echo listed`;
+
+export function buildHadoopListingArgv(patterns: readonly string[]): Command["argv"] {
+  return ["bash", "-l", "-c", hadoopScript, "bash", ...patterns];
+}
 
 /**
  * Parses the output of either script.
@@ -66,7 +71,7 @@ export function listStoredStates(
     .map((prefix) => `${normalizeStatePath(prefix).replace(/[*?[\]{}]/g, "\\$&")}*/_metadata`);
   const scripts = [
     ...(local.length === 0 ? [] : [["/bin/sh", "-c", localScript, "sh", ...local] as const]),
-    ...(patterns.length === 0 ? [] : [["bash", "-l", "-c", hadoopScript, "bash", ...patterns] as const]),
+    ...(patterns.length === 0 ? [] : [buildHadoopListingArgv(patterns)]),
   ];
   return scripts.flatMap((argv) => {
     const readings: Reading<readonly StoredState[]>[] = [];

@@ -16,6 +16,7 @@ import {
   type Submission,
   type SubmitRequest,
 } from "./submit-options";
+import type { PlanEffect } from "../../../../contract/model/plan-effects";
 
 export interface JobStart {
   /** The steps that change no job and must come before the old job is stopped. */
@@ -23,7 +24,7 @@ export interface JobStart {
   readonly steps: readonly Step[];
   readonly warnings: readonly Message[];
   readonly goal: readonly Condition[];
-  readonly mayDropState: boolean;
+  readonly effects: readonly PlanEffect[];
 }
 
 /** Allows for YARN to start the containers and for the tasks to load a large state. */
@@ -84,9 +85,8 @@ export function planJobStart(
   return {
     preparations,
     steps: [submit, ...(isDeployed === null ? [] : [awaitStart]), confirm],
-    mayDropState,
+    effects: mayDropState ? [{ kind: "possible-loss", message: createMessage("flink/warning.drops-state") }] : [],
     warnings: [
-      ...(mayDropState ? [createMessage("flink/warning.drops-state")] : []),
       ...(isRescaled
         ? [createMessage("flink/warning.rescaled", { before: formerParallelism, after: parallelism })]
         : []),

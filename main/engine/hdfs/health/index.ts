@@ -1,7 +1,5 @@
 import { withKind } from "../../api/rules";
-import { createMessage } from "../../../../contract/i18n/message";
 import { rewordRuleForSingleMaster } from "../../shared/hadoop/single-master";
-import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { createIncompleteStatusRule, createUnmonitoredDaemonRule } from "../../shared/hadoop/health";
 import { createDiffersFromMajorityRule } from "../../shared/health/member-rule";
 import type { NameNodeStatus } from "../readings/name-node";
@@ -14,7 +12,6 @@ import {
   each,
   hung,
   keepsRestarting,
-  joinMemberNames,
   notRead,
   createDataNodeHealthRule,
   createFileSystemHealthRule,
@@ -41,6 +38,8 @@ import {
   hasSingleNameNode,
 } from "../snapshot";
 import { isAutoFailoverEnabled } from "../takeover";
+import { createTwoActiveRule, detectNoActiveMaster, joinMemberNames } from "../../shared/hadoop/masters";
+import { hdfsFileChecks } from "../safety/start-files";
 
 const usedWatchRatio = 0.8;
 const usedDegradedRatio = 0.9;
@@ -71,24 +70,8 @@ const rules: readonly HdfsHealthRule[] = [
     code: "hdfs/NoActiveNameNode",
     level: "critical",
     explains: ["hdfs/NameNodeStopped", "hdfs/NoImage", "hdfs/StandbyNotReady", "hdfs/NoZooKeeper"],
-    find: (snapshot) => {
-      const { nameNodes } = snapshot;
-      if (listActiveNameNodes(snapshot).length > 0 || nameNodes.length === 0) return [];
-      const unknown = [
-        ...listMembersInUnknownState(nameNodes).map(({ member }) => member),
-        ...listUnmonitoredNameNodes(snapshot, true),
-      ];
-      const seen = {
-        subject: wholeClusterResource,
-        facts: { members: joinMemberNames(nameNodes) },
-        evidence: nameNodes.flatMap(({ answer, liveness }) => [answer.evidence.id, liveness.evidence.id]),
-      };
-      return [
-        unknown.length === 0
-          ? seen
-          : { ...seen, unconfirmedReason: createMessage("hdfs/not-all-seen", { members: unknown.join(", ") }) },
-      ];
-    },
+    find: (snapshot) =>
+      detectNoActiveMaster("hdfs", snapshot.nameNodes, () => listUnmonitoredNameNodes(snapshot, true)),
   },
   withKind(
     "data",
@@ -100,17 +83,7 @@ const rules: readonly HdfsHealthRule[] = [
       ),
     ),
   ),
-  {
-    code: "hdfs/TwoActiveNameNodes",
-    kind: "data",
-    level: "critical",
-    find: (snapshot) => {
-      const active = listActiveNameNodes(snapshot);
-      if (active.length < 2) return [];
-      const evidence = active.map(({ answer }) => answer.evidence.id);
-      return [{ subject: wholeClusterResource, facts: { members: joinMemberNames(active) }, evidence }];
-    },
-  },
+  createTwoActiveRule("hdfs/TwoActiveNameNodes", listActiveNameNodes),
   {
     code: "hdfs/JournalQuorumLost",
     kind: "data",
@@ -327,6 +300,7 @@ const rules: readonly HdfsHealthRule[] = [
     return failed.length === 0 ? null : { facts: { directories: failed.join(", ") } };
   }),
   keepsRestarting,
+  hdfsFileChecks.rule,
 ];
 
 export const hdfsHealthRules = rules.map((rule) => rewordRuleForSingleMaster(rule, hasSingleNameNode));

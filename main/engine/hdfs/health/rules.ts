@@ -16,8 +16,6 @@ import {
 export type HdfsHealthRule = HealthRule<HdfsSnapshot>;
 
 export const wholeClusterResource: AffectedResource = { kind: "cluster" };
-export const joinMemberNames = (daemons: readonly HdfsDaemon[]): string =>
-  daemons.map(({ member }) => member).join(", ");
 
 export const { each, hung, notRead, keepsRestarting } = createHadoopDaemonHealthRules<HdfsSnapshot, HdfsDaemon>(
   "hdfs",

@@ -93,6 +93,11 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
         : null,
   ),
   dataNodeAddressOutdatedRule,
+  createFileSystemHealthRule("hdfs/ObjectLimitReached", "critical", ({ maxObjects, files, blocks }) =>
+    maxObjects !== null && maxObjects > 0 && files !== null && files + blocks.total >= maxObjects
+      ? { facts: { limit: maxObjects } }
+      : null,
+  ),
   withKind(
     "stopped",
     each("hdfs/SecondaryStopped", "degraded", ({ kind, memberState }) =>

@@ -9,20 +9,15 @@ import {
 } from "../fencing";
 import { findUnreachableNameNode } from "../lost-name-node";
 import { getNameNodeHealthCheckError } from "../readings/probes";
-import {
-  findDataNodesUnknownToStandby,
-  findStandbyLag,
-  listElectableNameNodes,
-  listNameNodeTakeoverBlockers,
-  type NameNode,
-} from "../snapshot";
+import { findDataNodesUnknownToStandby, findStandbyLag, listElectableNameNodes, type NameNode } from "../snapshot";
 import {
   lacksZooKeeperSession,
   reliesOnSshFence,
   listUnfenceableNameNodes,
   listZooKeepersWithoutQuorum,
 } from "../takeover";
-import { wholeClusterResource, each, joinMemberNames, type HdfsHealthRule } from "./rules";
+import { wholeClusterResource, each, type HdfsHealthRule } from "./rules";
+import { joinMemberNames } from "../../shared/hadoop/masters";
 
 /** Rules that check whether a failover would succeed now, one for each prerequisite. */
 export const failoverReadinessRules: readonly HdfsHealthRule[] = [
@@ -113,7 +108,7 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
       return [{ subject: wholeClusterResource, facts: { members: joinMemberNames(idle), method }, evidence }];
     },
   },
-  each("hdfs/StandbyNotReady", "degraded", (daemon, snapshot) => {
+  each("hdfs/StandbyNotReady", "degraded", (daemon) => {
     if (daemon.kind !== "namenode" || daemon.memberState.kind !== "standby") return null;
     const { readiness, health, answer } = daemon;
     // Also read the NameNode's safe mode message from JMX. With Kerberos, Evenkeel cannot ask the NameNode over RPC
@@ -123,7 +118,7 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
       (readiness?.kind === "value" ? readiness.value.notReady : null) ??
       getNameNodeHealthCheckError(health) ??
       safeMode;
-    return said === null || listNameNodeTakeoverBlockers(snapshot, daemon).length === 0 ? null : { facts: { said } };
+    return said === null ? null : { facts: { said } };
   }),
   each("hdfs/StandbyLacksDataNodes", "watch", (daemon, snapshot) => {
     const unknown = daemon.kind === "namenode" ? findDataNodesUnknownToStandby(snapshot, daemon) : null;

@@ -80,6 +80,8 @@ export interface NameNodeStatus extends HadoopLoadMetrics {
   readonly dataNodes: readonly ReportedDataNodeStatus[];
   /** DataNode volumes that have not sent a block report since this NameNode became active. */
   readonly staleStorages: number;
+  /** The limit on files, directories and blocks together; 0 means none. */
+  readonly maxObjects: number | null;
   /** Metadata directories that the NameNode can no longer write to. */
   readonly failedDirectories: readonly string[];
 }
@@ -171,6 +173,7 @@ export function parseNameNodeStatus(text: string): NameNodeStatus {
       ...readListedDataNodes(parseNestedJson("LiveNodes"), false, parseNestedJson("DecomNodes")),
       ...readListedDataNodes(parseNestedJson("DeadNodes"), true, parseNestedJson("DecomNodes")),
     ],
+    maxObjects: bean("FSNamesystemState")?.countOrNull("MaxObjects") ?? null,
     staleStorages: system.countOrZero("NumStaleStorages"),
     failedDirectories: parseNestedJson("NameDirStatuses").object("failed").names(),
     ...load,

@@ -28,6 +28,8 @@ import {
   type HdfsMemberConfig,
 } from "../settings";
 import { createFreeSpaceProbe, createStoredClusterIdsProbe } from "../storage";
+import { createStartFileProbes, type StartFileProbes } from "../../shared/hadoop/start-files/probes";
+import { getHdfsFileSpec } from "../safety/file-spec";
 
 /** A NameNode's own report of whether it is ready to become active. This is not available over JMX. */
 export interface NameNodeFailoverReadiness {
@@ -118,7 +120,7 @@ function createBandwidthProbe(memberConfig: HdfsMemberConfig): Probe<number> {
 }
 
 /** The probes of an HDFS daemon. Probes that do not apply to its kind are absent. */
-export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
+export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>>, StartFileProbes {
   readonly liveness: Probe<ProcessRunningState>;
   readonly activity: Probe<ProcessActivityStats>;
   readonly nameNode?: Probe<NameNodeStatus>;
@@ -170,6 +172,7 @@ export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {
   const shared = {
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseProcess },
     activity: createActivityProbe(process, memberConfig.settings.port),
+    ...createStartFileProbes(getHdfsFileSpec(memberConfig), memberConfig),
   } as const;
   switch (kind) {
     case "namenode":

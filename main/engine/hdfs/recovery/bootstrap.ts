@@ -1,24 +1,16 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../api/recovery";
+import type { Step } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
 import { checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import { splitCommaList } from "../../shared/hadoop/configuration";
 import { planMemberFencing } from "../../shared/safety/fencing";
-import {
-  listMemberStopStartBlockers,
-  buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
-} from "../../shared/process/member-process";
+import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { parseServiceControl } from "../../shared/control/service-control";
-import {
-  findActiveNameNode,
-  isStoppedWithoutFsImage,
-  findNameNode,
-  type HdfsSnapshot,
-  type NameNode,
-} from "../snapshot";
+import { findActiveNameNode, isStoppedWithoutFsImage, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { conditions } from "./conditions";
 import { hdfsStartStopStepBuilders } from "./restart";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { listUnmountedBlockers } from "../safety/start";
 
 /**
  * A script that runs `hdfs namenode -bootstrapStandby` and then starts the NameNode; its arguments are the account, the
@@ -41,32 +33,34 @@ exec "$@"`;
  * Rebuilds a stopped NameNode from the active one, for example after a disk loss. Existing data is moved to a backup
  * directory.
  */
-export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
+export const bootstrapStandby = defineMemberAction<HdfsSnapshot, NameNode>({
   action: "hdfs/bootstrap-standby",
   baseEffect: "interruption",
+  preparesMembers: true,
   answers: ["hdfs/NoImage"],
   verifyWithinMs: 120_000,
 
   // Bootstrapping requires an active NameNode to copy the metadata from. Without one, the stopped NameNode's data may
   // be the only copy left.
   blockers: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
-  targets: (snapshot) =>
-    snapshot.nameNodes
-      .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((one) => ({ target: one.member, blockers: listBootstrapBlockers(one) })),
+  listMembers: ({ nameNodes }) => nameNodes.filter(({ memberState }) => memberState.kind === "stopped"),
+  listMemberBlockers: (_snapshot, nameNode) => listBootstrapBlockers(nameNode),
 
-  plan: (snapshot, target) => {
-    const [active, nameNode] = [findActiveNameNode(snapshot), findNameNode(snapshot, target)];
-    if (active === null || nameNode === null) return emptyRecoveryPlan;
+  plan: (snapshot, nameNode, _options, lookUp) => {
+    const active = findActiveNameNode(snapshot);
+    if (active === null) return { blockers: [createMessage("hdfs/no-one-active")] };
     const step = buildBootstrapStep(nameNode, active);
     return {
       steps: [...planMemberFencing("hdfs", nameNode).steps, step],
-      warnings: isStoppedWithoutFsImage(nameNode) ? [] : [createMessage("hdfs/warning.has-image", { member: target })],
+      warnings: isStoppedWithoutFsImage(nameNode)
+        ? []
+        : [createMessage("hdfs/warning.has-image", { member: nameNode.member })],
+      blockers: listUnmountedBlockers(nameNode, lookUp),
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
-};
+});
 
 function listBootstrapBlockers(nameNode: NameNode): readonly Message[] {
   const { member, memberConfig } = nameNode;

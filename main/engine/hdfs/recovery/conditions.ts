@@ -7,7 +7,7 @@ import {
   type ExcludeFileEntries,
   type ExcludedHostConditionParams,
 } from "../../shared/hadoop/exclude-file";
-import { isMemberStateUnknown, createProcessStateConditionChecks } from "../../shared/process/member-process";
+import { createProcessStateConditionChecks } from "../../shared/process/member-process";
 import { getOfflineDataNodes } from "../offline-data-nodes";
 import type { ReportedDataNodeStatus } from "../readings/name-node";
 import { listUnmonitoredNameNodes } from "../unmonitored";
@@ -23,14 +23,14 @@ import {
   countWritableJournalNodes,
   findNameNode,
   dataNodeHeartbeatWarningMs,
-  detectPartitionBetweenNameNodes,
-  listNameNodeTakeoverBlockers,
   type HdfsSnapshot,
 } from "../snapshot";
-import { lacksZooKeeperSession } from "../takeover";
 import { balancerConditionChecks } from "./balancer-checks";
 import { nameNodeTakeoverChecks } from "./take-over-checks";
 import { createUnreadBlocker } from "../../shared/health/failed-readings";
+import { checkMastersRead, checkOnlyActive } from "../../shared/hadoop/masters";
+import { listPromotionBlockers } from "../../shared/safety/takeover";
+import { checkControlled, getNameNodeGroup } from "../safety/candidates";
 
 function getDataNodeAdminState(now: HdfsSnapshot, member: string, name: string): string | undefined {
   const status = findNameNode(now, member)?.answer;
@@ -58,25 +58,13 @@ export function readDataNodeExcludeEntries(
 }
 
 /**
- * Returns an error message if the state of any NameNode is unknown, because that NameNode may be active. Returns null
- * otherwise.
- */
-function checkNameNodesReadable({ nameNodes }: HdfsSnapshot): Message | null {
-  const unreadable = nameNodes
-    .filter(({ memberState }) => isMemberStateUnknown(memberState))
-    .map(({ member }) => member);
-  return unreadable.length === 0 ? null : createMessage("hdfs/not-all-seen", { members: unreadable.join(", ") });
-}
-
-/**
  * Returns an error message if any NameNode is unreadable, hung or unmonitored. Such a NameNode may still be active, and
  * a manual state transition would not fence it.
  */
 function checkRolesKnown(now: HdfsSnapshot): Message | null {
   const hung = now.nameNodes.find(({ memberState }) => memberState.kind === "hung");
   if (hung !== undefined) return createMessage("hdfs/may-wake", { member: hung.member });
-  const members = listUnmonitoredNameNodes(now, false).join(", ");
-  return checkNameNodesReadable(now) ?? (members === "" ? null : createMessage("hdfs/not-all-seen", { members }));
+  return checkMastersRead("hdfs", now.nameNodes, listUnmonitoredNameNodes(now, false));
 }
 
 /** Returns a blocker if the NameNode's block counts may include the replicas of a DataNode that has just stopped. */
@@ -98,14 +86,7 @@ export const {
    * Passes if the member is the only active NameNode. All other NameNodes must be readable, because an unreadable one
    * may also be active.
    */
-  active: (now, { member }: MemberConditionParams): Message | null => {
-    const unreadable = checkNameNodesReadable(now);
-    if (unreadable !== null) return unreadable;
-    const active = listActiveNameNodes(now).map((one) => one.member);
-    return findActiveNameNode(now)?.member === member
-      ? null
-      : createMessage("hdfs/not-the-one-active", { member, active: active.join(", ") });
-  },
+  active: (now, { member }: MemberConditionParams) => checkOnlyActive("hdfs", now.nameNodes, member),
   /** Passes if every NameNode was read and none is active. */
   noneActive: (now): Message | null =>
     listActiveNameNodes(now).length === 0 ? checkRolesKnown(now) : createMessage("hdfs/one-is-active"),
@@ -127,34 +108,15 @@ export const {
       ? checkDataNodeProcessesRead(now)
       : createMessage("hdfs/would-stay-in-safe-mode", { missing, away: offline });
   },
-  /**
-   * Passes if the NameNode reports that it is ready to become active and a quorum of JournalNodes has the latest
-   * transactions.
-   */
-  ready: (now, { member }: MemberConditionParams): Message | null => {
-    const nameNode = findNameNode(now, member);
-    if (nameNode === null) return createMessage("hdfs/not-standby", { member });
-    const active = findActiveNameNode(now);
-    const [own, activeValue] = [nameNode, active].map((one) =>
-      one?.answer.kind === "value" ? one.answer.value.clusterId : null,
-    );
-    if (own !== activeValue && own !== null && activeValue !== null)
-      return createMessage("hdfs/of-another-cluster", { member });
-    const [reason] = listNameNodeTakeoverBlockers(now, nameNode);
-    if (reason !== undefined || active === null) return reason ?? null;
-    // Check that the hosts of the standby and the active NameNode can reach each other, because in a failover the
-    // standby's failover controller must ask the other controller to step down.
-    const silence = detectPartitionBetweenNameNodes(now, nameNode, active);
-    return silence === null ? null : createMessage("hdfs/unheard", { ...silence });
-  },
+  /** Passes if the NameNode could take over now. */
+  ready: (now, { member }: MemberConditionParams): Message | null =>
+    findNameNode(now, member)?.memberState.kind === "standby"
+      ? (listPromotionBlockers(getNameNodeGroup(now), member)[0] ?? null)
+      : createMessage("hdfs/not-standby", { member }),
   /** Passes if the NameNode's failover controller is running and has a ZooKeeper session. */
   controlled: (now, { member }: MemberConditionParams): Message | null => {
     const nameNode = findNameNode(now, member);
-    const controller = nameNode === null ? null : findFailoverController(now, nameNode);
-    if (controller?.memberState.kind !== "running") return createMessage("hdfs/not-controlled", { member });
-    return lacksZooKeeperSession(now, controller)
-      ? createMessage("hdfs/no-session", { member: controller.member })
-      : null;
+    return nameNode === null ? createMessage("hdfs/not-controlled", { member }) : checkControlled(now, nameNode);
   },
   /**
    * Passes if the failover controller is confirmed stopped on every NameNode host, so none can make a second NameNode

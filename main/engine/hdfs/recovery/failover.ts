@@ -15,6 +15,7 @@ import { isAutoFailoverEnabled } from "../takeover";
 import { buildManualFailoverSteps } from "./manual-failover";
 import { checks, conditions } from "./conditions";
 import { checkReadingSucceeded } from "../../shared/health/failed-readings";
+import { removeDuplicates } from "../../api/plan-parts";
 
 /**
  * The timeout of a failover step. It allows for the ten-second timeouts between the two failover controllers and for a
@@ -53,6 +54,7 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
             ? (checkController(snapshot, one) ?? checkThirdControllers(snapshot, one))
             : null,
         ),
+        promotes: one.member,
         replacedLeader: findActiveNameNode(snapshot)?.member,
       })),
 
@@ -86,7 +88,9 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
     const step = buildFailover(toController, from, to);
     return {
       ...plan,
-      steps: [{ ...step, changes: true, undo: { kind: "by", ...buildFailover(fromController, to, from) } }],
+      steps: [
+        { ...step, promotes: target, changes: true, undo: { kind: "by", ...buildFailover(fromController, to, from) } },
+      ],
     };
   },
 };
@@ -135,5 +139,5 @@ function buildGracefulFailover(
 }
 
 function collectBlockers(...reasons: readonly (Message | null)[]): readonly Message[] {
-  return reasons.filter((one) => one !== null);
+  return removeDuplicates(reasons.filter((one) => one !== null));
 }

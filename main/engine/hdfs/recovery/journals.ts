@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryStepCommand, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
+import type { RecoveryStepCommand, PlannedSteps, RecoveryAction, Step, PlanLookup } from "../../api/recovery";
 import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import type { JournalStorageInfo } from "../readings/journal-node";
 import { getJournalId, buildHdfsRpcLogin } from "../settings";
@@ -14,6 +14,7 @@ import {
 } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
+import { listUnmountedBlockers } from "../safety/start";
 
 /** The timeout of a JournalNode recovery step. It allows for JournalNode metrics being up to ten seconds old. */
 const deadlineMs = 60_000;
@@ -119,10 +120,10 @@ export const reformatJournalNode: RecoveryAction<HdfsSnapshot> = {
         (findAgreedStorageInfo(snapshot) === null ? createMessage("hdfs/no-mark") : null);
       return { target: member, blockers: reason === null ? [] : [reason] };
     }),
-  plan: planJournalFormat,
+  plan: (snapshot, target, _options, lookUp) => planJournalFormat(snapshot, target, lookUp),
 };
 
-function planJournalFormat(snapshot: HdfsSnapshot, target: string): PlannedSteps {
+function planJournalFormat(snapshot: HdfsSnapshot, target: string, lookUp?: PlanLookup): PlannedSteps {
   const journalNode = snapshot.journalNodes.find(({ member }) => member === target);
   const active = findActiveNameNode(snapshot);
   const mark = findAgreedStorageInfo(snapshot);
@@ -141,6 +142,7 @@ function planJournalFormat(snapshot: HdfsSnapshot, target: string): PlannedSteps
   };
   return {
     steps: [formatStep, buildJournalResyncStep(active, target)],
+    blockers: listUnmountedBlockers(journalNode, lookUp),
     warnings: [createMessage("hdfs/warning.history", { member: target })],
     assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
     goal: [conditions.formatted(target), conditions.takesWrites(target)],

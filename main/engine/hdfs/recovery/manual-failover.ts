@@ -1,12 +1,14 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryStepCommand, CommandWithConditions, RecoveryAction, Step } from "../../api/recovery";
+import type { RecoveryStepCommand, CommandWithConditions, Step } from "../../api/recovery";
 import { buildHadoopCliOperation } from "../../shared/hadoop/command-line";
 import { planMemberFencing } from "../../shared/safety/fencing";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
+import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { buildHdfsRpcLogin } from "../settings";
-import { listActiveNameNodes, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { listActiveNameNodes, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { isAutoFailoverEnabled } from "../takeover";
 import { checks, conditions } from "./conditions";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { stateEffect } from "../../api/plan-parts";
 
 const deadlineMs = 60_000;
 
@@ -14,7 +16,7 @@ const deadlineMs = 60_000;
  * Makes a standby NameNode active, like `hdfs haadmin -transitionToActive`. Without failover controllers, every
  * NameNode starts as a standby and stays one until an operator does this.
  */
-export const makeNameNodeActive: RecoveryAction<HdfsSnapshot> = {
+export const makeNameNodeActive = defineMemberAction<HdfsSnapshot, NameNode>({
   action: "hdfs/make-active",
   baseEffect: "interruption",
   answers: ["hdfs/NoActiveNameNode"],
@@ -29,37 +31,30 @@ export const makeNameNodeActive: RecoveryAction<HdfsSnapshot> = {
       isAutoFailoverEnabled(snapshot) === false ? null : createMessage("hdfs/controllers-decide");
     return [unreadableBlocker, automaticBlocker].filter((one) => one !== null);
   },
-  targets: (snapshot) =>
-    snapshot.nameNodes
-      .filter(({ memberState }) => memberState.kind === "standby")
-      .map((one) => {
-        const reason = checks.ready(snapshot, one);
-        return { target: one.member, blockers: reason === null ? [] : [reason] };
-      }),
+  listMembers: listStandbys,
+  describeTarget: (_snapshot, { member }) => ({ promotes: member }),
 
-  plan: (snapshot, target) => {
-    const nameNode = findNameNode(snapshot, target);
-    if (nameNode === null) return emptyRecoveryPlan;
+  plan: (snapshot, nameNode) => {
     const step: Step = {
       ...buildActivateNameNodeOperation(nameNode),
+      promotes: nameNode.member,
       changes: true,
       undo: { kind: "by", ...buildTransitionToStandby(nameNode) },
     };
     return {
       steps: [step],
-      warnings: [],
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
-};
+});
 
 /**
  * Makes a NameNode active with `--forcemanual` when the failover controllers cannot run, for example without ZooKeeper.
  * It is refused while any controller is running, because that controller may be activating its own NameNode at the same
  * time.
  */
-export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
+export const forceNameNodeActive = defineMemberAction<HdfsSnapshot, NameNode>({
   action: "hdfs/force-active",
   baseEffect: "possible-loss",
   answers: ["hdfs/NoActiveNameNode"],
@@ -71,11 +66,10 @@ export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
       (isAutoFailoverEnabled(snapshot) === true ? checks.uncontrolled(snapshot) : createMessage("hdfs/not-automatic"));
     return reason === null ? [] : [reason];
   },
-  targets: (snapshot) => makeNameNodeActive.targets(snapshot),
+  listMembers: listStandbys,
+  describeTarget: (_snapshot, { member }) => ({ promotes: member }),
 
-  plan: (snapshot, target) => {
-    const nameNode = findNameNode(snapshot, target);
-    if (nameNode === null) return emptyRecoveryPlan;
+  plan: (snapshot, nameNode) => {
     const forceOperation = (operation: CommandWithConditions, method: Transition): CommandWithConditions => ({
       ...operation,
       effect: buildTransitionEffect(nameNode, method, true),
@@ -83,6 +77,7 @@ export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
     });
     const step: Step = {
       ...forceOperation(buildActivateNameNodeOperation(nameNode), "transitionToActive"),
+      promotes: nameNode.member,
       changes: true,
       undo: { kind: "by", ...forceOperation(buildTransitionToStandby(nameNode), "transitionToStandby") },
     };
@@ -93,12 +88,16 @@ export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
       .map((one) => planMemberFencing("hdfs", one));
     return {
       steps: [...fencePlans.flatMap(({ steps }) => steps), step],
-      warnings: [createMessage("hdfs/warning.forced", { member: target })],
+      ...stateEffect("possible-loss", createMessage("hdfs/warning.forced", { member: nameNode.member })),
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
-};
+});
+
+function listStandbys({ nameNodes }: HdfsSnapshot): readonly NameNode[] {
+  return nameNodes.filter(({ memberState }) => memberState.kind === "standby");
+}
 
 /** Demotes the active NameNode first and then promotes the standby. No NameNode serves clients in between. */
 export function buildManualFailoverSteps(from: NameNode, to: NameNode): readonly Step[] {
@@ -111,7 +110,12 @@ export function buildManualFailoverSteps(from: NameNode, to: NameNode): readonly
       rollsBackOnFailure: true,
       undo: { kind: "by", ...buildActivateNameNodeOperation(from) },
     },
-    { ...buildActivateNameNodeOperation(to), changes: true, undo: { kind: "by", ...buildTransitionToStandby(to) } },
+    {
+      ...buildActivateNameNodeOperation(to),
+      promotes: to.member,
+      changes: true,
+      undo: { kind: "by", ...buildTransitionToStandby(to) },
+    },
   ];
 }
 

@@ -1,29 +1,33 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, RecoveryAction } from "../../api/recovery";
+import type { Condition, PlanLookup } from "../../api/recovery";
 import {
-  listMemberStopStartBlockers,
   getHungPid,
   isMemberStateUnknown,
   buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
   createStopStartStepBuilders,
 } from "../../shared/process/member-process";
-import { findMismatchedClusterId } from "../offline-data-nodes";
 import { findExcessiveEditLogBacklog } from "../health/service";
 import {
   findActiveNameNode,
   findFailoverController,
-  findDaemon,
   countJournalNodes,
   getJournalQuorumSize,
   listFailedJournalNodes,
   type HdfsDaemon,
   type HdfsSnapshot,
   hasSingleNameNode,
+  listActiveNameNodes,
 } from "../snapshot";
 import { canTakeOverAutomatically } from "../tolerance";
 import { checks, conditions } from "./conditions";
 import { buildJournalResyncStep, findRollEditsBlocker } from "./journals";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { createRestartAction } from "../../shared/plans/restart-action";
+import { checkMastersRead } from "../../shared/hadoop/masters";
+import { reliesOnSshFence } from "../takeover";
+import { lookUpDirectories } from "../safety/directories";
+import { assessDirectories } from "../safety/start";
+import { findUnreachableNameNode } from "../lost-name-node";
 
 /**
  * The builders of the steps that stop, start and restart an HDFS daemon. The start timeout is ten minutes, because a
@@ -35,9 +39,10 @@ export const hdfsStartStopStepBuilders = createStopStartStepBuilders("hdfs", con
 });
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
-export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
+export const restartDaemon = createRestartAction<HdfsSnapshot, HdfsDaemon>({
   action: "hdfs/restart-daemon",
-  baseEffect: "interruption",
+  engine: "hdfs",
+  steps: hdfsStartStopStepBuilders,
   answers: [
     "hdfs/NameNodeStopped",
     "hdfs/FailoverControllerStopped",
@@ -60,18 +65,14 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
     ],
   },
 
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.daemons
-      .toSorted((one, other) => getStartPriority(one) - getStartPriority(other))
-      .map((daemon) => ({
-        target: daemon.member,
-        blockers: [...listRestartBlockers(snapshot, daemon), ...listStartOrderBlockers(snapshot, daemon)],
-      })),
+  listMembers: ({ daemons }) => daemons.toSorted((one, other) => getStartPriority(one) - getStartPriority(other)),
+  listMemberBlockers: (snapshot, daemon) => [
+    findRestartBlocker(snapshot, daemon),
+    ...listStartOrderBlockers(snapshot, daemon),
+  ],
 
-  plan: (snapshot, target) => {
-    const daemon = findDaemon(snapshot, target);
-    if (daemon === null) return emptyRecoveryPlan;
+  describeRestart: (snapshot, daemon, lookUp) => {
+    const target = daemon.member;
     const isRunning = daemon.memberState.kind !== "stopped" && getHungPid(daemon) === null;
     const active = findActiveNameNode(snapshot);
     const recovered = [
@@ -85,27 +86,28 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
       daemon.kind === "journalnode" &&
       active !== null &&
       findRollEditsBlocker(snapshot, target) === null &&
+      !isUnformatted(daemon, lookUp) &&
       (isRunning || !active.memberConfig.settings.kerberos)
         ? [buildJournalResyncStep(active, target)]
         : [];
-    const goal = [...recovered, ...segment.flatMap(({ postconditions }) => postconditions)];
-    const peerWarnings = listUnreadablePeerWarnings(snapshot, daemon);
     return {
-      steps: [
-        ...hdfsStartStopStepBuilders.restart(
-          daemon,
-          isRunning ? listStopPreconditions(snapshot, daemon) : [],
-          recovered,
-        ),
-        ...segment,
-      ],
-      warnings: daemon.kind === "namenode" ? listNameNodeRestartWarnings(snapshot, daemon) : peerWarnings,
-      ...(peerWarnings.length > 0 && { risk: "R3" }),
+      ...mergePartialRecoveryPlans(
+        { warnings: daemon.kind === "namenode" ? listNameNodeRestartWarnings(snapshot, daemon) : [] },
+        {
+          warnings:
+            isRunning && daemon.kind === "zkfc" && active === null ? [createMessage("hdfs/warning.new-election")] : [],
+        },
+        stateEffect("second-leader", ...listUnreadablePeerWarnings(snapshot, daemon)),
+        assessDirectories(daemon, lookUp),
+      ),
+      safeToStop: listStopPreconditions(snapshot, daemon),
+      recovered,
+      afterStart: segment,
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
-      goal,
+      goal: segment.flatMap(({ postconditions }) => postconditions),
     };
   },
-};
+});
 
 /** Lists the warnings shown before a NameNode is stopped or started. */
 export function listNameNodeRestartWarnings(
@@ -126,7 +128,7 @@ export function listNameNodeRestartWarnings(
 /** Lists the conditions that must be true immediately before a running daemon is stopped. */
 function listStopPreconditions(
   snapshot: HdfsSnapshot,
-  { kind, member, memberState }: HdfsDaemon,
+  { kind, member, node, memberState }: HdfsDaemon,
 ): readonly Condition[] {
   const active = findActiveNameNode(snapshot);
   switch (kind) {
@@ -142,7 +144,9 @@ function listStopPreconditions(
     case "secondarynamenode":
       return [];
     case "zkfc":
-      return active === null ? [] : [conditions.active(active.member)];
+      return active === null
+        ? snapshot.nameNodes.filter((one) => one.node === node).map((one) => conditions.standby(one.member))
+        : [conditions.active(active.member)];
     case "journalnode":
       return active === null ? [] : [conditions.active(active.member), conditions.journalsWithout(member)];
     case "datanode":
@@ -150,20 +154,35 @@ function listStopPreconditions(
   }
 }
 
-function listRestartBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
-  const { member, memberState } = daemon;
-  const controlBlockers = listMemberStopStartBlockers("hdfs", daemon);
-  if (isMemberStateUnknown(memberState)) return [...controlBlockers, createMessage("hdfs/not-read", { member })];
-  if (daemon.kind === "datanode" && findMismatchedClusterId(snapshot, daemon) !== null)
-    return [...controlBlockers, createMessage("hdfs/of-another-cluster", { member })];
+/** Such a JournalNode takes no writes until it has been formatted, so its start must not wait for any. */
+function isUnformatted(daemon: HdfsDaemon, lookUp?: PlanLookup): boolean {
+  return (
+    lookUp !== undefined && lookUpDirectories(daemon, lookUp)?.every(({ clusterId }) => clusterId === null) === true
+  );
+}
+
+function findRestartBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message | null {
+  const { kind, memberState } = daemon;
   const needs = getJournalQuorumSize(snapshot) ?? 0;
   const has = countJournalNodes(snapshot) - listFailedJournalNodes(snapshot).length;
-  // Refuses to start or restart a NameNode without a JournalNode quorum, because it would shut down again.
-  if (daemon.kind === "namenode" && has < needs)
-    return [...controlBlockers, createMessage("hdfs/journals-short", { has, needs })];
-  if (memberState.kind === "stopped" || memberState.kind === "hung") return controlBlockers;
-  const reason = findStopBlocker(snapshot, daemon);
-  return reason === null ? controlBlockers : [...controlBlockers, reason];
+  // Without a JournalNode quorum, a NameNode would shut down again.
+  if (kind === "namenode" && has < needs) return createMessage("hdfs/journals-short", { has, needs });
+  return memberState.kind === "stopped" || memberState.kind === "hung" ? null : findStopBlocker(snapshot, daemon);
+}
+
+/**
+ * A controller that hangs in sshfence still answers, and holds the election lock until it is restarted. That restart
+ * needs ZooKeeper, and helps only if its NameNode is ready and the other host can be fenced.
+ */
+function findElectionRestartBlocker(snapshot: HdfsSnapshot, controller: HdfsDaemon): Message | null {
+  const own = snapshot.nameNodes.find(({ node }) => node === controller.node);
+  if (own === undefined || listActiveNameNodes(snapshot).length > 0) return createMessage("hdfs/no-one-active");
+  const canFenceLostHost = !reliesOnSshFence(own) && findUnreachableNameNode(snapshot) !== null;
+  return (
+    checks.ready(snapshot, own) ??
+    checks.controlled(snapshot, own) ??
+    (canFenceLostHost ? null : checkMastersRead("hdfs", snapshot.nameNodes))
+  );
 }
 
 function findStopBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message | null {
@@ -178,9 +197,7 @@ function findStopBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message | 
     case "secondarynamenode":
       return null;
     case "zkfc":
-      // Refuse to stop a failover controller while the active NameNode is unknown. The controller might belong to the
-      // active NameNode, which would then lose its role.
-      if (active === null) return createMessage("hdfs/no-one-active");
+      if (active === null) return findElectionRestartBlocker(snapshot, daemon);
       return findFailoverController(snapshot, active) === daemon
         ? createMessage("hdfs/controls-active", { member, active: active.member })
         : null;

@@ -1,10 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import {
-  listMemberStopStartBlockers,
-  buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
-} from "../../shared/process/member-process";
+import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import {
   planLeaderHandoverAndRestart,
   createRollingRestartAction,
@@ -22,6 +18,8 @@ import {
 import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
 import { hdfsStartStopStepBuilders, restartDaemon, listNameNodeRestartWarnings } from "./restart";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
+import { assessDirectories } from "../safety/start";
 
 /** The target name that stands for all DataNodes in the "restart all DataNodes" recovery. */
 const allDataNodesTarget = "all";
@@ -50,7 +48,7 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
   },
   targets: () => [{ target: allDataNodesTarget, blockers: [] }],
 
-  plan: (snapshot) => {
+  plan: (snapshot, _target, _options, lookUp) => {
     const steps = snapshot.dataNodes.flatMap((one) =>
       tagStepsWithMember(
         one.member,
@@ -66,12 +64,12 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
         ),
       ),
     );
-    return {
+    return mergePartialRecoveryPlans(...snapshot.dataNodes.map((one) => assessDirectories(one, lookUp)), {
       steps,
       warnings: [createMessage("hdfs/warning.one-replica")],
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: [conditions.blocksWhole(), ...snapshot.dataNodes.map(({ member }) => conditions.reported(member))],
-    };
+    });
   },
 };
 
@@ -92,16 +90,17 @@ export const rollingRestart = createRollingRestartAction<HdfsSnapshot>({
     const others = snapshot.nameNodes.filter((one) => one !== active);
     const standbys = others.filter(({ memberState }) => memberState.kind !== "observer");
     const last = buildStandbyTurn(snapshot, active);
+    const handOver = planLeaderHandoverAndRestart(
+      active.member,
+      planRollingRestartPerMember(failover, snapshot, standbys),
+      last.blockers,
+      ({ steps }) => steps,
+    );
     return [
       ...planRollingRestartPerMember(restartDaemon, snapshot, snapshot.journalNodes),
       ...others.map((one) => buildStandbyTurn(snapshot, one)),
       ...planRollingRestartPerMember(restartDaemon, snapshot, snapshot.dataNodes),
-      planLeaderHandoverAndRestart(
-        active.member,
-        planRollingRestartPerMember(failover, snapshot, standbys),
-        last.blockers,
-        ({ steps }) => [...steps, ...last.plan().steps],
-      ),
+      { ...handOver, plan: (lookUp) => mergePartialRecoveryPlans(handOver.plan(lookUp), last.plan(lookUp)) },
     ];
   },
 });
@@ -118,14 +117,14 @@ function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): MemberRol
   return {
     member,
     blockers: both.flatMap((one) => listMemberStopStartBlockers("hdfs", one)),
-    plan: () => ({
-      ...emptyRecoveryPlan,
-      steps: (isObserver ? both.toReversed() : both).flatMap((one) =>
-        // For an observer NameNode, restart its failover controller first. Both restarts require the NameNode to still
-        // be an observer, but by default an observer comes back from its own restart as a standby.
-        hdfsStartStopStepBuilders.restart(one, [role], [conditions.runs(one.member)]),
-      ),
-      warnings: listNameNodeRestartWarnings(snapshot, nameNode),
-    }),
+    plan: (lookUp) =>
+      mergePartialRecoveryPlans(assessDirectories(nameNode, lookUp), {
+        steps: (isObserver ? both.toReversed() : both).flatMap((one) =>
+          // For an observer NameNode, restart its failover controller first. Both restarts require the NameNode to still
+          // be an observer, but by default an observer comes back from its own restart as a standby.
+          hdfsStartStopStepBuilders.restart(one, [role], [conditions.runs(one.member)]),
+        ),
+        warnings: listNameNodeRestartWarnings(snapshot, nameNode),
+      }),
   };
 }

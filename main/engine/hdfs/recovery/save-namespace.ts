@@ -5,6 +5,7 @@ import { findActiveNameNode, findNameNode, type HdfsSnapshot, type NameNode, has
 import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
 import { buildSetSafeModeOperation } from "./safe-mode";
+import { stateEffect } from "../../api/plan-parts";
 
 const deadlineMs = 30_000;
 /** The timeout for saving the namespace, which takes minutes on a large file system. */
@@ -36,16 +37,16 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
     const isActive = nameNode.memberState.kind === "active";
     return {
       steps: [buildEnterStep(nameNode), buildSaveStep(nameNode, [saved]), buildLeaveStep(nameNode)],
-      warnings: [
-        isActive
-          ? createMessage(hasSingleNameNode(snapshot) ? "hdfs/warning.writes-fail" : "hdfs/warning.no-writes", {
+      ...(isActive
+        ? stateEffect(
+            "interruption",
+            createMessage(hasSingleNameNode(snapshot) ? "hdfs/warning.writes-fail" : "hdfs/warning.no-writes", {
               member: target,
-            })
-          : createMessage("hdfs/warning.no-takeover", { member: target }),
-      ],
+            }),
+          )
+        : { warnings: [createMessage("hdfs/warning.no-takeover", { member: target })] }),
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: [saved, conditions.safeModeOff(target)],
-      ...(isActive && { risk: "R2" as const }),
     };
   },
 };

@@ -20,6 +20,7 @@ import {
 import { buildActivateNameNodeOperation } from "./manual-failover";
 import { checks, conditions } from "./conditions";
 import { hdfsStartStopStepBuilders } from "./restart";
+import { stateEffect } from "../../api/plan-parts";
 
 /**
  * How long Evenkeel waits for automatic fencing before it allows a manual takeover. If the active NameNode's host loses
@@ -50,9 +51,8 @@ export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
       .filter(({ memberState }) => memberState.kind === "standby")
       .map((one) => ({
         target: one.member,
-        blockers: [checks.ready(snapshot, one), ...listTakeoverBlockers(snapshot, lost, one)].filter(
-          (why) => why !== null,
-        ),
+        promotes: one.member,
+        blockers: listTakeoverBlockers(snapshot, lost, one).filter((why) => why !== null),
       }));
   },
 
@@ -62,6 +62,7 @@ export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
     const goal = [conditions.tookOver(target)];
     const manualStep: Step = {
       ...buildActivateNameNodeOperation(candidate),
+      promotes: target,
       changes: true,
       preconditions: [conditions.lost(lost.member), conditions.ready(target)],
       postconditions: goal,
@@ -70,7 +71,7 @@ export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
     const { isAutomatic } = candidate.fencing.value;
     return {
       steps: isAutomatic ? buildReelectionSteps(snapshot, lost, candidate) : [manualStep],
-      warnings: [createMessage("hdfs/warning.unfenced", { member: lost.member, node: lost.node })],
+      ...stateEffect("possible-loss", createMessage("hdfs/warning.unfenced", { member: lost.member, node: lost.node })),
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal,
     };
@@ -133,13 +134,19 @@ function buildReelectionSteps(snapshot: HdfsSnapshot, lost: NameNode, candidate:
     formatZkStep,
     // Starts the chosen standby's failover controller before the others, because the first controller to start makes
     // its own NameNode active.
-    hdfsStartStopStepBuilders.start(
-      own,
-      [conditions.runs(own.member), conditions.tookOver(candidate.member)],
-      "hdfs/no-undo.taken-over",
-    ),
+    {
+      ...hdfsStartStopStepBuilders.start(
+        own,
+        [conditions.runs(own.member), conditions.tookOver(candidate.member)],
+        "hdfs/no-undo.taken-over",
+      ),
+      promotes: candidate.member,
+    },
     ...left
       .filter((one) => one !== own)
-      .map((one) => hdfsStartStopStepBuilders.start(one, [conditions.runs(one.member)])),
+      .map((one) => ({
+        ...hdfsStartStopStepBuilders.start(one, [conditions.runs(one.member)]),
+        independentPart: one.member,
+      })),
   ];
 }

@@ -6,6 +6,7 @@ import { XMLParser } from "fast-xml-parser";
  */
 export interface HadoopConfiguration {
   setting(name: string): string | null;
+  readonly names: readonly string[];
   /**
    * The configuration files that could not be read. If there are any, a property that appears unset may be set in one
    * of them.
@@ -72,7 +73,7 @@ export function parseHadoopConfiguration(
     const value = settings.get(deprecatedHadoopProperties.get(name) ?? name);
     return value === undefined ? null : expandVariables(value, settings, variables);
   };
-  return { setting, unread: unreadable };
+  return { setting, names: [...settings.keys()], unread: unreadable };
 }
 
 /** Compares a Hadoop setting with an expected value, ignoring case as Hadoop does for booleans and enums. */
@@ -111,7 +112,7 @@ function resolveVariable(
   return operator === ":-" && value === "" ? fallback : (value ?? fallback);
 }
 
-interface XmlElement {
+export interface XmlElement {
   readonly tag: string;
   readonly attributes: Readonly<Record<string, string | undefined>>;
   readonly children: readonly XmlElement[];
@@ -132,7 +133,8 @@ const xmlParser = new XMLParser({
 
 type ParsedNode = Readonly<Record<string, unknown>>;
 
-function parseXml(text: string, unreadable: string[]): readonly XmlElement[] {
+/** Returns one element that contains those of the text. */
+export function parseXml(text: string, unreadable: string[]): readonly XmlElement[] {
   try {
     return toElements(xmlParser.parse(`<files>${text}</files>`) as readonly ParsedNode[]);
   } catch (error) {

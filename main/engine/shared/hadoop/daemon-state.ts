@@ -9,6 +9,7 @@ import {
 } from "../process/member-process";
 import type { ProcessRunningState } from "../process/process-liveness";
 import type { HadoopEngine } from "./messages";
+import type { StartFiles } from "./start-files/probes";
 
 /**
  * A daemon's current state. Only HA daemons (NameNodes and ResourceManagers) have roles; the others are either running
@@ -29,6 +30,8 @@ export interface DaemonStatus<Config> {
   /** The daemon's own status report. */
   readonly answer: Reading<unknown>;
   readonly keepsRestarting: boolean;
+  /** The files that the daemon would load at its next start; null if they were not read. */
+  readonly startFiles: StartFiles | null;
 }
 
 const roles = ["active", "standby", "observer"] as const;

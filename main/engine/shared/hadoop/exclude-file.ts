@@ -25,12 +25,11 @@ export function createExcludeFileProbe(engine: HadoopEngine, path: string): Prob
  */
 function parseExcludeFile(engine: HadoopEngine, text: string): readonly string[] {
   if (/^closed$/m.test(text)) throw new ValueUnavailableError(createMessage(`${engine}/exclude-file-closed`));
-  return [...text.matchAll(/^line (.*)$/gm)].flatMap((found) =>
-    (found[1] ?? "")
-      .replace(/(^|\s)#.*$/, "")
-      .split(/\s+/)
-      .filter((name) => name !== ""),
-  );
+  return [...text.matchAll(/^line (.*)$/gm)].flatMap(([, line = ""]) => parseHostList(line));
+}
+
+export function parseHostList(text: string): readonly string[] {
+  return text.replace(/(^|\s)#.*$/gm, "").match(/\S+/g) ?? [];
 }
 
 /**

@@ -3,6 +3,7 @@
  * the host, because the files contain object store keys and passwords. The functions use only shell builtins, because
  * they run during regular polling. The `hx_` prefix avoids name clashes in the host's persistent shell.
  */
+import { absenceCheckScript, syntaxCheckScript } from "./site-syntax";
 
 /**
  * Defines the shell function `hx_fence`, which strips the arguments from Hadoop's configured fencing commands. The
@@ -81,30 +82,35 @@ const handleTagScript = `hx_element() {
     include|*:include) hx_attr href; hx_got=\${hx_got#file://}; hx_got=\${hx_got#file:}
       case $hx_got in *://*) hx_out="$hx_out""unread $1$hx_nl"; return 0;; /*) hx_got=$hx_root$hx_got;; *) hx_got=\${1%/*}/$hx_got;; esac
       if [ -f "$hx_got" ] && [ -r "$hx_got" ] && [ "$2" -lt 8 ]; then
-        set -- "$1" "$2" "$3" "$hx_tag"; hx_file "$hx_got" $(($2 + 1)); hx_line=$3 hx_mode=
+        set -- "$1" "$2" "$3" "$hx_tag" "$hx_open" "$hx_at" "$hx_done"; hx_file "$hx_got" $(($2 + 1))
+        hx_path=$1 hx_line=$3 hx_mode= hx_open=$5 hx_at=$6 hx_done=$7
         case $4 in */) ;; *) hx_skip=1;; esac
       elif [ -e "$hx_got" ] || [ "\${hx_tag%/}" != "$hx_tag" ] || { [ -e "\${hx_got%/*}" ] && [ ! -x "\${hx_got%/*}" ]; }; then
         hx_out="$hx_out""unread $hx_got$hx_nl"
+        ! hx_absent "$hx_got" || hx_bad include
       fi;;
   esac
 }`;
 
 const scanFileScript = `hx_file() {
-  hx_mode= hx_in= hx_skip=
+  hx_mode= hx_in= hx_skip= hx_path=$1 hx_open= hx_at=0 hx_done= hx_begun=
   while IFS= read -r hx_line || [ "$hx_line" ]; do
-    hx_line=$hx_line$hx_nl
+    # A line is copied for each of its tags, so a long one costs the square of its length.
+    hx_line=$hx_line$hx_nl hx_at=$((hx_at + 1)); hx_left=$((hx_left - \${#hx_line} * (1 + \${#hx_line} / 1000)))
+    [ "$hx_left" -ge 0 ] || { hx_out="$hx_out""unread $1$hx_nl"; return 0; }
     while [ "$hx_line" ]; do case $hx_mode in
-      comment) case $hx_line in *"-->"*) hx_line=\${hx_line#*"-->"} hx_mode=;; *) hx_line=;; esac;;
+      comment) hx_begun=1; case \${hx_line%%"-->"*} in *--*|*-) hx_bad comment;; esac
+        case $hx_line in *"-->"*) hx_line=\${hx_line#*"-->"} hx_mode=;; *) hx_line=;; esac;;
       cdata) hx_one=\${hx_line%%"]]>"*}; hx_text "$hx_one" "<![CDATA[$hx_one]]>"
         case $hx_line in *"]]>"*) hx_line=\${hx_line#*"]]>"} hx_mode=;; *) hx_line=;; esac;;
       tag) hx_one=\${hx_line%%[\\"\\'\\>]*}; hx_tag=$hx_tag$hx_one hx_line=\${hx_line#"$hx_one"}
         case $hx_line in
-          ">"*) hx_line=\${hx_line#?} hx_mode=; hx_element "$1" "$2" "$hx_line";;
+          ">"*) hx_line=\${hx_line#?} hx_mode=; hx_check_tag; hx_element "$1" "$2" "$hx_line";;
           ?*) hx_mode=\${hx_line%"\${hx_line#?}"}; hx_tag=$hx_tag$hx_mode hx_line=\${hx_line#?};;
         esac;;
       ?) hx_tag=$hx_tag\${hx_line%%"$hx_mode"*}
         case $hx_line in *"$hx_mode"*) hx_tag=$hx_tag$hx_mode hx_line=\${hx_line#*"$hx_mode"}; hx_mode=tag;; *) hx_line=;; esac;;
-      *) hx_one=\${hx_line%%"<"*}; hx_text "$hx_one"; hx_line=\${hx_line#"$hx_one"}
+      *) hx_one=\${hx_line%%"<"*}; hx_text "$hx_one"; hx_check_text "$hx_one"; hx_line=\${hx_line#"$hx_one"}
         case $hx_line in
           "<!--"*) hx_mode=comment hx_line=\${hx_line#????};;
           "<![CDATA["*) hx_mode=cdata hx_line=\${hx_line#?????????};;
@@ -112,23 +118,24 @@ const scanFileScript = `hx_file() {
         esac;;
     esac; done
   done <"$1"
+  [ "$hx_mode$hx_open" = closed ] || hx_bad truncated
 }`;
 
 /**
  * Returns shell code that defines `hx_read ROOT FILE...`. That function prints the Hadoop properties whose names match
  * `patterns`, and `unread FILE` for each file that it cannot read. It follows includes, prefixing absolute paths with
- * ROOT, and leaves the referenced variable names in `$hx_refs`.
+ * ROOT, and leaves the referenced variable names in `$hx_refs`. Files beyond `maxCharacters` count as unread.
  */
-export function buildSiteXmlFilterScript(patterns: readonly string[]): string {
+export function buildSiteXmlFilterScript(patterns: readonly string[], maxCharacters = 2 ** 30): string {
   return `hx_nl='
 '
-${[redactFencingScript, buildPrintScript(patterns), readAttributeScript, addTextScript, handleTagScript, scanFileScript].join("\n")}
+${[syntaxCheckScript, absenceCheckScript, redactFencingScript, buildPrintScript(patterns), readAttributeScript, addTextScript, handleTagScript, scanFileScript].join("\n")}
 hx_read() {
   hx_root=$1 hx_refs=" " hx_again=1; shift
   while [ "$hx_again" ]; do
-    hx_again= hx_out=
+    hx_again= hx_out= hx_left=${maxCharacters}
     for hx_site; do
-      if [ -r "$hx_site" ]; then hx_file "$hx_site" 0; elif [ -e "$hx_site" ]; then hx_out="$hx_out""unread $hx_site$hx_nl"; fi
+      if [ -r "$hx_site" ]; then hx_file "$hx_site" 0; elif [ -e "$hx_site" ] || [ -L "$hx_site" ]; then hx_out="$hx_out""unread $hx_site$hx_nl"; fi
     done
   done
   printf %s "$hx_out"; hx_value= hx_plain= hx_tag= hx_rest= hx_got= hx_one= hx_arg=

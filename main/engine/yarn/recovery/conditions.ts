@@ -6,17 +6,17 @@ import {
   type ExcludeFileEntries,
   type ExcludedHostConditionParams,
 } from "../../shared/hadoop/exclude-file";
-import { isMemberStateUnknown, createProcessStateConditionChecks } from "../../shared/process/member-process";
+import { createProcessStateConditionChecks } from "../../shared/process/member-process";
 import {
-  listActiveResourceManagers,
   findActiveResourceManager,
   findDaemon,
-  listFailoverCandidates,
   findNodeManagerReport,
   listKnownNodeManagers,
   findResourceManager,
   type YarnSnapshot,
 } from "../snapshot";
+import { checkOnlyActive } from "../../shared/hadoop/masters";
+import { listReadyStandbys } from "../safety/candidates";
 
 /**
  * Reads a ResourceManager's exclude file entries, split into those for the NodeManager host `name` and those for all
@@ -44,22 +44,13 @@ export const {
    * Passes if the member is the only active ResourceManager. All other ResourceManagers must be readable, because an
    * unreadable one may also be active.
    */
-  active: (now, { member }: MemberConditionParams): Message | null => {
-    const unreadable = now.resourceManagers
-      .filter(({ memberState }) => isMemberStateUnknown(memberState))
-      .map((one) => one.member);
-    if (unreadable.length > 0) return createMessage("yarn/not-all-seen", { members: unreadable.join(", ") });
-    const active = listActiveResourceManagers(now).map((one) => one.member);
-    return findActiveResourceManager(now)?.member === member
-      ? null
-      : createMessage("yarn/not-the-one-active", { member, active: active.join(", ") });
-  },
+  active: (now, { member }: MemberConditionParams) => checkOnlyActive("yarn", now.resourceManagers, member),
   /**
    * Passes if a standby ResourceManager other than this member is connected to ZooKeeper and so can take over
    * automatically.
    */
   succeeded: (now, { member }: MemberConditionParams): Message | null =>
-    listFailoverCandidates(now).some((one) => one.member !== member) ? null : createMessage("yarn/no-heir", { member }),
+    listReadyStandbys(now).some((one) => one !== member) ? null : createMessage("yarn/no-heir", { member }),
   handedOver: (now, { member }: MemberConditionParams): Message | null => {
     const active = findActiveResourceManager(now);
     if (active === null) return createMessage("yarn/no-one-active");
@@ -109,7 +100,7 @@ export const {
       ({ kind, member }) => kind === "nodemanager" && findNodeManagerReport(now, member)?.state !== "RUNNING",
     );
     if (unfit !== undefined) return createMessage("yarn/not-in-service", { name: unfit.member });
-    const hasCandidate = now.resourceManagers.length === 1 || listFailoverCandidates(now).length > 0;
+    const hasCandidate = now.resourceManagers.length === 1 || listReadyStandbys(now).length > 0;
     return hasCandidate ? null : createMessage("yarn/no-heir", { member: active.member });
   },
   ...createExcludeFileChecks<YarnSnapshot>(

@@ -9,6 +9,11 @@ import {
 import { findActiveResourceManager, getActiveResourceManagerStatus, type YarnSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { isApplicationRecoveryEnabled } from "./restart";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
+import { areAllFilesRead } from "../../shared/hadoop/start-files/probes";
+import { assessElection } from "../../shared/safety/takeover";
+import { getResourceManagerGroup } from "../safety/candidates";
+import { yarnFileChecks } from "../safety/start-files";
 
 const { stop, start } = createStopStartStepBuilders("yarn", conditions, { stopMs: 120_000, startMs: 120_000 });
 
@@ -29,17 +34,19 @@ export const failover: RecoveryAction<YarnSnapshot> = {
     if (active === null) return [];
     const { member } = active;
     const reasons = [checks.active(snapshot, active), checks.succeeded(snapshot, active)].filter((one) => one !== null);
+    const obstacles = assessElection(getResourceManagerGroup(snapshot)).blockers ?? [];
     const lost = isApplicationRecoveryEnabled(active) ? [] : [createMessage("yarn/applications-not-kept", { member })];
     return [
       {
         target: member,
-        blockers: [...listMemberStopStartBlockers("yarn", active), ...reasons, ...lost],
+        blockers: [...listMemberStopStartBlockers("yarn", active), ...reasons, ...obstacles, ...lost],
+        replacesByElection: member,
         replacedLeader: member,
       },
     ];
   },
 
-  plan: (snapshot, target) => {
+  plan: (snapshot, target, _options, lookUp) => {
     const active = findActiveResourceManager(snapshot);
     if (active?.member !== target) return emptyRecoveryPlan;
     const decommissioning = (getActiveResourceManagerStatus(snapshot)?.nodeManagers ?? []).filter(
@@ -50,17 +57,24 @@ export const failover: RecoveryAction<YarnSnapshot> = {
       .toSorted()
       .join(", ");
     const handedOver = conditions.handedOver(target);
-    return {
+    const resourceManagers = snapshot.resourceManagers.map((one) => yarnFileChecks.completeFiles(one, lookUp));
+    const unchecked =
+      lookUp === undefined ? [] : resourceManagers.filter(({ startFiles }) => !areAllFilesRead(startFiles));
+    return mergePartialRecoveryPlans(assessElection(getResourceManagerGroup({ resourceManagers })), {
       steps: [
-        stop(active, [conditions.active(target), conditions.succeeded(target)], [handedOver]),
+        {
+          ...stop(active, [conditions.active(target), conditions.succeeded(target)], [handedOver]),
+          replacesByElection: target,
+        },
         start(active, [conditions.runs(target)]),
       ],
       warnings: [
         createMessage("yarn/warning.clients-wait"),
+        ...unchecked.map(({ member }) => createMessage("yarn/file.unchecked", { member })),
         ...(hosts === "" ? [] : [createMessage("yarn/warning.grace-ends", { hosts })]),
       ],
       assumptions: buildRolesUnchangedConditions("yarn", snapshot.resourceManagers),
       goal: [handedOver, conditions.runs(target)],
-    };
+    });
   },
 };

@@ -1,23 +1,18 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, RecoveryAction } from "../../api/recovery";
-import {
-  listMemberStopStartBlockers,
-  getHungPid,
-  isMemberStateUnknown,
-  buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
-  createStopStartStepBuilders,
-} from "../../shared/process/member-process";
+import type { Condition } from "../../api/recovery";
+import { buildRolesUnchangedConditions, createStopStartStepBuilders } from "../../shared/process/member-process";
 import {
   findActiveResourceManager,
-  findDaemon,
-  listFailoverCandidates,
   type ResourceManager,
   type YarnDaemon,
   type YarnSnapshot,
+  hasSingleResourceManager,
+  hasZooKeeperSession,
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { checkReadingSucceeded } from "../../shared/health/failed-readings";
+import { listReadyStandbys, listReloadFaults } from "../safety/candidates";
+import { createRestartAction } from "../../shared/plans/restart-action";
 
 /**
  * The builders of the steps that stop, start and restart a YARN daemon. The start timeout allows for a ResourceManager
@@ -26,9 +21,10 @@ import { checkReadingSucceeded } from "../../shared/health/failed-readings";
 const daemonSteps = createStopStartStepBuilders("yarn", conditions, { stopMs: 100_000, startMs: 120_000 });
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
-export const restartDaemon: RecoveryAction<YarnSnapshot> = {
+export const restartDaemon = createRestartAction<YarnSnapshot, YarnDaemon>({
   action: "yarn/restart-daemon",
-  baseEffect: "interruption",
+  engine: "yarn",
+  steps: daemonSteps,
   answers: [
     "yarn/ResourceManagerStopped",
     "yarn/NodeManagerStopped",
@@ -40,28 +36,28 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
   verifyWithinMs: 180_000,
   automatic: { kind: "start", answers: ["yarn/ResourceManagerStopped", "yarn/NodeManagerStopped"] },
 
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.daemons.map((daemon) => ({ target: daemon.member, blockers: listRestartBlockers(snapshot, daemon) })),
+  listMembers: ({ daemons }) => [...daemons.filter(isDown), ...daemons.filter((one) => !isDown(one))],
+  listMemberBlockers: (snapshot, daemon) => (isDown(daemon) ? [] : [findStopBlocker(snapshot, daemon)]),
 
-  plan: (snapshot, target) => {
-    const daemon = findDaemon(snapshot, target);
-    if (daemon === null) return emptyRecoveryPlan;
-    const isRunning = daemon.memberState.kind !== "stopped" && getHungPid(daemon) === null;
-    const active = findActiveResourceManager(snapshot);
-    const goal = [
-      conditions.runs(target),
-      ...(daemon.kind === "nodemanager" && active !== null ? [conditions.heard(target)] : []),
-    ];
+  describeRestart: (snapshot, daemon) => {
+    const { kind, member } = daemon;
+    const active = findActiveResourceManager(snapshot)?.member ?? null;
     return {
-      steps: daemonSteps.restart(daemon, isRunning ? listStopPreconditions(daemon, active?.member ?? null) : [], goal),
+      safeToStop: listStopPreconditions(daemon, active),
+      recovered: [
+        conditions.runs(member),
+        ...(kind === "nodemanager" && active !== null ? [conditions.heard(member)] : []),
+      ],
       warnings:
-        isRunning && daemon.kind === "resourcemanager" ? [buildRestartWarning(daemon, active?.member ?? null)] : [],
+        !isDown(daemon) && kind === "resourcemanager" && active !== null ? [buildRestartWarning(daemon, active)] : [],
       assumptions: buildRolesUnchangedConditions("yarn", snapshot.resourceManagers),
-      goal,
     };
   },
-};
+});
+
+function isDown({ memberState }: YarnDaemon): boolean {
+  return memberState.kind === "stopped" || memberState.kind === "hung";
+}
 
 /** Lists the conditions that must be true immediately before a running daemon is stopped. */
 function listStopPreconditions(daemon: YarnDaemon, active: string | null): readonly Condition[] {
@@ -69,7 +65,7 @@ function listStopPreconditions(daemon: YarnDaemon, active: string | null): reado
   if (kind === "nodemanager") return [conditions.idle(member)];
   if (active === member && !isApplicationRecoveryEnabled(daemon))
     return [conditions.active(member), conditions.noApplications(member)];
-  return active === null ? [] : [conditions.active(active)];
+  return [active === null ? conditions.standing({ member, standing: "yarn/role.standby" }) : conditions.active(active)];
 }
 
 function buildRestartWarning({ member }: YarnDaemon, active: string | null): Message {
@@ -78,24 +74,22 @@ function buildRestartWarning({ member }: YarnDaemon, active: string | null): Mes
     : createMessage("yarn/warning.no-standby", { member });
 }
 
-function listRestartBlockers(snapshot: YarnSnapshot, daemon: YarnDaemon): readonly Message[] {
-  const { member, memberState } = daemon;
-  const controlBlockers = listMemberStopStartBlockers("yarn", daemon);
-  if (isMemberStateUnknown(memberState)) return [...controlBlockers, createMessage("yarn/not-read", { member })];
-  if (memberState.kind === "stopped" || memberState.kind === "hung") return controlBlockers;
-  const reason = findStopBlocker(snapshot, daemon);
-  return reason === null ? controlBlockers : [...controlBlockers, reason];
-}
-
 function findStopBlocker(snapshot: YarnSnapshot, daemon: YarnDaemon): Message | null {
   const { member } = daemon;
   if (daemon.kind === "nodemanager") return checks.idle(snapshot, { member });
   const active = findActiveResourceManager(snapshot);
-  if (active === null) return createMessage("yarn/no-one-active");
+  if (active === null) {
+    // A standby that refuses a changed queue file on becoming active can load it at a start.
+    const isStuck = snapshot.resourceManagers.every((one) => one.memberState.kind === "standby" || isDown(one));
+    return isStuck && hasZooKeeperSession(daemon) === true ? null : createMessage("yarn/no-one-active");
+  }
   if (active !== daemon) return checks.active(snapshot, active);
-  if (listFailoverCandidates(snapshot).length > 0) return createMessage("yarn/is-active", { member });
+  if (listReadyStandbys(snapshot).length > 0) return createMessage("yarn/is-active", { member });
   const [unread] = snapshot.resourceManagers.flatMap((one) => (one === active ? [] : (checkPeerRead(one) ?? [])));
   if (unread !== undefined) return unread;
+  // With high availability, it comes back as a standby and must become active again.
+  const [fault] = hasSingleResourceManager(snapshot) ? [] : listReloadFaults(active);
+  if (fault !== undefined) return fault;
   // With no standby to take over, running applications survive the restart only if the ResourceManager has a state
   // store. Without a state store, require that no application is running or pending.
   return isApplicationRecoveryEnabled(active) ? null : checks.noApplications(snapshot, { member });

@@ -7,6 +7,7 @@ import { flink } from "../../../../main/engine/flink";
 import { parseProbeResponse } from "../../../../main/probe/run-probes";
 import { replacePlaceholders } from "../../../../main/recovery/execute/placeholders";
 import { replayCase } from "../../../../tools/record/case";
+import { mayLoseData } from "../../../../contract/logic/plan-risk";
 
 const engine = flink.open((opened) => opened);
 const healthy = engine.snapshot(replayCase(engine, "healthy"));
@@ -19,8 +20,8 @@ const withJobs = (jobs) => ({ report: { ...healthy.report, value: { ...healthy.r
 const stop = (members) => members.map((one) => ({ ...one, memberState: { kind: "stopped" } }));
 
 /** Answers the lookups of a plan as a cluster without problems would. Checkpoints are listed by the real script. */
-function respond({ kind, path, body, command }) {
-  if (kind === "znode") return '{"error":-101,"data":""}';
+function respond({ kind, path, body, command }, action) {
+  if (kind === "znode") return `{"error":${action === "resubmit-job" ? -101 : 0},"data":""}`;
   if (kind === "run")
     return command.argv[2].includes("_metadata")
       ? spawnSync(command.argv[0], command.argv.slice(1), { encoding: "utf8" }).stdout
@@ -55,9 +56,13 @@ function plan(
     ...recovery.targets(snapshot).find((one) => one.target === target).blockers,
   ];
   const lookUp = (node, probe) =>
-    parseProbeResponse(probe, override(probe.ask) ?? respond(probe.ask), () => ({ node }));
+    parseProbeResponse(probe, override(probe.ask) ?? respond(probe.ask, action), () => ({ node }));
   const planned = blockers.length > 0 ? { blockers } : recovery.plan(snapshot, target, options, lookUp);
-  return { ...planned, refusal: planned.blockers?.[0]?.code.replace("flink/", "") };
+  return {
+    ...planned,
+    risk: mayLoseData(planned) ? "R3" : undefined,
+    refusal: planned.blockers?.[0]?.code.replace("flink/", ""),
+  };
 }
 
 const readBodies = ({ steps }) =>
@@ -412,7 +417,7 @@ describe("restart-daemon", () => {
 
   it("is not verified by a job that still runs as it did before", () => {
     for (const member of [leader, taskManager])
-      expect(engine.evaluateCondition(healthy, restart(member).goal[0])).toMatchObject({ code: "flink/not-recovered" });
+      expect(engine.evaluateCondition(healthy, restart(member).goal[1])).toMatchObject({ code: "flink/not-recovered" });
   });
 
   it("may lose data if it starts an application that high availability does not recover", () => {

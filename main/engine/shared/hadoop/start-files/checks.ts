@@ -1,0 +1,102 @@
+import { createMessage } from "../../../../../contract/i18n/message";
+import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
+import type { HostPrerequisite, PlanLookup, RecoveryAction } from "../../../api/recovery";
+import type { DetectedProblem, HealthRule } from "../../../api/rules";
+import { createValidatorCheck, listEditedFileChecks } from "../../next-start/checks";
+import type { HadoopCliConfig } from "../command-line";
+import type { DaemonStatus } from "../daemon-state";
+import type { HadoopEngine } from "../messages";
+import type { FileFault } from "./faults";
+import { areAllFilesRead, listSiteFilePaths, lookUpStartFiles, type StartFileSpec } from "./probes";
+
+type Daemon = DaemonStatus<HadoopCliConfig>;
+
+interface Daemons<D> {
+  readonly daemons: readonly D[];
+  readonly byMember: ReadonlyMap<string, D>;
+}
+
+/** Builds the finding and the plan checks about the files that an engine's daemons load at start. */
+export function createStartFileChecks<D extends Daemon, S extends Daemons<D>>(
+  engine: HadoopEngine,
+  getSpec: (config: D["memberConfig"]) => StartFileSpec,
+  listFaults: (daemon: D) => readonly FileFault[],
+) {
+  /** Adds the files that a poll could not read. */
+  const completeFiles = <T extends D>(daemon: T, lookUp?: PlanLookup): T => {
+    const { memberConfig, startFiles } = daemon;
+    if (lookUp === undefined || areAllFilesRead(startFiles)) return daemon;
+    return { ...daemon, startFiles: lookUpStartFiles(getSpec(memberConfig), memberConfig, lookUp) ?? startFiles };
+  };
+  const assessFiles = (polled: D, lookUp?: PlanLookup): PartialRecoveryPlan => {
+    const daemon = completeFiles(polled, lookUp);
+    const isDown = daemon.memberState.kind === "stopped" || daemon.memberState.kind === "hung";
+    return mergePartialRecoveryPlans(
+      ...listFaults(daemon).map(({ start, message }) =>
+        start === "fails" || (start === "may-fail" && !isDown) ? { blockers: [message] } : { warnings: [message] },
+      ),
+      lookUp === undefined || areAllFilesRead(daemon.startFiles)
+        ? {}
+        : { warnings: [createMessage(`${engine}/file.unchecked`, { member: daemon.member })] },
+    );
+  };
+  /** Refuses a plan if a daemon that it starts would reject its files. */
+  const addToRecovery = (recovery: RecoveryAction<S>): RecoveryAction<S> => ({
+    ...recovery,
+    plan: (snapshot, target, options, lookUp) => {
+      const plan = recovery.plan(snapshot, target, options, lookUp);
+      const started = plan.steps.flatMap(({ starts = "" }) => snapshot.byMember.get(starts) ?? []);
+      return mergePartialRecoveryPlans(plan, ...started.map((daemon) => assessFiles(daemon, lookUp)));
+    },
+  });
+  const rule: HealthRule<S> = {
+    code: `${engine}/ConfigurationInvalid`,
+    level: "degraded",
+    find: ({ daemons }) => detectFaults(daemons, listFaults),
+  };
+  const listStartChecks = ({ byMember }: S, member: string): readonly HostPrerequisite[] => {
+    const daemon = byMember.get(member);
+    // Only some values are validated, so an edit of a site file is still worth a warning.
+    return daemon === undefined
+      ? []
+      : [
+          createAccessCheck(engine, daemon),
+          ...listEditedFileChecks(daemon, listSiteFilePaths(engine, daemon.memberConfig)),
+        ];
+  };
+  return { completeFiles, addToRecovery, rule, listStartChecks };
+}
+
+/** The daemons of a host share their files, so each file is reported once. */
+function detectFaults<D extends Daemon>(
+  daemons: readonly D[],
+  listFaults: (daemon: D) => readonly FileFault[],
+): readonly DetectedProblem[] {
+  const byFile = new Map<string, DetectedProblem>();
+  for (const daemon of daemons)
+    for (const { message, start } of listFaults(daemon)) {
+      const file = String(message.facts["file"]);
+      if (byFile.has(`${daemon.node} ${file}`)) continue;
+      byFile.set(`${daemon.node} ${file}`, {
+        subject: { kind: "object", object: file, member: daemon.member },
+        facts: { ...message.facts, node: daemon.node, fault: message.code },
+        evidence: daemon.startFiles?.evidence ?? [],
+        level: start === "fails" ? "degraded" : "watch",
+      });
+    }
+  return [...byFile.values()];
+}
+
+const accessScript = 'for file; do [ ! -e "$file" ] || [ -r "$file" ] || echo "closed $file"; done';
+
+/** A poll reads the files as the SSH user, who may be able to read what the daemon cannot. */
+function createAccessCheck(engine: HadoopEngine, daemon: Daemon): HostPrerequisite {
+  const { member, memberConfig, startFiles } = daemon;
+  const named = (startFiles?.named ?? []).filter(({ role }) => !["library", "include", "exclude"].includes(role));
+  const paths = [...listSiteFilePaths(engine, memberConfig), ...named.map(({ path }) => path)];
+  return createValidatorCheck(daemon, {
+    argv: ["/bin/sh", "-c", accessScript, "sh", ...paths],
+    complaint: /^closed (.+)/m,
+    message: createMessage(`${engine}/file.closed`, { member, account: memberConfig.settings.account, problem: "" }),
+  });
+}
