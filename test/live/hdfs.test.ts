@@ -7,6 +7,7 @@ import { defineFailoverScenarios } from "./hdfs/failover";
 import { defineMaintenanceScenarios } from "./hdfs/maintenance";
 import { definePartitionsScenarios } from "./hdfs/partitions";
 import { defineFencingScenarios } from "./hdfs/fencing";
+import { defineSafetyScenarios } from "./hdfs/safety";
 
 const why = checkLabRequirements("hdfs");
 
@@ -15,6 +16,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
   // The order matters: later scenarios use the cluster that the first one discovers.
   defineDiscoveryScenarios();
   defineStorageScenarios();
+  defineSafetyScenarios();
   defineFailoverScenarios();
   defineMaintenanceScenarios();
   definePartitionsScenarios();
