@@ -2,6 +2,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { redactAll } from "../../../contract/logic/redact";
 import { createMessage } from "../../../contract/i18n/message";
 import { engines } from "../../engine/registry";
+import { readProcessExit } from "../../engine/shared/process/read-exit";
 import { readLogs } from "../../logs/read-logs";
 import { buildMemberConfig } from "../../monitor/gather";
 import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
@@ -60,7 +61,7 @@ export function createClusterDataHandlers(
       const clockOffsetMs = (node: string): number | null => getClockOffsetMs(deps.monitor.latest(clusterId), node);
       const from = { access, resolveMemberConfig: buildMemberConfig, clockOffsetMs, nowMs: () => clock.nowMs() };
       const members = cluster.members.filter((one) => member === undefined || one.member === member);
-      const logs = redactAll(await readLogs(from, engine, members, logQuery));
+      const logs = redactAll(await readLogs({ ...from, readProcessExit }, engine, members, logQuery));
       if (deps.core.watch) deps.past.noteLines(clusterId, logs.lines);
       return logs;
     },
