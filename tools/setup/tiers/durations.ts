@@ -20,6 +20,8 @@ export function estimateDuration(file: string, source: string, sharesCluster: bo
 }
 
 function guessSeconds(file: string, source: string, sharesCluster: boolean): readonly number[] {
+  // Each of these scenarios repeats a recovery once per step.
+  if (file.startsWith("test/live/fail-every-step/")) return isJvmTestFile(file) ? [50, 240] : [15, 70];
   if (file.startsWith("test/live/")) {
     if (isJvmTestFile(file)) return sharesCluster ? [50, 25] : [5, 150];
     return sharesCluster ? [15, 12] : [5, 45];
