@@ -33,7 +33,8 @@ export async function listSelectableTests(engines: readonly string[]): Promise<r
       ...test,
       ...common,
       area: findArea(test, sharesCluster ? tests : [], engines),
-      opensCluster: sharesCluster && index === 0,
+      // These files discover their cluster in a hook.
+      opensCluster: sharesCluster && index === 0 && !file.includes("/fail-every-step/"),
     }));
   };
   return [
