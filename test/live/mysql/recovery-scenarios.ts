@@ -17,7 +17,7 @@ export function defineRecoveryScenarios(flavor: Flavor, coreTags: string[]): voi
         await startRecoveryCluster(flavor);
       await sql(
         first,
-        "CREATE EVENT lab.purge_old ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY DO DELETE FROM lab.t WHERE n < 0",
+        "SET GLOBAL event_scheduler = ON; CREATE EVENT lab.purge_old ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY DO DELETE FROM lab.t WHERE n < 0",
       );
       await sql(first, `SET GLOBAL rpl_semi_sync_${source}_timeout = 45000`);
       await sql(third, `STOP ${replica}; ${changeSource} ${source}_heartbeat_period = 2.5; START ${replica}`);
