@@ -43,7 +43,7 @@ export function hasLostData(run: RunRecord): boolean {
 
 type RunNote = readonly [lead: Message, detail: Message];
 
-/** Lists what must follow a run's verdict wherever it is shown: the data that was lost and the steps left undone. */
+/** Lists what must follow a run's verdict wherever it is shown: the data that was lost and the steps left undone or unconfirmed. */
 export function listRunNotes(run: RunRecord): readonly RunNote[] {
   const effects = listIncurredEffects(run);
   return [
@@ -57,5 +57,11 @@ export function listRunNotes(run: RunRecord): readonly RunNote[] {
         createMessage("recovery/note.left-undone", { ...title.facts, stepTitle: title.code }),
         reason ?? createMessage("recovery/note.depends"),
       ]),
+    // Polls say nothing about a command whose result was in place before it, such as the fence of a dead server.
+    ...run.steps.flatMap(({ step: { title }, state, wasSo, reason }): readonly RunNote[] =>
+      state === "kept" && wasSo && reason !== null
+        ? [[createMessage("recovery/note.unconfirmed", { ...title.facts, stepTitle: title.code }), reason]]
+        : [],
+    ),
   ];
 }

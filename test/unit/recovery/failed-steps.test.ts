@@ -125,3 +125,28 @@ it.each([
   };
   expect((await harness.run()).verdict?.code).toBe(verdict);
 });
+
+it("names a failed command whose result no poll could tell from the state before it", async () => {
+  const harness = createRunnerHarness([{ name: "fenced", undo: "by" }], { fenced: true });
+  harness.service.faults.set("turn on fenced", "problem-without-effect");
+  expect(
+    listRunNotes(await harness.run())
+      .flat()
+      .map(({ code }) => code),
+  ).toEqual(["recovery/note.unconfirmed", "fake/exit-1"]);
+});
+
+it("ends the final verification when a member that the goal needs exits", async () => {
+  const harness = createRunnerHarness(
+    [
+      { name: "a", undo: "none" },
+      { name: "b", undo: "by" },
+    ],
+    { "a runs": true },
+  );
+  harness.service.onSend = (line) =>
+    line === "turn on b" && Object.assign(harness.service.switches, { a: false, "a runs": false });
+  harness.service.onLook = () => harness.told.at(-1)?.state === "verifying" && harness.clock.pass(5_000);
+  const run = await harness.run();
+  expect([run.state, run.verdict?.code]).toEqual(["failed", "recovery/member-exited"]);
+});

@@ -1,0 +1,189 @@
+// Makes each step of a recovery fail in turn on real servers, and checks that clients can write afterwards.
+import { setTimeout as pause } from "node:timers/promises";
+import { afterAll, beforeAll, expect, vi } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Plan, RunRecord } from "../../../contract/model/recovery";
+import { listAdvice, listProblems } from "../../../tools/drill/operator";
+import { listAvailableTargets, openLabConsole, type LabConsole } from "../../../tools/lab/console";
+import { startLab, type Lab } from "../../../tools/lab/start-lab";
+import type { WritingClient } from "./clients";
+import { getRunStateKey } from "../../../contract/logic/run-caveat";
+
+const fault = vi.hoisted(() => ({ indexes: [] as readonly number[], isStart: false }));
+
+// No server fails an arbitrary command on demand. The chosen step ends with an error before it has changed anything, and
+// says so if its command can. Every other step, rollback and poll is real.
+vi.mock("../../../main/recovery/execute/perform", async (importOriginal) => {
+  const { createRecoveryStepExecutor } =
+    await importOriginal<typeof import("../../../main/recovery/execute/perform")>();
+  return {
+    createRecoveryStepExecutor: (deps) => {
+      const real = createRecoveryStepExecutor(deps);
+      const perform = async (id, step, effect, leaseId, latestAt) => {
+        if (!fault.indexes.some((index) => id.endsWith(`.${index}`)))
+          return real.perform(id, step, effect, leaseId, latestAt);
+        fault.isStart = effect.controls?.act === "start";
+        const problem = { code: "probe/exit-code", facts: { node: step.node, code: 1, said: "injected" } };
+        return { kind: "answered", output: step.undo.unlessSaid ?? "", problem };
+      };
+      return { ...real, perform };
+    },
+  };
+});
+
+export interface Site {
+  readonly lab: Lab;
+  readonly app: LabConsole;
+  readonly client: WritingClient;
+}
+
+export interface Recovery {
+  readonly action: string;
+  /** The role of the member to act on. The default is the first target on offer. */
+  readonly role?: RegExp;
+  /** Set if the target is the only server that can take writes, so that nothing can make up for its failed start. */
+  readonly isSoleLeader?: true;
+  /** Causes the outage that the recovery answers, and returns the repair of what Evenkeel cannot repair. */
+  readonly causeOutage?: (site: Site, leaderHost: string) => Promise<() => Promise<unknown>>;
+}
+
+/** Starts a cluster and its client for the enclosing suite. */
+export function useSite(
+  recipe: string,
+  engine: string,
+  host: string,
+  startClient: (lab: Lab) => WritingClient | Promise<WritingClient>,
+): Site {
+  const site: { -readonly [K in keyof Site]?: Site[K] } = {};
+  beforeAll(async () => {
+    site.lab = await startLab(recipe);
+    site.client = await startClient(site.lab);
+    site.app = openLabConsole(site.lab.sshConfigPath, "postgres");
+    await site.app.findAndKeep(host, engine);
+  });
+  afterAll(async () => {
+    await site.client?.stop?.();
+    await site.app?.close();
+    await site.lab?.stop();
+  });
+  return site as Site;
+}
+
+export function killLeader(unit: string): NonNullable<Recovery["causeOutage"]> {
+  return async ({ lab }, host) => {
+    await lab.faults.kill(host, unit);
+    return () => lab.attempt(host, `systemctl reset-failed ${unit}`);
+  };
+}
+
+export const switchOffLeader: NonNullable<Recovery["causeOutage"]> = async ({ lab }, host) => {
+  await lab.faults.switchOff(host);
+  return () => lab.faults.switchOn(host);
+};
+
+/**
+ * After a failed step of planned work, clients must write again with no operator's help, and lose nothing. In an outage,
+ * the run must have continued to a new leader, or else be possible again. Evenkeel's own advice must then heal the cluster.
+ */
+export async function failEveryStep(site: Site, recovery: Recovery): Promise<void> {
+  const tried = new Set<string>();
+  for (let isComplete = false; !isComplete;) {
+    await followAdvice(site);
+    const leaderHost = await site.client.waitForWrite();
+    const listLostWrites = site.client.trackWrites?.();
+    const repair = await recovery.causeOutage?.(site, leaderHost);
+    try {
+      const plan = await waitForPlan(site, recovery);
+      let run = await failNextStep(site, plan, tried, repair !== undefined);
+      while (repair !== undefined && !hasPromoted(run))
+        run = await failNextStep(site, await waitForPlan(site, recovery), tried, true);
+      isComplete = listStepNames(plan).every((name) => tried.has(name));
+      if (recovery.isSoleLeader && fault.isStart) await followAdvice(site);
+      await expect.soft(site.client.waitForWrite(), describeRun(run)).resolves.toBeTypeOf("string");
+      if (repair === undefined && listLostWrites) expect.soft(await listLostWrites(), describeRun(run)).toEqual([]);
+    } finally {
+      await repair?.();
+    }
+  }
+}
+
+/** Names the steps without their members, which change with every new leader. */
+function listStepNames({ steps }: Plan): readonly string[] {
+  const codes = steps.map(({ title }) => title.code);
+  return codes.map((code, at) => `${code} ${codes.slice(0, at).filter((one) => one === code).length}`);
+}
+
+function hasPromoted({ state, steps }: RunRecord): boolean {
+  return (
+    state === "done" ||
+    steps.some((one) => one.state === "kept" && /\/step\.(promote|handOver)$/.test(one.step.title.code)) ||
+    steps.every((one) => one.state === "kept" || one.isLeftUndone)
+  );
+}
+
+/**
+ * Chooses the first step that has not failed yet. An outage takes long to repeat, so there one step of every later independent
+ * part fails in the same run.
+ */
+function chooseSteps(plan: Plan, tried: ReadonlySet<string>, isOutage: boolean): readonly number[] {
+  const untried = listStepNames(plan).flatMap((name, at) => (tried.has(name) ? [] : [at]));
+  const parts = untried.map((at) => plan.steps[at].independentPart);
+  return untried.filter(
+    (_index, at) => at === 0 || (isOutage && parts[at] !== undefined && parts.indexOf(parts[at]) === at),
+  );
+}
+
+async function failNextStep({ app }: Site, plan: Plan, tried: Set<string>, isOutage: boolean): Promise<RunRecord> {
+  const indexes = chooseSteps(plan, tried, isOutage);
+  Object.assign(fault, { indexes, isStart: false });
+  try {
+    const run = await app.ended(await app.approve({ state: "planned", plan }));
+    const description = describeRun(run);
+    console.info(description);
+    const reached = indexes.filter((at) => run.steps[at].output !== null);
+    expect(reached[0], `the step was not reached: ${description}`).toBe(indexes[0]);
+    for (const at of reached) tried.add(listStepNames(plan)[at]);
+    if (indexes.length === 0) expect(run.state, description).toBe("done");
+    expect.soft(run.state, description).not.toBe("in-doubt");
+    // A run that ends between its promotion and its last step would not move the clients.
+    if (hasPromoted(run)) expect.soft(getRunStateKey(run), description).toMatch(/^done/);
+    return run;
+  } finally {
+    fault.indexes = [];
+  }
+}
+
+async function waitForPlan({ app }: Site, { action, role }: Recovery): Promise<Plan> {
+  for (const until = Date.now() + 60_000; ; await pause(500)) {
+    const seen = await app.read();
+    const target = listAvailableTargets(seen, action).find((one) => role?.test(getRole(seen, one)) ?? true);
+    const answer = target === undefined ? undefined : await app.plan(action, target);
+    if (answer?.state === "planned") return answer.plan;
+    if (Date.now() > until)
+      throw new Error(`no plan: ${JSON.stringify(answer ?? seen.recoveries.find((one) => one.action === action))}`);
+  }
+}
+
+function getRole({ members }: Assessment, name: string): string {
+  const role = members.find(({ member }) => member === name)?.role;
+  return role?.state === "known" ? String(role.value) : "";
+}
+
+/** Runs the recoveries that Evenkeel suggests until the cluster is healthy. The lab's hosts share a busy machine. */
+async function followAdvice({ app }: Site): Promise<void> {
+  await app.until(async (seen) => {
+    if (listProblems(seen).every((one) => one.includes(" linux/"))) return true;
+    for (const { action, target } of listAdvice(seen, 1_000)) {
+      const answer = await app.plan(action, target);
+      if (answer.state === "refused") continue;
+      console.info(`  advice: ${describeRun(await app.ended(await app.approve(answer)))}`);
+      break;
+    }
+    return false;
+  });
+}
+
+function describeRun({ action, target, state, verdict, steps, approvedAt, endedAt }: RunRecord): string {
+  const outcomes = steps.map((one) => `${one.step.title.code.split("step.").at(-1)} ${one.state}`);
+  return `${action} ${target}: ${state} in ${endedAt - approvedAt} ms (${verdict?.code}): ${outcomes.join(", ")}`;
+}
