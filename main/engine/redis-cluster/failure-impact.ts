@@ -6,7 +6,6 @@ import { getClusterReplicaLagMetric } from "./members";
 import { formatSlotRanges } from "./topology";
 import {
   isClusterLayoutUnreliable,
-  canAutoFailOver,
   isReplicaStateUnknown,
   getNodeName,
   findClusterNode,
@@ -14,6 +13,7 @@ import {
   type ClusterSnapshot,
   type Shard,
 } from "./snapshot";
+import { canAutoFailOver } from "./safety";
 
 /**
  * Predicts the impact of losing each member. A failed master is replaced by one of its own replicas, elected by the

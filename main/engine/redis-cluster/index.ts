@@ -1,5 +1,9 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
+import { mergeWithSharedMessages } from "../shared/messages";
+import { redisServerMessages } from "../shared/redis-server/messages";
+import { withAddressCheck } from "../shared/advertised-addresses/with-address-check";
+import { createRedisVersionPolicy } from "../shared/redis-server/version";
 import { assessRedisClusterBalance } from "./balance";
 import { assessRedisClusterConsistency } from "./consistency";
 import { redisClusterDiscovery } from "./discovery";
@@ -7,12 +11,7 @@ import { redisClusterHealthRules } from "./health";
 import { redisClusterLogs } from "./logs";
 import { listRedisClusterMembers } from "./members";
 import { listClusterPeerLinks } from "./peer-links";
-import { mergeWithSharedMessages } from "../shared/messages";
-import { redisServerMessages } from "../shared/redis-server/messages";
-import { withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { redisClusterAddressCheck } from "./own-addresses";
-import en from "./messages.en.json";
-import zhCN from "./messages.zh-CN.json";
 import { redisClusterPreflight } from "./preflight";
 import { createRedisClusterProbes } from "./probes";
 import { clusterFailoverAction, forcedFailoverAction, clusterTakeoverAction } from "./recovery/failover";
@@ -33,7 +32,9 @@ import { redisClusterSettings } from "./settings";
 import { buildRedisClusterSnapshot, type ClusterSnapshot } from "./snapshot";
 import { assessRedisClusterFailureImpact } from "./failure-impact";
 import { assessRedisClusterTolerance } from "./tolerance";
-import { createRedisVersionPolicy } from "../shared/redis-server/version";
+import { clusterSafety } from "./safety";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
 
 /** The engine for Redis Cluster and Valkey Cluster. */
 export const redisClusterEngine = defineEngine(
@@ -55,6 +56,7 @@ export const redisClusterEngine = defineEngine(
     tolerance: assessRedisClusterTolerance,
     failureImpact: assessRedisClusterFailureImpact,
     logs: redisClusterLogs,
+    safety: clusterSafety,
     preflight: redisClusterPreflight,
     evaluateCondition: createConditionEvaluator(redisClusterEvaluators),
     recoveries: [

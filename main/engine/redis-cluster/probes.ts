@@ -1,16 +1,14 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { parseRedisInfoFields } from "../../probe/parse/redis-info";
-import { parseClientList, parseRedisMap, type SlowLogEntry, type ClientListEntry } from "../../probe/parse/redis-lists";
+import { parseClientList, parseRedisMap, type ClientListEntry } from "../../probe/parse/redis-lists";
 import { getRedisError, parseRedisReply, parseStringReply } from "../../probe/parse/redis-reply";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 import {
   createRedisCommandProbe,
-  createMinReplicasProbe,
-  createRdbSettingsProbe,
   createCommonRedisProbes,
-  createSlowLogProbe,
-  type RdbSaveSettings,
   type CommonRedisProbes,
+  type DataServerProbes,
+  createDataServerProbes,
 } from "../shared/redis-server/server";
 import { getRedisLogin } from "../shared/redis-server/settings";
 import type { RedisClusterMemberConfig } from "./settings";
@@ -102,15 +100,14 @@ const settingsIntervalMs = 60_000;
  */
 const loginCheckIntervalMs = 600_000;
 
-export interface RedisClusterProbes extends CommonRedisProbes, Readonly<Record<string, Probe<unknown>>> {
+export interface RedisClusterProbes
+  extends CommonRedisProbes, DataServerProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly nodes: Probe<readonly ClusterNodesEntry[]>;
   readonly state: Probe<ClusterState>;
   readonly settings: Probe<ClusterSettings>;
   /** Lists the connections from this node's replicas (CLIENT LIST TYPE replica). */
   readonly replicas: Probe<readonly ClientListEntry[]>;
-  readonly slowCalls: Probe<readonly SlowLogEntry[]>;
-  readonly replicasNeeded: Probe<number>;
-  readonly saving: Probe<RdbSaveSettings>;
+
   readonly requiresLogin: Probe<boolean>;
 }
 
@@ -126,9 +123,7 @@ export function createRedisClusterProbes(memberConfig: RedisClusterMemberConfig)
       settingsIntervalMs,
     ),
     replicas: createRedisCommandProbe(memberConfig, ["CLIENT", "LIST", "TYPE", "replica"], parseClientList),
-    slowCalls: createSlowLogProbe(memberConfig),
-    replicasNeeded: createMinReplicasProbe(memberConfig),
-    saving: createRdbSettingsProbe(memberConfig),
+    ...createDataServerProbes(memberConfig),
     requiresLogin: {
       ...createRedisCommandProbe(memberConfig, ["PING"], parseLoginRequired, loginCheckIntervalMs),
       ask: { kind: "redis", login: getRedisLogin(memberConfig), command: ["PING"], isAnonymous: true },

@@ -4,12 +4,12 @@ import type { MemberProbeResults } from "../api/member";
 import {
   hasMasterContactSince,
   getServerInfo,
-  isServerDown,
   isServerStateUnknown,
   getPreviousPollTime,
   buildRedisServerSnapshot,
   type RedisServer,
 } from "../shared/redis-server/server";
+import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 import {
   defaultReplicaValidityFactor,
   type ClusterSettings,
@@ -24,7 +24,6 @@ import {
   type ClusterNodesEntry,
   type SlotRange,
 } from "./topology";
-import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 export interface ClusterNode extends RedisServer {
   readonly memberConfig: RedisClusterMemberConfig;
@@ -156,10 +155,21 @@ function isUnlisted({ id }: ClusterNode, views: readonly ClusterView[]): boolean
   return !views.some(({ known }) => known.some((one) => one.id === id && !one.isMyself));
 }
 
+/**
+ * A node is flagged `noaddr` when another node ID answers at its address, as after CLUSTER RESET HARD. Redis stops pinging
+ * it and so may never flag it as failed, although no client can be sent to it.
+ */
+export function hasLostAddress({ flags }: ClusterNodesEntry): boolean {
+  return flags.includes("noaddr");
+}
+
 function buildShards(known: readonly ClusterNodesEntry[]): readonly Shard[] {
   return known
     .filter(({ role, ranges }) => role === "master" && ranges.length > 0)
-    .map((master) => ({ master, replicas: known.filter(({ masterId }) => masterId === master.id) }))
+    .map((master) => ({
+      master: hasLostAddress(master) ? { ...master, failure: "agreed" as const } : master,
+      replicas: known.filter(({ masterId }) => masterId === master.id),
+    }))
     .sort((one, other) => (one.master.ranges[0]?.from ?? 0) - (other.master.ranges[0]?.from ?? 0));
 }
 
@@ -299,33 +309,12 @@ export function isReplicaEmpty(copy: ReplicaDataFreshness | null): boolean {
   return copy?.kind === "never-linked" && copy.keyCount === 0;
 }
 
-/** Returns true if the replica could take over automatically. */
-export function canAutoFailOver(snapshot: ClusterSnapshot, replica: ClusterNodesEntry): boolean {
-  return isPromotableReplica(snapshot, replica) && !hasNoFailoverFlag(replica);
-}
-
 /**
  * Returns true if automatic failover is disabled on the replica (`cluster-replica-no-failover`). An operator can still
  * promote it manually.
  */
 export function hasNoFailoverFlag({ flags }: ClusterNodesEntry): boolean {
   return flags.includes("nofailover");
-}
-
-/**
- * Returns true if the replica is serving and is connected to its master, or was connected until the master went down.
- */
-export function isPromotableReplica(snapshot: ClusterSnapshot, replica: ClusterNodesEntry): boolean {
-  const node = findNodeById(snapshot, replica.id);
-  const info = node === null ? null : getServerInfo(node);
-  const master = replica.masterId === null ? null : findNodeById(snapshot, replica.masterId);
-  const copy = node === null ? null : assessReplicaDataFreshness(snapshot, node);
-  return (
-    info?.replication?.role === "replica" &&
-    (info.replication.isLinkUp || (master !== null && isServerDown(master) && copy?.kind === "current")) &&
-    info.persistence?.isLoading !== true &&
-    replica.failure === "none"
-  );
 }
 
 /** Returns true if Evenkeel has no information about the replica and the cluster has not flagged it as failed. */

@@ -1,13 +1,7 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import {
-  isClusterLayoutUnreliable,
-  canAutoFailOver,
-  getNodeName,
-  findNodeById,
-  type ClusterSnapshot,
-  type Shard,
-} from "./snapshot";
+import { isClusterLayoutUnreliable, getNodeName, findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
+import { canAutoFailOver } from "./safety";
 
 /**
  * Computes how many more failures the cluster can tolerate, as three results: how many voting masters can fail, how

@@ -1,31 +1,112 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { rankPromotionCandidates } from "../shared/safety/candidate-ranking";
-import { getServerInfo } from "../shared/redis-server/server";
-import { getReplicaState, isFenced, listReplicas, type ReplicationSnapshot, type ReplicationServer } from "./snapshot";
+import type { Shortfall, TakeoverGroup } from "../api/safety";
+import { checkCommandsAvailable, isCommandMissing } from "../shared/redis-server/takeover/access";
+import { getReplicaState, hasNeverSynced } from "../shared/redis-server/server";
+import {
+  hasNoCopy,
+  listSetupEvidence,
+  listSetupShortfalls,
+  listStateShortfalls,
+} from "../shared/redis-server/takeover/shortfalls";
+import { listSuccessors, toShortfalls } from "../shared/safety/takeover";
+import {
+  isFenced,
+  listReplicas,
+  type ReplicationSnapshot,
+  type ReplicationServer,
+  findReplicationSource,
+  findServer,
+  findSoleMaster,
+  isReplicatingFrom,
+} from "./snapshot";
 
-/**
- * Returns the reason why a server cannot be promoted: it is not a replica, has `replica-priority` 0, is still loading,
- * or is empty and has never synced. Returns null if it can be promoted.
- */
-export function findPromotionBlocker(replica: ReplicationServer): Message | null {
-  const { member } = replica;
+/** Lists what rules a server out, whatever the other servers hold. */
+function listOwnShortfalls(server: ReplicationServer): readonly Shortfall[] {
+  const { member } = server;
+  const excluded: Shortfall = {
+    kind: "excluded",
+    message: createMessage("redis-replication/priority-zero", { member }),
+    reportedAs: "redis-replication/NoCandidate",
+  };
+  return [
+    ...listStateShortfalls("redis-replication", server),
+    ...(getReplicaState(server)?.priority === 0 ? [excluded] : []),
+    ...toShortfalls("down", hasNoCopy(server) ? createMessage("redis-replication/never-synced", { member }) : null),
+    ...toShortfalls(
+      "cannot-lead",
+      isCommandMissing(server, "REPLICAOF") === true
+        ? checkCommandsAvailable("redis-replication", server, "REPLICAOF")
+        : null,
+    ),
+  ];
+}
+
+export function describeTakeoverGroup(snapshot: ReplicationSnapshot): TakeoverGroup {
+  const master = findSoleMaster(snapshot);
+  const others = snapshot.servers.filter((server) => server !== master);
+  const candidates = others
+    .toSorted((one, other) => getPriority(one) - getPriority(other))
+    .map((server) => ({
+      member: server.member,
+      shortfalls: [
+        ...listOwnShortfalls(server),
+        ...(master === null
+          ? toShortfalls("behind-peer", findReplicaAhead(snapshot, server))
+          : toShortfalls("not-replicating", checkReceivesWrites(snapshot, server, master))),
+        ...listSetupShortfalls("redis-replication", server, master, listFutureFollowers(snapshot, server)),
+      ],
+    }));
+  return { leader: master?.member ?? null, candidates, evidence: snapshot.servers.flatMap(listSetupEvidence) };
+}
+
+function checkReceivesWrites(
+  snapshot: ReplicationSnapshot,
+  replica: ReplicationServer,
+  master: ReplicationServer,
+): Message | null {
   const state = getReplicaState(replica);
-  if (state === null) return createMessage("redis-replication/is-not-replica", { member });
-  if (state.priority === 0) return createMessage("redis-replication/priority-zero", { member });
-  if (getServerInfo(replica)?.persistence?.isLoading === true)
-    return createMessage("redis-replication/still-loads", { member });
-  return hasNeverSynced(replica) && getServerInfo(replica)?.keyCount === 0
-    ? createMessage("redis-replication/never-synced", { member })
-    : null;
+  const params = { member: replica.member, master: master.member };
+  if (state === null) return null;
+  if (!isReplicatingFrom(snapshot, replica, master)) return createMessage("redis-replication/copies-other", params);
+  return state.isLinkUp ? null : createMessage("redis-replication/link-is-down", params);
+}
+
+/** Offsets under another replication ID are not comparable, so the failover plan warns about those replicas instead. */
+function findReplicaAhead(snapshot: ReplicationSnapshot, server: ReplicationServer): Message | null {
+  const measureLeadBytes = (other: ReplicationServer): number =>
+    getReplicaOffsetBytes(other) - getReplicaOffsetBytes(server);
+  const ahead = rankFailoverCandidates(snapshot).find(
+    (other) => hasSameReplicationId(server, other) && measureLeadBytes(other) > 0,
+  );
+  return ahead === undefined
+    ? null
+    : createMessage("redis-replication/other-is-ahead", {
+        member: server.member,
+        other: ahead.member,
+        bytes: measureLeadBytes(ahead),
+      });
+}
+
+/** Lists the replicas that would follow the candidate directly after its promotion. */
+export function listFutureFollowers(
+  snapshot: ReplicationSnapshot,
+  candidate: ReplicationServer,
+): readonly ReplicationServer[] {
+  return listReplicas(snapshot).filter(
+    (one) =>
+      one !== candidate && (needsRepointing(snapshot, one) || findReplicationSource(snapshot, one) === candidate),
+  );
 }
 
 /**
- * Returns true if the replica has not connected to its master since it started, so it holds only the data loaded from
- * disk.
+ * Returns true if a replica must be pointed at the new master after a failover. A replica that replicates from another
+ * working replica needs no change. Neither does a former master that Evenkeel has made read-only (fenced), which stays
+ * that way until the operator rejoins it.
  */
-export function hasNeverSynced(replica: ReplicationServer): boolean {
-  const state = getReplicaState(replica);
-  return state !== null && !state.isLinkUp && state.linkDownSeconds === null;
+export function needsRepointing(snapshot: ReplicationSnapshot, replica: ReplicationServer): boolean {
+  const source = findReplicationSource(snapshot, replica);
+  return !isFenced(replica) && (source === null || getReplicaState(source) === null || isFenced(source));
 }
 
 /**
@@ -34,7 +115,7 @@ export function hasNeverSynced(replica: ReplicationServer): boolean {
  */
 export function rankFailoverCandidates(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
   return rankPromotionCandidates(
-    listReplicas(snapshot).filter((replica) => findPromotionBlocker(replica) === null),
+    listReplicas(snapshot).filter((replica) => listOwnShortfalls(replica).length === 0),
     {
       isPromotable: (replica) => !isFenced(replica) && !hasNeverSynced(replica),
       compareData: (one, other) => getReplicaOffsetBytes(one) - getReplicaOffsetBytes(other),
@@ -48,9 +129,7 @@ export function rankFailoverCandidates(snapshot: ReplicationSnapshot): readonly 
  * offsets are ignored because they change with every write.
  */
 export function listSwitchoverCandidates(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
-  return listReplicas(snapshot)
-    .filter((replica) => findPromotionBlocker(replica) === null && getReplicaState(replica)?.isLinkUp === true)
-    .toSorted((one, other) => getPriority(one) - getPriority(other));
+  return listSuccessors(describeTakeoverGroup(snapshot)).flatMap((member) => findServer(snapshot, member) ?? []);
 }
 
 export function getReplicaOffsetBytes(replica: ReplicationServer): number {

@@ -43,7 +43,7 @@ async function inspectServer(
   const found = await tryOptionalQuery(() => detectConnectionOptions(access, context, server, false));
   if (found === null) return emptyDiscovery;
   try {
-    const { info, settings, configFile, problems } = await inspectRedisServer(access, context, found, false);
+    const { info, settings, problems } = await inspectRedisServer(access, context, found, false);
     const { replication } = info;
     if (info.mode !== "standalone" || replication === null) return emptyDiscovery;
     if ((await findSentinelManagedServer(context, { endpoint: found, info })) !== null) return emptyDiscovery;
@@ -75,7 +75,6 @@ async function inspectServer(
               ...settings,
               announced: formatAddress(announced),
               addresses: context.addresses.join(" "),
-              configFile,
               resolvedMaster: resolved === null ? "" : `${name ?? ""}=${formatAddress(resolved)}`,
             },
           },

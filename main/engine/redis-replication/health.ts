@@ -11,12 +11,13 @@ import {
   isServerStateUnknown,
   joinMemberNames,
   getReplicationInfo,
+  getReplicaState,
 } from "../shared/redis-server/server";
+import { createUnmonitoredMemberRule } from "../shared/health/unmonitored";
 import { listSwitchoverCandidates } from "./candidates";
 import {
   findSoleMaster,
   findReplicationSource,
-  getReplicaState,
   isReplicatingFrom,
   isFenced,
   listDirectReplicas,
@@ -28,7 +29,6 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "./snapshot";
-import { createUnmonitoredMemberRule } from "../shared/health/unmonitored";
 
 type Rule = HealthRule<ReplicationSnapshot>;
 type Detect = (

@@ -2,27 +2,30 @@ import { createConditionEvaluator } from "../api/recovery";
 import { defineEngine } from "../api/engine";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { redisServerMessages } from "../shared/redis-server/messages";
+import { withAddressCheck } from "../shared/advertised-addresses/with-address-check";
+import { createReplicaAddressCheck } from "../shared/redis-server/own-addresses";
+import { createRedisVersionPolicy } from "../shared/redis-server/version";
+import { withClientRouting } from "../shared/client-routing/with-client-routing";
 import { replicationDiscovery } from "./discovery";
 import { replicationHealthRules } from "./health";
 import { redisLogSourcesAndPatterns } from "./logs";
-import { withAddressCheck } from "../shared/advertised-addresses/with-address-check";
-import { createReplicaAddressCheck } from "../shared/redis-server/own-addresses";
-import en from "./messages.en.json";
-import zhCN from "./messages.zh-CN.json";
 import { assessReplicationConsistency, listRedisReplicationMembers, assessReplicationLoadBalance } from "./overview";
 import { createRedisReplicationProbes } from "./probes";
 import { judges } from "./recovery/conditions";
 import { replicationFailoverAction } from "./recovery/failover";
 import { fenceMasterAction, rejoinAsReplicaAction } from "./recovery/rejoin";
-import { restartServerAction, replicationRollingRestartAction, startServerAction } from "./recovery/restart";
+import { restartServerAction } from "./recovery/restart";
 import { switchoverAction } from "./recovery/switchover";
 import { replicationSettings } from "./settings";
 import { buildRedisReplicationSnapshot, listReplicationLinks, type ReplicationSnapshot } from "./snapshot";
 import { assessReplicationFaultTolerance, predictFailureImpact } from "./tolerance";
-import { createRedisVersionPolicy } from "../shared/redis-server/version";
-import { withClientRouting } from "../shared/client-routing/with-client-routing";
 import { redisClientRoutingAdapter } from "./client-routing";
 import { redisReplicationPreflightChecks } from "./preflight";
+import { replicationRollingRestartAction } from "./recovery/rolling-restart";
+import { replicationSafety } from "./safety";
+import { startServerAction } from "./recovery/start";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
 
 /** Redis or Valkey without Sentinel and without cluster mode: a master with replicas, or a single server. */
 export const redisReplicationEngine = defineEngine(
@@ -48,6 +51,7 @@ export const redisReplicationEngine = defineEngine(
       tolerance: assessReplicationFaultTolerance,
       failureImpact: predictFailureImpact,
       logs: redisLogSourcesAndPatterns,
+      safety: replicationSafety,
       preflight: redisReplicationPreflightChecks,
       evaluateCondition: createConditionEvaluator(judges),
       recoveries: [

@@ -14,11 +14,10 @@ import {
   buildRedisInfoMetric,
   buildWorkloadMetrics,
 } from "../shared/redis-server/metrics";
-import { isServerStateUnknown } from "../shared/redis-server/server";
+import { isServerStateUnknown, getReplicaState } from "../shared/redis-server/server";
 import { computeDistributionAcrossMembers } from "../shared/views/shares";
 import { checkMembersAgreeOnValue } from "../shared/views/member-agreement";
 import {
-  getReplicaState,
   isReplicatingFrom,
   isFenced,
   listMasters,

@@ -1,9 +1,9 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { RedisReplicationInfo } from "../../probe/parse/redis-info";
 import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
-import { getServerInfo } from "../shared/redis-server/server";
+import { getServerInfo, getReplicaState } from "../shared/redis-server/server";
 import { rankFailoverCandidates } from "./candidates";
-import { findSoleMaster, getReplicaState, listDirectReplicas, type ReplicationSnapshot } from "./snapshot";
+import { findSoleMaster, listDirectReplicas, type ReplicationSnapshot } from "./snapshot";
 
 const startActionCode = "redis-replication/start-server";
 

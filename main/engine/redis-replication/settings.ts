@@ -7,8 +7,7 @@ export const replicationSettings = {
   announced: { kind: "text", default: null },
   /** All addresses of the server's host, separated by spaces. */
   addresses: { kind: "text", default: "" },
-  /** The path of the server's configuration file. Empty if the server was started without one. */
-  configFile: { kind: "text", default: "" },
+
   /**
    * The host name of this replica's master and the IP address that discovery resolved the name to, in the form
    * `name:port=address:port`. Evenkeel saves this pair because it cannot read the master's IP address while the

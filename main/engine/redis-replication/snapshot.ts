@@ -1,5 +1,5 @@
 import type { ObservedMetric } from "../../../contract/model/metric";
-import type { RedisReplicationInfo, ConnectedReplica } from "../../probe/parse/redis-info";
+import type { ConnectedReplica } from "../../probe/parse/redis-info";
 import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults, ReplicationConnection } from "../api/member";
 import { isLoopback } from "../shared/network/loopback";
@@ -12,17 +12,19 @@ import {
   getReplicationInfo,
   buildRedisServerSnapshot,
   type RedisServer,
+  type ReplicaState,
+  getReplicaState,
 } from "../shared/redis-server/server";
-import type { ReplicationProbes } from "./probes";
-import type { replicationSettings, ReplicationMemberConfig } from "./settings";
 import { findContainer } from "../shared/control/container";
 import { getRedisServiceControl, getRedisListenPort, migrateLegacyStartCommand } from "../shared/redis-server/settings";
+import type { ReplicationProbes } from "./probes";
+import type { replicationSettings, ReplicationMemberConfig } from "./settings";
 
 export interface ReplicationServer extends RedisServer {
   readonly memberConfig: ReplicationMemberConfig;
   readonly sentinelCount: Reading<number>;
   readonly announcedPing: Reading<string>;
-  readonly isWritableAsReplica: Reading<boolean>;
+
   /**
    * The server's parsed configuration file, or null if it has none. Evenkeel reads the file only for recovery actions.
    */
@@ -35,7 +37,6 @@ export interface ReplicationSnapshot {
   readonly servers: readonly ReplicationServer[];
 }
 
-export type ReplicaState = Extract<RedisReplicationInfo, { readonly role: "replica" }>;
 type ServerReadings = MemberProbeResults<typeof replicationSettings, ReplicationProbes>;
 
 /**
@@ -57,7 +58,7 @@ export function buildRedisReplicationSnapshot(members: readonly ServerReadings[]
         saving,
         sentinelCount,
         announcedPing,
-        isWritableAsReplica: member.readings.isWritableAsReplica,
+
         config: (isRootConfig ? rootConfig : config) ?? null,
         configAccount: isRootConfig || rootConfig === undefined ? "root" : member.memberConfig.settings.account,
       };
@@ -124,11 +125,6 @@ export function listReplicationLinks({ servers }: ReplicationSnapshot): readonly
 
 export function findServer({ servers }: ReplicationSnapshot, member: string): ReplicationServer | null {
   return servers.find((server) => server.member === member) ?? null;
-}
-
-export function getReplicaState(server: ReplicationServer): ReplicaState | null {
-  const replication = getReplicationInfo(server);
-  return replication?.role === "replica" ? replication : null;
 }
 
 export function listMasters({ servers }: ReplicationSnapshot): readonly ReplicationServer[] {

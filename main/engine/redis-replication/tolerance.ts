@@ -1,19 +1,22 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
 import { getMetricNumber } from "../shared/views/metric-values";
-import { isServerStateUnknown } from "../shared/redis-server/server";
 import { describePotentialDataLoss, assessFailoverImpact } from "../shared/safety/failover-impact";
-import { listSwitchoverCandidates } from "./candidates";
+import { countToleratedFailures } from "../shared/redis-server/takeover/shortfalls";
+import { mayMissSuccessor } from "../shared/safety/takeover";
+import { listSwitchoverCandidates, describeTakeoverGroup } from "./candidates";
 import { findSoleMaster, listReplicas, measureReplicaLagBytes, type ReplicationSnapshot } from "./snapshot";
 
 export function assessReplicationFaultTolerance(snapshot: ReplicationSnapshot): readonly FaultTolerance[] {
   const master = findSoleMaster(snapshot);
-  const copies = master === null ? null : [master, ...listSwitchoverCandidates(snapshot)];
+  const successors = listSwitchoverCandidates(snapshot);
+  const copies = master === null ? null : [master, ...successors];
+  const spare = countToleratedFailures(successors, listReplicas(snapshot).length);
   const describe = (object: FaultTolerance["object"], count: number | null): FaultTolerance => ({
     object,
-    needs: 1,
+    needs: Math.max(1, (count ?? 0) - spare),
     has: count,
-    tolerates: count === null ? null : count - 1,
+    tolerates: count === null ? null : Math.min(count - 1, spare),
     limitingDomain: master?.node ?? null,
     evidence: snapshot.servers.map(({ info }) => info.evidence.id),
   });
@@ -45,7 +48,7 @@ export function predictFailureImpact(
       leader: master.member,
       copies: listReplicas(snapshot).map(({ member }) => member),
       candidates: successors.map(({ member }) => member),
-      mayMiss: snapshot.servers.some(isServerStateUnknown),
+      mayMiss: mayMissSuccessor(describeTakeoverGroup(snapshot)),
     },
     {
       level: "watch",

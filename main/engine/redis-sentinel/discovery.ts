@@ -20,6 +20,7 @@ import {
 import { parseAddress } from "../shared/redis-server/address";
 import { findSentinelManagedServer, type RedisEndpointWithInfo } from "../shared/redis-server/upstream";
 import { findContainer, mapPathToHost } from "../shared/control/container";
+import { hasZeroExitCode, runIfSudoAllows } from "../shared/control/host-access";
 
 const emptyDiscovery: HostDiscoveryResult = { members: [], peers: [], problems: [] };
 const defaultSentinelPort = 26_379;
@@ -72,6 +73,8 @@ async function inspectSentinel(
     if (info.mode !== "sentinel") return { views: [], discovered: emptyDiscovery };
     const views = await readSentinelViews(context, found);
     const files = await readConfiguredFilePaths(access, configFile);
+    const filesAccount = findContainer(server.process.service) === null ? server.process.account : "root";
+    const readsConfigWithSudo = files.unreadable !== undefined && (await canReadAs(access, configFile, filesAccount));
     const discovered = views.map((view) =>
       buildDiscoveredMember(view, access.node, {
         ...settings,
@@ -79,6 +82,7 @@ async function inspectSentinel(
         pidFile: (findContainer(server.process.service) === null ? files.pidfile : "") ?? settings.pidFile,
         kind: "sentinel",
         masterName: view.name,
+        readsConfigWithSudo,
         announced: `${context.address}:${found.port}`,
       }),
     );
@@ -236,7 +240,7 @@ async function readConfiguredFilePaths(
 ): Promise<Readonly<Record<string, string | undefined>>> {
   if (configFile === "") return {};
   const script =
-    'while read -r name value; do case $name in logfile|pidfile) echo "$name $value" ;; esac; done <"$1" 2>/dev/null';
+    '[ -r "$1" ] || echo unreadable yes; while read -r name value; do case $name in logfile|pidfile) echo "$name $value" ;; esac; done <"$1" 2>/dev/null';
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", script, "sh", configFile] },
     { deadlineMs: 10_000, maxBytes: 64 << 10 },
@@ -245,4 +249,10 @@ async function readConfiguredFilePaths(
   return Object.fromEntries(
     lines.flatMap((found) => (found === null ? [] : [[found[1] ?? "", found[2] || undefined]])),
   );
+}
+
+async function canReadAs(access: HostSshClient, file: string, runAs: string): Promise<boolean> {
+  const argv = ["/bin/sh", "-c", '[ -r "$1" ]', "sh", file] as const;
+  const output = await runIfSudoAllows(access, { argv, runAs }, { deadlineMs: 10_000, maxBytes: 1 << 10 });
+  return output !== null && hasZeroExitCode(output);
 }

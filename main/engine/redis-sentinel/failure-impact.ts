@@ -1,18 +1,18 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { getMetricNumber } from "../shared/views/metric-values";
-import { isServerStateUnknown } from "../shared/redis-server/server";
 import { assessFailoverImpact } from "../shared/safety/failover-impact";
+import { mayMissSuccessor } from "../shared/safety/takeover";
 import { getReplicaLagMetric } from "./members";
 import {
   isQuorumUnknown,
-  isPromotableReplica,
   listReplicas,
   findSoleMaster,
   listSentinelsMonitoringMaster,
   type SentinelSnapshot,
 } from "./snapshot";
 import { countSentinelsAbleToVote, countRequiredSentinelVotes } from "./tolerance";
+import { listSentinelSuccessors, sentinelSafety } from "./safety/facts";
 
 /**
  * Predicts the impact of losing each member. The master is replaced if enough sentinels agree. A data server and a
@@ -30,7 +30,7 @@ export function assessSentinelFailureImpact(
   const spareAfter = spare - watching.filter((one) => downMembers.has(one)).length;
   const replicas = listReplicas(snapshot);
   const left = replicas.filter(({ member }) => !downMembers.has(member));
-  const candidates = left.filter((one) => isPromotableReplica(snapshot, one)).map(({ member }) => member);
+  const candidates = left.filter((one) => listSentinelSuccessors(snapshot).includes(one)).map(({ member }) => member);
   const lags = new Map(left.map((one) => [one.member, getMetricNumber(getReplicaLagMetric(snapshot, one))]));
   const waits = snapshot.sentinels.flatMap((one) =>
     one.master.kind === "value" ? [one.master.value.downAfterMs] : [],
@@ -39,7 +39,7 @@ export function assessSentinelFailureImpact(
     leader: master.member,
     copies: replicas.map(({ member }) => member),
     candidates,
-    mayMiss: snapshot.data.some(isServerStateUnknown),
+    mayMiss: sentinelSafety.listTakeoverGroups(snapshot).some(mayMissSuccessor),
     getCandidateLagBytes: (candidate: string) => lags.get(candidate) ?? null,
     waitedMs: waits.length === 0 ? undefined : Math.max(...waits),
   };

@@ -20,7 +20,7 @@ import {
   sentinelQueryFailedRule,
   noActiveSentinelRule,
 } from "./health/sentinels";
-import { replicaNeverReachedRule } from "./health/unreached-replicas";
+import { replicaNeverReachedRule, replicaInfoStaleRule } from "./health/unreached-replicas";
 import { memberNotMonitoredRule } from "./health/unmonitored";
 
 export const sentinelHealthRules: readonly SentinelRule[] = [
@@ -38,6 +38,7 @@ export const sentinelHealthRules: readonly SentinelRule[] = [
   createMasterDownRule("SubjectivelyDown", "watch", (flags) => flags.includes("s_down") && !flags.includes("o_down")),
   tiltModeRule,
   replicaNeverReachedRule,
+  replicaInfoStaleRule,
   deadMemberStillListedRule,
   memberNotMonitoredRule,
   wrongMasterRule,

@@ -1,5 +1,11 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
+import { withClientRouting } from "../shared/client-routing/with-client-routing";
+import { mergeWithSharedMessages } from "../shared/messages";
+import { redisServerMessages } from "../shared/redis-server/messages";
+import { withAddressCheck } from "../shared/advertised-addresses/with-address-check";
+import { createReplicaAddressCheck } from "../shared/redis-server/own-addresses";
+import { createRedisVersionPolicy } from "../shared/redis-server/version";
 import { assessSentinelBalance } from "./balance";
 import { assessSentinelConsistency } from "./consistency";
 import { redisSentinelDiscovery } from "./discovery";
@@ -7,17 +13,10 @@ import { sentinelHealthRules } from "./health";
 import { redisSentinelLogs } from "./logs";
 import { listSentinelMembers } from "./members";
 import { listSentinelPeerLinks } from "./peer-links";
-import { withClientRouting } from "../shared/client-routing/with-client-routing";
 import { sentinelClientRoutingAdapter } from "./client-routing";
-import { mergeWithSharedMessages } from "../shared/messages";
-import { redisServerMessages } from "../shared/redis-server/messages";
-import { withAddressCheck } from "../shared/advertised-addresses/with-address-check";
-import { createReplicaAddressCheck } from "../shared/redis-server/own-addresses";
-import en from "./messages.en.json";
-import zhCN from "./messages.zh-CN.json";
 import { redisSentinelPreflightChecks } from "./preflight";
 import { createSentinelProbes } from "./probes";
-import { sentinelFailoverAction, emergencyFailoverAction } from "./recovery/failover";
+import { sentinelFailoverAction } from "./recovery/failover";
 import { fenceMasterAction } from "./recovery/fence";
 import { removeDeadMembersAction } from "./recovery/forget";
 import { redisSentinelEvaluators } from "./recovery/conditions";
@@ -28,7 +27,10 @@ import { redisSentinelSettings } from "./settings";
 import { buildSentinelSnapshot, type SentinelSnapshot } from "./snapshot";
 import { assessSentinelFailureImpact } from "./failure-impact";
 import { assessSentinelTolerance } from "./tolerance";
-import { createRedisVersionPolicy } from "../shared/redis-server/version";
+import { emergencyFailoverAction } from "./recovery/emergency-failover";
+import { sentinelSafety } from "./safety/facts";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
 
 /** The engine for Redis replication managed by Sentinel. */
 export const redisSentinelEngine = defineEngine(
@@ -51,6 +53,7 @@ export const redisSentinelEngine = defineEngine(
       tolerance: assessSentinelTolerance,
       failureImpact: assessSentinelFailureImpact,
       logs: redisSentinelLogs,
+      safety: sentinelSafety,
       preflight: redisSentinelPreflightChecks,
       evaluateCondition: createConditionEvaluator(redisSentinelEvaluators),
       recoveries: [

@@ -1,13 +1,10 @@
-import type { SlowLogEntry } from "../../probe/parse/redis-lists";
 import type { Probe } from "../../probe/probe";
 import {
   createRedisCommandProbe,
-  createMinReplicasProbe,
-  createRdbSettingsProbe,
   createCommonRedisProbes,
-  createSlowLogProbe,
-  type RdbSaveSettings,
   type CommonRedisProbes,
+  type DataServerProbes,
+  createDataServerProbes,
 } from "../shared/redis-server/server";
 import type { SentinelMemberConfig } from "./settings";
 import {
@@ -20,19 +17,19 @@ import {
   type SentinelReplicaEntry,
   type SentinelPeerEntry,
 } from "./parsers";
+import { type SentinelConfig, createSentinelConfigProbe } from "./sentinel-config";
 
 /**
  * The probes of a Sentinel deployment's members. Data servers and sentinels need different probes, so each member has
  * only those for its type.
  */
-export interface RedisSentinelProbes extends CommonRedisProbes, Readonly<Record<string, Probe<unknown>>> {
-  readonly slowCalls?: Probe<readonly SlowLogEntry[]>;
-  readonly replicasNeeded?: Probe<number>;
-  readonly saving?: Probe<RdbSaveSettings>;
+export interface RedisSentinelProbes
+  extends CommonRedisProbes, Partial<DataServerProbes>, Readonly<Record<string, Probe<unknown>>> {
   readonly master?: Probe<SentinelMasterEntry>;
   readonly replicas?: Probe<readonly SentinelReplicaEntry[]>;
   readonly sentinels?: Probe<readonly SentinelPeerEntry[]>;
   readonly quorum?: Probe<CkquorumResult>;
+  readonly sentinelConfig?: Probe<SentinelConfig>;
 }
 
 export function createSentinelProbes(memberConfig: SentinelMemberConfig): RedisSentinelProbes {
@@ -41,9 +38,7 @@ export function createSentinelProbes(memberConfig: SentinelMemberConfig): RedisS
   if (kind !== "sentinel")
     return {
       ...both,
-      slowCalls: createSlowLogProbe(memberConfig),
-      replicasNeeded: createMinReplicasProbe(memberConfig),
-      saving: createRdbSettingsProbe(memberConfig),
+      ...createDataServerProbes(memberConfig),
     };
   return {
     ...both,
@@ -51,5 +46,6 @@ export function createSentinelProbes(memberConfig: SentinelMemberConfig): RedisS
     replicas: createRedisCommandProbe(memberConfig, ["SENTINEL", "REPLICAS", masterName], parseSentinelReplicas),
     sentinels: createRedisCommandProbe(memberConfig, ["SENTINEL", "SENTINELS", masterName], parseSentinelPeers),
     quorum: createRedisCommandProbe(memberConfig, ["SENTINEL", "CKQUORUM", masterName], parseQuorumCheck),
+    sentinelConfig: createSentinelConfigProbe(memberConfig),
   };
 }

@@ -10,6 +10,8 @@ export const redisSentinelSettings = {
   masterName: { kind: "text", default: null },
   /** The `address:port` by which the sentinels know this member. */
   announced: { kind: "text", default: null },
+  /** Discovery sets this if only sudo can read a sentinel's file, so that a poll never tries a sudo that is refused. */
+  readsConfigWithSudo: { kind: "flag", default: false },
 } as const satisfies SettingFields;
 
 export type SentinelMemberConfig = MemberConfig<typeof redisSentinelSettings>;

@@ -1,6 +1,6 @@
 import type { Reading } from "../../probe/probe";
-import type { MemberProbeResults } from "../api/member";
 import type { RedisInfo } from "../../probe/parse/redis-info";
+import type { MemberProbeResults } from "../api/member";
 import {
   hasMasterContactSince,
   getServerInfo,
@@ -10,10 +10,11 @@ import {
   buildRedisServerSnapshot,
   type RedisServer,
 } from "../shared/redis-server/server";
+import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 import type { RedisSentinelProbes } from "./probes";
 import type { SentinelMemberConfig, redisSentinelSettings } from "./settings";
 import type { CkquorumResult, SentinelMasterEntry, SentinelReplicaEntry, SentinelPeerEntry } from "./parsers";
-import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
+import type { SentinelConfig } from "./sentinel-config";
 
 interface Member extends RedisServer {
   readonly memberConfig: SentinelMemberConfig;
@@ -29,6 +30,7 @@ export interface Sentinel extends Member {
   readonly replicas: Reading<readonly SentinelReplicaEntry[]>;
   readonly sentinels: Reading<readonly SentinelPeerEntry[]>;
   readonly quorum: Reading<CkquorumResult>;
+  readonly sentinelConfig: Reading<SentinelConfig> | undefined;
 }
 
 export interface SentinelSnapshot {
@@ -68,7 +70,18 @@ function buildMember(read: Readings, all: readonly Readings[]): RedisDataServer 
   const { master, replicas, sentinels, quorum, slowCalls = null, replicasNeeded = null, saving = null } = read.readings;
   if (master === undefined || replicas === undefined || sentinels === undefined || quorum === undefined)
     return { ...shared, kind: "data", slowCalls, replicasNeeded, saving };
-  return { ...shared, kind: "sentinel", slowCalls, replicasNeeded, saving, master, replicas, sentinels, quorum };
+  return {
+    ...shared,
+    kind: "sentinel",
+    slowCalls,
+    replicasNeeded,
+    saving,
+    master,
+    replicas,
+    sentinels,
+    quorum,
+    sentinelConfig: read.readings.sentinelConfig,
+  };
 }
 
 /**
@@ -246,69 +259,6 @@ export function isChainedReplica(snapshot: SentinelSnapshot, server: RedisDataSe
     at = findDataServerByAddress(snapshot, source);
   }
   return false;
-}
-
-/**
- * Returns true if Sentinel could promote this replica: the sentinels know it, its priority is not 0, and its link to
- * the master is up. A recently broken link is accepted only if the master has stopped serving, which is stricter than
- * Sentinel's own rule.
- */
-export function isPromotableReplica(snapshot: SentinelSnapshot, server: RedisDataServer): boolean {
-  const replication = getReplicationInfo(server);
-  if (replication?.role !== "replica" || replication.priority === 0 || isKnownToSentinels(snapshot, server) === false)
-    return false;
-  if (getServerInfo(server)?.persistence?.isLoading === true) return false;
-  return (
-    replication.isLinkUp ||
-    (!isMasterServing(snapshot, server) &&
-      listSentinelsMonitoringMaster(snapshot).some((one) => passesSentinelSelection(one, server)))
-  );
-}
-
-/**
- * Returns true if the master that the replica `server` follows is responding. If the master's address matches no
- * monitored server, returns true if any server responds as a master.
- */
-function isMasterServing(snapshot: SentinelSnapshot, server: RedisDataServer): boolean {
-  const source = findDataServerByAddress(snapshot, getReplicationSource(server) ?? "");
-  return source === null ? listMasters(snapshot).length > 0 : getServerInfo(source) !== null;
-}
-
-/**
- * Returns true if the sentinel would find a replica to promote now. The result may be false for a few seconds after a
- * hung master is killed. Sentinel then ignores replicas whose last INFO reply is over five seconds old, yet it requests
- * INFO only every ten seconds until it notices that the replica's link is down.
- */
-export function hasPromotableReplica({ data }: SentinelSnapshot, sentinel: Sentinel): boolean {
-  return data.some((one) => passesSentinelSelection(sentinel, one));
-}
-
-const maxPingAgeMs = 5_000;
-const maxInfoAgeMs = { masterUp: 30_000, masterDown: 5_000 };
-const downAfterMultiplier = 10;
-
-/**
- * Returns true if the sentinel would accept this disconnected replica for promotion, following sentinelSelectSlave in
- * Redis. The replica must have answered PING and INFO recently. Its link must not have been down for longer than the
- * master's downtime plus ten times `down-after-milliseconds`. Unlike Sentinel, this also rejects a replica that has not
- * synced since it started.
- */
-function passesSentinelSelection({ master, replicas }: Sentinel, server: RedisDataServer): boolean {
-  const replication = getReplicationInfo(server);
-  if (master.kind !== "value" || replicas.kind !== "value" || replication?.role !== "replica") return false;
-  const { announced } = server.memberConfig.settings;
-  const runId = getServerInfo(server)?.runId;
-  const seen =
-    replicas.value.find((one) => one.runId === runId) ?? replicas.value.find(({ address }) => address === announced);
-  if (seen === undefined || seen.lastInfoAgeMs === null || replication.linkDownSeconds === null) return false;
-  const isMasterDown = master.value.flags.includes("s_down");
-  return (
-    !["s_down", "o_down", "disconnected"].some((flag) => seen.flags.includes(flag)) &&
-    seen.priority !== 0 &&
-    seen.lastPingAgeMs <= maxPingAgeMs &&
-    seen.lastInfoAgeMs <= (isMasterDown ? maxInfoAgeMs.masterDown : maxInfoAgeMs.masterUp) &&
-    replication.linkDownSeconds * 1000 <= master.value.downAfterMs * downAfterMultiplier + master.value.downForMs
-  );
 }
 
 /**

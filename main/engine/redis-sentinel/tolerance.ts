@@ -1,14 +1,16 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { isServerDown } from "../shared/redis-server/server";
+import { countToleratedFailures } from "../shared/redis-server/takeover/shortfalls";
 import {
   isQuorumUnknown,
-  isPromotableReplica,
   countKnownSentinels,
   findSoleMaster,
   listSentinelsMonitoringMaster,
   type SentinelSnapshot,
+  listReplicas,
 } from "./snapshot";
+import { listSentinelSuccessors } from "./safety/facts";
 
 /**
  * Computes how many more sentinel, data server and host failures the deployment can tolerate. Dead sentinels that their
@@ -19,7 +21,8 @@ export function assessSentinelTolerance(snapshot: SentinelSnapshot): readonly Fa
   const needs = countRequiredSentinelVotes(snapshot);
   const usable = isQuorumUnknown(snapshot) ? null : countSentinelsAbleToVote(snapshot);
   const master = findSoleMaster(snapshot);
-  const eligible = snapshot.data.filter((one) => isPromotableReplica(snapshot, one)).length;
+  const eligible = listSentinelSuccessors(snapshot);
+  const spare = countToleratedFailures(eligible, listReplicas(snapshot).length);
   const isUnknown = needs === null || usable === null || master === null;
   const fatal = isUnknown ? null : findCriticalHost(snapshot, needs);
   return [
@@ -33,9 +36,9 @@ export function assessSentinelTolerance(snapshot: SentinelSnapshot): readonly Fa
     },
     {
       object: createMessage("redis-sentinel/tolerance.replicas"),
-      needs: 1,
-      has: master === null ? null : eligible + 1,
-      tolerates: master === null ? null : eligible,
+      needs: eligible.length + 1 - spare,
+      has: master === null ? null : eligible.length + 1,
+      tolerates: master === null ? null : spare,
       limitingDomain: master?.node ?? null,
       evidence,
     },
@@ -83,7 +86,7 @@ function findHostWithMostSentinels(snapshot: SentinelSnapshot): string | null {
 function findCriticalHost(snapshot: SentinelSnapshot, needs: number): string | null {
   const master = findSoleMaster(snapshot);
   if (master === null) return null;
-  const others = snapshot.data.filter((one) => one.node !== master.node && isPromotableReplica(snapshot, one)).length;
+  const others = listSentinelSuccessors(snapshot).filter((one) => one.node !== master.node).length;
   const onHost = snapshot.sentinels.filter((one) => one.node === master.node && !isServerDown(one)).length;
   const votes = countSentinelsAbleToVote(snapshot) - onHost;
   // Return the master's host if losing it would leave no replica to promote (`others`) or too few sentinel votes. Other

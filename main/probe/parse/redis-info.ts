@@ -17,6 +17,8 @@ export interface RedisInfo {
   readonly uptimeSeconds: number;
   readonly configFile: string;
   readonly executable: string;
+  /** The names of the loaded modules. Always empty before Redis 6. */
+  readonly modules: readonly string[];
   readonly clients: RedisClientsInfo;
   readonly memory: RedisMemoryInfo | null;
   readonly persistence: RedisPersistenceInfo | null;
@@ -140,6 +142,7 @@ export function parseRedisInfo(text: string): RedisInfo {
     uptimeSeconds: fields.number("uptime_in_seconds"),
     configFile: fields.maybe("config_file") ?? "",
     executable: fields.maybe("executable") ?? "",
+    modules: fields.all.flatMap(([name, value]) => (name === "module" ? (/^name=([^,]+)/.exec(value)?.[1] ?? []) : [])),
     clients: {
       connected: fields.number("connected_clients"),
       busConnections: fields.maybeNumber("cluster_connections") ?? 0,

@@ -32,7 +32,7 @@ describe("a configuration file", () => {
     const { directives, roleFiles, dataFiles } = parseRedisConfigScan(output);
     expect(Object.fromEntries(directives)).toMatchObject({ replicaof: "10.0.0.1 6379", "master-login": "set" });
     expect(roleFiles).toHaveLength(2);
-    expect(dataFiles).toEqual({ snapshotAgeSeconds: expect.any(Number), hasAppendOnlyFile: false });
+    expect(dataFiles).toMatchObject({ snapshot: { ageSeconds: expect.any(Number) }, appendOnly: null });
   });
 
   it.each(["missing.conf", "redis.conf"])("counts as unreadable if it includes %s", (name) => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
 import { redisReplicationEngine } from "../../../main/engine/redis-replication";
 import { assessAltered, listFindingCodes, listOfferedActions } from "../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../tools/record/case";
@@ -26,7 +27,7 @@ describe("a switchover", () => {
       raw.replace("redis_version:7.0.15", "redis_version:5.0.14"),
     );
     expect(listTitles(old).slice(0, 4)).toEqual(["block", "repoint", "promote", "unblock"]);
-    expect(old.risk).toBe("R3");
+    expect(deriveRiskLevel("interruption", old.effects)).toBe("R3");
     expect(JSON.stringify(old.steps)).not.toContain("FAILOVER");
   });
 
@@ -70,12 +71,12 @@ describe("a failover", () => {
   it("fences the old master before it promotes", () => {
     const made = plan("leader-killed", "failover", findCandidate());
     expect(listTitles(made).slice(0, 3)).toEqual(["saveFence", "keepDown", "promote"]);
-    expect(made.risk).toBeUndefined();
+    expect(deriveRiskLevel("interruption", made.effects)).toBe("R2");
   });
 
   it("is rated R3 with a reason if the fence cannot be persisted", () => {
     const made = plan("leader-killed", "failover", findCandidate(), (raw) => raw.replace(/^writable .*\n/m, ""));
-    expect(made.risk).toBe("R3");
+    expect(deriveRiskLevel("interruption", made.effects)).toBe("R3");
     expect(made.warnings.map(({ code }) => code)).toContain(`${id}/unsaved.read-only`);
   });
 

@@ -11,7 +11,7 @@ import { forcedFailoverAction } from "../../../main/engine/redis-cluster/recover
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/snapshot";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../main/engine/redis-sentinel/probes";
-import { emergencyFailoverAction } from "../../../main/engine/redis-sentinel/recovery/failover";
+import { emergencyFailoverAction } from "../../../main/engine/redis-sentinel/recovery/emergency-failover";
 import { redisSentinelSettings } from "../../../main/engine/redis-sentinel/settings";
 import { buildSentinelSnapshot } from "../../../main/engine/redis-sentinel/snapshot";
 import { replayCase } from "../../../tools/record/case";

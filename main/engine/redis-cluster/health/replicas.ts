@@ -5,16 +5,9 @@ import { isFullSyncInProgress, buildLinkDownMessageParams, toAffectedMember } fr
 import { detectReplicaLag } from "../../shared/redis-server/replica-health";
 import { getReplicationInfo } from "../../shared/redis-server/server";
 import { getClusterReplicaLagMetric } from "../members";
-import {
-  canAutoFailOver,
-  isPromotableReplica,
-  hasNoFailoverFlag,
-  isReplicaStateUnknown,
-  getNodeName,
-  getNodeNameById,
-  findNodeById,
-} from "../snapshot";
+import { hasNoFailoverFlag, isReplicaStateUnknown, getNodeName, getNodeNameById, findNodeById } from "../snapshot";
 import { formatSlotRanges } from "../topology";
+import { canAutoFailOver, isPromotableReplica } from "../safety";
 import { listShardResponseIds } from "./shards";
 import { wholeClusterResource, type RedisClusterRule, listClusterStateResponseIds } from "./views";
 

@@ -12,6 +12,7 @@ import {
   type ClusterNode,
   type ClusterSnapshot,
   type Shard,
+  hasLostAddress,
 } from "../snapshot";
 import { countSlots, formatSlotRanges, subtractSlotRanges, type ClusterNodesEntry } from "../topology";
 import { wholeClusterResource, type RedisClusterRule, listClusterStateResponseIds, reportsClusterDown } from "./views";
@@ -78,7 +79,13 @@ export const masterRecoveringRule: RedisClusterRule = {
   find: (snapshot) =>
     snapshot.shards.flatMap(({ master }): readonly DetectedProblem[] => {
       const node = findNodeById(snapshot, master.id);
-      if (node === null || master.failure !== "agreed" || !hasRejoined(node) || !hasUnreassignedSlots(snapshot, master))
+      if (
+        node === null ||
+        master.failure !== "agreed" ||
+        hasLostAddress(master) ||
+        !hasRejoined(node) ||
+        !hasUnreassignedSlots(snapshot, master)
+      )
         return [];
       const slots = formatSlotRanges(master.ranges);
       return [
@@ -107,7 +114,7 @@ export const shardUnavailableHealthRule: RedisClusterRule = {
       : snapshot.shards.flatMap(({ master }): readonly DetectedProblem[] => {
           const node = findNodeById(snapshot, master.id);
           if (node?.memberState.kind !== "serving" || !hasUnreassignedSlots(snapshot, master)) return [];
-          if (master.failure === "agreed" && hasRejoined(node)) return [];
+          if (master.failure === "agreed" && !hasLostAddress(master) && hasRejoined(node)) return [];
           if (master.failure !== "agreed" && !reportsClusterDown(node)) return [];
           const slots = formatSlotRanges(master.ranges);
           return [

@@ -5,6 +5,7 @@ import { isLoopback } from "../../shared/network/loopback";
 import { createProbeFailureRule } from "../../shared/health/member-rule";
 import { toAffectedMember } from "../../shared/redis-server/health";
 import { isServerStateUnknown, joinMemberNames, isServerDown } from "../../shared/redis-server/server";
+import { markAsUnmonitoredMemberRule } from "../../shared/health/unmonitored";
 import {
   findSlotConflicts,
   getNodeName,
@@ -15,7 +16,6 @@ import {
   type ClusterSnapshot,
 } from "../snapshot";
 import { formatSlotRanges, type ClusterNodesEntry } from "../topology";
-import { markAsUnmonitoredMemberRule } from "../../shared/health/unmonitored";
 
 export const wholeClusterResource: AffectedResource = { kind: "cluster" };
 
@@ -259,26 +259,37 @@ export const nodeProbeFailedRule = createProbeFailureRule<ClusterSnapshot>(
       .map((node) => ({ member: node.member, readings: [node.nodes, node.state, node.settings, node.replicas] })),
 );
 
-/** Reports a node that redirects clients to a loopback address, as it does after `CLUSTER MEET 127.0.0.1`. */
+/** Reports the nodes that are listed under a loopback address, as after `CLUSTER MEET 127.0.0.1`. */
 export const loopbackRedirectRule: RedisClusterRule = {
   code: "redis-cluster/RedirectsToLoopback",
   level: "degraded",
-  find: ({ nodes: all }) => {
+  find: (snapshot) => {
+    const all = snapshot.nodes;
     if (new Set(all.map(({ node }) => node)).size < 2) return [];
-    const found = all.flatMap(({ member, nodes }) => {
+    const found = all.flatMap(({ nodes }) => {
       const known = nodes.kind === "value" ? nodes.value : [];
       // Nodes that all reach each other over loopback share one machine, whatever names the inventory gives it.
       if (known.every(({ host }) => isLoopback(host))) return [];
       // Clients may be sent to the announced host name instead of the address.
       const local = known.filter(({ host, hostName }) => hostName === "" && isLoopback(host));
       const addresses = local.map(({ host, port }) => `${host}:${port}`);
-      return addresses.length === 0 ? [] : [{ member, addresses, evidence: nodes.evidence.id }];
+      return addresses.length === 0
+        ? []
+        : [{ names: local.map((one) => getNodeName(snapshot, one)), addresses, evidence: nodes.evidence.id }];
     });
     if (found.length === 0) return [];
+    const names = [...new Set(found.flatMap((one) => one.names))];
+    const only = names.length === 1 ? all.find(({ member }) => member === names[0]) : undefined;
     const facts = {
-      members: joinMemberNames(found),
+      members: names.join(", "),
       addresses: [...new Set(found.flatMap(({ addresses }) => addresses))].join(", "),
     };
-    return [{ subject: wholeClusterResource, facts, evidence: found.map(({ evidence }) => evidence) }];
+    return [
+      {
+        subject: only === undefined ? wholeClusterResource : toAffectedMember(only),
+        facts,
+        evidence: found.map(({ evidence }) => evidence),
+      },
+    ];
   },
 };

@@ -3,6 +3,7 @@ import type { RecoveryAction } from "../../api/recovery";
 import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
+import { stateEffect } from "../../api/plan-parts";
 import { isShardMasterDown } from "../health/shards";
 import {
   listSlotOwningMasters,
@@ -77,7 +78,7 @@ export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
         postconditions: [conditions.owns({ member: node.member, slots: formatSlotRanges(ranges) })],
         undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.given-up") },
       })),
-      warnings: [createMessage("redis-cluster/warning.data-given-up", { members: target })],
+      ...stateEffect("known-loss", createMessage("redis-cluster/warning.data-given-up", { members: target })),
       assumptions: [...downConditions, ...unchangedOwnership],
       goal: [...unchangedOwnership, ...newOwnership, conditions.allOwned(), conditions.mastersServe()],
     };

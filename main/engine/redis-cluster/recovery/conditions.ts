@@ -10,6 +10,7 @@ import {
 } from "../../shared/redis-server/server";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
+import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
 import { isShardMasterDown } from "../health/shards";
 import { getClusterReplicaLagMetric } from "../members";
 import {
@@ -29,7 +30,7 @@ import {
   type ClusterSnapshot,
 } from "../snapshot";
 import { countSlots, buildSlotOwnerTable, formatSlotRanges, slotCount, type SlotRange } from "../topology";
-import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
+import { checkHasHighestOffset } from "../safety";
 
 interface ReplicaParams extends MemberConditionParams {
   readonly master: string;
@@ -219,27 +220,6 @@ export function checkMajorityOfMastersServing(now: ClusterSnapshot): Message | n
   return now.leading !== null && all > 0 && serving >= needs
     ? null
     : createMessage("redis-cluster/no-majority", { serving, needs });
-}
-
-/**
- * Checks that no other responding replica of the same master has a higher replication offset. Promoting a replica that
- * is behind would lose the writes that it lacks.
- */
-export function checkHasHighestOffset(now: ClusterSnapshot, member: string): Message | null {
-  const node = findClusterNode(now, member);
-  const own = node === null ? null : getReplicationInfo(node);
-  if (node?.own == null || own?.role !== "replica") return createMessage("redis-cluster/is-not-replica", { member });
-  for (const other of now.nodes) {
-    if (other === node || other.own?.masterId !== node.own.masterId) continue;
-    const otherReplication = getReplicationInfo(other);
-    if (otherReplication?.role === "replica" && otherReplication.offsetBytes > own.offsetBytes)
-      return createMessage("redis-cluster/another-has-more", {
-        member,
-        other: other.member,
-        bytes: otherReplication.offsetBytes - own.offsetBytes,
-      });
-  }
-  return null;
 }
 
 export function listFailedMasters(now: ClusterSnapshot): readonly string[] {

@@ -6,8 +6,15 @@ import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { getServerInfo, isServerDown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import {
+  assessDemotion,
+  compareWithFailedMaster,
+  describePossibleLeader,
+  listUnprovenMasterBlockers,
+} from "../../shared/redis-server/takeover/demotion";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import {
   assessReplicaDataFreshness,
-  isReplicaEmpty,
   isClusterReplica,
   getNodeName,
   getNodeNameById,
@@ -25,7 +32,6 @@ import {
   conditions,
   checkIsClusterMaster,
   listFailedMasters,
-  checkHasHighestOffset,
   checkMajorityOfMastersServing,
   requireUnchangedShardRoles,
   checkClusterReplicaLag,
@@ -48,7 +54,7 @@ const failoverTimeoutMs = 20_000;
  * and Redis aborts the failover if that takes too long. To confirm that nothing was lost, the action checks that the
  * old master reconnects with a partial resync.
  */
-export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
+export const clusterFailoverAction = defineMemberAction<ClusterSnapshot, ClusterNode>({
   action: "redis-cluster/failover",
   baseEffect: "interruption",
   answers: ["redis-cluster/VotesOnOneHost"],
@@ -57,56 +63,60 @@ export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
     const reason = checkMajorityOfMastersServing(snapshot);
     return reason === null ? [] : [reason];
   },
-  targets: (snapshot) =>
-    snapshot.nodes.filter(isClusterReplica).map((node) => ({
-      target: node.member,
-      blockers: listFailoverBlockers(snapshot, node),
-      replacedLeader: findNodeById(snapshot, node.own?.masterId ?? "")?.member,
-    })),
-  plan: (snapshot, target) => {
-    const replica = findClusterNode(snapshot, target);
-    const master = replica?.own?.masterId == null ? null : findNodeById(snapshot, replica.own.masterId);
-    if (replica === null || master?.own == null) return emptyRecoveryPlan;
+  listMembers: ({ nodes }) => nodes.filter(isClusterReplica),
+  listMemberBlockers: listFailoverBlockers,
+  describeTarget: (snapshot, { member, own }) => ({
+    promotes: member,
+    replacedLeader: findNodeById(snapshot, own?.masterId ?? "")?.member,
+  }),
+  plan: (snapshot, replica) => {
+    const target = replica.member;
+    const master = findNodeById(snapshot, replica.own?.masterId ?? "");
+    if (master?.own == null) return {};
     const taken = buildPromotionConditions(snapshot, replica, master);
     const moved = [
       ...taken,
       conditions.copies({ member: master.member, master: target }),
       conditions.wentOn({ member: target, fullCopies: getServerInfo(replica)?.statistics.fullSyncs ?? 0 }),
     ];
-    return {
-      steps: [
-        {
-          ...buildFailoverStep(replica, []),
-          preconditions: [
-            conditions.copies({ member: target, master: master.member }),
-            conditions.master(master.member),
-            conditions.near({ member: target, allowedBytes: maxFailoverLagBytes }),
-            conditions.settled(target),
-            conditions.majority(),
-          ],
-          postconditions: moved,
-          undo: {
-            kind: "by",
-            ...buildFailoverStep(master, []),
+    return mergePartialRecoveryPlans(
+      {
+        steps: [
+          {
+            ...buildFailoverStep(replica, []),
+            promotes: target,
             preconditions: [
-              conditions.copies({ member: master.member, master: target }),
-              conditions.master(target),
-              conditions.settled(master.member),
+              conditions.copies({ member: target, master: master.member }),
+              conditions.master(master.member),
+              conditions.near({ member: target, allowedBytes: maxFailoverLagBytes }),
+              conditions.settled(target),
               conditions.majority(),
             ],
-            postconditions: [
-              conditions.master(master.member),
-              conditions.copies({ member: target, master: master.member }),
-            ],
+            postconditions: moved,
+            undo: {
+              kind: "by",
+              ...buildFailoverStep(master, []),
+              preconditions: [
+                conditions.copies({ member: master.member, master: target }),
+                conditions.master(target),
+                conditions.settled(master.member),
+                conditions.majority(),
+              ],
+              postconditions: [
+                conditions.master(master.member),
+                conditions.copies({ member: target, master: master.member }),
+              ],
+            },
           },
-        },
-      ],
-      warnings: [createMessage("redis-cluster/warning.writes-wait", { master: master.member })],
-      assumptions: requireUnchangedShardRoles(snapshot, master.id),
-      goal: moved,
-    };
+        ],
+        warnings: [createMessage("redis-cluster/warning.writes-wait", { master: master.member })],
+        assumptions: requireUnchangedShardRoles(snapshot, master.id),
+        goal: moved,
+      },
+      assessDemotion("redis-cluster", master, replica),
+    );
   },
-};
+});
 
 function listFailoverBlockers(snapshot: ClusterSnapshot, node: ClusterNode): readonly Message[] {
   const master = getNodeNameById(snapshot, node.own?.masterId ?? "");
@@ -220,10 +230,11 @@ function createEmergencyFailover(
       listShardsToFailOver(snapshot, failoverMode).flatMap((shard) =>
         listCandidateReplicas(snapshot, shard).map((node) => ({
           target: node.member,
-          blockers: listEmergencyFailoverBlockers(snapshot, shard, node, failoverMode),
+          promotes: node.member,
+          blockers: listMasterDownBlockers(snapshot, shard, failoverMode),
         })),
       ),
-    plan: (snapshot, target) => {
+    plan: (snapshot, target, _options, lookUp) => {
       const replica = findClusterNode(snapshot, target);
       const shard = listShardsToFailOver(snapshot, failoverMode).find(
         ({ master }) => master.id === replica?.own?.masterId,
@@ -240,35 +251,39 @@ function createEmergencyFailover(
         conditions.owns({ member: target, slots: formatSlotRanges(shard.master.ranges) }),
       ];
       const leftOut = warnAboutUnreachableReplicas("redis-cluster", target, listUnresponsiveReplicas(snapshot, shard));
-      return {
-        steps: [
-          ...(down?.steps ?? []),
-          {
-            ...buildFailoverStep(replica, [failoverMode]),
-            preconditions: [
-              conditions.serving(target),
-              conditions.mostAdvanced(target),
-              conditions.holdsCopy({ member: target, copy: `redis-cluster/copy.${copy.kind}` }),
-              ...(isProven ? [conditions.stopped(master.member)] : []),
-              failoverMode === "FORCE" ? conditions.majority() : conditions.noMajority(),
-            ],
-            postconditions: taken,
-            undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.promoted", { member: target }) },
-          },
-        ],
-        warnings: [
+      return mergePartialRecoveryPlans(
+        stateEffect(
+          copy.kind === "current" ? "unreplicated-writes" : "possible-loss",
           ...listReplicaDataWarnings(copy, target, getNodeNameById(snapshot, shard.master.id)),
-          ...leftOut.warnings,
-          ...(failoverMode === "TAKEOVER" ? [createMessage("redis-cluster/warning.no-vote", { member: target })] : []),
-          ...(down?.warnings ?? []),
-        ],
-        assumptions: requireUnchangedShardRoles(snapshot, shard.master.id),
-        goal: [...taken, ...(isProven ? [conditions.replaced(master.member)] : []), ...(down?.goal ?? [])],
-        ...(down !== null && { watchMs: down.watchMs }),
-        // Raise the risk to R3 ("may lose data") if the promoted replica's data is stale, another replica could not be
-        // read, or the old master might restart. A restarted old master discards the writes that it had not replicated.
-        ...((copy.kind !== "current" || (down?.risk ?? leftOut.risk) === "R3") && { risk: "R3" }),
-      };
+        ),
+        leftOut,
+        stateEffect(
+          "second-leader",
+          failoverMode === "TAKEOVER" ? createMessage("redis-cluster/warning.no-vote", { member: target }) : null,
+        ),
+        compareWithFailedMaster("redis-cluster", replica, master, lookUp),
+        down ?? {},
+        {
+          steps: [
+            {
+              ...buildFailoverStep(replica, [failoverMode]),
+              promotes: target,
+              preconditions: [
+                conditions.serving(target),
+                conditions.mostAdvanced(target),
+                conditions.holdsCopy({ member: target, copy: `redis-cluster/copy.${copy.kind}` }),
+                ...(isProven ? [conditions.stopped(master.member)] : []),
+                failoverMode === "FORCE" ? conditions.majority() : conditions.noMajority(),
+              ],
+              postconditions: taken,
+              undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.promoted", { member: target }) },
+            },
+          ],
+
+          assumptions: requireUnchangedShardRoles(snapshot, shard.master.id),
+          goal: [...taken, ...(isProven ? [conditions.replaced(master.member)] : [])],
+        },
+      );
     },
   };
 }
@@ -299,22 +314,24 @@ function listCandidateReplicas(snapshot: ClusterSnapshot, shard: Shard): readonl
   return snapshot.nodes.filter((node) => node.own?.masterId === shard.master.id && isClusterReplica(node));
 }
 
-function listEmergencyFailoverBlockers(
+/** A takeover rests on the operator's word for a master whose host cannot be asked. */
+function listMasterDownBlockers(
   snapshot: ClusterSnapshot,
-  shard: Shard,
-  node: ClusterNode,
+  { master }: Shard,
   failoverMode: "FORCE" | "TAKEOVER",
 ): readonly Message[] {
-  const master = findNodeById(snapshot, shard.master.id);
-  const unproven =
-    failoverMode === "FORCE" && (master === null || !isServerDown(master))
-      ? createMessage("redis-cluster/not-proven-stopped", { member: getNodeNameById(snapshot, shard.master.id) })
-      : null;
-  const empty = isReplicaEmpty(assessReplicaDataFreshness(snapshot, node))
-    ? createMessage("redis-cluster/never-copied", {
-        member: node.member,
-        master: getNodeNameById(snapshot, shard.master.id),
-      })
-    : null;
-  return [unproven, empty, checkHasHighestOffset(snapshot, node.member)].filter((reason) => reason !== null);
+  const node = findNodeById(snapshot, master.id);
+  // A server that answers under a new ID proves that its old node is gone.
+  const isReset = snapshot.nodes.some(({ memberConfig }) => memberConfig.settings.nodeId === master.id);
+  const absent = {
+    member: getNodeName(snapshot, master),
+    wasLeader: true,
+    state: isReset ? "stopped" : "unreachable",
+    receivers: [],
+  } as const;
+  return listUnprovenMasterBlockers(
+    "redis-cluster",
+    node === null ? absent : describePossibleLeader(node, []),
+    failoverMode === "TAKEOVER",
+  );
 }

@@ -3,7 +3,6 @@ import type { RecoveryAction } from "../../api/recovery";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import {
-  canAutoFailOver,
   isOutsideCluster,
   isClusterReplica,
   findNodeById,
@@ -12,6 +11,7 @@ import {
   type ClusterSnapshot,
   type Shard,
 } from "../snapshot";
+import { canAutoFailOver } from "../safety";
 import { conditions, checkIsClusterMaster, requireUnchangedShardRoles } from "./conditions";
 
 /**

@@ -1,26 +1,17 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, RecoveryAction } from "../../api/recovery";
 import { isServerDown } from "../../shared/redis-server/server";
-import {
-  listMemberStopStartBlockers,
-  buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
-  createStopStartStepBuilders,
-} from "../../shared/process/member-process";
-import { couldLoseDataOnRestart, redisServerTimeouts } from "../../shared/redis-server/steps";
-import {
-  canAutoFailOver,
-  isClusterReplica,
-  getNodeName,
-  findNodeById,
-  findClusterNode,
-  type ClusterNode,
-  type ClusterSnapshot,
-} from "../snapshot";
+import { buildRolesUnchangedConditions, createStopStartStepBuilders } from "../../shared/process/member-process";
+import { couldLoseDataOnRestart, redisServerTimeouts, extendRestart } from "../../shared/redis-server/steps";
+import { assessRedisStart } from "../../shared/redis-server/next-start/start-facts";
+import { assessSavedSettings } from "../../shared/redis-server/next-start/saved-settings";
+import { createRestartAction } from "../../shared/plans/restart-action";
+import { readServerFiles } from "../../shared/redis-server/next-start/server-files";
+import { stateEffect } from "../../api/plan-parts";
+import { isClusterReplica, findNodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { countSlots } from "../topology";
+import { canAutoFailOver, predictStartRole } from "../safety";
 import { conditions, listFailedMasters } from "./conditions";
-import { canJoinWhenStarted, listClusterBusPrerequisites } from "./joining";
-import { addPrerequisites } from "../../shared/control/prerequisites";
+import { canJoinWhenStarted } from "./joining";
 
 export const redisStartStopStepBuilders = createStopStartStepBuilders(
   "redis-cluster",
@@ -29,95 +20,77 @@ export const redisStartStopStepBuilders = createStopStartStepBuilders(
 );
 
 /** Restarts a replica or a hung node. A master must fail over to a replica first. */
-export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
+export const restartNodeAction = createRestartAction<ClusterSnapshot, ClusterNode>({
+  engine: "redis-cluster",
   action: "redis-cluster/restart-node",
-  baseEffect: "interruption",
+  steps: redisStartStopStepBuilders,
   answers: ["redis-cluster/NodeHung", "redis-cluster/MemoryFragmented"],
   verifyWithinMs: 120_000,
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.nodes
-      .filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung")
-      .map((node) => ({ target: node.member, blockers: listRestartBlockers(snapshot, node) })),
-  plan: (snapshot, target) => {
-    const node = findClusterNode(snapshot, target);
-    if (node === null) return emptyRecoveryPlan;
-    const before = buildRolesUnchangedConditions("redis-cluster", [node]);
-    const joined = [conditions.joined(target)];
-    return {
-      // The restart first checks that the node owns no slots. It may have been promoted to master since the plan was
-      // made, for example during a rolling restart.
-      steps: redisStartStopStepBuilders
-        .restart(node, [...before, conditions.ownsCount({ member: target, count: 0 })], joined)
-        .map((step, at) => (at === 0 ? addPrerequisites(step, listClusterBusPrerequisites(snapshot, node)) : step)),
-      warnings: [
-        ...listDataLossWarnings(snapshot, node),
-        ...(isClusterReplica(node) ? [] : [createMessage("redis-cluster/warning.restart", { member: target })]),
-      ],
-      assumptions: before,
-      goal: joined,
-      ...(listDataLossWarnings(snapshot, node).length > 0 && { risk: "R3" }),
-    };
+  listMembers: ({ nodes }) =>
+    nodes.filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung"),
+  listMemberBlockers: listRestartBlockers,
+  describeRestart: (snapshot, node, lookUp) => {
+    const { member } = node;
+    const assumptions = buildRolesUnchangedConditions("redis-cluster", [node]);
+    const isOnlyCopy = holdsOnlyCopyOfShard(snapshot, node);
+    return extendRestart(
+      // The node may have been promoted since the plan was made, for example during a rolling restart.
+      {
+        assumptions,
+        safeToStop: [...assumptions, conditions.ownsCount({ member, count: 0 })],
+        recovered: [conditions.joined(member)],
+      },
+      stateEffect(
+        "possible-loss",
+        isOnlyCopy && couldLoseDataOnRestart(node)
+          ? createMessage("redis-cluster/warning.memory-only", { member })
+          : null,
+      ),
+      assessRedisStart("redis-cluster", node, predictStartRole(snapshot, node, lookUp), lookUp),
+      assessSavedSettings("redis-cluster", node, isOnlyCopy, lookUp),
+      stateEffect(
+        "interruption",
+        isClusterReplica(node) ? null : createMessage("redis-cluster/warning.restart", { member }),
+      ),
+    );
   },
-};
+});
 
 /** Starts a server that its host reports as stopped. */
-export const startNodeAction: RecoveryAction<ClusterSnapshot> = {
+export const startNodeAction = createRestartAction<ClusterSnapshot, ClusterNode>({
+  engine: "redis-cluster",
   action: "redis-cluster/start-node",
-  baseEffect: "interruption",
+  steps: redisStartStopStepBuilders,
   // With `PeerFailed`, starting a stopped node is suggested before removing it from the cluster.
   answers: ["redis-cluster/NodeStopped", "redis-cluster/ShardWithoutMaster", "redis-cluster/PeerFailed"],
   verifyWithinMs: 120_000,
   automatic: { kind: "start", answers: ["redis-cluster/NodeStopped"] },
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.nodes
-      .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((node) => ({ target: node.member, blockers: listMemberStopStartBlockers("redis-cluster", node) })),
-  plan: (snapshot, target) => {
-    const node = findClusterNode(snapshot, target);
-    if (node === null) return emptyRecoveryPlan;
+  listMembers: ({ nodes }) => nodes.filter(({ memberState }) => memberState.kind === "stopped"),
+  describeRestart: (snapshot, node, lookUp) => {
+    const { member } = node;
+    const assumptions = [conditions.stopped(member)];
+    const files = readServerFiles(node, lookUp);
+    const isNewNode =
+      files?.isComplete === true &&
+      files.dataFiles?.clusterNode === null &&
+      !files.directives.get("cluster-config-file")?.startsWith("/");
     // Once a removed node runs, `meet-node` is offered for it. A replica links to its master when the master is back.
-    const joined: readonly Condition[] = [
-      canJoinWhenStarted(snapshot, node) ? conditions.joined(target) : conditions.serving(target),
+    const recovered = [
+      !isNewNode && canJoinWhenStarted(snapshot, node) ? conditions.joined(member) : conditions.serving(member),
     ];
-    const emptyStartWarnings = listEmptyStartWarnings(snapshot, node);
-    const start = { ...redisStartStopStepBuilders.start(node, joined), preconditions: [conditions.stopped(target)] };
-    return {
-      steps: [addPrerequisites(start, listClusterBusPrerequisites(snapshot, node))],
-      warnings: [
-        ...emptyStartWarnings,
-        ...(listFailedMasters(snapshot).includes(target)
-          ? []
-          : [createMessage("redis-cluster/warning.writes-dropped", { member: target })]),
-      ],
-      assumptions: [conditions.stopped(target)],
-      goal: joined,
-      ...(emptyStartWarnings.length > 0 && { risk: "R3" }),
-    };
+    return extendRestart(
+      { assumptions, safeToStop: [], safeToStart: assumptions, recovered },
+      assessRedisStart("redis-cluster", node, predictStartRole(snapshot, node, lookUp), lookUp),
+      { warnings: isNewNode ? [createMessage("redis-cluster/warning.no-node-file", { member })] : [] },
+      stateEffect(
+        "unreplicated-writes",
+        listFailedMasters(snapshot).includes(member)
+          ? null
+          : createMessage("redis-cluster/warning.writes-dropped", { member }),
+      ),
+    );
   },
-};
-
-function listEmptyStartWarnings(snapshot: ClusterSnapshot, node: ClusterNode): readonly Message[] {
-  const replicasAtRisk = listReplicasAtRisk(snapshot, node);
-  const starts = snapshot.leading === null ? "may-be-copied" : "starts-empty";
-  return replicasAtRisk.length === 0
-    ? []
-    : [createMessage(`redis-cluster/warning.${starts}`, { member: node.member, replicas: replicasAtRisk.join(", ") })];
-}
-
-/**
- * Warns if the node holds the only copy of its shard's data and does not persist it. A restart would lose that data,
- * and its replicas would resync from an empty master.
- */
-function listDataLossWarnings(snapshot: ClusterSnapshot, node: ClusterNode): readonly Message[] {
-  return holdsOnlyCopyOfShard(snapshot, node) && couldLoseDataOnRestart(node)
-    ? [
-        createMessage("redis-cluster/warning.memory-only", { member: node.member }),
-        ...listEmptyStartWarnings(snapshot, node),
-      ]
-    : [];
-}
+});
 
 /**
  * Returns true if this node may hold the only copy of its shard's data, because no other server is known to serve the
@@ -135,26 +108,6 @@ function holdsOnlyCopyOfShard(snapshot: ClusterSnapshot, node: ClusterNode): boo
   return !isMasterThere && !others.some((one) => canAutoFailOver(snapshot, one));
 }
 
-/** Lists the replicas that would lose their data if this master started empty. */
-function listReplicasAtRisk(snapshot: ClusterSnapshot, node: ClusterNode): readonly string[] {
-  if (!couldLoseDataOnRestart(node)) return [];
-  // If the cluster layout is unknown, treat every node that may be running as a replica of this master.
-  if (snapshot.leading === null)
-    return snapshot.nodes
-      .filter((one) => one !== node && one.memberState.kind !== "stopped")
-      .map(({ member }) => member);
-  const replicas = snapshot.shards.find(({ master }) => master.id === node.id)?.replicas ?? [];
-  return replicas.filter(({ id }) => !isStopped(snapshot, id)).map((one) => getNodeName(snapshot, one));
-}
-
-/**
- * Returns true if the node's host confirms that it is stopped. An unreachable node does not count, because it may still
- * be running.
- */
-function isStopped(snapshot: ClusterSnapshot, id: string): boolean {
-  return findNodeById(snapshot, id)?.memberState.kind === "stopped";
-}
-
 /**
  * Blocks the restart of a master that owns slots until it has failed over. The exception is a hung master without an
  * eligible replica.
@@ -162,15 +115,15 @@ function isStopped(snapshot: ClusterSnapshot, id: string): boolean {
 function listRestartBlockers(snapshot: ClusterSnapshot, node: ClusterNode): readonly Message[] {
   const shard = snapshot.shards.find(({ master }) => master.id === node.id);
   const slots = countSlots(shard?.master.ranges ?? node.own?.ranges ?? []);
-  const uncontrolled = listMemberStopStartBlockers("redis-cluster", node);
+
   // Block the restart if the node's CLUSTER NODES output could not be read, because the node may own slots.
   if (!isServerDown(node) && node.own === null)
     return [createMessage("redis-cluster/not-told", { member: node.member })];
-  if (slots === 0) return uncontrolled;
+  if (slots === 0) return [];
   const canHandOver = shard?.replicas.some((one) => canAutoFailOver(snapshot, one)) ?? true;
   // Allow restarting a hung master if no replica can take over. It serves no clients anyway, and a restart is the only
   // remedy.
   return isServerDown(node) && !canHandOver
-    ? uncontrolled
+    ? []
     : [createMessage("redis-cluster/fail-over-first", { member: node.member, slots })];
 }

@@ -5,7 +5,11 @@ import {
   planRollingRestartPerMember,
   type MemberRollingRestartPlan,
 } from "../../shared/plans/rolling-restart";
+import { addTurnChecks } from "../../shared/redis-server/steps";
+import { assessSavedSettings } from "../../shared/redis-server/next-start/saved-settings";
+import { enforceSafetyRules } from "../../shared/safety/enforce";
 import { isClusterReplica, getNodeTimeoutMs, type ClusterNode, type ClusterSnapshot } from "../snapshot";
+import { clusterSafety } from "../safety";
 import { clusterFailoverAction } from "./failover";
 import { checks, conditions } from "./conditions";
 import { redisStartStopStepBuilders, restartNodeAction } from "./restart";
@@ -18,7 +22,11 @@ export const clusterRollingRestartAction = createRollingRestartAction<ClusterSna
     const masters = snapshot.nodes.filter(({ own }) => (own?.ranges.length ?? 0) > 0);
     const others = snapshot.nodes.filter((node) => !masters.includes(node));
     const replicas = others.filter(isClusterReplica);
-    const failoverOptions = planRollingRestartPerMember(clusterFailoverAction, snapshot, replicas);
+    const failoverOptions = planRollingRestartPerMember(
+      enforceSafetyRules(clusterSafety, clusterFailoverAction),
+      snapshot,
+      replicas,
+    );
     return [
       ...planRollingRestartPerMember(restartNodeAction, snapshot, others),
       ...masters.map((master) =>
@@ -38,7 +46,7 @@ function buildMasterRestartStage(
   failoverOptions: readonly MemberRollingRestartPlan[],
 ): MemberRollingRestartPlan {
   const { member } = master;
-  return planLeaderHandoverAndRestart(
+  const turn = planLeaderHandoverAndRestart(
     member,
     failoverOptions,
     listMemberStopStartBlockers("redis-cluster", master),
@@ -58,4 +66,5 @@ function buildMasterRestartStage(
       ),
     ],
   );
+  return addTurnChecks(turn, (lookUp) => assessSavedSettings("redis-cluster", master, false, lookUp));
 }

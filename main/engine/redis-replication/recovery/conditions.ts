@@ -2,20 +2,16 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import { getMetricNumber } from "../../shared/views/metric-values";
 import { detectPersistenceFailure, detectTooFewReplicas } from "../../shared/redis-server/health";
-import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
+import { isServerDown, joinMemberNames, getReplicationInfo, getReplicaState } from "../../shared/redis-server/server";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
-import {
-  findPromotionBlocker,
-  getReplicaOffsetBytes,
-  rankFailoverCandidates,
-  hasSameReplicationId,
-} from "../candidates";
+import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
+import { checkReadingSucceeded } from "../../shared/health/failed-readings";
+import { listPromotionBlockers } from "../../shared/safety/takeover";
 import {
   findReplicaInSourceInfo,
   findServer,
   findSoleMaster,
   findReplicationSource,
-  getReplicaState,
   isReplicatingFrom,
   isFenced,
   listMasters,
@@ -23,10 +19,10 @@ import {
   measureReplicaLagBytes,
   getReplicationSourceName,
   type ReplicationSnapshot,
+  type ReplicationServer,
 } from "../snapshot";
+import { describeTakeoverGroup } from "../candidates";
 import { getConfiguredMasterAddress } from "./saved-role";
-import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
-import { checkReadingSucceeded } from "../../shared/health/failed-readings";
 
 type Snapshot = ReplicationSnapshot;
 type WithMaster = MemberConditionParams & { readonly master: string };
@@ -93,7 +89,10 @@ export const {
       : createMessage("redis-replication/role-not-saved", { member });
   },
   noLiveSource: (now) => checkNoLiveSource(now),
-  mostAdvanced: (now, { member }: MemberConditionParams) => checkMostAdvanced(now, member),
+  mostAdvanced: (now, { member }: MemberConditionParams) =>
+    listReplicas(now).some((replica) => replica.member === member)
+      ? (listPromotionBlockers(describeTakeoverGroup(now), member)[0] ?? null)
+      : createMessage("redis-replication/is-not-replica", { member }),
   allReplicate: (now) => checkAllReplicate(now),
 });
 
@@ -162,14 +161,7 @@ function checkLinkUp(now: Snapshot, params: WithMaster): Message | null {
  * cannot reach it.
  */
 function checkNoLiveSource(now: Snapshot): Message | null {
-  const receiver = listReplicas(now).find((replica) => {
-    const state = getReplicaState(replica);
-    const source = findReplicationSource(now, replica);
-    if (source !== null && (isServerDown(source) || getReplicaState(source) !== null)) return false;
-    return (
-      state?.isSyncing === true || (state?.isLinkUp === true && (state.lastContactSeconds ?? 0) < maxLinkIdleSeconds)
-    );
-  });
+  const [receiver] = listLiveReceivers(now);
   return receiver === undefined
     ? null
     : createMessage("redis-replication/source-alive", {
@@ -178,19 +170,16 @@ function checkNoLiveSource(now: Snapshot): Message | null {
       });
 }
 
-/**
- * Fails if another promotable replica has a higher offset than `member`. Replicas with a different replication ID are
- * skipped, because their offsets are not comparable; the failover plan warns about them instead.
- */
-function checkMostAdvanced(now: Snapshot, member: string): Message | null {
-  const server = findServer(now, member);
-  if (server === null) return createMessage("redis-replication/is-not-replica", { member });
-  const ahead = rankFailoverCandidates(now).find(
-    (other) => hasSameReplicationId(server, other) && getReplicaOffsetBytes(other) > getReplicaOffsetBytes(server),
-  );
-  if (ahead === undefined) return findPromotionBlocker(server);
-  const bytes = getReplicaOffsetBytes(ahead) - getReplicaOffsetBytes(server);
-  return createMessage("redis-replication/other-is-ahead", { member, other: ahead.member, bytes });
+/** Lists the replicas that still receive data from a server that may be a working master. */
+export function listLiveReceivers(now: Snapshot): readonly ReplicationServer[] {
+  return listReplicas(now).filter((replica) => {
+    const state = getReplicaState(replica);
+    const source = findReplicationSource(now, replica);
+    if (source !== null && (isServerDown(source) || getReplicaState(source) !== null)) return false;
+    return (
+      state?.isSyncing === true || (state?.isLinkUp === true && (state.lastContactSeconds ?? 0) < maxLinkIdleSeconds)
+    );
+  });
 }
 
 function checkAllReplicate(now: Snapshot): Message | null {

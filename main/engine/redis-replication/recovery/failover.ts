@@ -1,117 +1,153 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
+import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
 import { planMemberFencing } from "../../shared/safety/fencing";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
+import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { formatAddress } from "../../shared/redis-server/address";
-import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
-import { getReplicaOffsetBytes, hasNeverSynced, rankFailoverCandidates, hasSameReplicationId } from "../candidates";
+import {
+  getServerInfo,
+  isServerDown,
+  isServerStateUnknown,
+  joinMemberNames,
+  getReplicaState,
+  hasNeverSynced,
+} from "../../shared/redis-server/server";
+import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import type { PlannedSteps } from "../../api/recovery";
+import {
+  assessMissingWrites,
+  listReplacementBlockers,
+  planForUnreachableMembers,
+} from "../../shared/safety/leader-replacement";
+import { checkCommandsAvailable } from "../../shared/redis-server/takeover/access";
+import {
+  checkReadOnlyAsReplica,
+  compareWithFailedMaster,
+  describePossibleLeader,
+} from "../../shared/redis-server/takeover/demotion";
+import { countNeededReplicas } from "../../shared/redis-server/takeover/shortfalls";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { markIndependent } from "../../shared/redis-server/steps";
+import {
+  getReplicaOffsetBytes,
+  rankFailoverCandidates,
+  hasSameReplicationId,
+  listFutureFollowers,
+  needsRepointing,
+} from "../candidates";
 import { listUnmonitoredMasters } from "../health";
 import {
   unreachableMasterAddressForFencing,
-  findServer,
   findReplicationSource,
-  getReplicaState,
   isFenced,
   listMasters,
   listReplicas,
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { checks, omitNullBlockers, conditions } from "./conditions";
+import { checks, omitNullBlockers, conditions, listLiveReceivers } from "./conditions";
 import { getConfiguredMasterAddress } from "./saved-role";
 import {
   buildPromoteStep,
   checkCanReplicateFrom,
-  checkMinReplicasToWrite,
-  checkReadOnlyAsReplica,
   getAnnouncedAddress,
-  mergePartialRecoveryPlans,
   planReplicateFromMaster,
   resyncTimeoutMs,
   planSaveRoleToConfig,
-  type PartialRecoveryPlan,
 } from "./steps";
 
 /** Promotes the most advanced replica when no master is left, after fencing every stopped server that would start as a master. */
-export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
+export const replicationFailoverAction = defineMemberAction<ReplicationSnapshot, ReplicationServer>({
   action: "redis-replication/failover",
   baseEffect: "interruption",
   answers: ["redis-replication/NoMaster"],
   automatic: { kind: "fail-over", answers: ["redis-replication/NoMaster"] },
   verifyWithinMs: resyncTimeoutMs,
-  blockers: (snapshot) => {
-    if (listMasters(snapshot).length > 0) return [createMessage("redis-replication/master-is-up")];
-    const undecided = snapshot.servers.filter(
-      (one) => isServerStateUnknown(one) && one.reachability.state === "reachable",
-    );
-    return omitNullBlockers(
-      checks.noSentinel(snapshot),
-      listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
-      undecided.length === 0
-        ? null
-        : createMessage("redis-replication/not-proven-down", { members: joinMemberNames(undecided) }),
-      checks.noLiveSource(snapshot),
+  blockers: (snapshot) => [
+    ...listOutageBlockers(snapshot),
+    ...(listMasters(snapshot).length > 0
+      ? []
+      : omitNullBlockers(
+          checks.noSentinel(snapshot),
+          listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
+        )),
+  ],
+  listMembers: (snapshot) => [...new Set([...rankFailoverCandidates(snapshot), ...listReplicas(snapshot)])],
+  describeTarget: (_snapshot, { member }) => ({ promotes: member }),
+  plan: (snapshot, candidate) => {
+    const planned = planPromotion(snapshot, candidate);
+    const source = listUnmonitoredMasters(snapshot).length === 0 ? findReplicationSource(snapshot, candidate) : null;
+    const unreachable = snapshot.servers
+      .filter(isServerStateUnknown)
+      .map((one) => ({ member: one.member, node: one.node, wasLeader: one === source }));
+    return mergePartialRecoveryPlans(
+      { assumptions: [conditions.noMaster(), ...buildRolesUnchangedConditions("redis-replication", snapshot.servers)] },
+      describeUnfenced(snapshot),
+      planned,
+      planForUnreachableMembers("redis-replication/fence", unreachable, planned),
     );
   },
-  targets: (snapshot) =>
-    [...new Set([...rankFailoverCandidates(snapshot), ...listReplicas(snapshot)])].map(({ member }) => ({
-      target: member,
-      blockers: omitNullBlockers(checks.mostAdvanced(snapshot, { member })),
-    })),
-  plan: (snapshot, target) => {
-    const candidate = findServer(snapshot, target);
-    if (candidate === null) return emptyRecoveryPlan;
-    const down = snapshot.servers.filter(isServerDown);
-    const fences = down.filter((server) => mayBeMaster(snapshot, server)).map(planFence);
-    const others = listReplicas(snapshot).filter((one) => one !== candidate && needsRepointing(snapshot, one));
-    const cutOff = new Map(others.map((replica) => [replica, checkCanReplicateFrom(replica, candidate)]));
-    const followers = others.filter((replica) => cutOff.get(replica) === null);
-    const existingFollowers = listReplicas(snapshot).filter(
-      (replica) => findReplicationSource(snapshot, replica) === candidate,
-    );
-    const fenced = fences.flatMap(({ goal = [] }) => goal);
-    const planned = mergePartialRecoveryPlans(
-      describeLoss(snapshot, candidate),
-      ...fences,
-      {
-        steps: [buildPromoteStep(candidate, [conditions.noLiveSource(), conditions.mostAdvanced(target), ...fenced])],
-        goal: [conditions.acceptsWrites(target)],
-        blockers: omitNullBlockers(checkMinReplicasToWrite(candidate, followers.length + existingFollowers.length)),
-        warnings: omitNullBlockers(...cutOff.values()),
-      },
-      // Point the replicas at the new master before editing any configuration file, because a failed edit aborts the
-      // remaining steps.
-      ...followers.map((replica) => planReplicateFromMaster(replica, candidate)),
-      planSaveRoleToConfig(candidate, null, [conditions.soleMaster(target)]),
-      ...followers.map((replica) =>
+});
+
+/** There is no separate forced failover: approving the warning of `describeUnfenced` is the operator's attestation. */
+function listOutageBlockers(snapshot: ReplicationSnapshot): readonly Message[] {
+  const listReceivers = (source: ReplicationServer | null): readonly string[] =>
+    listLiveReceivers(snapshot)
+      .filter((one) => findReplicationSource(snapshot, one) === source)
+      .map(({ member }) => member);
+  const describeLiveSource = () => omitNullBlockers(checks.noLiveSource(snapshot));
+  const describeUnproven = (members: string) => [
+    createMessage("redis-replication/not-proven-down", { members }),
+    ...describeLiveSource(),
+  ];
+  const facts = {
+    leaders: listMasters(snapshot).map(({ member }) => member),
+    unmonitoredLeader: listReceivers(null).length > 0 ? checks.noLiveSource(snapshot) : null,
+    possibleLeaders: snapshot.servers
+      .filter((one) => getServerInfo(one) === null)
+      .map((one) => describePossibleLeader(one, listReceivers(one))),
+  };
+  return listReplacementBlockers(facts, true, {
+    leaderServes: () => [createMessage("redis-replication/master-is-up")],
+    // Every server responds as a replica, so only a master outside the inventory could stand in the way.
+    leaderUnknown: describeLiveSource,
+    notProvenDown: ({ member }) => describeUnproven(member),
+    mayBeLeader: (members) => describeUnproven(members.join(", ")),
+    stillReplicates: describeLiveSource,
+  });
+}
+
+function planPromotion(snapshot: ReplicationSnapshot, candidate: ReplicationServer): PlannedSteps {
+  const { member } = candidate;
+  const fences = snapshot.servers
+    .filter((server) => isServerDown(server) && mayBeMaster(snapshot, server))
+    .map(planFence);
+  const future = listFutureFollowers(snapshot, candidate);
+  const others = future.filter((replica) => needsRepointing(snapshot, replica));
+  const cutOff = omitNullBlockers(...others.map((replica) => checkCanReplicateFrom(replica, candidate)));
+  const followers = others.filter((replica) => checkCanReplicateFrom(replica, candidate) === null);
+  const hasEnoughReplicas = countNeededReplicas(candidate) <= future.length;
+  const fenced = fences.flatMap(({ goal = [] }) => goal);
+  return mergePartialRecoveryPlans(
+    describeLoss(snapshot, candidate),
+    compareWithFailedMaster("redis-replication", candidate, findReplicationSource(snapshot, candidate)),
+    ...fences,
+    {
+      steps: [buildPromoteStep(candidate, [conditions.noLiveSource(), conditions.mostAdvanced(member), ...fenced])],
+      goal: [hasEnoughReplicas ? conditions.acceptsWrites(member) : conditions.soleMaster(member)],
+      blockers: omitNullBlockers(checkCommandsAvailable("redis-replication", candidate, "REPLICAOF")),
+      warnings: cutOff,
+    },
+    // The replicas come before the files, because min-replicas-to-write may hold up writes until they follow.
+    ...followers.map((replica) => markIndependent(replica, planReplicateFromMaster(replica, candidate))),
+    markIndependent(candidate, planSaveRoleToConfig(candidate, null, [conditions.soleMaster(member)])),
+    ...followers.map((replica) =>
+      markIndependent(
+        replica,
         planSaveRoleToConfig(replica, getAnnouncedAddress(candidate), [conditions.replica(replica.member)]),
       ),
-    );
-    const source = findReplicationSource(snapshot, candidate);
-    const unknown = snapshot.servers.filter(isServerStateUnknown);
-    const isOnlySourceUnknown =
-      unknown.length === 1 && unknown[0] === source && listUnmonitoredMasters(snapshot).length === 0;
-    return {
-      ...(source !== null && isOnlySourceUnknown && planned.risk === undefined && { attestedNode: source.node }),
-      assumptions: [conditions.noMaster(), ...buildRolesUnchangedConditions("redis-replication", snapshot.servers)],
-      deferredFences: snapshot.servers
-        .filter(isServerStateUnknown)
-        .map(({ member, node }) => ({ action: "redis-replication/fence", member, node })),
-      watchMs: Math.max(0, ...fences.map(({ watchMs }) => watchMs)),
-      ...mergePartialRecoveryPlans(describeUnfenced(snapshot), planned),
-    };
-  },
-};
-
-/**
- * Returns true if a replica must be pointed at the new master after a failover. A replica that replicates from another
- * working replica needs no change. Neither does a former master that Evenkeel has made read-only (fenced), which stays
- * that way until the operator rejoins it.
- */
-function needsRepointing(snapshot: ReplicationSnapshot, replica: ReplicationServer): boolean {
-  const source = findReplicationSource(snapshot, replica);
-  return !isFenced(replica) && (source === null || getReplicaState(source) === null || isFenced(source));
+    ),
+  );
 }
 
 /**
@@ -128,26 +164,23 @@ function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): 
  * Plans the steps that keep an old master from accepting writes again: configure it to start as a replica, and stop its
  * service. Stopping alone is not enough, because the service starts again at the next boot.
  */
-function planFence(server: ReplicationServer): PartialRecoveryPlan & { readonly watchMs: number } {
+function planFence(server: ReplicationServer): PartialRecoveryPlan {
   const saved = planSaveRoleToConfig(server, unreachableMasterAddressForFencing, [
     conditions.noMaster(),
     ...buildRolesUnchangedConditions("redis-replication", [server]),
   ]);
   const [lock] = saved.steps ?? [];
   const down = planMemberFencing("redis-replication", server, lock === undefined ? {} : { lock });
-  const writable = omitNullBlockers(checkReadOnlyAsReplica(server));
-  const isSaved = saved.risk === undefined && writable.length === 0;
-  return {
+  const lasting = mergePartialRecoveryPlans(
+    { ...saved, steps: [] },
+    stateEffect("second-leader", checkReadOnlyAsReplica("redis-replication", server)),
+  );
+  if (mayLoseData(lasting)) return mergePartialRecoveryPlans(lasting, down);
+  return mergePartialRecoveryPlans(lasting, {
     steps: down.steps,
-    goal: [...(saved.goal ?? []), ...(isSaved ? [conditions.replaced(server.member)] : down.goal)],
-    warnings: [
-      ...(saved.warnings ?? []),
-      ...writable,
-      ...(isSaved ? [createMessage("redis-replication/warning.fenced", { member: server.member })] : down.warnings),
-    ],
-    watchMs: isSaved ? 0 : down.watchMs,
-    ...(!isSaved && { risk: "R3" }),
-  };
+    goal: [conditions.replaced(server.member)],
+    warnings: [createMessage("redis-replication/warning.fenced", { member: server.member })],
+  });
 }
 
 function describeUnfenced(snapshot: ReplicationSnapshot): PartialRecoveryPlan {
@@ -157,7 +190,10 @@ function describeUnfenced(snapshot: ReplicationSnapshot): PartialRecoveryPlan {
   ];
   return unfenced.length === 0
     ? {}
-    : { warnings: [createMessage("redis-replication/warning.unfenced", { members: unfenced.join(", ") })], risk: "R3" };
+    : stateEffect(
+        "second-leader",
+        createMessage("redis-replication/warning.unfenced", { members: unfenced.join(", ") }),
+      );
 }
 
 function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServer): PartialRecoveryPlan {
@@ -175,28 +211,33 @@ function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServe
       getServerInfo(other)?.keyCount !== 0 &&
       (!hasSameReplicationId(candidate, other) || getReplicaOffsetBytes(other) > getReplicaOffsetBytes(candidate)),
   );
-  const risks: readonly Message[] = [
-    ...warnAboutUnreachableReplicas(
+  const message = createMessage("redis-replication/warning.rivals", { member, members: joinMemberNames(rivals) });
+  const bytes = Math.max(...rivals.map(getReplicaOffsetBytes)) - getReplicaOffsetBytes(candidate);
+  const isMeasured = rivals.every((other) => hasSameReplicationId(candidate, other));
+  const state = getReplicaState(candidate);
+  const silentSeconds = state?.linkDownSeconds ?? state?.lastContactSeconds ?? null;
+  return mergePartialRecoveryPlans(
+    stateEffect(
+      "unreplicated-writes",
+      silentSeconds === null
+        ? null
+        : createMessage("redis-replication/warning.unreplicated", { member, silentMs: silentSeconds * 1000 }),
+    ),
+    warnAboutUnreachableReplicas(
       "redis-replication",
       member,
       leftOut.map((server) => server.member),
-    ).warnings,
-    ...(rivals.length > 0
-      ? [createMessage("redis-replication/warning.rivals", { member, members: joinMemberNames(rivals) })]
-      : []),
-    ...(hasNeverSynced(candidate) || isFenced(candidate)
-      ? [createMessage("redis-replication/warning.old-data", { member })]
-      : []),
-  ];
-  const state = getReplicaState(candidate);
-  const disconnectedSeconds = state?.linkDownSeconds ?? state?.lastContactSeconds ?? null;
-  return {
-    warnings: [
-      ...(disconnectedSeconds === null
-        ? []
-        : [createMessage("redis-replication/warning.unreplicated", { member, silentMs: disconnectedSeconds * 1000 })]),
-      ...risks,
-    ],
-    ...(risks.length > 0 && { risk: "R3" }),
-  };
+    ),
+    rivals.length === 0
+      ? {}
+      : isMeasured
+        ? assessMissingWrites({ message, bytes })
+        : stateEffect("possible-loss", message),
+    stateEffect(
+      "possible-loss",
+      hasNeverSynced(candidate) || isFenced(candidate)
+        ? createMessage("redis-replication/warning.old-data", { member })
+        : null,
+    ),
+  );
 }

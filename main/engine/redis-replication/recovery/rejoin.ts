@@ -1,16 +1,24 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
+import { mayLoseData } from "../../../../contract/logic/plan-risk";
+import { quoteShellArgs } from "../../../ssh/quote";
+import type { PlannedSteps } from "../../api/recovery";
 import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
   emptyRecoveryPlan,
 } from "../../shared/process/member-process";
-import { getServerInfo, getReplicationInfo } from "../../shared/redis-server/server";
+import { getServerInfo, getReplicationInfo, getReplicaState } from "../../shared/redis-server/server";
+import { findContainer, buildContainerRuntimeCommand } from "../../shared/control/container";
+import { getRedisServiceControl } from "../../shared/redis-server/settings";
+import { type RivalLeaders, assessFence, mayFenceUnattended } from "../../shared/safety/split-brain";
+import { checkReadOnlyAsReplica } from "../../shared/redis-server/takeover/demotion";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { formatAddress } from "../../shared/redis-server/address";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import {
   unreachableMasterAddressForFencing,
   findServer,
   findSoleMaster,
-  getReplicaState,
   isReplicatingFrom,
   isFenced,
   listDirectReplicas,
@@ -21,26 +29,21 @@ import {
 } from "../snapshot";
 import { checkNoUnreadMaster, checks, omitNullBlockers, conditions } from "./conditions";
 import { getConfiguredMasterAddress } from "./saved-role";
-import { planStartAsReplica } from "./start";
 import {
   buildReplicaOfCall,
   checkCanReplicateFrom,
-  checkReadOnlyAsReplica,
   commandTimeoutMs,
-  mergePartialRecoveryPlans,
   planRepointAndSaveConfig,
   resyncTimeoutMs,
   planSaveRoleToConfig,
 } from "./steps";
-import { quoteShellArgs } from "../../../ssh/quote";
-import { findContainer, buildContainerRuntimeCommand } from "../../shared/control/container";
-import { getRedisServiceControl } from "../../shared/redis-server/settings";
+import { startServerAction } from "./start";
 
 /**
  * Resolves a split brain by making one of the masters read-only. The server keeps its data, so the operator can export
  * writes that exist only there.
  */
-export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
+export const fenceMasterAction = defineMemberAction<ReplicationSnapshot, ReplicationServer>({
   action: "redis-replication/fence",
   baseEffect: "interruption",
   answers: ["redis-replication/SeveralMasters"],
@@ -52,51 +55,67 @@ export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
     ),
   // Offer the master with the fewest replicas first. It is most likely the stale one, because an old master that
   // returns after a failover has no replicas.
-  targets: (snapshot) =>
-    listMasters(snapshot)
-      .toSorted((one, other) => countReplicas(one) - countReplicas(other))
-      .map(({ member }) => ({ target: member, blockers: [] })),
+  listMembers: (snapshot) => listMasters(snapshot).toSorted((one, other) => countReplicas(one) - countReplicas(other)),
   plan: planMasterFence,
   planDeferredFence,
-};
+});
 
-function planMasterFence(snapshot: ReplicationSnapshot, member: string): PlannedSteps {
-  const server = findServer(snapshot, member);
-  if (server === null) return emptyRecoveryPlan;
-  const masters = listMasters(snapshot);
-  const assumptions = [conditions.noSentinel(), ...masters.map((master) => conditions.master(master.member))];
-  const isClearlyStale =
-    countReplicas(server) === 0 && masters.some((other) => other !== server && countReplicas(other) > 0);
+/** Redis has no epoch that would show which master is newer. The survivor is the other master with the most replicas. */
+function describeRivals(
+  snapshot: ReplicationSnapshot,
+  target: ReplicationServer,
+  isAfterFailover: boolean,
+): RivalLeaders {
+  const listFollowers = (server: ReplicationServer) => (getReplicationInfo(server)?.replicas ?? []).map(formatAddress);
+  const survivor = findSurvivor(snapshot, target);
+  // The failover left the survivor as the only master. If the target has more replicas now, someone has reversed that.
+  const wasLastLeader = isAfterFailover && survivor !== undefined && countReplicas(survivor) >= countReplicas(target);
   return {
-    assumptions,
-    ...mergePartialRecoveryPlans(
-      {
-        steps: [
-          {
-            title: createMessage("redis-replication/step.fence", { member }),
-            node: server.node,
-            effect: buildReplicaOfCall(server, unreachableMasterAddressForFencing),
-            changes: true,
-            deadlineMs: commandTimeoutMs,
-            preconditions: assumptions,
-            postconditions: [conditions.fenced(member)],
-            undo: { kind: "none", reason: createMessage("redis-replication/no-undo.fenced", { member }) },
-          },
-        ],
-        goal: [conditions.fenced(member)],
-        blockers: omitNullBlockers(checkReadOnlyAsReplica(server)),
-        warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
-        ...(!isClearlyStale && { risk: "R3" }),
-      },
-      planSaveRoleToConfig(server, unreachableMasterAddressForFencing, [conditions.fenced(member)]),
-    ),
+    target: { followers: listFollowers(target), wasLastLeader: false },
+    survivor: { followers: survivor === undefined ? [] : listFollowers(survivor), wasLastLeader },
+    history: "unknown",
   };
 }
 
+function findSurvivor(snapshot: ReplicationSnapshot, target: ReplicationServer): ReplicationServer | undefined {
+  return listMasters(snapshot)
+    .filter((one) => one !== target)
+    .toSorted((one, other) => countReplicas(other) - countReplicas(one))[0];
+}
+
+function planMasterFence(snapshot: ReplicationSnapshot, server: ReplicationServer): PlannedSteps {
+  const { member } = server;
+  const masters = listMasters(snapshot);
+  const assumptions = [conditions.noSentinel(), ...masters.map((master) => conditions.master(master.member))];
+
+  return mergePartialRecoveryPlans(
+    {
+      assumptions,
+      steps: [
+        {
+          title: createMessage("redis-replication/step.fence", { member }),
+          node: server.node,
+          effect: buildReplicaOfCall(server, unreachableMasterAddressForFencing),
+          changes: true,
+          deadlineMs: commandTimeoutMs,
+          preconditions: assumptions,
+          postconditions: [conditions.fenced(member)],
+          undo: { kind: "none", reason: createMessage("redis-replication/no-undo.fenced", { member }) },
+        },
+      ],
+      goal: [conditions.fenced(member)],
+      blockers: omitNullBlockers(checkReadOnlyAsReplica("redis-replication", server)),
+      warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
+    },
+    assessFence(describeRivals(snapshot, server, false), () =>
+      createMessage("redis-replication/warning.may-be-rightful", { member }),
+    ),
+    planSaveRoleToConfig(server, unreachableMasterAddressForFencing, [conditions.fenced(member)]),
+  );
+}
+
 /**
- * Plans making an old master read-only after its host, which was unreachable during a failover, has come back. The plan
- * is refused if the old master has more replicas than every other master, because an operator may have made it the
- * master again. Redis has no epoch that would show which master is newer.
+ * Plans making an old master read-only after its host, which was unreachable during a failover, has come back.
  */
 function planDeferredFence(snapshot: ReplicationSnapshot, member: string): PlannedSteps {
   const server = findServer(snapshot, member);
@@ -106,22 +125,21 @@ function planDeferredFence(snapshot: ReplicationSnapshot, member: string): Plann
   if (isStopped && (getConfiguredMasterAddress(server) ?? "") !== "") return emptyRecoveryPlan;
   if (masters.includes(server) && listReplicas(snapshot).length === snapshot.servers.length - 1)
     return emptyRecoveryPlan;
-  const successor = masters.find((other) => other !== server && countReplicas(other) >= countReplicas(server));
+  const successor = mayFenceUnattended(describeRivals(snapshot, server, true))
+    ? findSurvivor(snapshot, server)
+    : undefined;
   const sentinel = checks.noSentinel(snapshot);
   if (sentinel !== null || successor === undefined || !(isStopped || masters.includes(server)))
     return {
       ...emptyRecoveryPlan,
       blockers: [sentinel ?? createMessage("redis-replication/not-proven-replaced", { member })],
     };
-  if (!isStopped) return planMasterFence(snapshot, member);
+  if (!isStopped) return planMasterFence(snapshot, server);
   const assumptions = [conditions.master(successor.member)];
   const saved = planSaveRoleToConfig(server, unreachableMasterAddressForFencing, assumptions);
   // If the stopped server's configuration file cannot be edited, refuse the plan, with the warnings about that file as
   // the reasons. The server can then be made read-only only after it has started.
-  return {
-    assumptions,
-    ...mergePartialRecoveryPlans(saved, { blockers: saved.risk === undefined ? [] : (saved.warnings ?? []) }),
-  };
+  return mergePartialRecoveryPlans(saved, { assumptions, blockers: mayLoseData(saved) ? (saved.warnings ?? []) : [] });
 }
 
 function countReplicas(server: ReplicationServer): number {
@@ -143,7 +161,7 @@ function describeMaster(server: ReplicationServer): Message {
  * Makes a server a replica of the current master. It applies to servers that are fenced, stopped or replicating from
  * the wrong source.
  */
-export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
+export const rejoinAsReplicaAction = defineMemberAction<ReplicationSnapshot, ReplicationServer>({
   action: "redis-replication/rejoin",
   baseEffect: "interruption",
   answers: ["redis-replication/ServerFenced", "redis-replication/ReplicaAstray"],
@@ -156,35 +174,38 @@ export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
         ? createMessage("redis-replication/needs-one-master")
         : checkNoUnreadMaster(snapshot),
     ),
-  targets: (snapshot) => {
+  listMembers: (snapshot) =>
+    snapshot.servers.filter(
+      (one) => one !== findSoleMaster(snapshot) && ["serving", "stopped"].includes(one.memberState.kind),
+    ),
+  listMemberBlockers: (snapshot, server) => listRejoinBlockers(snapshot, server, findSoleMaster(snapshot)),
+  plan: (snapshot, server, _options, lookUp) => {
     const master = findSoleMaster(snapshot);
-    return snapshot.servers
-      .filter((server) => server !== master && ["serving", "stopped"].includes(server.memberState.kind))
-      .map((server) => ({ target: server.member, blockers: listRejoinBlockers(snapshot, server, master) }));
-  },
-  plan: (snapshot, target) => {
-    const server = findServer(snapshot, target);
-    const master = findSoleMaster(snapshot);
-    if (server === null || master === null) return emptyRecoveryPlan;
+    if (master === null) return {};
     const assumptions = [
       conditions.soleMaster(master.member),
       ...buildRolesUnchangedConditions("redis-replication", [server]),
     ];
-    if (server.memberState.kind === "stopped") return { assumptions, ...planStartAsReplica(snapshot, server, master) };
+    if (server.memberState.kind === "stopped")
+      return mergePartialRecoveryPlans({ assumptions }, startServerAction.plan(snapshot, server.member, {}, lookUp));
     const keys = getServerInfo(server)?.keyCount ?? 0;
     const masterKeys = getServerInfo(master)?.keyCount ?? 0;
-    const params = { member: target, master: master.member, keys, masterKeys };
-    const mayLoseData = isFenced(server) || (keys > 0 && !isMasterDescendant(server, master));
-    return {
-      assumptions,
-      ...mergePartialRecoveryPlans(planRepointAndSaveConfig(server, master), {
-        warnings: [createMessage("redis-replication/warning.resync", params), ...describeRestartPolicy(server)],
+    const params = { member: server.member, master: master.member, keys, masterKeys };
+    const mayHaveOwnWrites = isFenced(server) || (keys > 0 && !isMasterDescendant(server, master));
+    return mergePartialRecoveryPlans(
+      stateEffect(
+        mayHaveOwnWrites ? "possible-loss" : "interruption",
+        createMessage("redis-replication/warning.resync", params),
+      ),
+      planRepointAndSaveConfig(server, master),
+      {
+        assumptions,
+        warnings: describeRestartPolicy(server),
         blockers: omitNullBlockers(checkCanReplicateFrom(server, master)),
-        ...(mayLoseData && { risk: "R3" }),
-      }),
-    };
+      },
+    );
   },
-};
+});
 
 /**
  * Warns the operator to restore the container's restart policy, which a failover disabled to keep the old master down.

@@ -1,7 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../../api/recovery";
-import { formatAddress, type Address } from "../../shared/redis-server/address";
+import type { Address } from "../../shared/redis-server/address";
 import { buildRewriteFileArgv } from "../../shared/plans/rewrite-file";
+import { getSavedMasterAddress } from "../../shared/redis-server/next-start/saved-role";
 import type { ReplicationServer } from "../snapshot";
 
 /**
@@ -9,9 +10,7 @@ import type { ReplicationServer } from "../snapshot";
  * as a master, or null if the file was not read.
  */
 export function getConfiguredMasterAddress({ config }: ReplicationServer): string | null {
-  if (config?.kind !== "value") return null;
-  const [host = "", port = ""] = (config.value.directives.get("replicaof") ?? "").split(/\s+/);
-  return host === "" || host.toLowerCase() === "no" ? "" : formatAddress({ host, port: Number(port) });
+  return config?.kind === "value" ? getSavedMasterAddress(config.value) : null;
 }
 
 /**

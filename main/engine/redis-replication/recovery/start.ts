@@ -1,30 +1,35 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, PlannedSteps } from "../../api/recovery";
+import { type Message, type MessageCode, createMessage } from "../../../../contract/i18n/message";
+import { mayLoseData } from "../../../../contract/logic/plan-risk";
+import type { Condition, PlanLookup, Step } from "../../api/recovery";
+import { type RedisServer, getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
+import { type RestartDetails, createRestartAction } from "../../shared/plans/restart-action";
+import { type StartRole, assessRedisStart, findLoadedFile } from "../../shared/redis-server/next-start/start-facts";
 import { createStopStartStepBuilders } from "../../shared/process/member-process";
+import { extendRestart, redisServerTimeouts } from "../../shared/redis-server/steps";
 import { formatAddress, parseAddress } from "../../shared/redis-server/address";
-import { getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
-import { redisServerTimeouts } from "../../shared/redis-server/steps";
+import { readServerFiles } from "../../shared/redis-server/next-start/server-files";
+import { stateEffect } from "../../api/plan-parts";
+import { stopIfMaster } from "../../shared/redis-server/next-start/saved-role";
 import {
-  unreachableMasterAddressForFencing,
-  getReplicaState,
+  type ReplicationServer,
+  type ReplicationSnapshot,
+  findMemberByAddress,
+  findSoleMaster,
   isReplicatingFrom,
   listDirectReplicas,
-  findMemberByAddress,
-  type ReplicationSnapshot,
-  type ReplicationServer,
+  listMasters,
+  unreachableMasterAddressForFencing,
 } from "../snapshot";
-import { omitNullBlockers, conditions } from "./conditions";
-import { getConfiguredMasterAddress } from "./saved-role";
+import { predictStartRole } from "../safety";
 import {
   checkCanReplicateFrom,
   getAnnouncedAddress,
-  mergePartialRecoveryPlans,
   planReplicateFromMaster,
   planSaveRoleToConfig,
-  type PartialRecoveryPlan,
+  resyncTimeoutMs,
 } from "./steps";
-
-type Plan = Omit<PlannedSteps, "assumptions">;
+import { checks, conditions, omitNullBlockers } from "./conditions";
+import { getConfiguredMasterAddress } from "./saved-role";
 
 export const redisStopStartStepBuilders = createStopStartStepBuilders(
   "redis-replication",
@@ -32,17 +37,38 @@ export const redisStopStartStepBuilders = createStopStartStepBuilders(
   redisServerTimeouts,
 );
 
-/**
- * An RDB file still counts as up to date if it was saved at most this many seconds before the replicas disconnected.
- * The allowance is needed because, at shutdown, Redis saves the file first and then disconnects the replicas.
- */
-const shutdownSlackSeconds = 2;
-
-function planStart(server: ReplicationServer, preconditions: readonly Condition[]): PartialRecoveryPlan {
-  const goal = [conditions.serving(server.member)];
-  const step = redisStopStartStepBuilders.start(server, goal);
-  return { steps: [{ ...step, preconditions: [conditions.stopped(server.member), ...preconditions] }], goal };
-}
+export const startServerAction = createRestartAction<ReplicationSnapshot, ReplicationServer>({
+  engine: "redis-replication",
+  action: "redis-replication/start-server",
+  steps: redisStopStartStepBuilders,
+  answers: ["redis-replication/NodeStopped", "redis-replication/NoMaster"],
+  automatic: { kind: "start", answers: ["redis-replication/NodeStopped"] },
+  verifyWithinMs: resyncTimeoutMs,
+  blockers: (snapshot) =>
+    omitNullBlockers(
+      checks.noSentinel(snapshot),
+      listMasters(snapshot).length > 1 ? createMessage("redis-replication/needs-one-master") : null,
+    ),
+  listMembers: ({ servers }) => servers.filter(({ memberState }) => memberState.kind === "stopped"),
+  describeRestart: (snapshot, server, lookUp) => {
+    const master = findSoleMaster(snapshot);
+    const role = predictStartRole(snapshot, server, lookUp);
+    const assumptions = [
+      conditions.stopped(server.member),
+      master === null ? conditions.noMaster() : conditions.soleMaster(master.member),
+    ];
+    const safeToStart = [...assumptions, conditions.noSentinel()];
+    const details =
+      master === null
+        ? describeStartWithoutMaster(snapshot, server, role, lookUp)
+        : describeStartAsReplica(snapshot, server, master, safeToStart);
+    return extendRestart(
+      { safeToStop: [], safeToStart, recovered: [conditions.serving(server.member)], ...details },
+      { assumptions },
+      assessRedisStart("redis-replication", server, role, lookUp),
+    );
+  },
+});
 
 /** Returns the monitored server that this server's configuration file names as its master. */
 export function findConfiguredMaster(
@@ -53,127 +79,105 @@ export function findConfiguredMaster(
   return saved === "" ? null : findMemberByAddress(snapshot.servers, server.memberConfig, parseAddress(saved));
 }
 
-/**
- * Plans starting a stopped server as a replica of the running master. The replica role is written to its configuration
- * file first, so that it never runs as a second master.
- */
-export function planStartAsReplica(
+/** Requires a server whose role is saved to come up as a replica. */
+export function expectReplica(
+  server: ReplicationServer,
+): Pick<RestartDetails, "recovered"> & Required<Pick<Step, "wrongRole">> {
+  return {
+    recovered: [conditions.serving(server.member), conditions.replica(server.member)],
+    wrongRole: stopIfMaster("redis-replication", server, conditions.master(server.member)),
+  };
+}
+
+/** The replica role is written to the configuration file first, so that the server never runs as a second master. */
+function describeStartAsReplica(
   snapshot: ReplicationSnapshot,
   server: ReplicationServer,
   master: ReplicationServer,
-): Plan {
+  preconditions: readonly Condition[],
+): Partial<RestartDetails> {
   const { member } = server;
-  const isSoleMaster = [conditions.soleMaster(master.member), conditions.noSentinel()];
   const params = { member, master: master.member };
-  const dataLossPlan: PartialRecoveryPlan =
-    getServerInfo(master)?.keyCount === 0 && hasDataFiles(server) !== false
-      ? { warnings: [createMessage("redis-replication/warning.master-empty", params)], risk: "R3" }
-      : {};
+  const file = findLoadedFile(server, readServerFiles(server));
+  const isEmptied = getServerInfo(master)?.keyCount === 0 && file !== null && file?.hasKeys !== false;
+  const emptying = stateEffect(
+    "possible-loss",
+    isEmptied ? createMessage("redis-replication/warning.master-empty", params) : null,
+  );
   const source = findConfiguredMaster(snapshot, server);
   if (source !== null && (source === master || isReplicatingFrom(snapshot, source, master)))
-    return mergePartialRecoveryPlans(dataLossPlan, planStart(server, isSoleMaster), {
+    return extendRestart(expectReplica(server), emptying, {
       goal: [conditions.copies({ member, master: source.member })],
     });
-  const saved = planSaveRoleToConfig(server, getAnnouncedAddress(master), [
-    conditions.stopped(member),
-    ...isSoleMaster,
-  ]);
-  const followers = listDirectReplicas(snapshot, server);
-  const mayStartAsMaster = saved.risk !== undefined;
-  return mergePartialRecoveryPlans(
-    dataLossPlan,
+  const saved = planSaveRoleToConfig(server, getAnnouncedAddress(master), preconditions);
+  // A --replicaof start option would override the edited file.
+  const repointed = planReplicateFromMaster(server, master);
+  const replicas = joinMemberNames(listDirectReplicas(snapshot, server));
+  const mayStartAsMaster = mayLoseData(saved);
+  return extendRestart(
     {
-      warnings: [createMessage("redis-replication/warning.discards", params)],
+      beforeStart: saved.steps ?? [],
+      afterStart: repointed.steps ?? [],
+      ...(!mayStartAsMaster && expectReplica(server)),
+    },
+    emptying,
+    stateEffect("possible-loss", createMessage("redis-replication/warning.discards", params)),
+    {
       blockers: omitNullBlockers(
         checkCanReplicateFrom(server, master),
-        mayStartAsMaster && followers.length > 0
-          ? createMessage("redis-replication/rejoin-followers-first", { member, replicas: joinMemberNames(followers) })
+        mayStartAsMaster && replicas !== ""
+          ? createMessage("redis-replication/rejoin-followers-first", { member, replicas })
           : null,
       ),
-      risk: "R3",
     },
     saved,
-    planStart(server, isSoleMaster),
-    // Also send REPLICAOF after the start, because a --replicaof command-line option would override the edited
-    // configuration file.
-    planReplicateFromMaster(server, master),
+    repointed,
   );
 }
 
-/**
- * Plans starting a stopped server while no master is running. If the server starts as a master, whatever it loads from
- * disk overwrites the data on its replicas.
- */
-export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): Plan {
+function describeStartWithoutMaster(
+  snapshot: ReplicationSnapshot,
+  server: ReplicationServer,
+  role: StartRole,
+  lookUp?: PlanLookup,
+): Partial<RestartDetails> {
   const { member } = server;
-  const start = planStart(server, [conditions.noMaster(), conditions.noSentinel()]);
   const saved = getConfiguredMasterAddress(server);
-  if (saved === formatAddress(unreachableMasterAddressForFencing))
-    return mergePartialRecoveryPlans(start, {
-      warnings: [createMessage("redis-replication/warning.fenced", { member })],
-    });
+  const isFencedInFile = saved === formatAddress(unreachableMasterAddressForFencing);
+  if (role.kind === "replica")
+    return {
+      ...expectReplica(server),
+      warnings: isFencedInFile ? [createMessage("redis-replication/warning.fenced", { member })] : [],
+    };
   const followers = listDirectReplicas(snapshot, server);
-  if (saved === null ? isKnownReplica(server) : saved !== "") return mergePartialRecoveryPlans(start);
-  const holders = followers.filter((replica) => getServerInfo(replica)?.keyCount !== 0);
-  const unreadable = snapshot.servers.filter((other) => other !== server && getServerInfo(other) === null);
-  const params = { member, replicas: joinMemberNames([...holders, ...unreadable]) };
-  const isCurrent = hasCurrentData(server, holders);
-  const blockers: readonly Message[] =
-    holders.length > 0 && !isCurrent ? [createMessage("redis-replication/would-wipe", params)] : [];
-  return mergePartialRecoveryPlans(
-    start,
+  const describe = (code: MessageCode, replicas: readonly RedisServer[]): Message | null =>
+    replicas.length === 0 ? null : createMessage(code, { member, replicas: joinMemberNames(replicas) });
+  const isAppendOnly = readServerFiles(server, lookUp)?.directives.get("appendonly")?.toLowerCase() === "yes";
+  return extendRestart(
     {
-      blockers,
       goal: [
         ...(saved === "" || followers.length > 0 ? [conditions.acceptsWrites(member)] : []),
         ...followers.map((replica) => conditions.copies({ member: replica.member, master: member })),
       ],
       warnings:
-        isCurrent || unreadable.length > 0
+        role.replicas.length > 0 || isAppendOnly
           ? []
           : [createMessage("redis-replication/warning.last-snapshot", { member })],
     },
-    holders.length > 0 ? { warnings: [createMessage("redis-replication/warning.replicas-reload", params)] } : {},
-    unreadable.length === 0 ? {} : describeUnreadablePeers(server, unreadable),
-  );
-}
-
-function describeUnreadablePeers(
-  server: ReplicationServer,
-  unreadable: readonly ReplicationServer[],
-): PartialRecoveryPlan {
-  const params = { member: server.member, replicas: joinMemberNames(unreadable) };
-  if (hasDataFiles(server) === false && unreadable.some((other) => hasDataFiles(other) === true))
-    return { blockers: [createMessage("redis-replication/start-other-first", params)] };
-  return { warnings: [createMessage("redis-replication/warning.peers-unread", params)], risk: "R3" };
-}
-
-function isKnownReplica({ before }: ReplicationServer): boolean {
-  return before?.info.replication?.role === "replica";
-}
-
-/**
- * Returns whether the server has a data file to load at startup, or null if unknown. With `appendonly yes`, only the
- * append-only file counts, because Redis ignores the RDB file.
- */
-function hasDataFiles({ config }: ReplicationServer): boolean | null {
-  if (config?.kind !== "value" || config.value.dataFiles === null) return null;
-  const { hasAppendOnlyFile, snapshotAgeSeconds } = config.value.dataFiles;
-  return config.value.directives.get("appendonly")?.toLowerCase() === "yes"
-    ? hasAppendOnlyFile
-    : snapshotAgeSeconds !== null;
-}
-
-/**
- * Returns true if the server would load an append-only file, or an RDB file at least as recent as its replicas' data.
- */
-function hasCurrentData(server: ReplicationServer, replicas: readonly ReplicationServer[]): boolean {
-  const { config } = server;
-  if (config?.kind !== "value" || hasDataFiles(server) !== true) return false;
-  if (config.value.directives.get("appendonly")?.toLowerCase() === "yes") return true;
-  const ageSeconds = config.value.dataFiles?.snapshotAgeSeconds ?? Infinity;
-  return (
-    replicas.length > 0 &&
-    replicas.every((one) => ageSeconds <= (getReplicaState(one)?.linkDownSeconds ?? -Infinity) + shutdownSlackSeconds)
+    stateEffect(
+      "unreplicated-writes",
+      describe(
+        "redis-replication/warning.replicas-reload",
+        followers.filter((one) => getServerInfo(one)?.keyCount !== 0),
+      ),
+    ),
+    // Nothing records a promotion, so a server that does not respond may have been the master since.
+    stateEffect(
+      "possible-loss",
+      describe(
+        "redis-replication/warning.peers-unread",
+        role.replicas.filter((one) => getServerInfo(one) === null),
+      ),
+    ),
   );
 }

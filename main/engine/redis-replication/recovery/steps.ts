@@ -1,32 +1,20 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
-import type { Condition, PlannedSteps, Step } from "../../api/recovery";
+import type { Condition, Step } from "../../api/recovery";
 import { isLoopback } from "../../shared/network/loopback";
 import { formatAddress, parseAddress, type Address } from "../../shared/redis-server/address";
-import { getServerInfo } from "../../shared/redis-server/server";
+import { getServerInfo, getReplicaState } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { unreachableMasterAddressForFencing, getReplicaState, type ReplicationServer } from "../snapshot";
+import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { checkReplicaLogin } from "../../shared/redis-server/takeover/demotion";
+import { findRewriteObstacle } from "../../shared/redis-server/next-start/saved-role";
+import { unreachableMasterAddressForFencing, type ReplicationServer } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildReplicaofFileEdit, getConfiguredMasterAddress } from "./saved-role";
 
 export const commandTimeoutMs = 20_000;
 /** How long to wait for a replica to sync with its master. A full resync of a large dataset can take minutes. */
 export const resyncTimeoutMs = 300_000;
-
-/** A partial plan that `mergePartialRecoveryPlans` combines with others. */
-export type PartialRecoveryPlan = Partial<Pick<PlannedSteps, "steps" | "warnings" | "goal" | "blockers" | "risk">>;
-
-export function mergePartialRecoveryPlans(
-  ...fragments: readonly PartialRecoveryPlan[]
-): Omit<PlannedSteps, "assumptions"> {
-  return {
-    steps: fragments.flatMap(({ steps = [] }) => steps),
-    warnings: fragments.flatMap(({ warnings = [] }) => warnings),
-    goal: fragments.flatMap(({ goal = [] }) => goal),
-    blockers: fragments.flatMap(({ blockers = [] }) => blockers),
-    ...(fragments.some(({ risk }) => risk === "R3") && { risk: "R3" }),
-  };
-}
 
 export function buildRedisCall({ memberConfig }: ReplicationServer, ...command: RedisCall["command"]): RedisCall {
   return { kind: "redis", login: getRedisLogin(memberConfig), command };
@@ -76,11 +64,19 @@ export function planSaveRoleToConfig(
     return {
       steps: [{ ...step, effect: buildRedisCall(server, "CONFIG", "REWRITE"), changes: false, postconditions: [] }],
     };
-  return { warnings: [edit, describeManualSave(member, master)], risk: "R3" };
+  return mergePartialRecoveryPlans(
+    { warnings: [edit] },
+    stateEffect(master === null ? "possible-loss" : "second-leader", describeManualSave(member, master)),
+  );
 }
 
 export function canRewriteConfig(server: ReplicationServer): boolean {
-  return server.config !== null && server.config.kind !== "value" && (getServerInfo(server)?.configFile ?? "") !== "";
+  return (
+    server.config !== null &&
+    server.config.kind !== "value" &&
+    getServerInfo(server) !== null &&
+    findRewriteObstacle("redis-replication", server) === null
+  );
 }
 
 function describeSave(member: string, master: Address | null): Message {
@@ -133,6 +129,7 @@ export function buildPromoteStep(server: ReplicationServer, preconditions: reado
     title: createMessage("redis-replication/step.promote", { member }),
     node,
     effect: buildRedisCall(server, "REPLICAOF", "NO", "ONE"),
+    promotes: member,
     changes: true,
     deadlineMs: commandTimeoutMs,
     preconditions: [conditions.noMaster(), conditions.noSentinel(), ...preconditions],
@@ -148,42 +145,5 @@ export function checkCanReplicateFrom(replica: ReplicationServer, master: Replic
     master.announcedPing.kind !== "value" ||
     (isLoopback(getAnnouncedAddress(master).host) && replica.node !== master.node);
   if (isUnreachable) return createMessage("redis-replication/master-unreachable", params);
-  // Detect a replica that needs a password for the master but has no `masterauth`, which is common on a former master.
-  // The check is skipped if the replica's link is up, because its password then already works.
-  const lacksPassword =
-    getReplicaState(replica)?.isLinkUp !== true &&
-    hasDirective(master, "client-login") === true &&
-    hasDirective(replica, "client-login") === true &&
-    hasDirective(replica, "master-login") === false;
-  return lacksPassword ? createMessage("redis-replication/masterauth-missing", params) : null;
-}
-
-/**
- * Fails if the server has `replica-read-only no`, at runtime or in its configuration file. Such a server would keep
- * accepting writes after it is demoted or fenced.
- */
-export function checkReadOnlyAsReplica({ member, config, isWritableAsReplica }: ReplicationServer): Message | null {
-  const saved = config?.kind === "value" ? config.value.directives : new Map<string, string>();
-  const isWritable =
-    (isWritableAsReplica.kind === "value" && isWritableAsReplica.value) ||
-    ["replica-read-only", "slave-read-only"].some((name) => saved.get(name)?.toLowerCase() === "no");
-  return isWritable ? createMessage("redis-replication/writable-replica", { member }) : null;
-}
-
-function hasDirective({ config }: ReplicationServer, name: string): boolean | null {
-  return config?.kind === "value" ? (config.value.directives.get(name) ?? "") !== "" : null;
-}
-
-/** Fails if the new master would reject writes because `followerCount` is below `min-replicas-to-write`. */
-export function checkMinReplicasToWrite(
-  { member, replicasNeeded }: ReplicationServer,
-  followerCount: number,
-): Message | null {
-  return replicasNeeded?.kind === "value" && replicasNeeded.value > followerCount
-    ? createMessage("redis-replication/too-few-replicas", {
-        member,
-        needed: replicasNeeded.value,
-        count: followerCount,
-      })
-    : null;
+  return checkReplicaLogin("redis-replication", replica, master);
 }

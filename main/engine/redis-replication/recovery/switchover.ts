@@ -1,12 +1,15 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Condition, RecoveryAction, Step } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import type { Condition, Step } from "../../api/recovery";
 import { canPauseWrites } from "../../shared/redis-server/version";
-import { findPromotionBlocker, listSwitchoverCandidates } from "../candidates";
+import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { assessDemotion } from "../../shared/redis-server/takeover/demotion";
+import { checkCommandsAvailable } from "../../shared/redis-server/takeover/access";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { markIndependent } from "../../shared/redis-server/steps";
+import { listSwitchoverCandidates } from "../candidates";
 import { listUnmonitoredReplicas } from "../health";
 import {
   findReplicaInSourceInfo,
-  findServer,
   findSoleMaster,
   listDirectReplicas,
   listReplicas,
@@ -20,16 +23,12 @@ import {
   buildReplicaOfCall,
   canRewriteConfig,
   checkCanReplicateFrom,
-  checkMinReplicasToWrite,
-  checkReadOnlyAsReplica,
   commandTimeoutMs,
   getAnnouncedAddress,
-  mergePartialRecoveryPlans,
   planReplicateFromMaster,
   planRepointAndSaveConfig,
   resyncTimeoutMs,
   planSaveRoleToConfig,
-  type PartialRecoveryPlan,
 } from "./steps";
 
 const allowedBytes = 1 << 20;
@@ -41,7 +40,7 @@ const catchUpTimeoutMs = 5_000;
 const blockingReplicaCount = 9_999;
 
 /** Exchanges the roles of the master and one replica without losing an acknowledged write. */
-export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
+export const switchoverAction = defineMemberAction<ReplicationSnapshot, ReplicationServer>({
   action: "redis-replication/switchover",
   baseEffect: "interruption",
   answers: [],
@@ -54,22 +53,16 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
         : checkNoUnreadMaster(snapshot),
       listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
     ),
-  targets: (snapshot) => {
-    const master = findSoleMaster(snapshot)?.member;
-    return [...new Set([...listSwitchoverCandidates(snapshot), ...listReplicas(snapshot)])].map((replica) => ({
-      target: replica.member,
-      replacedLeader: master,
-      blockers: omitNullBlockers(
-        findPromotionBlocker(replica),
-        checks.copies(snapshot, { member: replica.member, master: master ?? "" }) ??
-          checks.near(snapshot, { member: replica.member, allowedBytes }),
-      ),
-    }));
-  },
-  plan: (snapshot, target) => {
+  listMembers: listSwitchoverTargets,
+  describeTarget: (snapshot, { member }) => ({ promotes: member, replacedLeader: findSoleMaster(snapshot)?.member }),
+  listMemberBlockers: (snapshot, { member }) => [
+    checks.copies(snapshot, { member, master: findSoleMaster(snapshot)?.member ?? "" }) ??
+      checks.near(snapshot, { member, allowedBytes }),
+  ],
+  plan: (snapshot, candidate) => {
     const master = findSoleMaster(snapshot);
-    const candidate = findServer(snapshot, target);
-    if (master === null || candidate === null) return emptyRecoveryPlan;
+    if (master === null) return {};
+    const target = candidate.member;
     const others = listDirectReplicas(snapshot, master).filter((replica) => replica !== candidate);
     const assumptions = [
       conditions.noSentinel(),
@@ -78,37 +71,42 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
     ];
     const ready = [...assumptions, conditions.near({ member: target, allowedBytes })];
     const unmonitored = listUnmonitoredReplicas(snapshot, master).join(", ");
-    return {
-      assumptions,
-      ...mergePartialRecoveryPlans(
-        {
-          steps: [master, candidate].filter(canRewriteConfig).map((server) => buildRewriteCheck(server, assumptions)),
-          blockers: omitNullBlockers(
-            checkCanReplicateFrom(master, candidate),
-            checkReadOnlyAsReplica(master),
-            checkMinReplicasToWrite(candidate, others.length + 1),
-          ),
-        },
-        planFailoverCommand(snapshot, master, candidate, ready) ?? planWriteBlock(master, candidate, ready),
-        planSaveRoleToConfig(candidate, null, [conditions.soleMaster(target)]),
+    return mergePartialRecoveryPlans(
+      assessDemotion("redis-replication", master, candidate),
+      {
+        assumptions,
+        steps: [master, candidate].filter(canRewriteConfig).map((server) => buildRewriteCheck(server, assumptions)),
+        blockers: omitNullBlockers(
+          checkCanReplicateFrom(master, candidate),
+          ...[master, candidate].map((server) => checkCommandsAvailable("redis-replication", server, "REPLICAOF")),
+        ),
+      },
+      planFailoverCommand(snapshot, master, candidate, ready) ?? planWriteBlock(master, candidate, ready),
+      markIndependent(candidate, planSaveRoleToConfig(candidate, null, [conditions.soleMaster(target)])),
+      markIndependent(
+        master,
         planSaveRoleToConfig(master, getAnnouncedAddress(candidate), [conditions.replica(master.member)]),
-        ...others.map((replica) => planRepointAndSaveConfig(replica, candidate)),
-        {
-          goal: [conditions.acceptsWrites(target), conditions.copies({ member: master.member, master: target })],
-          warnings:
-            unmonitored === ""
-              ? []
-              : [
-                  createMessage("redis-replication/warning.unmonitored", {
-                    addresses: unmonitored,
-                    master: master.member,
-                  }),
-                ],
-        },
       ),
-    };
+      ...others.map((replica) => markIndependent(replica, planRepointAndSaveConfig(replica, candidate))),
+      {
+        goal: [conditions.acceptsWrites(target), conditions.copies({ member: master.member, master: target })],
+        warnings:
+          unmonitored === ""
+            ? []
+            : [
+                createMessage("redis-replication/warning.unmonitored", {
+                  addresses: unmonitored,
+                  master: master.member,
+                }),
+              ],
+      },
+    );
   },
-};
+});
+
+export function listSwitchoverTargets(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
+  return [...new Set([...listSwitchoverCandidates(snapshot), ...listReplicas(snapshot)])];
+}
 
 /**
  * Builds a step that runs CONFIG REWRITE before the switchover, to verify that the server will be able to save its new
@@ -140,6 +138,7 @@ function planFailoverCommand(
 ): PartialRecoveryPlan | null {
   const listed = findReplicaInSourceInfo(snapshot, master, candidate);
   if (listed === null || !canPauseWrites(master) || !canPauseWrites(candidate)) return null;
+  if (checkCommandsAvailable("redis-replication", master, "FAILOVER") !== null) return null;
   const params = { member: candidate.member, master: master.member };
   const step: Step = {
     title: createMessage("redis-replication/step.handOver", params),
@@ -154,6 +153,7 @@ function planFailoverCommand(
       String(catchUpTimeoutMs),
     ),
     changes: true,
+    promotes: candidate.member,
     deadlineMs: catchUpTimeoutMs * 2,
     preconditions,
     postconditions: [conditions.soleMaster(candidate.member), conditions.handedOver(master.member)],
@@ -179,7 +179,7 @@ function planFailoverCommand(
     },
     // Point the old master at the new master's configured (`announced`) address, which may differ from the address in
     // INFO that FAILOVER used. After this step, the switchover cannot be rolled back.
-    planReplicateFromMaster(master, candidate),
+    markIndependent(master, planReplicateFromMaster(master, candidate)),
   );
 }
 
@@ -236,6 +236,7 @@ function planWriteBlock(
     {
       ...restore,
       changes: true,
+      independentPart: member,
       preconditions: [conditions.replica(member)],
       undo: {
         kind: "needless",
@@ -243,11 +244,14 @@ function planWriteBlock(
       },
     },
   ];
-  // Before Redis 6.2, set the risk to R3 ("may lose data"). Writes may not be fully blocked, because Lua scripts ignore
+  // Lua scripts ignore
   // `min-replicas-to-write` in Redis 5 and early releases of 6.0.
   return canPauseWrites(master)
     ? { steps, warnings: [createMessage("redis-replication/warning.writes-rejected", { master: member })] }
-    : { steps, warnings: [createMessage("redis-replication/warning.scripts-write", { master: member })], risk: "R3" };
+    : {
+        steps,
+        ...stateEffect("possible-loss", createMessage("redis-replication/warning.scripts-write", { master: member })),
+      };
 }
 
 function buildPromoteOperation(server: ReplicationServer, extra: readonly Condition[]) {

@@ -8,13 +8,13 @@ import { getReplicaLagMetric } from "../members";
 import {
   findDataServerByAddress,
   isChainedReplica,
-  isPromotableReplica,
   getServerNameByAddress,
   listReplicas,
   getReplicationSource,
   type RedisDataServer,
   type SentinelSnapshot,
 } from "../snapshot";
+import { isSelectableReplica } from "../safety/selection";
 import { wholeClusterResource, type SentinelRule } from "./master";
 
 function detectPerReplica(
@@ -84,7 +84,7 @@ export const noPromotableReplicaRule: SentinelRule = {
   code: "redis-sentinel/NoGoodReplica",
   level: "degraded",
   find: (snapshot) => {
-    if (snapshot.data.some((one) => isPromotableReplica(snapshot, one))) return [];
+    if (snapshot.data.some((one) => isSelectableReplica(snapshot, one))) return [];
     // Only the sentinels know whether a disconnected replica can still be promoted. So if a replica is disconnected and
     // a sentinel is unreachable, the "no replica to promote" problem is marked as unconfirmed.
     const requiredSentinels = listReplicas(snapshot).some(hasLostLink) ? snapshot.sentinels : [];

@@ -1,8 +1,10 @@
 import { isLoopback } from "../../shared/network/loopback";
 import { formatAddress } from "../../shared/redis-server/address";
 import { getReplicationInfo } from "../../shared/redis-server/server";
+import type { DetectedProblem } from "../../api/rules";
 import type { SentinelReplicaEntry } from "../parsers";
-import { findSoleMaster } from "../snapshot";
+import { findSoleMaster, getServerNameByAddress } from "../snapshot";
+import { hasStaleInfo } from "../safety/selection";
 import type { SentinelRule } from "./master";
 
 /**
@@ -37,3 +39,32 @@ export const replicaNeverReachedRule: SentinelRule = {
 function isDown({ flags }: SentinelReplicaEntry): boolean {
   return flags.includes("s_down");
 }
+
+const recentPingMs = 5_000;
+
+/** Reports a sentinel that gets no INFO from a working replica. If it leads a failover, it passes over that replica. */
+export const replicaInfoStaleRule: SentinelRule = {
+  code: "redis-sentinel/ReplicaInfoStale",
+  level: "degraded",
+  find: (snapshot) => {
+    const views = snapshot.sentinels.flatMap(({ member, replicas }) =>
+      replicas.kind === "value" ? [{ member, replicas }] : [],
+    );
+    const isReadElsewhere = ({ address }: SentinelReplicaEntry): boolean =>
+      views.some(({ replicas }) =>
+        replicas.value.some((one) => one.address === address && !isDown(one) && !hasStaleInfo(one)),
+      );
+    return views.flatMap(({ member, replicas }): readonly DetectedProblem[] => {
+      const stale = replicas.value.filter(
+        (one) => hasStaleInfo(one) && (isReadElsewhere(one) || (!isDown(one) && one.lastPingAgeMs < recentPingMs)),
+      );
+      if (stale.length === 0) return [];
+      const facts = {
+        member,
+        replicas: stale.map(({ address }) => getServerNameByAddress(snapshot, address)).join(", "),
+        sinceMs: Math.min(...stale.map(({ lastInfoAgeMs, knownForMs }) => lastInfoAgeMs ?? knownForMs)),
+      };
+      return [{ subject: { kind: "member", member }, facts, evidence: [replicas.evidence.id] }];
+    });
+  },
+};

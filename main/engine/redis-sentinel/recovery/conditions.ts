@@ -8,12 +8,14 @@ import {
   getReplicationInfo,
 } from "../../shared/redis-server/server";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
+import { formatAddress } from "../../shared/redis-server/address";
+import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
+import { checkReadingSucceeded } from "../../shared/health/failed-readings";
 import { getReplicaLagMetric } from "../members";
 import {
   findDataServerByAddress,
   hasFailoverQuorum,
   isKnownToSentinels,
-  isPromotableReplica,
   listMasters,
   findSentinelMember,
   getServerNameByAddress,
@@ -21,14 +23,11 @@ import {
   findSoleMaster,
   getReplicationSource,
   listSentinelsMonitoringMaster,
-  hasPromotableReplica,
   type RedisDataServer,
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
-import { formatAddress } from "../../shared/redis-server/address";
-import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
-import { checkReadingSucceeded } from "../../shared/health/failed-readings";
+import { getReplicaPriority, hasPromotableReplica, isSelectableReplica } from "../safety/selection";
 
 interface AllowedLagParams {
   readonly allowedBytes: number;
@@ -195,7 +194,7 @@ function checkIsSoleMaster(now: SentinelSnapshot, member: string): Message | nul
  * compares priority before offset, so it may promote any of them.
  */
 export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: number): Message | null {
-  const eligible = now.data.filter((one) => isPromotableReplica(now, one));
+  const eligible = now.data.filter((one) => isSelectableReplica(now, one));
   if (eligible.length === 0) return createMessage("redis-sentinel/no-good-replica");
   const lowest = Math.min(...eligible.map(getReplicaPriority));
   const lagging = eligible.filter(
@@ -251,11 +250,6 @@ export function listSentinelPromotionCandidates(now: SentinelSnapshot): readonly
 
 export function getReplicationOffsetBytes(one: RedisDataServer): number {
   return getReplicationInfo(one)?.offsetBytes ?? 0;
-}
-
-export function getReplicaPriority(one: RedisDataServer): number {
-  const replication = getReplicationInfo(one);
-  return replication?.role === "replica" ? replication.priority : Infinity;
 }
 
 /**

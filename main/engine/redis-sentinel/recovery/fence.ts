@@ -1,7 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/process/member-process";
-import { couldLoseDataOnRestart } from "../../shared/redis-server/steps";
+import { listMemberStopStartBlockers } from "../../shared/process/member-process";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { isSavedAtShutdown } from "../../shared/redis-server/steps";
+import { stateEffect } from "../../api/plan-parts";
 import { listMasters, type RedisDataServer, type SentinelSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { sentinelStopStartStepBuilders } from "./restart";
@@ -10,23 +11,19 @@ import { sentinelStopStartStepBuilders } from "./restart";
  * Stops a replaced master that the sentinels cannot reach and therefore cannot demote. It is not made a replica,
  * because the sentinels would then resync it as soon as they reach it, and erase the writes that only it has.
  */
-export const fenceMasterAction: RecoveryAction<SentinelSnapshot> = {
+export const fenceMasterAction = defineMemberAction<SentinelSnapshot, RedisDataServer>({
   action: "redis-sentinel/fence-master",
   baseEffect: "interruption",
   answers: ["redis-sentinel/SplitView"],
   verifyWithinMs: 60_000,
   blockers: (snapshot) => (listMasters(snapshot).length < 2 ? [createMessage("redis-sentinel/no-second-master")] : []),
-  targets: (snapshot) =>
-    listMasters(snapshot).map((one) => {
-      const blocker = checks.outvoted(snapshot, { member: one.member });
-      return {
-        target: one.member,
-        blockers: blocker === null ? listMemberStopStartBlockers("redis-sentinel", one) : [blocker],
-      };
-    }),
-  plan: (snapshot, member) => {
-    const stale = listMasters(snapshot).find((one) => one.member === member);
-    if (stale === undefined) return emptyRecoveryPlan;
+  listMembers: listMasters,
+  listMemberBlockers: (snapshot, one) => {
+    const blocker = checks.outvoted(snapshot, { member: one.member });
+    return blocker === null ? listMemberStopStartBlockers("redis-sentinel", one) : [blocker];
+  },
+  plan: (_snapshot, stale) => {
+    const { member } = stale;
     const assumptions = [conditions.outvoted(member)];
     const stop = sentinelStopStartStepBuilders.stop(stale, assumptions);
     const isSaved = isSavedAtShutdown(stale);
@@ -43,15 +40,12 @@ export const fenceMasterAction: RecoveryAction<SentinelSnapshot> = {
           undo: { kind: "none", reason: createMessage("redis-sentinel/no-undo.fenced", { member }) },
         },
       ],
-      warnings: [createMessage(`redis-sentinel/warning.${isSaved ? "fences" : "fences-unsaved"}`, { member })],
+      ...stateEffect(
+        isSaved ? "interruption" : "possible-loss",
+        createMessage(`redis-sentinel/warning.${isSaved ? "fences" : "fences-unsaved"}`, { member }),
+      ),
       assumptions,
       goal: [conditions.stopped(member), conditions.anotherMaster(member)],
-      ...(!isSaved && { risk: "R3" }),
     };
   },
-};
-
-/** At a clean shutdown, Redis flushes its append-only file, and saves a snapshot if it has any save point. */
-function isSavedAtShutdown(server: RedisDataServer): boolean {
-  return !couldLoseDataOnRestart(server) || (server.saving?.kind === "value" && !server.saving.value.isOff);
-}
+});

@@ -4,6 +4,7 @@ import { planMemberFencing } from "../../shared/safety/fencing";
 import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import { listStaleSentinelEntries, getMemberNameByAddress } from "../health/sentinels";
 import {
   findDataServerByAddress,
@@ -112,18 +113,15 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
       ],
       undo: { kind: "needless", reason: createMessage("redis-sentinel/no-undo.reset") },
     }));
-    return {
-      steps: [...down.flatMap(({ steps }) => steps), ...resets],
-      warnings: [
-        createMessage("redis-sentinel/warning.reset", { names: names.join(", ") }),
-        ...dataWarnings,
-        ...down.flatMap(({ warnings }) => warnings),
-      ],
-      assumptions: [conditions.soleMaster(master.member)],
-      goal: [...counts, conditions.agree(master.member), ...fencedConditions],
-      watchMs: Math.max(0, ...down.map(({ watchMs }) => watchMs)),
-      ...(down.some(({ risk }) => risk === "R3") && { risk: "R3" }),
-    };
+    return mergePartialRecoveryPlans(
+      {
+        warnings: [createMessage("redis-sentinel/warning.reset", { names: names.join(", ") }), ...dataWarnings],
+        assumptions: [conditions.soleMaster(master.member)],
+        goal: [...counts, conditions.agree(master.member)],
+      },
+      ...down,
+      { steps: resets },
+    );
   },
 };
 

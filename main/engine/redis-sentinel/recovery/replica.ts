@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
-import type { Condition, RecoveryAction, Step } from "../../api/recovery";
-import { getServerInfo } from "../../shared/redis-server/server";
+import type { Condition, Step, PlanLookup } from "../../api/recovery";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { findRewriteObstacle } from "../../shared/redis-server/next-start/saved-role";
 import {
   findDataServerByAddress,
   isChainedReplica,
@@ -27,7 +27,7 @@ const replicaOfTimeoutMs = 60_000;
 /**
  * Runs REPLICAOF on a replica that follows the wrong server, pointing it at the master that the sentinels advertise.
  */
-export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
+export const repointReplicaAction = defineMemberAction<SentinelSnapshot, RedisDataServer>({
   action: "redis-sentinel/repoint-replica",
   baseEffect: "interruption",
   answers: ["redis-sentinel/ReplicaAstray"],
@@ -41,15 +41,14 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
       checkSentinelsReadyForFailover(snapshot) ?? checkRunningSentinelsRead(snapshot),
     ].filter((reason) => reason !== null);
   },
-  targets: (snapshot) =>
-    listReplicas(snapshot).map((one) => ({ target: one.member, blockers: listRepointBlockers(snapshot, one) })),
-  plan: (snapshot, target) => {
+  listMembers: listReplicas,
+  listMemberBlockers: listRepointBlockers,
+  plan: (snapshot, replica) => {
+    const target = replica.member;
     const master = findSoleMaster(snapshot);
-    const replica = listReplicas(snapshot).find(({ member }) => member === target);
-    const before = replica === undefined ? null : getReplicationSource(replica);
+    const before = getReplicationSource(replica);
     const { advertisedMaster } = snapshot;
-    if (master === null || replica === undefined || before === null || advertisedMaster === null)
-      return emptyRecoveryPlan;
+    if (master === null || before === null || advertisedMaster === null) return {};
     return {
       steps: [
         buildReplicaOfStep(replica, master, advertisedMaster.address, [
@@ -69,7 +68,7 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
       goal: [conditions.copies({ member: target, master: master.member })],
     };
   },
-};
+});
 
 /**
  * Builds the REPLICAOF step that makes a server replicate from `master`. `address` is the master's address as the
@@ -105,18 +104,16 @@ export function buildReplicaOfCall({ memberConfig }: RedisDataServer, address: s
  * postconditions hold at once: if the file is read-only, the step then shows the error and the run continues.
  */
 export function buildSaveRoleCalls(server: RedisDataServer): readonly RedisCall[] {
-  return lacksConfigFile(server)
+  return findRewriteObstacle("redis-sentinel", server) !== null
     ? []
     : [{ kind: "redis", login: getRedisLogin(server.memberConfig), command: ["CONFIG", "REWRITE"] }];
 }
 
-export function warnOfUnsavedRole(server: RedisDataServer): readonly Message[] {
-  const { member } = server;
-  return lacksConfigFile(server) ? [createMessage("redis-sentinel/warning.role-not-saved", { member })] : [];
-}
-
-function lacksConfigFile(server: RedisDataServer): boolean {
-  return getServerInfo(server)?.configFile === "";
+export function warnOfUnsavedRole(server: RedisDataServer, lookUp?: PlanLookup): readonly Message[] {
+  const obstacle = findRewriteObstacle("redis-sentinel", server, lookUp);
+  return obstacle === null
+    ? []
+    : [obstacle, createMessage("redis-sentinel/warning.role-not-saved", { member: server.member })];
 }
 
 function listRepointBlockers(snapshot: SentinelSnapshot, one: RedisDataServer): readonly Message[] {

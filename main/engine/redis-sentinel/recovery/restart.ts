@@ -1,26 +1,27 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, PlannedSteps, RecoveryAction } from "../../api/recovery";
+import type { Condition, PlannedSteps, PlanLookup } from "../../api/recovery";
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
-import {
-  listMemberStopStartBlockers,
-  buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
-  createStopStartStepBuilders,
-} from "../../shared/process/member-process";
-import { couldLoseDataOnRestart, redisServerTimeouts } from "../../shared/redis-server/steps";
+import { buildRolesUnchangedConditions, createStopStartStepBuilders } from "../../shared/process/member-process";
+import { redisServerTimeouts, extendRestart } from "../../shared/redis-server/steps";
+import { type RestartDetails, createRestartAction } from "../../shared/plans/restart-action";
+import { assessRedisStart } from "../../shared/redis-server/next-start/start-facts";
+import { assessSavedSettings } from "../../shared/redis-server/next-start/saved-settings";
+import { findSavedRole, getSavedMasterAddress, stopIfMaster } from "../../shared/redis-server/next-start/saved-role";
+import { readServerFiles } from "../../shared/redis-server/next-start/server-files";
+import { stateEffect } from "../../api/plan-parts";
 import {
   findDataServerByAddress,
-  findSentinelMember,
   getServerNameByAddress,
   listMasters,
-  listReplicas,
   findSoleMaster,
   getReplicationSource,
   listSentinelsMonitoringMaster,
   type RedisDataServer,
   type SentinelSnapshot,
+  isKnownToSentinels,
 } from "../snapshot";
 import { countRequiredSentinelVotes } from "../tolerance";
+import { predictStartRole } from "../safety/facts";
 import { conditions } from "./conditions";
 import { buildReplicaOfStep, fullResyncTimeoutMs } from "./replica";
 
@@ -32,41 +33,23 @@ export const sentinelStopStartStepBuilders = createStopStartStepBuilders(
 type Member = SentinelSnapshot["members"][number];
 
 /** Restarts a replica, a sentinel or a hung member. A master must fail over first. */
-export const restartMemberAction: RecoveryAction<SentinelSnapshot> = {
+export const restartMemberAction = createRestartAction<SentinelSnapshot, Member>({
+  engine: "redis-sentinel",
   action: "redis-sentinel/restart-member",
-  baseEffect: "interruption",
+  steps: sentinelStopStartStepBuilders,
   answers: ["redis-sentinel/NodeHung", "redis-sentinel/Tilt"],
   verifyWithinMs: fullResyncTimeoutMs,
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.members
-      .filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung")
-      .map((one) => ({ target: one.member, blockers: listRestartBlockers(snapshot, one) })),
-  plan: (snapshot, target) => {
-    const one = findSentinelMember(snapshot, target);
-    if (one === null) return emptyRecoveryPlan;
-    const before = buildRolesUnchangedConditions("redis-sentinel", [one]);
-    // Before restarting a data server, check that some other server is the master. The target may have been promoted
-    // since the plan was made, for example during a rolling restart.
-    const stillReplica = one.kind === "data" ? [conditions.anotherMaster(target)] : [];
-    const recovered = buildRecoveredConditions(snapshot, one);
-    const replaced = planDemotionAfterStart(snapshot, one);
-    return {
-      steps: [
-        ...sentinelStopStartStepBuilders.restart(one, [...before, ...stillReplica], recovered),
-        ...replaced.steps,
-      ],
-      warnings: replaced.warnings,
-      assumptions: before,
-      goal: [...recovered, ...replaced.goal],
-    };
-  },
-};
+  listMembers: ({ members }) =>
+    members.filter(({ memberState }) => memberState.kind === "serving" || memberState.kind === "hung"),
+  listMemberBlockers: listRestartBlockers,
+  describeRestart,
+});
 
 /** Starts a data server or sentinel that its host reports as stopped. */
-export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
+export const startMemberAction = createRestartAction<SentinelSnapshot, Member>({
+  engine: "redis-sentinel",
   action: "redis-sentinel/start-member",
-  baseEffect: "interruption",
+  steps: sentinelStopStartStepBuilders,
   answers: [
     "redis-sentinel/NodeStopped",
     "redis-sentinel/NoMaster",
@@ -75,42 +58,47 @@ export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
   ],
   verifyWithinMs: fullResyncTimeoutMs,
   automatic: { kind: "start", answers: ["redis-sentinel/NodeStopped"] },
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.members
-      .filter(({ memberState }) => memberState.kind === "stopped")
-      .map((one) => ({ target: one.member, blockers: listMemberStopStartBlockers("redis-sentinel", one) })),
-  plan: (snapshot, target) => {
-    const one = findSentinelMember(snapshot, target);
-    if (one === null) return emptyRecoveryPlan;
-    const recovered = buildRecoveredConditions(snapshot, one);
-    const replicasAtRisk = one.kind === "data" ? listReplicasAtRisk(snapshot, one) : [];
-    const starts = isTopologyUnknown(snapshot) ? "may-be-copied" : "starts-empty";
-    const secondMasterWarnings = warnOfSecondMaster(snapshot, one);
-    const replaced = planDemotionAfterStart(snapshot, one);
-    return {
-      steps: [
-        { ...sentinelStopStartStepBuilders.start(one, recovered), preconditions: [conditions.stopped(target)] },
-        ...replaced.steps,
-      ],
-      warnings: [
-        ...(replicasAtRisk.length > 0
-          ? [
-              createMessage(`redis-sentinel/warning.${starts}`, {
-                member: target,
-                replicas: joinMemberNames(replicasAtRisk),
-              }),
-            ]
-          : []),
-        ...secondMasterWarnings,
-        ...replaced.warnings,
-      ],
-      assumptions: [conditions.stopped(target)],
-      goal: [...recovered, ...replaced.goal],
-      ...((replicasAtRisk.length > 0 || secondMasterWarnings.length > 0) && { risk: "R3" }),
-    };
-  },
-};
+  listMembers: ({ members }) => members.filter(({ memberState }) => memberState.kind === "stopped"),
+  describeRestart,
+});
+
+function describeRestart(snapshot: SentinelSnapshot, one: Member, lookUp?: PlanLookup): RestartDetails {
+  const isStopped = one.memberState.kind === "stopped";
+  const assumptions = isStopped
+    ? [conditions.stopped(one.member)]
+    : buildRolesUnchangedConditions("redis-sentinel", [one]);
+  const common = {
+    assumptions,
+    safeToStop: assumptions,
+    safeToStart: isStopped ? assumptions : [],
+    recovered: buildRecoveredConditions(snapshot, one),
+  };
+  if (one.kind === "sentinel") return common;
+  const demotion = planDemotionAfterStart(snapshot, one, lookUp);
+  const isDemoted = demotion.steps.length > 0;
+  const mustBeReplica = !isDemoted && findSavedRole(one, lookUp) === "replica";
+  return extendRestart(
+    {
+      ...common,
+      // The server may have been promoted since the plan was made, for example during a rolling restart.
+      safeToStop: [...assumptions, conditions.anotherMaster(one.member)],
+      ...(isDemoted && { recovered: [conditions.serving(one.member)], afterStart: demotion.steps }),
+      ...(mustBeReplica && {
+        recovered: [...common.recovered, conditions.replaced(one.member)],
+        wrongRole: stopIfMaster("redis-sentinel", one, conditions.outvoted(one.member)),
+      }),
+    },
+    assessRedisStart("redis-sentinel", one, predictStartRole(snapshot, one, lookUp), lookUp),
+    assessSavedSettings("redis-sentinel", one, false, lookUp),
+    stateEffect(
+      "second-leader",
+      ...(isStopped && (!mustBeReplica || readServerFiles(one, lookUp) === null)
+        ? warnOfSecondMaster(snapshot, one)
+        : []),
+    ),
+    demotion,
+  );
+}
 
 /**
  * Plans a REPLICAOF step to run right after a data server is started, in case it starts as a second master. The
@@ -118,17 +106,21 @@ export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
  */
 function planDemotionAfterStart(
   snapshot: SentinelSnapshot,
-  one: Member,
+  one: RedisDataServer,
+  lookUp?: PlanLookup,
 ): Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
-  if (one.kind === "sentinel" || !isServerDown(one)) return { steps: [], warnings: [], goal: [] };
-  const warnings = [createMessage("redis-sentinel/warning.writes-dropped", { member: one.member })];
+  const saved = findSavedRole(one, lookUp);
+  const warnings = isServerDown(one)
+    ? [createMessage("redis-sentinel/warning.writes-dropped", { member: one.member })]
+    : [];
   const master = findSoleMaster(snapshot);
   const { advertisedMaster } = snapshot;
-  // A server that was a replica in the previous poll needs no REPLICAOF step. After the restart it replicates from the
-  // same server as before, whether that is the master or another replica.
-  const wasReplica = one.before?.info.replication?.role === "replica";
+  // A running replica is taken to come back as one, unless its configuration shows otherwise.
+  const mayStartAsMaster = saved === "master" || (saved === null && isServerDown(one));
+  // The sentinels would repoint a replica of a former master only after their failover-timeout.
+  const isOutdated = isServerDown(one) && namesOtherSource(snapshot, one, lookUp);
   if (
-    wasReplica ||
+    !(mayStartAsMaster || isOutdated) ||
     master === null ||
     advertisedMaster === null ||
     findDataServerByAddress(snapshot, advertisedMaster.address) !== master
@@ -143,40 +135,13 @@ function planDemotionAfterStart(
 
 /**
  * Warns if the server may start as a second master that nothing demotes. Without a sentinel, Evenkeel cannot tell which
- * master is the right one, so it demotes neither. A stopped server's role is not known.
+ * master is the right one, so it demotes neither.
  */
 function warnOfSecondMaster(snapshot: SentinelSnapshot, one: Member): readonly Message[] {
   const masters = listMasters(snapshot);
-  if (one.kind === "sentinel" || masters.length === 0 || snapshot.advertisedMaster !== null) return [];
+  if (masters.length === 0 || snapshot.advertisedMaster !== null) return [];
   const params = { member: one.member, master: joinMemberNames(masters) };
   return [createMessage("redis-sentinel/warning.stays-master", params)];
-}
-
-/** Returns true if no sentinel or data server reports the replication topology. */
-function isTopologyUnknown(snapshot: SentinelSnapshot): boolean {
-  return snapshot.advertisedMaster === null && snapshot.data.every((one) => getReplicationInfo(one) === null);
-}
-
-/**
- * Lists the data servers that would lose their data if the server `one` restarted as an empty master and they
- * synced from it. The list is empty if that server is known not to be a master, or if it keeps its data across
- * restarts.
- */
-function listReplicasAtRisk(snapshot: SentinelSnapshot, one: RedisDataServer): readonly RedisDataServer[] {
-  const isMaster =
-    isTopologyUnknown(snapshot) ||
-    findDataServerByAddress(snapshot, snapshot.advertisedMaster?.address ?? "") === one ||
-    listReplicas(snapshot).some(
-      (replica) => findDataServerByAddress(snapshot, getReplicationSource(replica) ?? "") === one,
-    );
-  return isMaster && couldLoseDataOnRestart(one)
-    ? snapshot.data.filter((other) => other !== one && mayHoldData(other))
-    : [];
-}
-
-/** A hung server keeps its data in memory and resyncs when it resumes. A stopped one does so after loading its AOF. */
-function mayHoldData(server: RedisDataServer): boolean {
-  return server.memberState.kind !== "stopped" || !couldLoseDataOnRestart(server);
 }
 
 /**
@@ -201,7 +166,7 @@ function listRestartBlockers(snapshot: SentinelSnapshot, one: Member): readonly 
       // A hung server reports no role, and the only master that responds may be a former one that has come back.
       findDataServerByAddress(snapshot, snapshot.advertisedMaster?.address ?? "") === one
       ? [createMessage("redis-sentinel/fail-over-first", { member: one.member })]
-      : listMemberStopStartBlockers("redis-sentinel", one);
+      : [];
   const needs = countRequiredSentinelVotes(snapshot) ?? Infinity;
   const left = listSentinelsMonitoringMaster(snapshot).filter((other) => other !== one).length;
   return left < needs
@@ -212,5 +177,12 @@ function listRestartBlockers(snapshot: SentinelSnapshot, one: Member): readonly 
           needs: Number.isFinite(needs) ? needs : 0,
         }),
       ]
-    : listMemberStopStartBlockers("redis-sentinel", one);
+    : [];
+}
+
+/** Returns true if the sentinels manage the server, and its configuration names another source than their master. */
+function namesOtherSource(snapshot: SentinelSnapshot, one: RedisDataServer, lookUp?: PlanLookup): boolean {
+  const files = readServerFiles(one, lookUp);
+  if (files === null || isKnownToSentinels(snapshot, one) !== true) return false;
+  return findDataServerByAddress(snapshot, getSavedMasterAddress(files)) !== findSoleMaster(snapshot);
 }

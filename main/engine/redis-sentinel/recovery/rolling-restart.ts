@@ -7,7 +7,17 @@ import {
   planRollingRestartPerMember,
 } from "../../shared/plans/rolling-restart";
 import { getRedisLogin } from "../../shared/redis-server/settings";
+import { addTurnChecks } from "../../shared/redis-server/steps";
+import { assessSavedSettings } from "../../shared/redis-server/next-start/saved-settings";
+import { enforceSafetyRules } from "../../shared/safety/enforce";
+import {
+  findRewriteObstacle,
+  listUnsavedRoleBlockers,
+  stopIfMaster,
+} from "../../shared/redis-server/next-start/saved-role";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import { listReplicas, findSoleMaster, type RedisDataServer, type SentinelSnapshot } from "../snapshot";
+import { sentinelSafety } from "../safety/facts";
 import { sentinelFailoverAction } from "./failover";
 import { checks, conditions } from "./conditions";
 import { sentinelStopStartStepBuilders, restartMemberAction } from "./restart";
@@ -22,16 +32,25 @@ export const sentinelRollingRestartAction = createRollingRestartAction<SentinelS
     const isReplica = [conditions.demoted(master.member)];
     return [
       ...planRollingRestartPerMember(restartMemberAction, snapshot, [...snapshot.sentinels, ...listReplicas(snapshot)]),
-      planLeaderHandoverAndRestart(
-        master.member,
-        planRollingRestartPerMember(sentinelFailoverAction, snapshot, [master]),
-        listMemberStopStartBlockers("redis-sentinel", master),
-        ({ steps }) => [
-          ...steps,
-          buildSaveRoleStep(master),
-          { ...sentinelStopStartStepBuilders.stop(master, isReplica), awaited: [conditions.allCopy()] },
-          sentinelStopStartStepBuilders.start(master, isReplica),
-        ],
+      addTurnChecks(
+        planLeaderHandoverAndRestart(
+          master.member,
+          planRollingRestartPerMember(enforceSafetyRules(sentinelSafety, sentinelFailoverAction), snapshot, [master]),
+          listMemberStopStartBlockers("redis-sentinel", master),
+          ({ steps }) => [
+            ...steps,
+            buildSaveRoleStep(master),
+            { ...sentinelStopStartStepBuilders.stop(master, isReplica), awaited: [conditions.allCopy()] },
+            {
+              ...sentinelStopStartStepBuilders.start(master, isReplica),
+              wrongRole: stopIfMaster("redis-sentinel", master, conditions.outvoted(master.member)),
+            },
+          ],
+        ),
+        (lookUp) =>
+          mergePartialRecoveryPlans(assessSavedSettings("redis-sentinel", master, false, lookUp), {
+            blockers: listUnsavedRoleBlockers("redis-sentinel", findRewriteObstacle("redis-sentinel", master, lookUp)),
+          }),
       ),
     ];
   },
@@ -50,7 +69,8 @@ function buildSaveRoleStep({ member, node, memberConfig }: RedisDataServer): Ste
     // verify. The command's reply is the only confirmation.
     changes: false,
     deadlineMs: 10_000,
-    preconditions: [conditions.demoted(member)],
+    preconditions: [],
+    awaited: [conditions.demoted(member)],
     postconditions: [],
     undo: { kind: "needless", reason: createMessage("redis-sentinel/no-undo.promoted") },
   };

@@ -14,6 +14,7 @@ import { defineMemberAction, type MemberActionDefinition } from "./member-action
 export interface RestartDetails extends Omit<PartialRecoveryPlan, "steps"> {
   /** The conditions under which a running member may be stopped. */
   readonly safeToStop: readonly Condition[];
+  readonly safeToStart?: readonly Condition[];
   /** The conditions that show that the member is back. They are also part of the goal. */
   readonly recovered: readonly Condition[];
   readonly beforeStop?: readonly Step[];
@@ -66,6 +67,7 @@ export function createRestartAction<S, M extends MemberWithProcess>({
     plan: (snapshot, member, _options, lookUp) => {
       const {
         safeToStop,
+        safeToStart,
         recovered,
         beforeStop = [],
         beforeStart = [],
@@ -78,7 +80,12 @@ export function createRestartAction<S, M extends MemberWithProcess>({
         member.memberState.kind === "stopped"
           ? []
           : [pid === null ? steps.stop(member, safeToStop) : steps.endHung(member, pid)];
-      const start = { ...steps.start(member, recovered), starts: member.member, ...(wrongRole && { wrongRole }) };
+      const start = {
+        ...steps.start(member, recovered),
+        starts: member.member,
+        ...(safeToStart && { preconditions: safeToStart }),
+        ...(wrongRole && { wrongRole }),
+      };
       return mergePartialRecoveryPlans(
         { steps: [...beforeStop, ...stop, ...beforeStart, start, ...afterStart], goal: recovered },
         rest,

@@ -1,18 +1,18 @@
 import type { SettingValue } from "../../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { DiscoveryContext, HostProcess } from "../../api/discovery";
 import { parseRedisInfo, type RedisInfo } from "../../../probe/parse/redis-info";
 import { parseRedisMap } from "../../../probe/parse/redis-lists";
 import { ValueUnavailableError, type RedisCall } from "../../../probe/probe";
 import type { HostSshClient } from "../../../ssh/access";
+import { parseRedisReplyOrThrow } from "../../../probe/parse/redis-reply";
+import type { DiscoveryContext, HostProcess } from "../../api/discovery";
 import { toLocalConnectAddress } from "../network/loopback";
 import { serializeServiceControl } from "../control/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls, getTlsOptions, type TlsSettings } from "../network/tls";
-import type { redisServerSettings } from "./settings";
-import { findRedisServiceControl } from "./launch";
-import { parseRedisReplyOrThrow } from "../../../probe/parse/redis-reply";
 import { compareVersionToBound } from "../versions";
 import { toHostReachableAddress, findContainer, mapPathToHost } from "../control/container";
+import type { redisServerSettings } from "./settings";
+import { findRedisServiceControl } from "./launch";
 
 /** A Redis server process and the address shown in its process title. */
 export interface RedisServerProcess {
@@ -214,6 +214,7 @@ export async function inspectRedisServer(
       pidFile: isContained ? "" : toAbsolutePath(pidFile ?? "", dataDirectory),
       logFile: toHostPath(toAbsolutePath(logFile ?? "", dataDirectory) || process.outputFile),
       dataDirectory: toHostPath(dataDirectory),
+      configFile: toHostPath(info.configFile),
       hidesProcesses: await hidesProcesses(access),
       programDirectory,
     },

@@ -2,6 +2,7 @@ import type { FindingCode, HealthLevel, AffectedResource } from "../../../../con
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
 import { withKind, type DetectedProblem, type SuspectedProblem, type HealthRule } from "../../api/rules";
+import { isLoopback } from "../network/loopback";
 import {
   listServerProbeResultIds,
   getCounterIncrease,
@@ -9,7 +10,9 @@ import {
   isServerStateUnknown,
   getReplicationInfo,
   type RedisServer,
+  type RdbSaveSettings,
 } from "./server";
+import { findRemoteAccessObstacle } from "./takeover/access";
 
 const memoryWatchRatio = 0.8;
 const memoryDegradedRatio = 0.95;
@@ -106,6 +109,7 @@ export function createRedisServerRules<S>(
     withKind("data", createRule("ReplicaCopying", "watch", detectFullSyncInProgress)),
     createRule("PersistenceFails", "critical", (server) => detectPersistenceFailure(engine, server)),
     createRule("WritesRefused", "critical", detectTooFewReplicas),
+    createRule("RemoteClientsRefused", "critical", detectRemoteClientsRefused),
     createRule("WritesPaused", "critical", detectLongWritePause),
     {
       code: buildFindingCode(engine, "BlockedClientsNotRead"),
@@ -180,6 +184,20 @@ export function isFullSyncInProgress({ isLinkUp, isSyncing }: Replica): boolean 
   return !isLinkUp && isSyncing;
 }
 
+/** If the settings could not be read, Redis's defaults apply. */
+function getSaveSettings({ saving }: RedisServer): RdbSaveSettings {
+  return saving?.kind === "value" ? saving.value : { isOff: false, stopsWrites: true };
+}
+
+/** Returns true if the server, as a master, would reply MISCONF to every write. */
+export function doesPersistenceStopWrites(server: RedisServer): boolean {
+  const persistence = getServerInfo(server)?.persistence ?? null;
+  return (
+    persistence !== null &&
+    (!persistence.appendWorked || (!persistence.lastSaveWorked && getSaveSettings(server).stopsWrites))
+  );
+}
+
 /**
  * Detects a failed RDB save, AOF write or AOF rewrite. The failure is critical if it makes the master reject writes
  * (MISCONF). It is minor if persistence is disabled, because such a server saves an RDB file only to sync a replica.
@@ -193,14 +211,9 @@ export function detectPersistenceFailure(engine: string, server: RedisServer): S
     ...(persistence.rewriteWorked ? [] : ["AOF rewrite"]),
   ];
   if (failing.length === 0) return null;
-  // Get the RDB settings, which decide whether a failed save makes a master reject writes
-  // (`stop-writes-on-bgsave-error`). If they could not be read, assume the Redis defaults: saving is on, and a failed
-  // save stops writes.
-  const saving = server.saving?.kind === "value" ? server.saving.value : { isOff: false, stopsWrites: true };
-  const isRefusing =
-    getReplicationInfo(server)?.role !== "replica" &&
-    (!persistence.appendWorked || (!persistence.lastSaveWorked && saving.stopsWrites));
-  const isPersistenceEnabled = !saving.isOff || !persistence.appendWorked || !persistence.rewriteWorked;
+  const isRefusing = getReplicationInfo(server)?.role !== "replica" && doesPersistenceStopWrites(server);
+  const isPersistenceEnabled =
+    !getSaveSettings(server).isOff || !persistence.appendWorked || !persistence.rewriteWorked;
   return {
     facts: {
       member: server.member,
@@ -224,6 +237,14 @@ export function detectTooFewReplicas(server: RedisServer): ServerDetection | nul
   const needed = Math.max(1, replicasNeeded?.kind === "value" ? replicasNeeded.value : 1);
   const good = replication.goodReplicaCount;
   return good < needed ? { facts: { member: server.member, good, needed } } : null;
+}
+
+/** Evenkeel connects from the server's own host. A replica elsewhere shows that other hosts were admitted before. */
+function detectRemoteClientsRefused(server: RedisServer): ServerDetection | null {
+  const replication = getReplicationInfo(server);
+  // A server that is bound to loopback may be behind a tunnel.
+  if (replication?.role !== "master" || findRemoteAccessObstacle(server) !== "protected-mode") return null;
+  return replication.replicas.some(({ host }) => !isLoopback(host)) ? { facts: { member: server.member } } : null;
 }
 
 function detectLongWritePause({ member, info, writePause }: RedisServer): ServerDetection | null {

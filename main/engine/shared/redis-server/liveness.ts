@@ -1,12 +1,13 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type ProbeQuery, type Probe } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
+import type { Command } from "../../../ssh/access";
 import { buildCpuAndConnectionsScript, parseActivity, type ProcessActivityStats } from "../process/process-activity";
 import type { ProcessRunningState } from "../process/process-liveness";
-import { getRedisServiceControl, getRedisListenPort, type RedisServerConfig } from "./settings";
 import { findContainer } from "../control/container";
 import { buildProcessInServiceTest } from "../control/identity";
 import { getUnderlyingProcessControl } from "../control/service-control";
+import { getRedisServiceControl, getRedisListenPort, type RedisServerConfig } from "./settings";
 
 /**
  * Shell test that succeeds if a process runs directly on the host and not in a container. Such a process has only one
@@ -103,4 +104,10 @@ export function createRedisProcessActivityProbe(memberConfig: RedisServerConfig)
 
 function buildReadQuery({ settings }: RedisServerConfig, script: string): ProbeQuery {
   return { kind: "read", script, ...(settings.hidesProcesses && { runAs: "root" }) };
+}
+
+/** Builds a command that terminates the server, for a plan that cannot know its process ID yet. */
+export function buildTerminateCommand(memberConfig: RedisServerConfig): Command {
+  const script = `${buildProcessSearchScript(memberConfig)}\n[ -z "$found" ] || kill -TERM "\${found%% *}"`;
+  return { argv: ["/bin/sh", "-c", script], runAs: memberConfig.settings.account };
 }

@@ -3,7 +3,14 @@ import type { Reachability } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseRedisInfo, type RedisInfo, type RedisReplicationInfo } from "../../../probe/parse/redis-info";
 import { parseRedisMap, parseSlowLog, type BlockedClient, type SlowLogEntry } from "../../../probe/parse/redis-lists";
-import { ValueUnavailableError, ParseError, type Probe, type Reading, type Readings } from "../../../probe/probe";
+import {
+  ValueUnavailableError,
+  ParseError,
+  type Probe,
+  type Reading,
+  type Readings,
+  type ProbeValue,
+} from "../../../probe/probe";
 import type { MemberToFence } from "../safety/fencing";
 import { createServiceManagerProbe, type ServiceManagerState } from "../control/service-manager";
 import {
@@ -16,12 +23,16 @@ import type { ProcessRunningState } from "../process/process-liveness";
 import { createRedisLivenessProbe, createRedisProcessActivityProbe } from "./liveness";
 import { getRedisLogin, type RedisServerConfig } from "./settings";
 import { createPausedClientsProbe, determineWritePause, type WritePause } from "./write-pause";
+import type { RedisConfigFile } from "./config-file";
+import { type SetupProbes, createSetupProbes } from "./takeover/probes";
 
 /** The engines whose members are Redis servers. */
 export type RedisEngine = "redis-cluster" | "redis-replication" | "redis-sentinel";
 
 /** The current state of a server: serving, or the reason why it is not. */
 export type RedisServerState = { readonly kind: "serving"; readonly info: RedisInfo } | UnresponsiveMemberState;
+
+type SetupReadings = { readonly [N in keyof SetupProbes]?: Reading<ProbeValue<SetupProbes[N]>> | undefined };
 
 /** The readings common to all data servers and sentinels. */
 export interface RedisServer extends MemberToFence {
@@ -30,6 +41,10 @@ export interface RedisServer extends MemberToFence {
   readonly memberState: RedisServerState;
   readonly info: Reading<RedisInfo>;
   readonly writePause: WritePause;
+  /** The configuration file, for an engine that reads it in every poll of a recovery. Others use `readServerFiles`. */
+  readonly config?: Reading<RedisConfigFile> | null;
+  /** Empty for a sentinel, and for a server that does not respond. */
+  readonly setup: SetupReadings;
   /** The SLOWLOG entries. Null for a sentinel. */
   readonly slowCalls: Reading<readonly SlowLogEntry[]> | null;
   /** The value of `min-replicas-to-write`: a master with fewer healthy replicas rejects writes. Null for a sentinel. */
@@ -78,11 +93,26 @@ export function createCommonRedisProbes(memberConfig: RedisServerConfig): Common
   };
 }
 
-export function createSlowLogProbe(memberConfig: RedisServerConfig): Probe<readonly SlowLogEntry[]> {
+export interface DataServerProbes extends SetupProbes {
+  readonly slowCalls: Probe<readonly SlowLogEntry[]>;
+  readonly replicasNeeded: Probe<number>;
+  readonly saving: Probe<RdbSaveSettings>;
+}
+
+export function createDataServerProbes(memberConfig: RedisServerConfig): DataServerProbes {
+  return {
+    slowCalls: createSlowLogProbe(memberConfig),
+    replicasNeeded: createMinReplicasProbe(memberConfig),
+    saving: createRdbSettingsProbe(memberConfig),
+    ...createSetupProbes(getRedisLogin(memberConfig), redisResponseTimeoutMs),
+  };
+}
+
+function createSlowLogProbe(memberConfig: RedisServerConfig): Probe<readonly SlowLogEntry[]> {
   return createRedisCommandProbe(memberConfig, ["SLOWLOG", "GET", "10"], parseSlowLog, slowLogIntervalMs);
 }
 
-export function createMinReplicasProbe(memberConfig: RedisServerConfig): Probe<number> {
+function createMinReplicasProbe(memberConfig: RedisServerConfig): Probe<number> {
   return createRedisCommandProbe(memberConfig, ["CONFIG", "GET", "min-*-to-write"], parseMinReplicas, configIntervalMs);
 }
 
@@ -109,7 +139,7 @@ export interface RdbSaveSettings {
  * Creates the probe that reads `save` and `stop-writes-on-bgsave-error`. One glob pattern matches both names, because
  * CONFIG GET on older servers accepts only one pattern.
  */
-export function createRdbSettingsProbe(memberConfig: RedisServerConfig): Probe<RdbSaveSettings> {
+function createRdbSettingsProbe(memberConfig: RedisServerConfig): Probe<RdbSaveSettings> {
   return createRedisCommandProbe(memberConfig, ["CONFIG", "GET", "s[at][vo][ep]*"], parseRdbSettings, configIntervalMs);
 }
 
@@ -125,7 +155,7 @@ function parseRdbSettings(text: string): RdbSaveSettings {
 export interface RedisServerProbeResults {
   readonly memberConfig: RedisServerConfig;
   readonly reachability: Reachability;
-  readonly readings: Readings<{ readonly [N in keyof CommonRedisProbes]: CommonRedisProbes[N] }>;
+  readonly readings: Readings<{ readonly [N in keyof CommonRedisProbes]: CommonRedisProbes[N] }> & SetupReadings;
   readonly previous?: Readings<{ readonly [N in keyof CommonRedisProbes]: CommonRedisProbes[N] }>;
 }
 
@@ -138,6 +168,7 @@ export function buildRedisServerSnapshot(
   { memberConfig, reachability, readings, previous }: RedisServerProbeResults,
   peersInContact: readonly string[],
 ): Omit<RedisServer, "slowCalls" | "replicasNeeded" | "saving"> {
+  const { runningSettings, users, missingCommands } = readings;
   const before = previous?.info.kind === "value" ? previous.info : null;
   return {
     memberConfig,
@@ -146,6 +177,7 @@ export function buildRedisServerSnapshot(
     reachability,
     memberState: determineServerState(engine, memberConfig.member, readings, previous, peersInContact),
     info: readings.info,
+    setup: readings.info.kind === "value" ? { runningSettings, users, missingCommands } : {},
     writePause: determineWritePause(readings, previous),
     liveness: readings.liveness,
     serviceManager: readings.serviceManager,
@@ -216,4 +248,20 @@ export function getCounterIncrease(server: RedisServer, counter: (info: RedisInf
   const now = getServerInfo(server);
   if (now === null || server.before === null || server.before.info.runId !== now.runId) return null;
   return counter(now) - counter(server.before.info);
+}
+
+export type ReplicaState = Extract<RedisReplicationInfo, { readonly role: "replica" }>;
+
+export function getReplicaState(server: RedisServer): ReplicaState | null {
+  const replication = getReplicationInfo(server);
+  return replication?.role === "replica" ? replication : null;
+}
+
+/**
+ * Returns true if the replica has not connected to its master since it started, so it holds only the data loaded from
+ * disk.
+ */
+export function hasNeverSynced(replica: RedisServer): boolean {
+  const state = getReplicaState(replica);
+  return state !== null && !state.isLinkUp && state.linkDownSeconds === null;
 }

@@ -16,6 +16,8 @@ export const redisServerSettings = {
   account: { kind: "text", default: "redis" },
   /** How the server is started and stopped, for example `systemd:redis-server.service`. Empty if unknown. */
   control: { kind: "text", default: "" },
+  /** The path of the server's configuration file on its host. Empty if it has none there. */
+  configFile: { kind: "text", default: "" },
   pidFile: { kind: "text", default: "" },
   /**
    * The path of the server's log file. Empty if the server logs to its service manager, such as the systemd journal.

@@ -1,6 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../api/plan-parts";
+import type { PlanLookup } from "../../api/recovery";
 import type { MemberConditionParams } from "../plans/conditions";
 import { createProcessStateConditionChecks } from "../process/member-process";
+import type { MemberRollingRestartPlan } from "../plans/rolling-restart";
+import type { RestartDetails } from "../plans/restart-action";
 import { getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 
 /** How long to wait for a Redis server to stop and to start. Saving or loading a large dataset can take minutes. */
@@ -41,4 +45,30 @@ export function createRedisServerChecks<S>(
       return isReplaced ? null : createMessage(`${engine}/not-replaced`, { member });
     },
   };
+}
+
+/** Lets the run continue if these steps, which concern only one server, fail. */
+export function markIndependent({ member }: RedisServer, part: PartialRecoveryPlan): PartialRecoveryPlan {
+  return { ...part, steps: (part.steps ?? []).map((step) => ({ ...step, independentPart: member })) };
+}
+
+/** Plans the part of a rolling restart in which a master hands over, with the checks of its own restart. */
+export function addTurnChecks(
+  turn: MemberRollingRestartPlan,
+  assess: (lookUp?: PlanLookup) => PartialRecoveryPlan,
+): MemberRollingRestartPlan {
+  return { ...turn, plan: (lookUp) => mergePartialRecoveryPlans(turn.plan(lookUp), assess(lookUp)) };
+}
+
+/** At a clean shutdown, Redis flushes its append-only file, and saves a snapshot if it has any save point. */
+export function isSavedAtShutdown(server: RedisServer): boolean {
+  return !couldLoseDataOnRestart(server) || (server.saving?.kind === "value" && !server.saving.value.isOff);
+}
+
+/** Adds everything but the steps of `parts` to a restart. `details` says where those steps belong. */
+export function extendRestart<D extends Partial<RestartDetails>>(
+  details: D,
+  ...parts: readonly PartialRecoveryPlan[]
+): D {
+  return { ...details, ...mergePartialRecoveryPlans(details, ...parts), steps: [] };
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { deriveRiskLevel } from "../../../../contract/logic/plan-risk";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { isShardMasterDown, shardWithoutMasterRule } from "../../../../main/engine/redis-cluster/health/shards";
@@ -6,12 +7,14 @@ import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../m
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
 import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/conditions";
-import { restartNodeAction, startNodeAction } from "../../../../main/engine/redis-cluster/recovery/restart";
+import { findRecovery, hang } from "../redis-support";
 import type { ClusterNodesEntry } from "../../../../main/engine/redis-cluster/topology";
 import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>[];
 
+const restartNodeAction = findRecovery("redis-cluster/restart-node");
+const startNodeAction = findRecovery("redis-cluster/start-node");
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 /** The recording of a killed master whose host shows no process. The tests change how the other nodes see it. */
 const killed: Members = replayCase(
@@ -80,25 +83,19 @@ function withPreviousPoll(members: Members, usesAppendOnlyFile: boolean): Member
 
 describe("restarting the last remaining node of a shard", () => {
   const warned = (members: Members, target: string): unknown => {
-    const { risk, warnings } = restartNodeAction.plan(buildRedisClusterSnapshot(members), target);
-    return [risk, warnings.map(({ code }) => code)];
+    const { effects, warnings } = restartNodeAction.plan(buildRedisClusterSnapshot(members), target);
+    return [deriveRiskLevel("interruption", effects), warnings.map(({ code }) => code)];
   };
-  const hung = killed.map((one): Members[number] => {
-    const { liveness } = one.readings;
-    if (one.memberConfig.member !== victim || liveness.kind !== "value") return one;
-    const value = { kind: "running", pid: 77, isStopped: true, ageMs: null } as const;
-    return { ...one, readings: { ...one.readings, liveness: { ...liveness, value } } };
-  });
+  const planHung = (members: Members) =>
+    restartNodeAction.plan(buildRedisClusterSnapshot(hang(victim)(members)), victim);
 
-  it("warns that a hung master without persistence loses its data and empties its replicas", () => {
-    const lossy = [
-      "redis-cluster/warning.memory-only",
-      "redis-cluster/warning.starts-empty",
-      "redis-cluster/warning.restart",
-    ];
-    expect(warned(hung, victim)).toEqual(["R3", lossy]);
-    expect(warned(withPreviousPoll(hung, false), victim)).toEqual(["R3", lossy]);
-    expect(warned(withPreviousPoll(hung, true), victim)).toEqual([undefined, ["redis-cluster/warning.restart"]]);
+  it("is refused for a hung master without persistence, which would empty its replica", () => {
+    expect(planHung(killed).blockers[0].code).toBe("redis-cluster/would-wipe");
+    expect(planHung(withPreviousPoll(killed, false)).blockers[0].code).toBe("redis-cluster/would-wipe");
+    expect(planHung(withPreviousPoll(killed, true))).toMatchObject({
+      blockers: [],
+      warnings: [{ code: "redis-cluster/warning.restart" }],
+    });
   });
 
   it("warns that a replica without persistence loses its data if its master is down", () => {
@@ -109,22 +106,25 @@ describe("restarting the last remaining node of a shard", () => {
       return { ...one, readings: { ...one.readings, info: { ...info, value: { ...info.value, persistence } } } };
     });
     expect(warned(inMemory, "r5")).toEqual(["R3", ["redis-cluster/warning.memory-only"]]);
-    expect(warned(killed, "r5")).toEqual([undefined, []]);
-    expect(warned(killed, "r4")).toEqual([undefined, []]);
+    expect(warned(killed, "r5")).toEqual(["R2", []]);
+    expect(warned(killed, "r4")).toEqual(["R2", []]);
   });
 });
 
 describe("starting a master whose shard has not failed over", () => {
   const warned = (members: Members): unknown => {
-    const { risk, warnings } = startNodeAction.plan(buildRedisClusterSnapshot(members), victim);
-    return [risk, warnings.map(({ code }) => code)];
+    const { effects, warnings } = startNodeAction.plan(buildRedisClusterSnapshot(members), victim);
+    return [deriveRiskLevel("interruption", effects), warnings.map(({ code }) => code)];
   };
-  it("warns of data loss if nothing shows that the master persists its data", () => {
-    expect(warned(killed)).toEqual(["R3", ["redis-cluster/warning.starts-empty"]]);
-    expect(warned(withPreviousPoll(killed, false))).toEqual(["R3", ["redis-cluster/warning.starts-empty"]]);
+  it("is refused if nothing shows that the master persists its data", () => {
+    const { blockers } = startNodeAction.plan(buildRedisClusterSnapshot(killed), victim);
+    expect(blockers).toMatchObject([
+      { code: "redis-cluster/would-wipe", facts: { replicas: "r5" } },
+      { code: "redis-replication/files-unread" },
+    ]);
   });
 
-  it("also warns if its replicas are unknown", () => {
+  it("warns if its replicas are unknown", () => {
     const members = killed.map((one): Members[number] => {
       const { liveness } = one.readings;
       if (one.memberConfig.member === victim) return one;
@@ -143,7 +143,7 @@ describe("starting a master whose shard has not failed over", () => {
   });
 
   it("does not warn if the previous poll shows an append-only file", () => {
-    expect(warned(withPreviousPoll(killed, true))).toEqual([undefined, []]);
+    expect(warned(withPreviousPoll(killed, true))).toEqual(["R2", []]);
   });
 });
 

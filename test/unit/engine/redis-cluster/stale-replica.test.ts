@@ -1,20 +1,19 @@
 import { describe, expect, it } from "vitest";
+import { deriveRiskLevel } from "../../../../contract/logic/plan-risk";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
-import { forcedFailoverAction } from "../../../../main/engine/redis-cluster/recovery/failover";
+import { canAutoFailOver } from "../../../../main/engine/redis-cluster/safety";
+import { findRecovery } from "../redis-support";
 import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/conditions";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
-import {
-  canAutoFailOver,
-  buildRedisClusterSnapshot,
-  type ClusterSnapshot,
-} from "../../../../main/engine/redis-cluster/snapshot";
+import { buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
 import { parseRedisInfo, type RedisInfo } from "../../../../main/probe/parse/redis-info";
 import { readResponse, replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberProbeResults<typeof redisClusterSettings, RedisClusterProbes>[];
 
+const forcedFailoverAction = findRecovery("redis-cluster/forced-failover");
 const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
 const recorded = (name: string): Members =>
   replayCase(parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>, name);
@@ -36,9 +35,12 @@ function copy(members: Members, linkDownSeconds: number | null, keyCount: number
 }
 
 const planned = (snapshot: ClusterSnapshot): unknown => {
-  const { risk, warnings } = forcedFailoverAction.plan(snapshot, "r5");
+  const { effects, warnings } = forcedFailoverAction.plan(snapshot, "r5");
   // Ignores the separate warning about fencing the old master.
-  return [risk, warnings.map(({ code }) => code).filter((code) => code !== "redis-cluster/warning.may-be-started")];
+  return [
+    deriveRiskLevel("interruption", effects),
+    warnings.map(({ code }) => code).filter((code) => code !== "redis-cluster/warning.may-be-started"),
+  ];
 };
 const eligible = ({ shards, ...rest }: ClusterSnapshot): readonly boolean[] =>
   shards.flatMap(({ master, replicas }) =>
@@ -87,7 +89,7 @@ describe("a forced failover to the only replica of a killed master", () => {
   });
 
   it("has the normal risk if the link downtime is within ten seconds plus node timeout times validity factor", () => {
-    const usual = [undefined, ["redis-cluster/warning.unsent-lost"]];
+    const usual = ["R2", ["redis-cluster/warning.unsent-lost"]];
     expect(planned(copy(stale, 16, 100))).toEqual(usual);
     expect(eligible(copy(stale, 16, 100))).toEqual([true]);
     expect(planned(copy(stale, 17, 100))).not.toEqual(usual);

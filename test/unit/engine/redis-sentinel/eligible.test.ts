@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { isSelectableReplica } from "../../../../main/engine/redis-sentinel/safety/selection";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { sentinelHealthRules } from "../../../../main/engine/redis-sentinel/health";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
-import { isPromotableReplica, buildSentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
+import { buildSentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
 import type { SentinelMasterEntry, SentinelReplicaEntry } from "../../../../main/engine/redis-sentinel/parsers";
 import type { RedisInfo } from "../../../../main/probe/parse/redis-info";
 import type { Reading } from "../../../../main/probe/probe";
@@ -77,7 +78,7 @@ function withUnreachableMaster(changes: {
 
 function eligible(members: readonly Member[]): readonly string[] {
   const snapshot = buildSentinelSnapshot(members);
-  return snapshot.data.filter((one) => isPromotableReplica(snapshot, one)).map(({ member }) => member);
+  return snapshot.data.filter((one) => isSelectableReplica(snapshot, one)).map(({ member }) => member);
 }
 
 const replicas = killed

@@ -1,11 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { emergencyFailoverAction } from "../../../../main/engine/redis-sentinel/recovery/emergency-failover";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
-import {
-  sentinelFailoverAction,
-  emergencyFailoverAction,
-} from "../../../../main/engine/redis-sentinel/recovery/failover";
+import { sentinelFailoverAction } from "../../../../main/engine/redis-sentinel/recovery/failover";
 import { redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/conditions";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import {

@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { addKeys } from "../redis-support";
+import { deriveRiskLevel } from "../../../../contract/logic/plan-risk";
 import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
@@ -16,7 +18,7 @@ import { replayCase } from "../../../../tools/record/case";
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
 const recorded = (name: string): readonly MemberProbeResults<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
-  replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
+  replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name, addKeys);
 
 const stoppedIn = (snapshot: SentinelSnapshot): string =>
   snapshot.data.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
@@ -26,11 +28,10 @@ const warned = (snapshot: SentinelSnapshot): readonly string[] =>
 describe("starting a data server managed by sentinels", () => {
   const killed = buildSentinelSnapshot(recorded("no-quorum-master-killed"));
 
-  it("warns that the current master may start empty and erase its replicas", () => {
-    const { warnings, risk } = startMemberAction.plan(killed, stoppedIn(killed));
-    expect(risk).toBe("R3");
-    expect(warnings[0]).toMatchObject({
-      code: "redis-sentinel/warning.starts-empty",
+  it("refuses the current master, which may start empty and erase its replicas", () => {
+    const { blockers } = startMemberAction.plan(killed, stoppedIn(killed));
+    expect(blockers[0]).toMatchObject({
+      code: "redis-sentinel/would-wipe",
       facts: {
         member: stoppedIn(killed),
         replicas: listReplicas(killed)
@@ -52,8 +53,13 @@ describe("starting a data server managed by sentinels", () => {
       return { ...killed, data, members: [...data, ...killed.sentinels] };
     };
     expect(warned(buildWithPreviousPoll(true))).toEqual(["redis-sentinel/warning.writes-dropped"]);
-    expect(startMemberAction.plan(buildWithPreviousPoll(true), stoppedIn(killed)).risk).toBeUndefined();
-    expect(warned(buildWithPreviousPoll(false))).toContain("redis-sentinel/warning.starts-empty");
+    expect(startMemberAction.plan(buildWithPreviousPoll(true), stoppedIn(killed))).toMatchObject({
+      blockers: [],
+      effects: [],
+    });
+    expect(startMemberAction.plan(buildWithPreviousPoll(false), stoppedIn(killed)).blockers[0].code).toBe(
+      "redis-sentinel/would-wipe",
+    );
   });
 
   it("also warns if the replication topology is unknown", () => {
@@ -67,7 +73,7 @@ describe("starting a data server managed by sentinels", () => {
         return { ...one, readings };
       }),
     );
-    expect(startMemberAction.plan(silent, stoppedIn(silent)).risk).toBe("R3");
+    expect(deriveRiskLevel("none", startMemberAction.plan(silent, stoppedIn(silent)).effects)).toBe("R3");
     expect(warned(silent)).toEqual(["redis-sentinel/warning.may-be-copied", "redis-sentinel/warning.writes-dropped"]);
   });
 

@@ -1,0 +1,70 @@
+import type { Message } from "../../../../contract/i18n/message";
+import { addTurnChecks } from "../../shared/redis-server/steps";
+import { assessSavedSettings } from "../../shared/redis-server/next-start/saved-settings";
+import {
+  createRollingRestartAction,
+  planLeaderHandoverAndRestart,
+  planRollingRestartPerMember,
+} from "../../shared/plans/rolling-restart";
+import { enforceSafetyRules } from "../../shared/safety/enforce";
+import { listMemberStopStartBlockers } from "../../shared/process/member-process";
+import { listUnsavedRoleBlockers } from "../../shared/redis-server/next-start/saved-role";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
+import {
+  type ReplicationServer,
+  type ReplicationSnapshot,
+  findSoleMaster,
+  listDirectReplicas,
+  listReplicas,
+} from "../snapshot";
+import { replicationSafety } from "../safety";
+import { buildReplicaofFileEdit } from "./saved-role";
+import { canRewriteConfig } from "./steps";
+import { checks, conditions } from "./conditions";
+import { expectReplica, redisStopStartStepBuilders } from "./start";
+import { listSwitchoverTargets, switchoverAction } from "./switchover";
+import { restartServerAction } from "./restart";
+
+/** Restarts the replicas, then switches the master role to one of them and restarts the old master. */
+export const replicationRollingRestartAction = createRollingRestartAction<ReplicationSnapshot>({
+  action: "redis-replication/rolling-restart",
+  between: { holds: conditions.allReplicate, check: checks.allReplicate },
+  turns: (snapshot) => {
+    const master = findSoleMaster(snapshot);
+    if (master === null) return [];
+    const { recovered, wrongRole } = expectReplica(master);
+    const masterTurn = planLeaderHandoverAndRestart(
+      master.member,
+      planRollingRestartPerMember(
+        enforceSafetyRules(replicationSafety, switchoverAction),
+        snapshot,
+        listSwitchoverTargets(snapshot),
+      ),
+      listMemberStopStartBlockers("redis-replication", master),
+      ({ steps }) => [
+        ...steps,
+        // The restart belongs to the part that saves the old master's role, and is skipped if that has failed.
+        {
+          ...redisStopStartStepBuilders.stop(master, [conditions.replica(master.member)]),
+          awaited: [conditions.allReplicate()],
+          independentPart: master.member,
+        },
+        { ...redisStopStartStepBuilders.start(master, recovered), wrongRole, independentPart: master.member },
+      ],
+    );
+    const reconfigured = [master, ...listDirectReplicas(snapshot, master)];
+    return [
+      ...planRollingRestartPerMember(restartServerAction, snapshot, listReplicas(snapshot)),
+      addTurnChecks(masterTurn, (lookUp) =>
+        mergePartialRecoveryPlans(assessSavedSettings("redis-replication", master, false, lookUp), {
+          blockers: listUnsavedRoleBlockers("redis-replication", ...reconfigured.map(findSaveObstacle)),
+        }),
+      ),
+    ];
+  },
+});
+
+function findSaveObstacle(server: ReplicationServer): Message | null {
+  const edit = buildReplicaofFileEdit(server, null);
+  return "kind" in edit || canRewriteConfig(server) ? null : edit;
+}

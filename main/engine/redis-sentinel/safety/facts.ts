@@ -1,0 +1,103 @@
+import type { PlanLookup } from "../../api/recovery";
+import type { Shortfall, TakeoverGroup } from "../../api/safety";
+import { type StartRole, describeRedisStart } from "../../shared/redis-server/next-start/start-facts";
+import { cacheTakeoverGroups } from "../../shared/safety/enforce";
+import { findSavedRole } from "../../shared/redis-server/next-start/saved-role";
+import { getReplicationInfo } from "../../shared/redis-server/server";
+import { isDisqualifying, listSuccessors, toShortfalls } from "../../shared/safety/takeover";
+import { listRedisStartChecks } from "../../shared/redis-server/next-start/checks";
+import { listSetupEvidence, listSetupShortfalls } from "../../shared/redis-server/takeover/shortfalls";
+import { readServerFiles } from "../../shared/redis-server/next-start/server-files";
+import {
+  type RedisDataServer,
+  type SentinelSnapshot,
+  findDataServerByAddress,
+  findSentinelMember,
+  findSoleMaster,
+  getReplicationSource,
+  isChainedReplica,
+  listReplicas,
+} from "../snapshot";
+import { listCommandShortfalls } from "./commands";
+import { listPreferredReplicas, listSelectionShortfalls } from "./selection";
+
+export const sentinelSafety = cacheTakeoverGroups<SentinelSnapshot>({
+  listTakeoverGroups: (snapshot) => [describeTakeoverGroup(snapshot)],
+  // Only a plan can read the data files.
+  describeStart: (snapshot, member, lookUp) => {
+    const server = findSentinelMember(snapshot, member);
+    if (server?.kind !== "data" || lookUp === undefined) return null;
+    return describeRedisStart("redis-sentinel", server, predictStartRole(snapshot, server, lookUp), lookUp);
+  },
+  listStartChecks: (snapshot, member) => listRedisStartChecks(findSentinelMember(snapshot, member)),
+});
+
+export function listSentinelSuccessors(snapshot: SentinelSnapshot): readonly RedisDataServer[] {
+  const names = sentinelSafety.listTakeoverGroups(snapshot).flatMap(listSuccessors);
+  return snapshot.data.filter(({ member }) => names.includes(member));
+}
+
+function describeTakeoverGroup(snapshot: SentinelSnapshot): TakeoverGroup {
+  const master = findSoleMaster(snapshot);
+  const followers = listReplicas(snapshot).filter((one) => !isChainedReplica(snapshot, one));
+  const assessed = snapshot.data
+    .filter((server) => server !== master)
+    .map((server) => ({
+      server,
+      faults: [
+        ...listCommandShortfalls(snapshot, server),
+        ...listSetupShortfalls(
+          "redis-sentinel",
+          server,
+          master,
+          followers.filter((one) => one !== server),
+        ),
+      ],
+    }));
+  // The sentinels know nothing of these faults, and keep choosing the same replica although another one is sound.
+  const preferred = listPreferredReplicas(snapshot);
+  const chosenFaults = assessed
+    .filter(({ server }) => preferred.includes(server))
+    .flatMap(({ faults }) => faults.filter(isDisqualifying))
+    .map((fault): Shortfall => ({
+      ...fault,
+      kind: fault.kind === "cannot-lead" ? "refuses-writes" : fault.kind,
+      reportedAs: "safety/FailoverBlocked",
+    }));
+  // A master that the sentinels cannot demote returns from a failure as a second master.
+  const masterFaults = master === null || chosenFaults.length > 0 ? [] : listCommandShortfalls(snapshot, master);
+  return {
+    leader: master?.member ?? null,
+    shortfalls: toShortfalls("differs", ...masterFaults.map(({ message }) => message)),
+    candidates: assessed.map(({ server, faults }) => ({
+      member: server.member,
+      shortfalls: [
+        ...listSelectionShortfalls(snapshot, server),
+        ...faults,
+        ...(faults.some(isDisqualifying) ? [] : chosenFaults),
+      ],
+    })),
+    evidence: [
+      ...snapshot.data.flatMap(listSetupEvidence),
+      ...snapshot.sentinels.flatMap(({ sentinelConfig }) =>
+        sentinelConfig?.kind === "value" ? sentinelConfig.evidence.id : [],
+      ),
+    ],
+  };
+}
+
+/** A former master counts as a replica once another one is advertised, because it is demoted before anything copies from it. */
+export function predictStartRole(snapshot: SentinelSnapshot, server: RedisDataServer, lookUp?: PlanLookup): StartRole {
+  const { advertisedMaster, data } = snapshot;
+  const saved = findSavedRole(server, lookUp);
+  const asReplica = { kind: "replica", master: findSoleMaster(snapshot) } as const;
+  const replicas = data.filter((other) => other !== server);
+  const isAt = (address: string | null | undefined): boolean =>
+    findDataServerByAddress(snapshot, address ?? "") === server;
+  if (saved === "replica" && readServerFiles(server, lookUp) !== null) return asReplica;
+  if (isAt(advertisedMaster?.address)) return { kind: "master", replicas };
+  if (asReplica.master !== null && advertisedMaster !== null) return asReplica;
+  if (listReplicas(snapshot).some((one) => isAt(getReplicationSource(one)))) return { kind: "master", replicas };
+  const isTopologyKnown = advertisedMaster !== null || data.some((one) => getReplicationInfo(one) !== null);
+  return isTopologyKnown ? asReplica : { kind: saved === "master" ? "master" : "unknown", replicas };
+}
