@@ -1,7 +1,7 @@
 import type { PlanLookup } from "../api/recovery";
 import { type StartRole, describeRedisStart } from "../shared/redis-server/next-start/start-facts";
 import { cacheTakeoverGroups } from "../shared/safety/enforce";
-import { findSavedRole } from "../shared/redis-server/next-start/saved-role";
+import { findSavedRole, createReplicaRoleCheck } from "../shared/redis-server/next-start/saved-role";
 import { getServerInfo } from "../shared/redis-server/server";
 import { listRedisStartChecks } from "../shared/redis-server/next-start/checks";
 import {
@@ -10,8 +10,10 @@ import {
   findServer,
   findSoleMaster,
   listDirectReplicas,
+  findReplicationSource,
 } from "./snapshot";
 import { describeTakeoverGroup } from "./candidates";
+import { findSaveObstacle, getAnnouncedAddress } from "./recovery/steps";
 
 export const replicationSafety = cacheTakeoverGroups<ReplicationSnapshot>({
   listTakeoverGroups: (snapshot) => [describeTakeoverGroup(snapshot)],
@@ -22,7 +24,18 @@ export const replicationSafety = cacheTakeoverGroups<ReplicationSnapshot>({
       ? null
       : describeRedisStart("redis-replication", server, predictStartRole(snapshot, server, lookUp), lookUp);
   },
-  listStartChecks: (snapshot, member) => listRedisStartChecks(findServer(snapshot, member)),
+  listStartChecks: (snapshot, member) => {
+    const server = findServer(snapshot, member);
+    if (server === null || snapshot.servers.length === 1 || findSoleMaster(snapshot) === null)
+      return listRedisStartChecks(server);
+    const source = findReplicationSource(snapshot, server) ?? findSoleMaster(snapshot);
+    // In a rolling restart, the master's own source is not known yet.
+    const hosts =
+      source === null || source === server
+        ? []
+        : [getAnnouncedAddress(source).host, ...source.memberConfig.settings.addresses.split(" ")];
+    return [...listRedisStartChecks(server), createReplicaRoleCheck(server, hosts, findSaveObstacle(server) !== null)];
+  },
 });
 
 /** While a master runs, the plan makes the server its replica. */

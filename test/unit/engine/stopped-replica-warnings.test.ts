@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
 import type { Engine } from "../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../main/engine/api/member";
 import type { PlannedSteps } from "../../../main/engine/api/recovery";
@@ -17,9 +18,9 @@ import { buildSentinelSnapshot } from "../../../main/engine/redis-sentinel/snaps
 import { replayCase } from "../../../tools/record/case";
 
 /** Returns the plan's warning about replicas that do not respond, and the plan's risk. */
-const summarize = ({ warnings, risk }: PlannedSteps): unknown => [
+const summarize = ({ warnings, effects }: PlannedSteps): unknown => [
   warnings.find(({ code }) => code.endsWith("/warning.copies-left-out"))?.facts,
-  risk,
+  deriveRiskLevel("interruption", effects),
 ];
 
 describe("a failover plan warns that a stopped replica may have acknowledged writes that the new primary lacks", () => {
@@ -35,10 +36,7 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
     expect(failoverAction.blockers(both)).toEqual([]);
     for (const recovery of [failoverAction, operatorAttestedFailoverAction])
       expect(summarize(recovery.plan(both, "pg-2"))).toEqual([{ member: "pg-2", members: "pg-3" }, "R3"]);
-    expect(summarize(failoverAction.plan(buildPostgresClusterSnapshot(killed), "pg-2"))).toEqual([
-      undefined,
-      undefined,
-    ]);
+    expect(summarize(failoverAction.plan(buildPostgresClusterSnapshot(killed), "pg-2"))).toEqual([undefined, "R2"]);
   });
 
   it("for a Redis replica that failed with its master, but not for one that failed long before", () => {
@@ -67,7 +65,7 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
       return summarize(forcedFailoverAction.plan(buildRedisClusterSnapshot(members), "r5"));
     };
     expect(goneBefore(0)).toEqual([{ member: "r5", members: "r6" }, "R3"]);
-    expect(goneBefore(3_600_000)).toEqual([undefined, undefined]);
+    expect(goneBefore(3_600_000)).toEqual([undefined, "R2"]);
   });
 
   it("for a replica that no sentinel can promote", () => {
@@ -78,7 +76,7 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
     );
     const snapshot = buildSentinelSnapshot(killed);
     const [lost = ""] = emergencyFailoverAction.targets(snapshot).map(({ target }) => target);
-    expect(summarize(emergencyFailoverAction.plan(snapshot, lost))).toEqual([undefined, undefined]);
+    expect(summarize(emergencyFailoverAction.plan(snapshot, lost))).toEqual([undefined, "R3"]);
     const gone = killed.find(({ memberConfig }) => memberConfig.member === lost)?.readings;
     const [first = "", second = ""] = snapshot.data.map(({ member }) => member).filter((member) => member !== lost);
     const members = killed.map((one) =>
@@ -86,7 +84,7 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
     );
     expect(summarize(emergencyFailoverAction.plan(buildSentinelSnapshot(members), lost))).toEqual([
       { member: second, members: first },
-      undefined,
+      "R3",
     ]);
   });
 });

@@ -1,4 +1,3 @@
-import type { Message } from "../../../../contract/i18n/message";
 import { addTurnChecks } from "../../shared/redis-server/steps";
 import { assessSavedSettings } from "../../shared/redis-server/next-start/saved-settings";
 import {
@@ -10,20 +9,13 @@ import { enforceSafetyRules } from "../../shared/safety/enforce";
 import { listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { listUnsavedRoleBlockers } from "../../shared/redis-server/next-start/saved-role";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
-import {
-  type ReplicationServer,
-  type ReplicationSnapshot,
-  findSoleMaster,
-  listDirectReplicas,
-  listReplicas,
-} from "../snapshot";
+import { type ReplicationSnapshot, findSoleMaster, listDirectReplicas, listReplicas } from "../snapshot";
 import { replicationSafety } from "../safety";
-import { buildReplicaofFileEdit } from "./saved-role";
-import { canRewriteConfig } from "./steps";
 import { checks, conditions } from "./conditions";
 import { expectReplica, redisStopStartStepBuilders } from "./start";
 import { listSwitchoverTargets, switchoverAction } from "./switchover";
 import { restartServerAction } from "./restart";
+import { findSaveObstacle } from "./steps";
 
 /** Restarts the replicas, then switches the master role to one of them and restarts the old master. */
 export const replicationRollingRestartAction = createRollingRestartAction<ReplicationSnapshot>({
@@ -63,8 +55,3 @@ export const replicationRollingRestartAction = createRollingRestartAction<Replic
     ];
   },
 });
-
-function findSaveObstacle(server: ReplicationServer): Message | null {
-  const edit = buildReplicaofFileEdit(server, null);
-  return "kind" in edit || canRewriteConfig(server) ? null : edit;
-}

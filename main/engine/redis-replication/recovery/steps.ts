@@ -8,6 +8,7 @@ import { getRedisLogin } from "../../shared/redis-server/settings";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { checkReplicaLogin } from "../../shared/redis-server/takeover/demotion";
 import { findRewriteObstacle } from "../../shared/redis-server/next-start/saved-role";
+import { createRoleCheck } from "../../shared/next-start/checks";
 import { unreachableMasterAddressForFencing, type ReplicationServer } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildReplicaofFileEdit, getConfiguredMasterAddress } from "./saved-role";
@@ -56,8 +57,16 @@ export function planSaveRoleToConfig(
     preconditions,
     undo: { kind: "needless", reason: createMessage("redis-replication/no-undo.saved", { member }) },
   } as const;
+  // Warns about an entry script that overrides the file. A plan that starts the server has a stricter check.
+  const prerequisites = [
+    createRoleCheck(server, { role: master === null ? "leader" : "follower", occasion: "failover" }),
+  ];
   if ("kind" in edit)
-    return { steps: [{ ...step, effect: edit, changes: true, postconditions: [saved] }], warnings, goal: [saved] };
+    return {
+      steps: [{ ...step, effect: { ...edit, prerequisites }, changes: true, postconditions: [saved] }],
+      warnings,
+      goal: [saved],
+    };
   // Fall back to CONFIG REWRITE if the SSH user cannot read the configuration file. The server's reply is then the only
   // confirmation that the role was saved.
   if (canRewriteConfig(server))
@@ -146,4 +155,9 @@ export function checkCanReplicateFrom(replica: ReplicationServer, master: Replic
     (isLoopback(getAnnouncedAddress(master).host) && replica.node !== master.node);
   if (isUnreachable) return createMessage("redis-replication/master-unreachable", params);
   return checkReplicaLogin("redis-replication", replica, master);
+}
+
+export function findSaveObstacle(server: ReplicationServer): Message | null {
+  const edit = buildReplicaofFileEdit(server, null);
+  return "kind" in edit || canRewriteConfig(server) ? null : edit;
 }

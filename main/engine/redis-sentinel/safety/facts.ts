@@ -2,7 +2,7 @@ import type { PlanLookup } from "../../api/recovery";
 import type { Shortfall, TakeoverGroup } from "../../api/safety";
 import { type StartRole, describeRedisStart } from "../../shared/redis-server/next-start/start-facts";
 import { cacheTakeoverGroups } from "../../shared/safety/enforce";
-import { findSavedRole } from "../../shared/redis-server/next-start/saved-role";
+import { findSavedRole, createReplicaRoleCheck } from "../../shared/redis-server/next-start/saved-role";
 import { getReplicationInfo } from "../../shared/redis-server/server";
 import { isDisqualifying, listSuccessors, toShortfalls } from "../../shared/safety/takeover";
 import { listRedisStartChecks } from "../../shared/redis-server/next-start/checks";
@@ -29,7 +29,13 @@ export const sentinelSafety = cacheTakeoverGroups<SentinelSnapshot>({
     if (server?.kind !== "data" || lookUp === undefined) return null;
     return describeRedisStart("redis-sentinel", server, predictStartRole(snapshot, server, lookUp), lookUp);
   },
-  listStartChecks: (snapshot, member) => listRedisStartChecks(findSentinelMember(snapshot, member)),
+  listStartChecks: (snapshot, member) => {
+    const server = findSentinelMember(snapshot, member);
+    const master = findSoleMaster(snapshot);
+    if (server?.kind !== "data" || master === null) return listRedisStartChecks(server);
+    // The sentinels correct any role and source. Only a rolling restart, which restarts the master, relies on the saved role.
+    return [...listRedisStartChecks(server), createReplicaRoleCheck(server, [master.node], server !== master)];
+  },
 });
 
 export function listSentinelSuccessors(snapshot: SentinelSnapshot): readonly RedisDataServer[] {

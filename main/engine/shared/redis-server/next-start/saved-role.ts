@@ -1,8 +1,9 @@
 // The role in which a server comes up, and whether a new role can be saved.
 import { type Message, createMessage } from "../../../../../contract/i18n/message";
-import type { Condition, PlanLookup, Step } from "../../../api/recovery";
+import type { Condition, PlanLookup, Step, HostPrerequisite } from "../../../api/recovery";
 import { buildHostOrContainerCommand } from "../../control/container";
 import { buildWrongRoleStop } from "../../next-start/wrong-role";
+import { createRoleCheck } from "../../next-start/checks";
 import type { RedisConfigFile } from "../config-file";
 import { type RedisEngine, type RedisServer, getServerInfo } from "../server";
 import { buildTerminateCommand } from "../liveness";
@@ -67,4 +68,18 @@ export function findSavedRole(server: RedisServer, lookUp?: PlanLookup): "master
   if (files === null) return server.before?.info.replication?.role === "replica" ? "replica" : null;
   if (getSavedMasterAddress(files) !== "") return "replica";
   return files.isComplete ? "master" : null;
+}
+
+/** Checks that no entry script or start option gives the server another role than that of a replica. */
+export function createReplicaRoleCheck(
+  server: RedisServer,
+  masterHosts: readonly string[],
+  isAssignedAfterStart: boolean,
+): HostPrerequisite {
+  return createRoleCheck(server, {
+    role: "follower",
+    occasion: "start",
+    leaderHosts: masterHosts,
+    isAssignedAfterStart,
+  });
 }
