@@ -93,9 +93,9 @@ function listLostAccess(server: RedisServer, files: NextStart): readonly string[
     ...moved,
     ...(isDropped("client-login") && isUnsaved("default") ? ["requirepass"] : []),
     ...(isDropped("master-login") ? ["masterauth"] : []),
-    // A user without a password serves no client.
+
     ...(listAclUsers(server) ?? [])
-      .filter(({ name, passwords }) => name !== "default" && passwords?.length !== 0 && isUnsaved(name))
+      .filter(({ name }) => name !== "default" && isUnsaved(name))
       .map(({ name }) => `user ${name}`),
   ];
 }

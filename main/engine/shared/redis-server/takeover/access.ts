@@ -14,10 +14,11 @@ export function isOlderThan(server: RedisServer, version: string): boolean {
   return (compareVersionToBound(getServerInfo(server)?.version ?? "", version) ?? 0) < 0;
 }
 
-/** Lists the enabled users, or returns null if they could not be read. Redis 5 has only the default user. */
+/** Lists the users who can log in, or returns null if they could not be read. Redis 5 has only the default user. */
 export function listAclUsers(server: RedisServer): readonly AclUser[] | null {
   const { users } = server.setup;
-  if (users?.kind === "value") return users.value.filter(({ isEnabled }) => isEnabled);
+  if (users?.kind === "value")
+    return users.value.filter(({ isEnabled, passwords }) => isEnabled && passwords?.length !== 0);
   const password = getRunningSetting(server, "client-login");
   if (password === undefined || !isOlderThan(server, "6")) return null;
   return [{ name: "default", isEnabled: true, passwords: password === "" ? null : [password], rules: ["+@all"] }];
