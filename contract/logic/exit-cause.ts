@@ -65,7 +65,7 @@ const readyPattern =
   /ready to accept (?:read.only )?connections|ready for connections|ready to serve client requests|Kafka Server started|Startup complete/i;
 /** Errors of one connection, which include Evenkeel's own logins and probes. */
 const sessionPattern =
-  /\S@\S{1,80} FATAL: |(?:ERROR|STATEMENT): {2}|FATAL: {2}.{0,200}(?:authentication|pg_hba\.conf (?:entry|rejects)|(?:role|database) "|the database system is|terminating |too many (?:clients|connections)|connection slots|connection to client|frontend protocol|user name|primary server|WAL stream|archive command)|Access denied for user|Aborted connection|(?:Replica|Slave) (?:I\/O|SQL)|EndOfStreamException|InvalidReceiveException|in REST handler|\.rest\.handler\.\S{1,100} +\[|Unexpected exception during request|DataXceiver error|rejected connection|^\d+:C /;
+  /\S@\S{1,80} FATAL: |(?:ERROR|STATEMENT): {2}|FATAL: {2}.{0,200}(?:authentication|pg_hba\.conf (?:entry|rejects)|(?:role|database) "|the database system is|terminating |too many (?:clients|connections)|connection slots|connection to client|frontend protocol|user name|to the primary server|WAL stream|archive command)|Access denied for user|Aborted connection|(?:Replica|Slave) (?:I\/O|SQL)|EndOfStreamException|InvalidReceiveException|in REST handler|\.rest\.handler\.\S{1,100} +\[|Unexpected exception during request|DataXceiver error|rejected connection|^\d+:C /;
 /** Critical states in which a server keeps running. */
 const survivedCodePattern =
   /\/log\.(?:state-fail|objectively-down|no-majority|no-good-replica|wraparound|no-space|no-replicas|cleaner-failed)$/;

@@ -3,8 +3,23 @@ import type { Command } from "../../../ssh/access";
 import { buildContainerRuntimeCommand } from "../control/container";
 import { asFields, asList, asText, parseInspectedValues } from "../control/inspect-container";
 import type { Container } from "../control/service-control";
-import type { StartDefinition, StartFile } from "./trace-start";
 import type { UnitProperties } from "./unit-graph";
+
+/** How a container, unit or script starts a server. It may hold secrets, and is never stored. */
+export interface StartDefinition {
+  /** `where` names the setting, such as `ExecStartPre`. */
+  readonly commands: readonly { readonly where: string; readonly argv: readonly string[] }[];
+  readonly variables: ReadonlyMap<string, string>;
+  readonly hasUnreadVariables: boolean;
+  /** The paths in a container that do not come from its image. */
+  readonly mountedPaths: readonly string[];
+  /** The mount points of a container's tmpfs file systems. */
+  readonly memoryPaths: readonly string[];
+}
+
+export type StartFile =
+  | { readonly kind: "text"; readonly text: string }
+  | { readonly kind: "binary" | "absent" | "unread" };
 
 const fields = [
   ".Path",

@@ -11,8 +11,10 @@ import {
   buildUnitDefinition,
   listEnvironmentFiles,
   parseContainerDefinition,
+  type StartDefinition,
+  type StartFile,
 } from "./definitions";
-import { traceStart, type Assumptions, type StartDefinition, type StartFile, type StartTrace } from "./trace-start";
+import { traceStart, type Assumptions, type StartTrace } from "./trace-start";
 import { followUnitLinks, parseUnitGraph, unitPropertyNames, type UnitGraph } from "./unit-graph";
 
 const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 1 << 20 };

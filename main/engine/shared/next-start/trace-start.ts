@@ -2,6 +2,7 @@
 // branches are followed, and what only one of them does is uncertain.
 import { getFileName } from "../paths";
 import { applyCommand, failsOnData, findDirectoryOption, holdsData, predictFile, writeFile } from "./command-effects";
+import type { StartDefinition, StartFile } from "./definitions";
 import {
   findBitnamiApplication,
   isKnownTool,
@@ -10,6 +11,7 @@ import {
   predictBitnamiStart,
   unwrapCommand,
 } from "./known-programs";
+import { decide, ended, join, leave, restore, type Frame, type Outcome } from "./script-flow";
 import {
   getVariable,
   mergeStates,
@@ -39,22 +41,6 @@ import {
   type WordScope,
 } from "./shell-words";
 
-/** How a container, unit or script starts a server. It may hold secrets, and is never stored. */
-export interface StartDefinition {
-  /** `where` names the setting, such as `ExecStartPre`. */
-  readonly commands: readonly { readonly where: string; readonly argv: readonly string[] }[];
-  readonly variables: ReadonlyMap<string, string>;
-  readonly hasUnreadVariables: boolean;
-  /** The paths in a container that do not come from its image. */
-  readonly mountedPaths: readonly string[];
-  /** The mount points of a container's tmpfs file systems. */
-  readonly memoryPaths: readonly string[];
-}
-
-export type StartFile =
-  | { readonly kind: "text"; readonly text: string }
-  | { readonly kind: "binary" | "absent" | "unread" };
-
 export interface StartTrace extends StartActions {
   /** The tmpfs that holds the data. */
   readonly memoryPath?: string | undefined;
@@ -69,28 +55,6 @@ export interface Assumptions {
   readonly dataDirectory?: string | undefined;
 }
 
-/** The states after a command has succeeded and after it has failed. Null means that it cannot end that way. */
-type Outcome = readonly [succeeded: ScriptState | null, failed: ScriptState | null];
-
-interface Frame {
-  readonly script: string;
-  /** Where the script was called. */
-  readonly caller: string;
-  readonly isFile: boolean;
-  readonly isOfficial: boolean;
-  /** Set inside a condition, where `set -e` does not apply. */
-  readonly isTested?: true;
-  /** The scripts and functions being run, with their arguments. */
-  readonly calls: readonly string[];
-  /** Where `exit`, `return` and `break` leave their outcomes. */
-  readonly exits: Outcome[];
-  readonly returns: Outcome[];
-  readonly breaks: Outcome[];
-  readonly input: string;
-  readonly printed: string[];
-}
-
-const ended: Outcome = [null, null];
 /** Holds the sign of the last `set -e` or `set +e` among the variables. */
 const exitOnError = "-e";
 const maxSteps = 20_000;
@@ -98,23 +62,6 @@ const maxDepth = 24;
 const maxValueLength = 1 << 16;
 const assignmentPattern = /^([A-Za-z_]\w*)(\+?)=(.*)$/s;
 const shellPattern = /^(ba|da|a|k)?sh$/;
-
-const decide = (state: ScriptState | null, truth: Truth): Outcome => [
-  truth === false ? null : state,
-  truth === true ? null : state,
-];
-const join = (...outcomes: readonly Outcome[]): Outcome => [
-  mergeStates(...outcomes.map(([succeeded]) => succeeded)),
-  mergeStates(...outcomes.map(([, failed]) => failed)),
-];
-const leave = (target: Outcome[], outcome: Outcome): Outcome => {
-  target.push(outcome);
-  return ended;
-};
-const restore = ([succeeded, failed]: Outcome, kept: Partial<ScriptState>): Outcome => [
-  succeeded && { ...succeeded, ...kept },
-  failed && { ...failed, ...kept },
-];
 
 export function traceStart(
   definition: StartDefinition,
