@@ -3,32 +3,13 @@ import { listMembersInUnknownState } from "../shared/process/member-process";
 import { doesPromotionResumeReplay } from "../shared/postgresql-server/probes";
 import { findMajorityValue } from "../shared/majority";
 import type { DcsMemberEntry } from "./parsers";
-import { getLagBytes, findSoleLeader, getTimeline, type PatroniMember, type PatroniSnapshot } from "./snapshot";
-
-/**
- * Lists the reasons why the target member cannot be promoted; empty if it is a valid candidate. Evenkeel checks in
- * advance, because Patroni 3.0 first accepts the request and checks only just before the leader steps down. Patroni
- * also measures lag against a leader position up to `loop_wait` seconds old, so it may accept a replica that is far
- * behind.
- */
-export function listPromotionBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
-  const { member, memberState, listed } = target;
-  if (memberState.kind !== "replica") return [createMessage("patroni/is-not-replica", { member })];
-  const reasons: Message[] = [];
-  if (listed === null) reasons.push(createMessage("patroni/not-listed", { member }));
-  if (listed?.isNoFailover === true) reasons.push(createMessage("patroni/tagged-nofailover", { member }));
-  if (memberState.status.hasWatchdogFailed) reasons.push(createMessage("patroni/watchdog-failed", { member }));
-  const pauseBlocker = findPausedReplayBlocker(target);
-  if (pauseBlocker !== null) reasons.push(pauseBlocker);
-  const lag = findLagBlocker(snapshot, target);
-  if (lag !== null) reasons.push(lag);
-  if (hasOtherSystemIdentifier(snapshot, target)) reasons.push(createMessage("patroni/other-cluster", { member }));
-  const timeline = findTimelineBlocker(snapshot, target);
-  if (timeline !== null) reasons.push(timeline);
-  if (snapshot.settings?.isSynchronous === true && !isSynchronousStandby(target))
-    reasons.push(createMessage("patroni/is-not-synchronous", { member }));
-  return reasons;
-}
+import {
+  getTimeline,
+  type PatroniMember,
+  type PatroniSnapshot,
+  getWalPosition,
+  listRespondingMembers,
+} from "./snapshot";
 
 /**
  * Returns an error message if the replica's WAL replay is paused and it runs PostgreSQL 12 or older, where a pause
@@ -56,25 +37,6 @@ export function isSynchronousStandby({ listed }: PatroniMember): boolean {
   return listed !== null && synchronousRoles.has(listed.role);
 }
 
-function findLagBlocker(snapshot: PatroniSnapshot, target: PatroniMember): Message | null {
-  const { member } = target;
-  const allowedBytes = snapshot.settings?.allowedLagBytes;
-  const bytes = getLagBytes(snapshot, target);
-  if (bytes === null || allowedBytes === undefined) return createMessage("patroni/lag-unknown", { member });
-  return bytes > allowedBytes ? createMessage("patroni/too-far-behind", { member, bytes, allowedBytes }) : null;
-}
-
-function findTimelineBlocker(snapshot: PatroniSnapshot, target: PatroniMember): Message | null {
-  const leader = findSoleLeader(snapshot);
-  const expectedTimeline = leader === null ? null : getTimeline(leader);
-  const timeline = getTimeline(target);
-  if (expectedTimeline === null || timeline === null)
-    return createMessage("patroni/timeline-unknown", { member: target.member });
-  return timeline === expectedTimeline
-    ? null
-    : createMessage("patroni/other-timeline", { member: target.member, timeline, leaderTimeline: expectedTimeline });
-}
-
 /** Lists the database system identifier that each member reports. */
 export function listSystemIdentifiers({
   members,
@@ -100,12 +62,11 @@ export function listCloneSourceBlockers(snapshot: PatroniSnapshot, leader: strin
     : [createMessage("patroni/cluster-not-shown", { member: leader })];
 }
 
-function hasOtherSystemIdentifier(snapshot: PatroniSnapshot, { status }: PatroniMember): boolean {
-  const leader = findSoleLeader(snapshot)?.status;
-  const [own, leaderSystemId] = [status, leader].map((one) =>
-    one?.kind === "value" ? one.value.systemIdentifier : null,
+export function haveDifferentIdentifiers(one: PatroniMember, other: PatroniMember): boolean {
+  const [own, others] = [one, other].map(({ status }) =>
+    status.kind === "value" ? status.value.systemIdentifier : null,
   );
-  return own != null && leaderSystemId != null && own !== leaderSystemId;
+  return own != null && others != null && own !== others;
 }
 
 /**
@@ -124,11 +85,6 @@ export function listCandidatesWithUnknownState(snapshot: PatroniSnapshot): reado
     ...listMembersInUnknownState(members).map(({ member }) => member),
     ...unmonitoredMembers.map(({ name }) => name),
   ];
-}
-
-/** Members that Patroni would promote now if the leader were lost. */
-export function listFailoverCandidates(snapshot: PatroniSnapshot): readonly PatroniMember[] {
-  return snapshot.members.filter((member) => listPromotionBlockers(snapshot, member).length === 0);
 }
 
 /**
@@ -154,4 +110,35 @@ export function mayLoseQuorumAcknowledgedCommits(snapshot: PatroniSnapshot): boo
   // leader. Combine Patroni's member list with Evenkeel's, because Patroni drops stopped members from its list.
   const names = new Set([...listed, ...snapshot.members].map(({ name }) => name));
   return [...names].filter((name) => !isCompared(name)).length - 1 >= countStandbysAcknowledgingEachCommit(snapshot);
+}
+
+/**
+ * Passes if no responding replica has a later timeline or more WAL than the target. WAL that the target lacks would be
+ * lost.
+ */
+export function checkMostAdvancedReplica(now: PatroniSnapshot, target: PatroniMember): Message | null {
+  const own = getWalProgress(target);
+  if (own === null) return createMessage("patroni/lag-unknown", { member: target.member });
+  for (const other of listRespondingMembers(now)) {
+    if (other.member === target.member || haveDifferentIdentifiers(target, other)) continue;
+    const otherProgress = getWalProgress(other);
+    if (otherProgress === null) return createMessage("patroni/lag-unknown", { member: other.member });
+    const isAhead =
+      otherProgress.timeline > own.timeline ||
+      (otherProgress.timeline === own.timeline && otherProgress.bytes > own.bytes);
+    if (isAhead)
+      return createMessage("patroni/another-has-more", {
+        member: target.member,
+        other: other.member,
+        bytes: Math.max(0, otherProgress.bytes - own.bytes),
+      });
+  }
+  return null;
+}
+
+function getWalProgress(member: PatroniMember): { readonly timeline: number; readonly bytes: number } | null {
+  if (member.status.kind !== "value") return null;
+  const bytes = getWalPosition(member.status.value);
+  const timeline = getTimeline(member);
+  return bytes === null || timeline === null ? null : { timeline, bytes };
 }

@@ -1,7 +1,7 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { assessFailoverImpact } from "../shared/safety/failover-impact";
-import { listFailoverCandidates, listCandidatesWithUnknownState } from "./candidates";
+import { listCandidatesWithUnknownState } from "./candidates";
 import {
   listRespondingMembers,
   isPaused,
@@ -9,9 +9,11 @@ import {
   findMember,
   findSoleLeader,
   listPossiblyWritableMembers,
+  type PatroniMember,
+  type PatroniSnapshot,
 } from "./snapshot";
-import type { PatroniMember, PatroniSnapshot } from "./snapshot";
 import { assessDcsAvailability } from "./dcs";
+import { listFailoverCandidates } from "./safety/index";
 
 /**
  * Predicts what Patroni would do if each member failed. Returns an empty list if the DCS is down, because Patroni

@@ -13,8 +13,6 @@ import { mergeWithSharedMessages } from "../shared/messages";
 import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
 import { withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { patroniAddressCheck } from "./own-addresses";
-import en from "./messages.en.json";
-import zhCN from "./messages.zh-CN.json";
 import { patroniPreflight } from "./preflight";
 import { createPatroniProbes } from "./probes";
 import { failoverAction } from "./recovery/failover";
@@ -32,6 +30,9 @@ import { buildPatroniSnapshot } from "./snapshot";
 import { assessPatroniFailureImpact } from "./failure-impact";
 import { patroniVersions } from "./versions";
 import { computePatroniTolerance } from "./tolerance";
+import { patroniSafety } from "./safety/index";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
 
 /**
  * The engine for PostgreSQL clusters managed by Patroni. It uses Patroni's REST API and was tested with Patroni 3.0.
@@ -75,6 +76,7 @@ export const patroni = defineEngine(
         fenceOldLeader,
         demoteSecondPrimary,
       ],
+      safety: patroniSafety,
       preflight: patroniPreflight,
       evaluateCondition: createConditionEvaluator(patroniConditionChecks),
     }),

@@ -14,6 +14,11 @@ import type { ClusterSettings, PatroniClusterView, DcsMemberEntry, MemberStatus,
 import type { PatroniProbes, DcsHealth } from "./probes";
 import type { PostmasterState, ServerState } from "./server";
 import type { PatroniMemberConfig, patroniSettings } from "./settings";
+import type { DataFiles } from "../shared/postgresql-server/data-files";
+import type { HbaRule } from "../shared/postgresql-server/hba-rules";
+import type { LockQueue } from "../shared/postgresql-server/lock-queues";
+import type { ServerParameters } from "../shared/postgresql-server/parameters";
+import { type ServerSetup, buildServerSetup } from "../shared/postgresql-server/successor";
 
 /**
  * The state of a Patroni member. `leader`: accepts writes and reports itself as the leader. `keyless`: accepts writes
@@ -40,6 +45,12 @@ export interface PatroniMember extends ReplicationSlotDiskUsage {
   /** The state of the server in the previous poll, or null if it was not read. */
   readonly previousServer: ServerState | null;
   readonly unlogged: Reading<readonly string[]>;
+  readonly parameters: Reading<ServerParameters>;
+  readonly hbaRules: Reading<readonly HbaRule[]>;
+  readonly configurationErrors: Reading<readonly string[]>;
+  readonly lockQueues: Reading<readonly LockQueue[]>;
+  readonly dataFiles: Reading<DataFiles>;
+  readonly setup: ServerSetup;
   readonly postmaster: Reading<PostmasterState>;
   readonly prepared: Reading<readonly PreparedTransaction[]>;
   readonly archiving: Reading<ArchivingStatus>;
@@ -85,6 +96,12 @@ export function buildPatroniSnapshot(all: readonly Readings[]): PatroniSnapshot 
       reachability,
       memberState: computeMemberState(memberConfig, readings, previous),
       ...readings,
+      setup: buildServerSetup(
+        memberConfig.member,
+        [memberConfig.node, memberConfig.settings.postgresHost],
+        readings,
+        previous,
+      ),
       previousServer: previous?.server.kind === "value" ? previous.server.value : null,
       takesWrites: isAcceptingWrites(readings),
       listed: view?.members.find(({ name }) => name === memberConfig.settings.name) ?? null,

@@ -1,8 +1,9 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { listFailoverCandidates, countStandbysAcknowledgingEachCommit } from "./candidates";
+import { countStandbysAcknowledgingEachCommit } from "./candidates";
 import { findSoleLeader, listPossiblyWritableMembers, type PatroniSnapshot } from "./snapshot";
 import { assessDcsAvailability } from "./dcs";
+import { listFailoverCandidates } from "./safety/index";
 
 /** Computes how many failures the cluster can tolerate, counting only the members that Patroni would promote now. */
 export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly FaultTolerance[] {

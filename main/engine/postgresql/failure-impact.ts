@@ -3,17 +3,11 @@ import { createMessage } from "../../../contract/i18n/message";
 import { assessFailoverImpact } from "../shared/safety/failover-impact";
 import { getSyncStandbyCommitRequirement } from "./commits";
 import { predictFailoverImpact } from "./readiness";
-import { findSettingLowerThanPrimary, rankStandbys } from "./recovery/candidates";
-import { findPausedReplayBlocker } from "./recovery/replication-checks";
-import { mayBePrimary } from "./recovery/role-checks";
-import {
-  isStreamingFrom,
-  findSolePrimary,
-  type PostgresServerSnapshot,
-  type PostgresClusterSnapshot,
-} from "./snapshot";
-import { listStandbysOfClonedPrimary } from "./history/system-identifiers";
+import { rankStandbys } from "./recovery/candidates";
+import { findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
 import { hasNoPrimary } from "./tolerance";
+import { listSuccessorNames, postgresqlSafety } from "./safety/index";
+import { mayMissSuccessor } from "../shared/safety/takeover";
 
 /**
  * Predicts the impact of losing each server. PostgreSQL has no built-in failover, so an operator or an external tool
@@ -28,21 +22,12 @@ export function assessPostgresqlFailureImpact(
   const survivors = standbys.filter(({ member }) => !failedMembers.has(member));
   if (hasNoPrimary(snapshot)) return standbys.map((one) => assessLossWithoutPrimary(one, survivors));
   if (primary === null || standbys.some(({ memberState }) => memberState.state.activity === null)) return [];
-  const clones = listStandbysOfClonedPrimary(snapshot);
-  const candidates = survivors
-    .filter((one) => !clones.includes(one))
-    .filter(
-      (one) =>
-        isStreamingFrom(one.memberState.state, primary.memberState.state) &&
-        findPausedReplayBlocker(one) === null &&
-        findSettingLowerThanPrimary(snapshot, one) === null,
-    )
-    .map(({ member }) => member);
+  const candidates = listSuccessorNames(snapshot).filter((member) => !failedMembers.has(member));
   const succession = {
     leader: primary.member,
     copies: standbys.map(({ member }) => member),
     candidates,
-    mayMiss: snapshot.servers.some((one) => one !== primary && mayBePrimary(one)),
+    mayMiss: postgresqlSafety.listTakeoverGroups(snapshot).some(mayMissSuccessor),
   };
   const impacts = assessFailoverImpact(
     "postgresql",

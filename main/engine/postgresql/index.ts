@@ -10,8 +10,6 @@ import { withClientRouting } from "../shared/client-routing/with-client-routing"
 import { postgresqlClientRoutingAdapter } from "./client-routing";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
-import en from "./messages.en.json";
-import zhCN from "./messages.zh-CN.json";
 import { postgresqlPreflight } from "./preflight";
 import { createPostgresqlProbes } from "./readings/probes";
 import { dropSlotAction } from "./recovery/drop-slot";
@@ -33,6 +31,9 @@ import { buildPostgresClusterSnapshot, listStreamingLinks } from "./snapshot";
 import { assessPostgresqlFailureImpact } from "./failure-impact";
 import { postgresqlVersions } from "./versions";
 import { computePostgresqlTolerance } from "./tolerance";
+import { postgresqlSafety } from "./safety/index";
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
 
 /** The engine for PostgreSQL with streaming replication. */
 export const postgresql = defineEngine(
@@ -72,6 +73,7 @@ export const postgresql = defineEngine(
       commitPreparedAction,
       rollbackPreparedAction,
     ].map(blockIfPatroniManaged),
+    safety: postgresqlSafety,
     preflight: postgresqlPreflight,
     evaluateCondition: createConditionEvaluator(postgresqlConditionChecks),
   }),

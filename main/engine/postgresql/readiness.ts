@@ -11,6 +11,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "./snapshot";
+import { mayLoseData } from "../../../contract/logic/plan-risk";
 
 /** Predicts the result of a manual failover if the primary and the servers in `failedMembers` failed now. */
 export function predictFailoverImpact(
@@ -32,8 +33,8 @@ export function predictFailoverImpact(
     getReceivedWalPosition(candidate),
   ];
   const lossBytes = written === null || received === null ? null : Math.max(0, written - received);
-  const { risk, warnings } = failoverAction.plan(simulated, candidate.member);
-  const isRisky = risk === "R3";
+  const { effects, warnings } = failoverAction.plan(simulated, candidate.member);
+  const isRisky = mayLoseData({ effects });
   return {
     level: "watch",
     outcome: createMessage("postgresql/gone.by-hand", { heir: candidate.member }),

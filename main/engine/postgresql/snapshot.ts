@@ -16,6 +16,11 @@ import type { TimelineSwitch } from "./history/timeline-switches";
 import type { PgControlData, PostmasterLiveness } from "./readings/on-disk";
 import type { PostgresqlProbes, WalReplayState, ConnectedReplica, ServerState } from "./readings/probes";
 import { normalizeMemberConfig, type PostgresqlMemberConfig, type postgresqlSettings } from "./settings";
+import type { DataFiles } from "../shared/postgresql-server/data-files";
+import type { HbaRule } from "../shared/postgresql-server/hba-rules";
+import type { LockQueue } from "../shared/postgresql-server/lock-queues";
+import type { ServerParameters } from "../shared/postgresql-server/parameters";
+import { type ServerSetup, buildServerSetup } from "../shared/postgresql-server/successor";
 
 /** A server's current role, or the reason why it is not serving. */
 export type PostgresqlMemberState =
@@ -47,6 +52,12 @@ export interface PostgresServerSnapshot extends ReplicationSlotDiskUsage, Server
   readonly isLocalOnlyUser: Reading<boolean>;
   readonly missingPrograms: Reading<readonly string[]>;
   readonly unlogged: Reading<readonly string[]>;
+  readonly parameters: Reading<ServerParameters>;
+  readonly hbaRules: Reading<readonly HbaRule[]>;
+  readonly configurationErrors: Reading<readonly string[]>;
+  readonly lockQueues: Reading<readonly LockQueue[]>;
+  readonly dataFiles: Reading<DataFiles>;
+  readonly setup: ServerSetup;
   /** The server's current state, or its last known state. Null if it has not responded since Evenkeel started. */
   readonly lastState: ServerState | null;
   /**
@@ -175,7 +186,10 @@ function buildServer(
   memberConfigs: readonly PostgresqlMemberConfig[],
 ): PostgresServerSnapshot {
   const previousState = previous?.state.kind === "value" ? previous.state.value : null;
+  const { host, otherAddresses } = memberConfig.settings;
+  const addresses = readings.addresses.kind === "value" ? readings.addresses.value : otherAddresses.split(",");
   return {
+    setup: buildServerSetup(memberConfig.member, [memberConfig.node, host, ...addresses], readings, previous),
     memberConfig,
     memberConfigs,
     member: memberConfig.member,

@@ -1,20 +1,11 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { getSyncStandbyCommitRequirement } from "./commits";
-import { listStandbysOfClonedPrimary } from "./history/system-identifiers";
 import { mayBePrimary } from "./recovery/role-checks";
-import {
-  isStreamingFrom,
-  findSolePrimary,
-  listStandbys,
-  detectUnmonitoredPrimary,
-  type PostgresClusterSnapshot,
-} from "./snapshot";
+import { findSolePrimary, listStandbys, detectUnmonitoredPrimary, type PostgresClusterSnapshot } from "./snapshot";
+import { listSuccessorNames } from "./safety/index";
 
-/**
- * Computes how many failures the cluster can tolerate, counting only the standbys that are confirmed to stream from the
- * primary.
- */
+/** Computes how many failures the cluster can tolerate, counting only the standbys that could take over. */
 export function computePostgresqlTolerance(snapshot: PostgresClusterSnapshot): readonly FaultTolerance[] {
   const primary = findSolePrimary(snapshot);
   const evidence = snapshot.servers.map((server) => server.state.evidence.id);
@@ -23,9 +14,7 @@ export function computePostgresqlTolerance(snapshot: PostgresClusterSnapshot): r
   const candidates =
     primary === null || listStandbys(snapshot).some(({ memberState }) => memberState.state.activity === null)
       ? null
-      : listStandbys(snapshot).filter(({ memberState }) =>
-          isStreamingFrom(memberState.state, primary.memberState.state),
-        ).length - listStandbysOfClonedPrimary(snapshot).length;
+      : listSuccessorNames(snapshot).length;
   const service = buildServiceTolerance(candidates === null ? null : candidates + 1, primary?.node ?? null, evidence);
   const syncRequirement = primary === null ? null : getSyncStandbyCommitRequirement(primary.memberState.state);
   if (primary === null || syncRequirement === null) return [service];

@@ -1,6 +1,6 @@
 import { withKind } from "../../api/rules";
 import { createMessage } from "../../../../contract/i18n/message";
-import { listFailoverCandidates, listSynchronousStandbys, listCandidatesWithUnknownState } from "../candidates";
+import { listSynchronousStandbys, listCandidatesWithUnknownState } from "../candidates";
 import {
   createMemberRule,
   listProbeResponseIds,
@@ -11,6 +11,7 @@ import {
 } from "./rule";
 import { listRespondingMembers, findSoleLeader } from "../snapshot";
 import { isDcsDown, isDcsHealthCheckTrustworthy, assessDcsAvailability } from "../dcs";
+import { listFailoverCandidates } from "../safety/index";
 
 const flappingChangesPerDay = 3;
 const dayMs = 24 * 60 * 60_000;

@@ -6,7 +6,7 @@ import {
   type ProcessConditionParams,
 } from "../../shared/plans/conditions";
 import { buildRolesUnchangedConditions, createProcessStateConditionChecks } from "../../shared/process/member-process";
-import { isSynchronousStandby, listSynchronousStandbys, listPromotionBlockers } from "../candidates";
+import { isSynchronousStandby, listSynchronousStandbys, checkMostAdvancedReplica } from "../candidates";
 import { assessDcsAvailability } from "../dcs";
 import {
   listRespondingMembers,
@@ -22,7 +22,6 @@ import {
   isStreaming,
   isStreamingFrom,
   getTimeline,
-  getWalPosition,
   listWritableMembers,
   type PatroniMember,
   type PatroniSnapshot,
@@ -30,6 +29,8 @@ import {
 import { createUnreadBlocker, hasReadingFailed } from "../../shared/health/failed-readings";
 import { findReplicaSilence } from "../silent-replica";
 import { checkHasReceived } from "./replication-test";
+import { listPromotionBlockers } from "../../shared/safety/takeover";
+import { patroniSafety } from "../safety/index";
 
 /** The preconditions and postconditions used by Patroni recovery plans. */
 export const {
@@ -53,11 +54,13 @@ export const {
     return timeline > before ? null : createMessage("patroni/timeline-as-before", { timeline });
   },
   noLeader: (now) => checkNoLeader(now),
-  candidate: (now, { member }: MemberConditionParams) => {
-    const target = findMember(now, member);
-    return target === null
-      ? createMessage("patroni/is-not-replica", { member })
-      : (listPromotionBlockers(now, target)[0] ?? null);
+  candidate: (now, { member }: MemberConditionParams): Message | null => {
+    const [group] = patroniSafety.listTakeoverGroups(now);
+    if (findMember(now, member)?.memberState.kind !== "replica")
+      return createMessage("patroni/is-not-replica", { member });
+    return group?.leader == null
+      ? createMessage("patroni/no-sole-leader")
+      : (listPromotionBlockers(group, member)[0] ?? null);
   },
   streamsFromLeader: (now, { member }: MemberConditionParams) => {
     const target = findMember(now, member);
@@ -234,37 +237,6 @@ function checkWasReplaced(now: PatroniSnapshot, member: string): Message | null 
   );
   const wasPromoted = (leader ?? 0) > (own ?? 1);
   return isAgreed && wasPromoted ? checkPauseState(now, false) : createMessage("patroni/not-replaced", { member });
-}
-
-/**
- * Passes if no responding replica has a later timeline or more WAL than the target. WAL that the target lacks would be
- * lost.
- */
-export function checkMostAdvancedReplica(now: PatroniSnapshot, target: PatroniMember): Message | null {
-  const own = getWalProgress(target);
-  if (own === null) return createMessage("patroni/lag-unknown", { member: target.member });
-  for (const other of listRespondingMembers(now)) {
-    if (other.member === target.member) continue;
-    const otherProgress = getWalProgress(other);
-    if (otherProgress === null) return createMessage("patroni/lag-unknown", { member: other.member });
-    const isAhead =
-      otherProgress.timeline > own.timeline ||
-      (otherProgress.timeline === own.timeline && otherProgress.bytes > own.bytes);
-    if (isAhead)
-      return createMessage("patroni/another-has-more", {
-        member: target.member,
-        other: other.member,
-        bytes: Math.max(0, otherProgress.bytes - own.bytes),
-      });
-  }
-  return null;
-}
-
-function getWalProgress(member: PatroniMember): { readonly timeline: number; readonly bytes: number } | null {
-  if (member.status.kind !== "value") return null;
-  const bytes = getWalPosition(member.status.value);
-  const timeline = getTimeline(member);
-  return bytes === null || timeline === null ? null : { timeline, bytes };
 }
 
 /**

@@ -14,6 +14,7 @@ import {
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { buildIrreversibleStepNotice, patroniStartStopStepBuilders } from "./steps";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 
 const killTimeoutMs = 30_000;
 
@@ -42,15 +43,15 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
     if (target === null || leader === undefined || pid === null) return emptyRecoveryPlan;
     const kill = buildKillServerStep(target, pid);
     const risks = listFencingRisks(snapshot, target, leader);
-    return {
-      ...(risks.length > 0 && { risk: "R3" }),
+    const plan = {
       // Kill PostgreSQL before Patroni. When a service manager stops Patroni, it may resume all frozen processes of the
       // service, including PostgreSQL.
       steps: [kill, ...buildKillPatroniSteps(target)],
-      warnings: [createMessage("patroni/warning.fenced", { member, leader }), ...risks],
+      warnings: [createMessage("patroni/warning.fenced", { member, leader })],
       assumptions: [...kill.preconditions, conditions.takesWrites(leader)],
       goal: [conditions.leads(leader), conditions.takesNoWrites(member), conditions.stopped(member)],
     };
+    return mergePartialRecoveryPlans(plan, stateEffect("possible-loss", ...risks));
   },
 };
 

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { listRespondingMembers, findSoleLeader, type RespondingMember, type PatroniSnapshot } from "../snapshot";
-import { listFailoverCandidates, listCloneSourceBlockers } from "../candidates";
+import { listCloneSourceBlockers } from "../candidates";
 import {
   listRestApiBlockers,
   listReplicaCreationBlockers,
@@ -14,6 +14,8 @@ import {
 } from "./conditions";
 import { listJustStartedBlockers } from "./just-started";
 import { buildReinitializeStep } from "./steps";
+import { listFailoverCandidates } from "../safety/index";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 
 /**
  * Deletes a replica's data and rebuilds it from the leader. Used for a replica that is stuck on an old timeline or has
@@ -48,10 +50,10 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
     const target = listRespondingMembers(snapshot).find(({ member }) => member === targetName);
     if (leader === null || target === undefined) return emptyRecoveryPlan;
     const isLastCandidate = listFailoverCandidates(snapshot).filter(({ member }) => member !== targetName).length === 0;
-    return {
+    const loss = createMessage("patroni/warning.data-thrown-away", { member: targetName, leader: leader.member });
+    return mergePartialRecoveryPlans(stateEffect("possible-loss", loss), {
       steps: [buildReinitializeStep(target, leader)],
       warnings: [
-        createMessage("patroni/warning.data-thrown-away", { member: targetName, leader: leader.member }),
         ...listLastSyncStandbyWarnings(snapshot, target),
         ...(isLastCandidate
           ? [createMessage("patroni/warning.no-candidate-meanwhile", { leader: leader.member })]
@@ -59,7 +61,7 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
       ],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [conditions.leads(leader.member), conditions.follows(targetName)],
-    };
+    });
   },
 };
 

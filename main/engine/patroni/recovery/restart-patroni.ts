@@ -21,22 +21,24 @@ import {
   listLastSyncStandbyWarnings,
 } from "./conditions";
 import { patroniStartStopStepBuilders } from "./steps";
+import { assessStartBeforeLeader } from "../safety/start";
+import { createRestartAction } from "../../shared/plans/restart-action";
+import { listConfigurationBlockers } from "../../shared/postgresql-server/configuration";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 
 /** Starts a stopped Patroni, kills and starts a hung one, or restarts Patroni on a replica. */
-export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
+export const restartPatroni = createRestartAction<PatroniSnapshot, PatroniMember>({
+  engine: "patroni",
   action: "patroni/restart-patroni",
-  baseEffect: "interruption",
   answers: ["patroni/PatroniStopped", "patroni/PatroniHung", "patroni/PrimaryUnguarded", "patroni/NoLeader"],
   verifyWithinMs: 120_000,
   automatic: { kind: "start", answers: ["patroni/PatroniStopped"] },
 
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.members.map((target) => ({ target: target.member, blockers: listTargetBlockers(snapshot, target) })),
+  steps: patroniStartStopStepBuilders,
+  listMembers: ({ members }) => members,
+  listMemberBlockers: listTargetBlockers,
 
-  plan: (snapshot, targetName) => {
-    const target = findMember(snapshot, targetName);
-    if (target === null) return emptyRecoveryPlan;
+  describeRestart: (snapshot, target) => {
     const { memberState, member } = target;
     const leader = findSoleLeader(snapshot);
     const isRunning = memberState.kind !== "stopped" && memberState.kind !== "hung";
@@ -49,10 +51,7 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
         : isRunning
           ? [conditions.follows(member)]
           : [conditions.answers(member), ...(leader.member === member ? [] : [conditions.takesNoWrites(member)])];
-    return {
-      steps: patroniStartStopStepBuilders.restart(target, leader === null ? [] : [conditions.leads(leader.member)], [
-        conditions.answers(member),
-      ]),
+    const plan = mergePartialRecoveryPlans(assessStartBeforeLeader(snapshot, target), {
       warnings: [
         // Warn that PostgreSQL stops together with Patroni. This does not apply while Patroni is paused.
         ...(isRunning && !isPaused(snapshot)
@@ -65,9 +64,14 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
       ],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: goalConditions,
+    });
+    return {
+      ...plan,
+      safeToStop: leader === null ? [] : [conditions.leads(leader.member)],
+      recovered: [conditions.answers(member)],
     };
   },
-};
+});
 
 /**
  * Resolves a split brain by restarting the hung or stopped Patroni on the old primary. Patroni then sees the new
@@ -99,7 +103,11 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
     const { memberState } = target;
     const safe = [conditions.anotherTakesWrites(targetName)];
     const hung = memberState.kind === "hung" ? [patroniStartStopStepBuilders.endHung(target, memberState.pid)] : [];
-    return {
+    const loss = createMessage("patroni/warning.second-primary-loses", {
+      member: targetName,
+      leader: survivingPrimary.member,
+    });
+    return mergePartialRecoveryPlans(stateEffect("possible-loss", loss), {
       steps: [
         ...hung.map((end) => ({ ...end, preconditions: [...end.preconditions, ...safe] })),
         addPrerequisites(
@@ -107,13 +115,10 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
           listDemotionPrerequisites(target, survivingPrimary),
         ),
       ],
-      warnings: [
-        createMessage("patroni/warning.second-primary-loses", { member: targetName, leader: survivingPrimary.member }),
-        createMessage("patroni/warning.may-not-follow", { member: targetName }),
-      ],
+      warnings: [createMessage("patroni/warning.may-not-follow", { member: targetName })],
       assumptions: [...listUnchangedTopologyPreconditions(snapshot), conditions.takesWrites(targetName), ...safe],
       goal: [conditions.leads(survivingPrimary.member), conditions.takesNoWrites(targetName)],
-    };
+    });
   },
 };
 
@@ -129,7 +134,6 @@ function listDemotionPrerequisites(target: PatroniMember, leader: PatroniMember)
 
 function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const { member, memberState, takesWrites } = target;
-  const controlBlockers = listMemberStopStartBlockers("patroni", target);
   // Block the restart if this member may be a second primary. Patroni would demote and rewind it, which discards its
   // unreplicated writes.
   const mayBeSecondPrimary = listWritableMembers(snapshot).some((writer) => writer !== target) && takesWrites !== false;
@@ -140,20 +144,19 @@ function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): r
     case "unseen":
     case "silent":
     case "refusing":
-      return [...controlBlockers, createMessage("patroni/not-read", { member })];
     case "stopped":
     case "hung":
-      return [...controlBlockers, ...splitBrainBlockers];
+      return splitBrainBlockers;
     case "leader":
     case "keyless":
     case "standby-leader":
-      return [...controlBlockers, createMessage("patroni/is-the-leader", { member })];
+      return [createMessage("patroni/is-the-leader", { member })];
     case "replica":
     case "serverless":
       // Allow restarting Patroni on a replica only if there is exactly one leader and the DCS (such as etcd) is up.
       // During a DCS outage, a leader in Patroni's failsafe mode demotes itself as soon as any member stops responding.
       return [
-        ...controlBlockers,
+        ...listConfigurationBlockers("patroni", target),
         ...listReplicaCreationBlockers(target),
         ...(findSoleLeader(snapshot) === null ? [createMessage("patroni/no-sole-leader")] : []),
         ...listDcsOutageBlockers(snapshot),

@@ -12,6 +12,9 @@ import {
   listLastSyncStandbyWarnings,
 } from "./conditions";
 import { buildRestartServerStep } from "./steps";
+import { addPrerequisites } from "../../shared/control/prerequisites";
+import { listConfigurationBlockers } from "../../shared/postgresql-server/configuration";
+import { listServerStartChecks } from "../safety/start";
 
 /**
  * Restarts PostgreSQL on one member through Patroni, for example to apply a pending restart. The member keeps its role.
@@ -29,6 +32,7 @@ export const restartPostgresAction: RecoveryAction<PatroniSnapshot> = {
       target: target.member,
       blockers: [
         ...listRestApiBlockers(target),
+        ...listConfigurationBlockers("patroni", target),
         ...(target.memberState.kind === "leader" ? listUnreadServerBlockers(snapshot) : []),
         ...(target.memberState.kind === "leader" || target.memberState.kind === "replica"
           ? []
@@ -47,7 +51,7 @@ export const restartPostgresAction: RecoveryAction<PatroniSnapshot> = {
         ? [conditions.follows(targetName)]
         : [conditions.answers(targetName)];
     return {
-      steps: [buildRestartServerStep(target, recoveredConditions)],
+      steps: [addPrerequisites(buildRestartServerStep(target, recoveredConditions), listServerStartChecks(target))],
       warnings: isLeader
         ? [
             createMessage("patroni/warning.writes-stop", { leader: targetName }),

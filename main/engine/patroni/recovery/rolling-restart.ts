@@ -11,6 +11,8 @@ import { restartPatroni } from "./restart-patroni";
 import { restartPostgresAction } from "./restart-server";
 import { patroniStartStopStepBuilders } from "./steps";
 import { switchoverAction } from "./switchover";
+import { enforceSafetyRules } from "../../shared/safety/enforce";
+import { patroniSafety } from "../safety/index";
 
 /** Restarts PostgreSQL on each member in turn, with the leader last. */
 export const postgresRollingRestartAction = createRollingRestartAction<PatroniSnapshot>({
@@ -39,7 +41,7 @@ export const patroniRollingRestart = createRollingRestartAction<PatroniSnapshot>
       ...planRollingRestartPerMember(restartPatroni, snapshot, replicas),
       planLeaderHandoverAndRestart(
         member,
-        planRollingRestartPerMember(switchoverAction, snapshot, replicas),
+        planRollingRestartPerMember(enforceSafetyRules(patroniSafety, switchoverAction), snapshot, replicas),
         listMemberStopStartBlockers("patroni", leader),
         ({ steps, goal }) => [
           // Wait for the switchover's preconditions instead of checking them once, because a restarted replica needs

@@ -5,6 +5,7 @@ import { buildRestRequest } from "../settings";
 import { getTimeline, type RespondingMember, type PatroniMember } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildReplicationTestStep, walPositionPlaceholder } from "./replication-test";
+import { listServerStartChecks } from "../safety/start";
 
 /**
  * The timeout for a switchover or failover request. Patroni 3.0 waits for the result for up to 20 seconds, or twice
@@ -56,7 +57,9 @@ function buildSwitchoverStep(leader: RespondingMember, candidate: PatroniMember)
   return {
     title: createMessage("patroni/step.switchOver", { from: leader.member, to: candidate.member }),
     node: leader.node,
-    effect: buildRequest(leader, leader, candidate),
+    // Patroni restarts the old leader's server to demote it.
+    effect: { ...buildRequest(leader, leader, candidate), prerequisites: listServerStartChecks(leader) },
+    promotes: candidate.member,
     changes: true,
     deadlineMs: leaderChangeTimeoutMs,
     preconditions: [
@@ -87,6 +90,7 @@ export function buildFailoverStep(candidate: PatroniMember): Step {
     title: createMessage("patroni/step.failOver", { member }),
     node,
     effect: buildRestRequest(memberConfig, "POST", "/failover", { candidate: name }),
+    promotes: member,
     changes: true,
     deadlineMs: leaderChangeTimeoutMs,
     preconditions: [conditions.noLeader(), conditions.mostAdvanced(member)],

@@ -1,10 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { listLogicalSlotWarnings, listUnloggedTableWarnings } from "../../shared/postgresql-server/not-replicated";
-import { listPromotionBlockers } from "../candidates";
 import {
-  findMember,
   findSoleLeader,
   isStreaming,
   listPossiblyWritableMembers,
@@ -22,13 +18,16 @@ import {
 } from "./conditions";
 import { buildSwitchoverSteps } from "./steps";
 import { createUnreadBlocker } from "../../shared/health/failed-readings";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { listConfigurationBlockers } from "../../shared/postgresql-server/configuration";
+import { listSuccessorWarnings } from "../safety/takeover";
 
 /**
  * Moves the leader role to the chosen replica in a healthy cluster, and can be rolled back. The old leader shuts down
  * only after its replicas have received all WAL. Data can be lost only if the chosen replica loses its connection
  * during the switchover, because Patroni 3.0 still promotes that replica.
  */
-export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
+export const switchoverAction = defineMemberAction<PatroniSnapshot, PatroniMember>({
   action: "patroni/switchover",
   baseEffect: "interruption",
   answers: [],
@@ -42,6 +41,7 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
     const unknownMembers = listPossiblyWritableMembers(snapshot).map(({ member }) => member);
     return [
       ...listRestApiBlockers(leader),
+      ...listConfigurationBlockers("patroni", leader),
       ...listDcsOutageBlockers(snapshot),
       // Another member's list may be stale, and show a candidate that is no longer registered in the DCS.
       ...(leader.cluster.kind === "failed" ? [createUnreadBlocker("patroni", leader.member, "members")] : []),
@@ -50,21 +50,18 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
         : [createMessage("patroni/not-all-told", { members: unknownMembers.join(", ") })]),
     ];
   },
-  targets: (snapshot) =>
-    snapshot.members
-      .filter(({ memberState }) => memberState.kind !== "leader")
-      .map((target) => ({
-        target: target.member,
-        blockers: listTargetBlockers(snapshot, target),
-        replacedLeader: findSoleLeader(snapshot)?.member,
-      })),
+  listMembers: ({ members }) => members.filter(({ memberState }) => memberState.kind !== "leader"),
+  listMemberBlockers: (snapshot, target) =>
+    target.memberState.kind === "replica" && findSoleLeader(snapshot) !== null
+      ? [checkStreamsFromLeader(snapshot, target)]
+      : [],
+  describeTarget: (snapshot, { member }) => ({ promotes: member, replacedLeader: findSoleLeader(snapshot)?.member }),
 
-  plan: (snapshot, targetName) => {
+  plan: (snapshot, target) => {
     const leader = findSoleLeader(snapshot);
-    const target = findMember(snapshot, targetName);
-    if (leader === null || target === null) return emptyRecoveryPlan;
+    if (leader === null) return {};
     const others = snapshot.members.filter(
-      (other) => other.member !== targetName && (other === leader || isStreaming(snapshot, other)),
+      (other) => other.member !== target.member && (other === leader || isStreaming(snapshot, other)),
     );
     return {
       steps: buildSwitchoverSteps(leader, target),
@@ -80,25 +77,19 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
         ...listScheduleWarnings(snapshot),
         ...listUnloggedTableWarnings("patroni", leader),
         ...listLogicalSlotWarnings("patroni", leader, target),
+        ...listSuccessorWarnings(snapshot, target),
       ],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [
         conditions.leads(target.member),
         ...others.map(({ member }) => conditions.follows(member)),
         ...snapshot.members
-          .filter((other) => other.member !== targetName && !others.includes(other))
+          .filter((other) => other.member !== target.member && !others.includes(other))
           .map(({ member }) => conditions.takesNoWrites(member)),
       ],
     };
   },
-};
-
-function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
-  const blockers = listPromotionBlockers(snapshot, target);
-  const isCompared = target.memberState.kind === "replica" && findSoleLeader(snapshot) !== null;
-  const reason = isCompared ? checkStreamsFromLeader(snapshot, target) : null;
-  return reason === null ? blockers : [...blockers, reason];
-}
+});
 
 /** Warns that this switchover cancels an already scheduled one, because Patroni stores only one switchover request. */
 function listScheduleWarnings({ view }: PatroniSnapshot): readonly Message[] {

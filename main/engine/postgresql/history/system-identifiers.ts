@@ -45,7 +45,10 @@ export function checkMajoritySystemId(
  * be rewound.
  */
 export function checkSameSystemId(primary: PostgresServerSnapshot, server: PostgresServerSnapshot): readonly Message[] {
-  const [own, primaryId] = [getSystemIdentifier(server), getSystemIdentifier(primary)];
+  const [own, primaryId] = [server, primary].map(
+    (one) =>
+      getSystemIdentifier(one) ?? (one.controlFile.kind === "value" ? one.controlFile.value.systemIdentifier : null),
+  );
   return own === null || primaryId === null || own === primaryId
     ? []
     : [createMessage("postgresql/other-cluster", { member: server.member, primary: primary.member })];

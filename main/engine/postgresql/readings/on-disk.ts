@@ -45,6 +45,8 @@ interface DataDirectoryState {
    * checked instead.
    */
   readonly standbyMark: string | null;
+  /** Set if the file `promote` exists. A standby then promotes itself at its next signal, as when it loses its primary. */
+  readonly hasPromoteFile?: true;
   /** The major version from PG_VERSION, if the file is readable. */
   readonly majorVersion?: number;
   /**
@@ -111,6 +113,7 @@ if [ -z "$name" ]; then none stale
 elif [ "/proc/$pid/cwd" -ef "$d" ] || { [ "$name" = postgres ] && [ ! -e "/proc/$pid/cwd/." ]; }; then read -r line <"/proc/$pid/stat"; echo "running $line"; signal
 else none stale; fi; fi
 [ ! -e "$d/patroni.dynamic.json" ] || echo patroni
+[ ! -e "$d/promote" ] || echo promote
 [ -z "$version" ] || echo "version $version"
 [ -n "$old" ] || [ ! -e "$d/recovery.conf" ] || { line=; [ -r "$d/recovery.conf" ] && read -r line <"$d/recovery.conf"
  case $line in ${quoteShellArgs([fencingFileHeader])}*) echo own ;; *) echo recovery.conf ;; esac; }
@@ -144,6 +147,7 @@ export function parseLiveness(text: string): PostmasterLiveness {
   const version = /^version (\d+)/m.exec(text)?.[1];
   const onDisk: DataDirectoryState = {
     ...(version !== undefined && { majorVersion: Number(version) }),
+    ...(rest.includes("promote") && { hasPromoteFile: true }),
     standbyMark: signal === undefined ? null : signal.replace(/^standby ?/, ""),
     isDirectoryClosed: rest.includes("shut"),
     locks: startLocks.filter((lock) => rest.includes(lock)),

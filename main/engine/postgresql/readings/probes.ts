@@ -49,6 +49,7 @@ import {
   type PostmasterLiveness,
 } from "./on-disk";
 import { createHaManagersProbe } from "../../shared/safety/other-managers";
+import { standbyLimitSettings } from "../../shared/postgresql-server/parameters";
 
 /** Session statistics for all roles, from pg_stat_activity. */
 export interface SessionActivity {
@@ -128,15 +129,6 @@ export interface ServerState extends PostgresqlHealthStats {
    */
   readonly logsHints: boolean | null;
 }
-
-/** Each of these settings must be at least as high on a standby as on its primary. */
-const standbyLimitSettings = [
-  "max_connections",
-  "max_worker_processes",
-  "max_wal_senders",
-  "max_prepared_transactions",
-  "max_locks_per_transaction",
-];
 
 /**
  * SQL that returns the server's role, timeline, WAL positions, session counts (null without pg_read_all_stats) and

@@ -23,9 +23,13 @@ export function isPausedOrDelayed(server: PostgresServerSnapshot): boolean {
  * Sorts the standbys by preference: those that are not paused, delayed or short of a setting first, then by latest
  * timeline, then by most WAL received.
  */
-export function rankStandbys(snapshot: PostgresClusterSnapshot): ReturnType<typeof listStandbys> {
-  return rankPromotionCandidates(listStandbys(snapshot), {
+export function rankStandbys(
+  snapshot: PostgresClusterSnapshot,
+  listPenalties: (standby: PostgresServerSnapshot) => readonly number[] = () => [],
+): ReturnType<typeof listStandbys> {
+  return rankPromotionCandidates<ReturnType<typeof listStandbys>[number]>(listStandbys(snapshot), {
     isPromotable: (standby) => !isPausedOrDelayed(standby) && findSettingLowerThanPrimary(snapshot, standby) === null,
+    listPenalties,
     compareData: (one, other) =>
       compareTimelines(one, other) || (getReceivedWalPosition(one) ?? 0) - (getReceivedWalPosition(other) ?? 0),
   });
@@ -87,6 +91,6 @@ export function checkListensBeyondLoopback(
 ): Message | null {
   const { host } = memberConfig.settings;
   return isLoopback(host) && servers.some((other) => !isLoopback(other.memberConfig.settings.host))
-    ? createMessage("postgresql/listens-locally", { member, host })
+    ? createMessage("postgresql/listens-locally", { member, host, setting: "listen_addresses" })
     : null;
 }

@@ -12,6 +12,8 @@ import {
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { buildDropSlotStep, getSlotName, buildDropInactiveSlotStep } from "./steps";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { findSlot } from "../server-lookup";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 
 /**
  * Drops an inactive replication slot to free the WAL that it retains. If the slot is on the primary, its consumer must
@@ -25,6 +27,7 @@ export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
     "postgresql/SlotInactive",
     "postgresql/SlotLeftOver",
     "postgresql/SlotLost",
+    "postgresql/LogicalSlotLost",
     "postgresql/WalFillsDisk",
   ],
   verifyWithinMs: 30_000,
@@ -49,29 +52,19 @@ export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
     const undetermined = snapshot.servers
       .filter((server) => getConfiguredSlot(server) === null)
       .map((server) => server.member);
-    return {
+    return mergePartialRecoveryPlans(assessSlotDrop(primary, slot.name), {
       steps: [step],
-      warnings: [
-        createMessage(
-          slot.kind === "logical" ? "postgresql/warning.drops-logical-slot" : "postgresql/warning.drops-slot",
-          {
-            slot: slot.name,
-            member,
-          },
-        ),
-        ...(undetermined.length === 0
+      warnings:
+        undetermined.length === 0 || slot.kind === "logical"
           ? []
-          : [
-              createMessage("postgresql/warning.slot-may-be-of", { slot: slot.name, members: undetermined.join(", ") }),
-            ]),
-      ],
+          : [createMessage("postgresql/warning.slot-may-be-of", { slot: slot.name, members: undetermined.join(", ") })],
       assumptions: [
         ...listUnchangedTopologyPreconditions(snapshot),
         conditions.slot({ member, slot: slot.name }),
         conditions.slotIdle({ member, slot: slot.name }),
       ],
       goal: [conditions.solePrimary(member), conditions.noSlot({ member, slot: slot.name })],
-    };
+    });
   },
 };
 
@@ -103,14 +96,13 @@ function planLeftoverSlotDrop(snapshot: PostgresClusterSnapshot, { server, slot 
   const { member } = server;
   return {
     steps: [buildDropInactiveSlotStep(server, slot)],
-    warnings: [createMessage("postgresql/warning.drops-slot", { slot, member })],
+    ...assessSlotDrop(server, slot),
     assumptions: [
       ...listUnchangedTopologyPreconditions(snapshot),
       conditions.slot({ member, slot }),
       conditions.slotIdle({ member, slot }),
     ],
     goal: [conditions.standby(member), conditions.noSlot({ member, slot })],
-    risk: "R3",
   };
 }
 
@@ -130,4 +122,12 @@ function listTargetBlockers(
   if (user === undefined || walStatus === "lost") return [];
   const code = user.memberState.kind === "standby" ? "postgresql/slot-has-standby" : "postgresql/slot-of-stopped";
   return [createMessage(code, { slot: name, member: user.member })];
+}
+
+function assessSlotDrop(server: PostgresServerSnapshot, slot: string): Pick<PlannedSteps, "warnings" | "effects"> {
+  const code =
+    findSlot(server, slot)?.kind === "logical"
+      ? "postgresql/warning.drops-logical-slot"
+      : "postgresql/warning.drops-slot";
+  return stateEffect("possible-loss", createMessage(code, { slot, member: server.member }));
 }

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps } from "../../api/recovery";
+import type { PlannedSteps, Step } from "../../api/recovery";
 import { isDelayedStandby, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { isPausedOrDelayed } from "./candidates";
 import { buildRepointSteps, listStandbyReplicatingPostconditions } from "./rejoining/follow";
@@ -7,6 +7,8 @@ import { hasReadableConninfo } from "../server-lookup";
 import { conditions } from "./conditions";
 import { isCascadingStandby } from "./lost-primary";
 import { buildCheckpointStep, planStandbySlotCreation } from "./steps";
+import { isMajorVersionBelow } from "../versions";
+import { listConfigurationBlockers } from "../../shared/postgresql-server/configuration";
 
 export interface StandbyRepointPlan extends Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
   /** Standbys that will stream directly from the new primary as soon as the steps are done. */
@@ -30,19 +32,28 @@ export function planStandbyRepoint(
     source.member === target.member ||
     (hasReadableConninfo(source) && !isPausedOrDelayed(source) && !diverged.includes(source));
   const cascading = others.filter((server) => isCascadingStandby(snapshot, server, canBeUpstream));
-  const moved = others.filter((server) => !cascading.includes(server) && hasReadableConninfo(server));
+  // Version 12 is repointed by a restart, which a broken configuration would turn into a stop.
+  const listRestartBlockers = (server: PostgresServerSnapshot): readonly Message[] =>
+    isMajorVersionBelow(server, 13) ? listConfigurationBlockers("postgresql", server) : [];
+  const moved = others.filter(
+    (server) => !cascading.includes(server) && hasReadableConninfo(server) && listRestartBlockers(server).length === 0,
+  );
   const stranded = others.filter((server) => !cascading.includes(server) && !moved.includes(server));
   const belowTarget = cascading.filter((server) =>
     isCascadingStandby(snapshot, server, ({ member }) => member === target.member),
   );
   return {
     steps: [
-      buildCheckpointStep(target),
-      ...moved.flatMap((other) => planStandbySlotCreation(target, other)),
-      ...moved.flatMap((other) => buildRepointSteps(other, target)),
+      ...markIndependent("CHECKPOINT", [buildCheckpointStep(target)]),
+      ...moved.flatMap((other) => markIndependent(other.member, planStandbySlotCreation(target, other))),
+      ...moved.flatMap((other) => markIndependent(other.member, buildRepointSteps(other, target))),
     ],
     warnings: [
-      ...stranded.map(({ member }) => createMessage("postgresql/warning.not-repointed", { member })),
+      ...stranded.flatMap((server) =>
+        hasReadableConninfo(server)
+          ? [createMessage("postgresql/warning.left-behind", { member: server.member }), ...listRestartBlockers(server)]
+          : [createMessage("postgresql/warning.not-repointed", { member: server.member })],
+      ),
       ...moved.flatMap((other) => listDelayedStandbyWarnings(other, target)),
     ],
     goal: [
@@ -65,4 +76,9 @@ export function listDelayedStandbyWarnings(
       params,
     ),
   ];
+}
+
+/** Marks work after a promotion, whose failure must not keep the other servers from following the new primary. */
+export function markIndependent(independentPart: string, steps: readonly Step[]): readonly Step[] {
+  return steps.map((step) => ({ ...step, independentPart }));
 }

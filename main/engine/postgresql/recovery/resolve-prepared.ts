@@ -6,6 +6,7 @@ import { findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnaps
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { quoteSqlLiteral } from "./steps";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { stateEffect } from "../../api/plan-parts";
 
 /**
  * The recovery action that commits a prepared transaction manually, for use when its transaction manager is
@@ -57,7 +58,7 @@ function createResolveAction(
       const stillPrepared = conditions.thisPrepared({ ...identifyTransaction(primary, transaction), database });
       return {
         steps: [buildResolveStep(action, sqlCommand, primary, transaction)],
-        warnings: [createMessage(warning, { gid, owner, database, lockedCount })],
+        ...stateEffect("possible-loss", createMessage(warning, { gid, owner, database, lockedCount })),
         assumptions: [...listUnchangedTopologyPreconditions(snapshot), stillPrepared],
         goal: [
           conditions.solePrimary(primary.member),

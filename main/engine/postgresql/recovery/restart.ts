@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
+import type { PlannedSteps, Condition, Step } from "../../api/recovery";
 import {
   isDelayedStandby,
   isStreamingFrom,
@@ -7,82 +7,93 @@ import {
   listStandbys,
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
+  hasStandbySignalFile,
 } from "../snapshot";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { checkNoOtherReachablePrimary } from "./role-checks";
-import { findServer } from "../server-lookup";
 import { getStandbyApplicationName } from "../standby-names";
 import { isPausedOrDelayed } from "./candidates";
 import { listStartBlockers } from "./rejoining/join-context";
-import { getPrimaryRestartConditions, buildPreStopCheckpointStep, buildStartStep, buildStopStep } from "./steps";
+import {
+  getPrimaryRestartConditions,
+  buildPreStopCheckpointStep,
+  buildStartStep,
+  buildStopStep,
+  buildIrreversibleStepNotice,
+} from "./steps";
 import { planSyncCommitPostcondition, planSyncReplicationCheck } from "./synchronous";
-import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
-import { emptyRecoveryPlan } from "../../shared/process/member-process";
+import { assessOtherManagers } from "./other-managers";
+import { createKillStepCommand } from "../../shared/control/service";
+import { createRestartAction } from "../../shared/plans/restart-action";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { parseServiceControl } from "../../shared/control/service-control";
 
-/** Restarts a responding server. A primary stays a primary, and a standby stays a standby. */
-export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
+/** Restarts a server in the role that it has. A hung server is killed first. */
+export const restartServerAction = createRestartAction<PostgresClusterSnapshot, PostgresServerSnapshot>({
+  engine: "postgresql",
   action: "postgresql/restart-server",
-  baseEffect: "interruption",
-  answers: ["postgresql/ConnectionsNearLimit"],
+  answers: ["postgresql/ConnectionsNearLimit", "postgresql/ServerHung"],
   verifyWithinMs: 60_000,
-
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.servers
-      .filter(({ memberState }) => memberState.kind === "primary" || memberState.kind === "standby")
-      .map((server) => ({
-        target: server.member,
-        blockers: [...listStartBlockers(server), ...listRoleBlockers(snapshot, server)],
-      })),
-
-  plan: (snapshot, targetName) => {
-    const server = findServer(snapshot, targetName);
+  steps: { stop: buildStopStep, endHung: buildKillStep, start: buildStartAgainStep },
+  listMembers: ({ servers }) =>
+    servers.filter(({ memberState }) => ["primary", "standby", "hung"].includes(memberState.kind)),
+  listControlBlockers: listStartBlockers,
+  listMemberBlockers: listRoleBlockers,
+  describeRestart: (snapshot, server) => {
     const primary = findSolePrimary(snapshot);
-    if (server === null || primary === null) return emptyRecoveryPlan;
     const { member, memberState } = server;
-    const isPrimary = memberState.kind === "primary";
-    const streamed =
-      memberState.kind === "standby" &&
-      !isDelayedStandby(server) &&
-      isStreamingFrom(memberState.state, primary.memberState.state);
-    const roleConditions = isPrimary
-      ? [conditions.solePrimary(member)]
-      : [conditions.standby(member), ...(streamed ? [conditions.streams({ member, primary: primary.member })] : [])];
-    // Choose the conditions for starting the server again. A primary may start only if no other server was promoted
-    // while it was stopped.
-    const startPreconditions = isPrimary
-      ? getPrimaryRestartConditions(server).atOnce
-      : [conditions.solePrimary(primary.member)];
-    const haManagerRisk = isPrimary ? assessHaManagerRisk(snapshot) : { warnings: [] };
-    const commits = planCommitsAfterRestart(snapshot, primary, server);
+    const assumptions = listUnchangedTopologyPreconditions(snapshot);
+    const role = isRestartedAsPrimary(server) ? conditions.solePrimary(member) : conditions.standby(member);
+    if (primary === null || memberState.kind === "hung") return { assumptions, safeToStop: [], recovered: [role] };
+    const commits = { ...planCommitsAfterRestart(snapshot, primary, server), assumptions };
+    if (memberState.kind === "standby") {
+      const streamed = !isDelayedStandby(server) && isStreamingFrom(memberState.state, primary.memberState.state);
+      const recovered = [role, ...(streamed ? [conditions.streams({ member, primary: primary.member })] : [])];
+      return { ...commits, safeToStop: [...recovered, conditions.solePrimary(primary.member)], recovered };
+    }
+    const pause = stateEffect(
+      "interruption",
+      createMessage("postgresql/warning.writes-stop-meanwhile", { primary: member }),
+    );
     return {
-      steps: [
-        ...(isPrimary ? [buildPreStopCheckpointStep(server)] : []),
-        // Stop the server. If the shutdown takes longer than this step's timeout, the rollback starts the server again
-        // once it has stopped.
-        buildStopStep(
-          server,
-          isPrimary ? roleConditions : [...roleConditions, ...startPreconditions],
-          startPreconditions,
-        ),
-        buildStartStep(server, startPreconditions, roleConditions),
-      ],
-      warnings: [
-        ...haManagerRisk.warnings,
-        ...(isPrimary
-          ? [
-              createMessage("postgresql/warning.writes-stop-meanwhile", { primary: member }),
-              ...listUncheckedHaManagerWarnings(snapshot),
-            ]
-          : []),
-        ...commits.warnings,
-      ],
-      assumptions: listUnchangedTopologyPreconditions(snapshot),
-      goal: [...roleConditions, ...commits.goal],
-      ...("risk" in haManagerRisk && { risk: haManagerRisk.risk }),
+      ...mergePartialRecoveryPlans(pause, assessOtherManagers(snapshot), commits),
+      beforeStop: [buildPreStopCheckpointStep(server)],
+      safeToStop: [role],
+      recovered: [role],
     };
   },
-};
+});
+
+function isRestartedAsPrimary(server: PostgresServerSnapshot): boolean {
+  return server.memberState.kind === "hung" ? !hasStandbySignalFile(server) : server.memberState.kind === "primary";
+}
+
+function buildKillStep(server: PostgresServerSnapshot, pid: number): Step {
+  const { member, node, memberConfig } = server;
+  return {
+    title: createMessage("postgresql/step.kill", { member, pid }),
+    node,
+    effect: createKillStepCommand(
+      parseServiceControl(memberConfig.settings.control),
+      memberConfig.settings.account,
+      pid,
+    ),
+    changes: true,
+    deadlineMs: 30_000,
+    preconditions: [conditions.hung({ member, pid })],
+    postconditions: [conditions.ended({ member, pid })],
+    undo: buildIrreversibleStepNotice("postgresql/no-undo.killed", member),
+  };
+}
+
+/** A primary may start only if no other server was promoted while it was stopped. */
+function buildStartAgainStep(server: PostgresServerSnapshot, recovered: readonly Condition[]): Step {
+  const step = isRestartedAsPrimary(server)
+    ? buildStartStep(server, "primary", getPrimaryRestartConditions(server).atOnce, recovered)
+    : buildStartStep(server, {}, [], recovered);
+  // A service manager may already have started a killed server again.
+  return server.memberState.kind === "hung" ? { ...step, preconditions: [] } : step;
+}
 
 /**
  * Plans the check that commits complete after the restart, or warns that they will not. A delayed standby that loses its
@@ -107,11 +118,23 @@ function planCommitsAfterRestart(
  * Blocks a restart unless the cluster has exactly one primary. Restarting the primary is also blocked while another
  * server's role is unknown, because Evenkeel would then refuse to start the primary again.
  */
-function listRoleBlockers(
-  snapshot: PostgresClusterSnapshot,
-  { memberState, member }: PostgresServerSnapshot,
-): readonly Message[] {
+function listRoleBlockers(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
+  const { memberState, member } = server;
+  // A hung standby needs no primary: while its role cannot be confirmed, it blocks the failover.
+  if (memberState.kind === "hung")
+    return hasStandbySignalFile(server) || snapshot.servers.length === 1
+      ? []
+      : [createMessage("postgresql/hung-may-lead", { member })];
   if (findSolePrimary(snapshot) === null) return [createMessage("postgresql/no-sole-primary")];
+  const { liveness } = server;
+  if (
+    liveness.kind === "value" &&
+    !liveness.value.isDirectoryClosed &&
+    hasStandbySignalFile(server) !== (memberState.kind === "standby")
+  )
+    return [
+      createMessage(`postgresql/would-start-as-${memberState.kind === "standby" ? "primary" : "standby"}`, { member }),
+    ];
   const other = memberState.kind === "primary" ? checkNoOtherReachablePrimary(snapshot, member) : null;
   return other === null ? [] : [other];
 }

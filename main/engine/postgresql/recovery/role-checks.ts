@@ -32,8 +32,16 @@ export function checkNoOtherPrimary(
       !(attested.includes(server.member) && mayHostBePoweredOff(server)),
   );
   return undetermined.length === 0
-    ? null
+    ? checkNoPendingPromotion(now, member)
     : createMessage("postgresql/may-be-primary", { members: undetermined.map(getMemberName).join(", ") });
+}
+
+/** Returns a blocker if a standby other than this member has been asked to promote. */
+export function checkNoPendingPromotion(now: PostgresClusterSnapshot, member: string): Message | null {
+  const asked = listStandbys(now).find(
+    (one) => one.member !== member && one.liveness.kind === "value" && one.liveness.value.hasPromoteFile,
+  );
+  return asked === undefined ? null : createMessage("postgresql/promotion-pending", { member: asked.member });
 }
 
 export function checkNoOtherReachablePrimary(now: PostgresClusterSnapshot, member: string): Message | null {

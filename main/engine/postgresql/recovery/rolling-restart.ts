@@ -5,6 +5,7 @@ import { getSyncStandbyCommitRequirement } from "../commits";
 import { findSolePrimary, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { restartServerAction } from "./restart";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 
 const baseRollingRestart = createRollingRestartAction<PostgresClusterSnapshot>({
   action: "postgresql/rolling-restart",
@@ -23,9 +24,9 @@ const baseRollingRestart = createRollingRestartAction<PostgresClusterSnapshot>({
  */
 export const rollingRestart: RecoveryAction<PostgresClusterSnapshot> = {
   ...baseRollingRestart,
-  plan: (snapshot, target) => {
-    const [plan, primary] = [baseRollingRestart.plan(snapshot, target), findSolePrimary(snapshot)];
+  plan: (snapshot, target, options, lookUp) => {
+    const [plan, primary] = [baseRollingRestart.plan(snapshot, target, options, lookUp), findSolePrimary(snapshot)];
     if (primary === null || getSyncStandbyCommitRequirement(primary.memberState.state) === null) return plan;
-    return { ...plan, warnings: [createMessage("postgresql/warning.commits-may-wait"), ...plan.warnings] };
+    return mergePartialRecoveryPlans({ warnings: [createMessage("postgresql/warning.commits-may-wait")] }, plan);
   },
 };

@@ -1,6 +1,4 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import {
   listPrimaries,
   getReceivedWalPosition,
@@ -13,17 +11,18 @@ import {
 } from "../snapshot";
 import { getStandbyApplicationName } from "../standby-names";
 import { isPausedOrDelayed } from "./candidates";
-import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
 import { listStandbyReplicatingPostconditions } from "./rejoining/follow";
-import { listStartBlockers } from "./rejoining/join-context";
+import { listStartBlockers, listFileAccessBlockers } from "./rejoining/join-context";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
-import { findServer } from "../server-lookup";
 import { findFailedPrimary, joinServerNames, listOtherPossiblePrimaries } from "./lost-primary";
 import { assessUnmonitoredSlotRisk } from "./unknown-slots";
 import { findEvidenceOfLaterPromotion } from "./replacement-checks";
 import { buildPreventStartupCommands } from "./fencing/start-lock";
 import { buildStartStep } from "./steps";
 import { planSyncReplicationCheck } from "./synchronous";
+import { assessOtherManagers } from "./other-managers";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 
 /**
  * How long to wait for a restarted primary to finish crash recovery. The wait is limited because it prevents the
@@ -32,7 +31,7 @@ import { planSyncReplicationCheck } from "./synchronous";
 const crashRecoveryTimeoutMs = 180_000;
 
 /** Starts a stopped primary again if no other server has replaced it. No data is lost. */
-export const startPrimary: RecoveryAction<PostgresClusterSnapshot> = {
+export const startPrimary = defineMemberAction<PostgresClusterSnapshot, PostgresServerSnapshot>({
   action: "postgresql/start-primary",
   baseEffect: "interruption",
   answers: ["postgresql/NoPrimary", "postgresql/ServerStopped"],
@@ -47,36 +46,33 @@ export const startPrimary: RecoveryAction<PostgresClusterSnapshot> = {
     const last = findLastPrimary(snapshot);
     return "code" in last ? [last] : [];
   },
-  targets: (snapshot) => {
+  listMembers: (snapshot) => {
     const last = findLastPrimary(snapshot);
-    return "code" in last ? [] : [{ target: last.member, blockers: listTargetBlockers(snapshot, last) }];
+    return "code" in last ? [] : [last];
   },
+  listMemberBlockers: listTargetBlockers,
+  describeTarget: (_snapshot, { member }) => ({ starts: member }),
 
-  plan: (snapshot, targetName) => {
-    const target = findServer(snapshot, targetName);
-    if (target?.memberState.kind !== "stopped") return emptyRecoveryPlan;
+  plan: (snapshot, target) => {
     const { member } = target;
     const startPreconditions = [
       conditions.unlocked(member),
       conditions.noOtherPrimary(member),
       conditions.notReplaced(member),
     ];
-    const haManagerRisk = assessHaManagerRisk(snapshot);
-    const slots = assessUnmonitoredSlotRisk(snapshot, target);
     const followers = listStandbys(snapshot).filter(
       (one) => findUpstreamServer(one.memberState.state, snapshot.servers) === target && !isPausedOrDelayed(one),
     );
     const commits = planSyncReplicationCheck(target, followers.map(getStandbyApplicationName));
-    return {
-      steps: [buildStartStep(target, startPreconditions, [conditions.solePrimary(member)], crashRecoveryTimeoutMs)],
+    return mergePartialRecoveryPlans(assessUnmonitoredSlotRisk(snapshot, target), assessOtherManagers(snapshot), {
+      steps: [
+        buildStartStep(target, "primary", startPreconditions, [conditions.solePrimary(member)], crashRecoveryTimeoutMs),
+      ],
       warnings: [
-        ...haManagerRisk.warnings,
-        ...slots.warnings,
         target.controlFile.kind === "value" && target.controlFile.value.isShutDown
           ? createMessage("postgresql/warning.was-shut-down", { primary: member })
           : createMessage("postgresql/warning.recovers-first", { primary: member }),
         ...commits.warnings,
-        ...listUncheckedHaManagerWarnings(snapshot),
       ],
       assumptions: [...listUnchangedTopologyPreconditions(snapshot), ...startPreconditions],
       goal: [
@@ -84,10 +80,9 @@ export const startPrimary: RecoveryAction<PostgresClusterSnapshot> = {
         ...listRecentStandbys(snapshot, target).flatMap((one) => listStandbyReplicatingPostconditions(one, target)),
         ...commits.goal,
       ],
-      ...((haManagerRisk.risk ?? slots.risk) !== undefined && { risk: "R3" }),
-    };
+    });
   },
-};
+});
 
 /**
  * Finds the server that was last the primary, or returns a message explaining why that is unknown. If no standby is
@@ -110,6 +105,7 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresSer
   if (memberState.kind !== "stopped" || liveness.kind !== "value")
     return [createMessage("postgresql/not-proven-stopped", { member })];
   const { isDirectoryClosed, locks } = liveness.value;
+  if (isDirectoryClosed && last.dataFiles.kind === "value") return listFileAccessBlockers(last);
   if (isDirectoryClosed) return [createMessage("postgresql/role-not-seen", { member, node })];
   if (hasStandbySignalFile(last)) return [createMessage("postgresql/was-standby", { member })];
   const undetermined = listOtherPossiblePrimaries(snapshot, last);

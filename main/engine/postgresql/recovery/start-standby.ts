@@ -1,38 +1,33 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
-import { emptyRecoveryPlan } from "../../shared/process/member-process";
-import { hasStandbySignalFile, type PostgresClusterSnapshot } from "../snapshot";
+import { hasStandbySignalFile, type PostgresClusterSnapshot, type PostgresServerSnapshot } from "../snapshot";
 import { listStartBlockers } from "./rejoining/join-context";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
-import { findServer } from "../server-lookup";
 import { buildStartStep } from "./steps";
+import { defineMemberAction } from "../../shared/plans/member-action";
 
 /**
  * Starts a stopped standby without changing its settings. This is safe even after a failover, because a server
  * configured as a standby cannot start as a second primary.
  */
-export const startStandby: RecoveryAction<PostgresClusterSnapshot> = {
+export const startStandby = defineMemberAction<PostgresClusterSnapshot, PostgresServerSnapshot>({
   action: "postgresql/start-standby",
   baseEffect: "interruption",
   answers: ["postgresql/ServerStopped"],
   verifyWithinMs: 60_000,
   automatic: { kind: "start", answers: ["postgresql/ServerStopped"] },
 
-  blockers: () => [],
-  targets: (snapshot) =>
-    snapshot.servers
-      .filter((server) => server.memberState.kind === "stopped" && hasStandbySignalFile(server))
-      .map((server) => ({ target: server.member, blockers: listStartBlockers(server) })),
+  listMembers: ({ servers }) =>
+    servers.filter((server) => server.memberState.kind === "stopped" && hasStandbySignalFile(server)),
+  listMemberBlockers: (_snapshot, server) => listStartBlockers(server),
+  describeTarget: (_snapshot, { member }) => ({ starts: member }),
 
-  plan: (snapshot, targetName) => {
-    const target = findServer(snapshot, targetName);
-    if (target?.memberState.kind !== "stopped" || !hasStandbySignalFile(target)) return emptyRecoveryPlan;
+  plan: (snapshot, target) => {
     const isStandby = [conditions.standby(target.member)];
     return {
-      steps: [buildStartStep(target, [conditions.unlocked(target.member)], isStandby)],
+      steps: [buildStartStep(target, {}, [conditions.unlocked(target.member)], isStandby)],
       warnings: [createMessage("postgresql/warning.may-lag", { member: target.member })],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: isStandby,
     };
   },
-};
+});

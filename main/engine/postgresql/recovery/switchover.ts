@@ -1,44 +1,36 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
-import {
-  isDelayedStandby,
-  isReplayPaused,
-  isStreamingFrom,
-  findSolePrimary,
-  listStandbys,
-  type PostgresServerSnapshot,
-  type PostgresClusterSnapshot,
-} from "../snapshot";
-import { hasReadableConninfo, findServer } from "../server-lookup";
-import { checkNoLaterTimeline } from "./role-checks";
+import { findSolePrimary, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
+import { hasReadableConninfo } from "../server-lookup";
+import { checkNoLaterTimeline, checkNoPendingPromotion } from "./role-checks";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { checkReceiveLag, checkReplayLag } from "./replication-checks";
 import { listFileAccessBlockers, listStartBlockers } from "./rejoining/join-context";
 import { chooseStandbyApplicationName, getStandbyApplicationName } from "../standby-names";
-import { findSettingLowerThanPrimary, checkListensBeyondLoopback } from "./candidates";
 import {
   listStandbyReplicatingPostconditions,
   buildConfigureStandbyStep,
   buildSettingsSavedMarker,
 } from "./rejoining/follow";
-import { planStandbyRepoint, listDelayedStandbyWarnings } from "./promotion";
+import { planStandbyRepoint, listDelayedStandbyWarnings, markIndependent } from "./promotion";
 import { listLogicalSlotWarnings, listUnloggedTableWarnings } from "../../shared/postgresql-server/not-replicated";
-import { findSyncStandbyShortage, listAsyncReplicationWarnings } from "./synchronous";
+import { findSyncStandbyShortage } from "./synchronous";
 import { buildUpstreamConnection } from "./rejoining/upstream";
 import {
   buildPreStopCheckpointStep,
-  buildPromoteStep,
   planCreateSlotIfNeeded,
   getSlotName,
   buildStartStep,
   buildStopStep,
   planDropLeftoverSlots,
 } from "./steps";
-import { listStandbysOfClonedPrimary } from "../history/system-identifiers";
 import { buildDisableStoppedPrimaryStep, buildAllowServerStartupStep } from "./fencing/start-lock";
-import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
-import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { createUnreadBlocker, hasReadingFailed } from "../../shared/health/failed-readings";
+import { assessOtherManagers } from "./other-managers";
+import { buildPromoteStep } from "./promote-step";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { listComparisonWarnings } from "../../shared/postgresql-server/successor";
+import { listFollowerSetups } from "../safety/takeover";
+import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 
 /**
  * The maximum standby lag when the primary's shutdown starts. The standby receives the remaining WAL during the
@@ -47,36 +39,29 @@ import { createUnreadBlocker, hasReadingFailed } from "../../shared/health/faile
 const maxSwitchoverLagBytes = 16 << 20;
 
 /** Moves the primary role to the chosen standby in a healthy cluster, without data loss. */
-export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
+export const switchoverAction = defineMemberAction<PostgresClusterSnapshot, PostgresServerSnapshot>({
   action: "postgresql/switchover",
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
 
   blockers: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
-  targets: (snapshot) =>
-    snapshot.servers
-      .filter((server) => server.memberState.kind !== "primary")
-      .map((server) => ({
-        target: server.member,
-        blockers: listTargetBlockers(snapshot, server),
-        replacedLeader: findSolePrimary(snapshot)?.member,
-      })),
+  listMembers: ({ servers }) => servers.filter((server) => server.memberState.kind !== "primary"),
+  listMemberBlockers: listTargetBlockers,
+  describeTarget: (snapshot, { member }) => ({ promotes: member, replacedLeader: findSolePrimary(snapshot)?.member }),
 
-  plan: (snapshot, targetName) => {
+  plan: (snapshot, target) => {
     const primary = findSolePrimary(snapshot);
-    const target = findServer(snapshot, targetName);
-    if (primary === null || target?.memberState.kind !== "standby") return emptyRecoveryPlan;
+    if (primary === null) return {};
     const rejoined = listStandbyReplicatingPostconditions(primary, target);
     const slot = getSlotName(primary);
-    const haManagerRisk = assessHaManagerRisk(snapshot);
     const upstream = buildUpstreamConnection(
       target,
       target,
       chooseStandbyApplicationName(primary, target, snapshot.servers),
     );
     const repointPlan = planStandbyRepoint(snapshot, target, primary.member);
-    return {
+    const plan = {
       steps: [
         buildPreStopCheckpointStep(primary),
         buildStopStep(primary, [
@@ -90,7 +75,7 @@ export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
         ]),
         // Prevent the old primary from starting until it has been reconfigured as a standby.
         buildDisableStoppedPrimaryStep(primary),
-        buildPromoteStep(target, [
+        buildPromoteStep(target, "switchover", [
           conditions.stopped(primary.member),
           // Check again that there is no other primary. Another operator or an HA manager may have promoted a standby
           // as soon as the primary stopped.
@@ -100,46 +85,47 @@ export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
           conditions.receivedAll({ member: target.member, primary: primary.member }),
         ]),
         ...repointPlan.steps,
-        ...planCreateSlotIfNeeded(target, slot),
-        buildConfigureStandbyStep(primary, upstream, slot),
-        buildAllowServerStartupStep(primary, [
-          conditions.setAsStandby({
-            member: primary.member,
-            mark: buildSettingsSavedMarker(primary, upstream.connection, slot),
-          }),
+        ...markIndependent(primary.member, [
+          ...planCreateSlotIfNeeded(target, slot),
+          buildConfigureStandbyStep(primary, upstream, slot),
+          buildAllowServerStartupStep(primary, [
+            conditions.setAsStandby({
+              member: primary.member,
+              mark: buildSettingsSavedMarker(primary, upstream.connection, slot),
+            }),
+          ]),
+          buildStartStep(primary, { upstream: target }, [conditions.solePrimary(target.member)], rejoined),
+          ...planDropLeftoverSlots(snapshot, primary),
         ]),
-        buildStartStep(primary, [conditions.solePrimary(target.member)], rejoined),
-        ...planDropLeftoverSlots(snapshot, primary),
       ],
       warnings: [
-        ...haManagerRisk.warnings,
-        createMessage("postgresql/warning.writes-stop", { primary: primary.member }),
         ...repointPlan.warnings,
         ...listDelayedStandbyWarnings(primary, target),
-        ...listAsyncReplicationWarnings(primary, target),
         ...listUnloggedTableWarnings("postgresql", primary),
         ...listLogicalSlotWarnings("postgresql", primary, target),
-        ...listUncheckedHaManagerWarnings(snapshot),
+        ...listComparisonWarnings("postgresql", primary.setup, target.setup, listFollowerSetups(snapshot)),
       ],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [...repointPlan.goal, ...rejoined, conditions.commitsComplete(target.member)],
-      ...(haManagerRisk.risk !== undefined && { risk: haManagerRisk.risk }),
     };
+    const pause = stateEffect(
+      "interruption",
+      createMessage("postgresql/warning.writes-stop", { primary: primary.member }),
+    );
+    return mergePartialRecoveryPlans(pause, plan, assessOtherManagers(snapshot));
   },
-};
+});
 
+/** Lists what the steps of a switchover need. Whether the server can lead is decided by its shortfalls. */
 function listTargetBlockers(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
   const primary = findSolePrimary(snapshot);
   const { member } = server;
-  if (primary === null || server.memberState.kind !== "standby")
-    return [createMessage("postgresql/is-not-standby", { member })];
+  if (primary === null || server.memberState.kind !== "standby") return [];
   const reasons: Message[] = [];
-  const promoted = checkNoLaterTimeline(snapshot, primary.memberState.state.timeline ?? Infinity);
+  const promoted =
+    checkNoLaterTimeline(snapshot, primary.memberState.state.timeline ?? Infinity) ??
+    checkNoPendingPromotion(snapshot, primary.member);
   if (promoted !== null) reasons.push(promoted);
-  if (!isStreamingFrom(server.memberState.state, primary.memberState.state))
-    reasons.push(createMessage("postgresql/does-not-stream", { member, primary: primary.member }));
-  if (listStandbysOfClonedPrimary(snapshot).includes(server))
-    reasons.push(createMessage("postgresql/follows-another", { member, primary: primary.member }));
   const behind = checkReplayLag(snapshot, member, maxSwitchoverLagBytes);
   if (behind !== null) reasons.push(behind);
   for (const { member: other } of listStandbys(snapshot).filter((one) => one.member !== member)) {
@@ -147,22 +133,13 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, server: PostgresS
     if (late !== null)
       reasons.push(createMessage("postgresql/stop-would-wait", { primary: primary.member, other }), late);
   }
-  // Refuse a standby with paused replay. It may have paused because its settings are lower than the primary's, and
-  // promoting it would then fail.
-  if (isReplayPaused(server)) reasons.push(createMessage("postgresql/replay-is-paused", { member }));
   if (hasReadingFailed(server.replay)) reasons.push(createUnreadBlocker("postgresql", member, "replay"));
-  if (isDelayedStandby(server)) reasons.push(createMessage("postgresql/is-delayed", { member }));
   const names = [
     chooseStandbyApplicationName(primary, server, snapshot.servers),
     ...planStandbyRepoint(snapshot, server, primary.member).direct.map(getStandbyApplicationName),
   ];
-  reasons.push(
-    ...[
-      findSettingLowerThanPrimary(snapshot, server),
-      checkListensBeyondLoopback(snapshot, server),
-      findSyncStandbyShortage(server, names),
-    ].filter((one) => one !== null),
-  );
+  const shortage = findSyncStandbyShortage(server, names);
+  if (shortage !== null) reasons.push(shortage);
   if (!hasReadableConninfo(server)) reasons.push(createMessage("postgresql/connection-not-readable", { member }));
   reasons.push(...listFileAccessBlockers(primary), ...listStartBlockers(primary));
   if (listStandbys(snapshot).length + 1 < snapshot.servers.length)

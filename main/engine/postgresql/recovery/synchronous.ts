@@ -4,6 +4,7 @@ import { isListedAsSynchronous, getSyncStandbyCommitRequirement, parseRequiredSt
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";
+import { type PartialRecoveryPlan, stateEffect } from "../../api/plan-parts";
 
 /**
  * Returns an error message if commits would hang on this server after its promotion, because too few of the given
@@ -83,6 +84,7 @@ export function listAsyncReplicationWarnings(
           primary: old.member,
           member: target.member,
           wanted: configured,
+          setting: "synchronous_standby_names",
         }),
       ];
 }
@@ -94,9 +96,9 @@ export function listAsyncReplicationWarnings(
 export function planDisableSyncReplication(
   target: PostgresServerSnapshot,
   names: readonly string[],
-): Pick<PlannedSteps, "steps" | "warnings" | "risk"> {
+): PartialRecoveryPlan {
   const shortage = findSyncStandbyShortage(target, names);
-  if (shortage === null) return { steps: [], warnings: [] };
+  if (shortage === null) return {};
   const { member, node } = target;
   const configured = String(shortage.facts["wanted"]);
   const buildSetting = (value: string): string =>
@@ -116,5 +118,5 @@ export function planDisableSyncReplication(
     undo: { kind: "none", reason: createMessage("postgresql/no-undo.synchronous-disabled", { member, restore }) },
   };
   const warning = createMessage("postgresql/warning.disables-synchronous", { ...shortage.facts, restore });
-  return { steps: [step], warnings: [warning], risk: "R3" };
+  return { steps: [step], ...stateEffect("possible-loss", warning) };
 }

@@ -2,6 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
 import { getConfiguredSlot, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { getSlotName } from "./steps";
+import { stateEffect } from "../../api/plan-parts";
 
 /**
  * Warns about slots on the primary that no monitored server uses. Such a slot may belong to an unmonitored standby,
@@ -10,12 +11,12 @@ import { getSlotName } from "./steps";
 export function assessUnmonitoredSlotRisk(
   { servers }: PostgresClusterSnapshot,
   primary: PostgresServerSnapshot,
-): Pick<PlannedSteps, "warnings" | "risk"> {
+): Pick<PlannedSteps, "warnings" | "effects"> {
   const known = new Set(servers.flatMap((server) => [getConfiguredSlot(server), getSlotName(server)]));
   const slots = listSlotNames(primary).filter((name) => !known.has(name));
   if (slots.length === 0) return { warnings: [] };
   const params = { primary: primary.member, slots: slots.join(", ") };
-  return { warnings: [createMessage("postgresql/warning.slots-of-others", params)], risk: "R3" };
+  return stateEffect("possible-loss", createMessage("postgresql/warning.slots-of-others", params));
 }
 
 /** Lists a server's replication slot names, from its data directory if it is stopped and from SQL if it is running. */

@@ -14,16 +14,23 @@ export interface PostgresqlHealthStats extends DiskWriteProgress {
   readonly checksumFailures: number | null;
   /** True if default_transaction_read_only is on, so sessions are read-only unless they override it. */
   readonly startsReadOnly: boolean;
+  /** The databases and roles that have reached their own CONNECTION LIMIT, or null if there are none. */
+  readonly exhaustedLimits: string | null;
 }
 
 /**
  * SQL select-list columns that return the fields of `PostgresqlHealthStats`. The checksum failure count is null before
- * PostgreSQL 12.
+ * PostgreSQL 12. A connection limit of 1 is left out, because it is meant to be reached.
  */
 export const healthStatsSelectSql = `(SELECT max(age(datfrozenxid)) FROM pg_database) AS transaction_age,
  (SELECT max(mxid_age(datminmxid)) FROM pg_database) AS multixact_age,
  (SELECT sum((to_jsonb(s) ->> 'checksum_failures')::bigint) FROM pg_stat_database s) AS checksum_failures,
  current_setting('default_transaction_read_only') = 'on' AS starts_read_only,
+ (SELECT string_agg(name, ', ' ORDER BY name) FROM (
+  SELECT 'DATABASE ' || datname FROM pg_database WHERE datconnlimit > 1 AND pg_stat_get_db_numbackends(oid) >= datconnlimit
+  UNION ALL SELECT 'ROLE ' || rolname FROM pg_roles r WHERE rolconnlimit > 1 AND NOT (rolsuper OR rolreplication)
+   AND rolconnlimit <= (SELECT count(*) FROM pg_stat_activity WHERE usesysid = r.oid AND backend_type = 'client backend')
+ ) limits(name)) AS exhausted_limits,
  ${walFlushProgressSelectSql}`;
 
 /**
@@ -37,6 +44,7 @@ export function parsePostgresqlHealthStats(row: SqlRow): PostgresqlHealthStats {
     oldestTransactionAge: number("transaction_age"),
     oldestMultixactAge: number("multixact_age"),
     checksumFailures: number("checksum_failures"),
+    exhaustedLimits: row.has("exhausted_limits") ? row.textOrNull("exhausted_limits") : null,
     startsReadOnly: row.has("starts_read_only") && row.flag("starts_read_only"),
   };
 }

@@ -9,6 +9,9 @@ import {
 } from "./slots";
 import type { PostgresqlHealthStats } from "./health-indicators";
 import type { Reading } from "../../../probe/probe";
+import type { LockQueue } from "./lock-queues";
+import { type ServerParameters, isSetUpToArchive } from "./parameters";
+import type { ServerSetup } from "./successor";
 
 const mebibyte = 1 << 20;
 const slotWatchBytes = 1024 * mebibyte;
@@ -23,6 +26,8 @@ const unarchivedDegradedBytes = 10 * 1024 * mebibyte;
 const preparedWatchMs = 5 * 60_000;
 const preparedDegradedMs = 60 * 60_000;
 const idleInTransactionMs = 10 * 60_000;
+const lockQueueDegradedMs = 60_000;
+const lockQueueDegradedCount = 3;
 const connectionsWatchRatio = 0.8;
 const connectionsDegradedRatio = 0.95;
 const wraparoundWatchAge = 1_000_000_000;
@@ -49,6 +54,10 @@ export interface PostgresqlServer extends ReplicationSlotDiskUsage {
   readonly stalledWriteCount: number;
   readonly prepared: Reading<readonly PreparedTransaction[]>;
   readonly archiving: Reading<ArchivingStatus>;
+  readonly parameters: Reading<ServerParameters>;
+  readonly setup: ServerSetup;
+  readonly configurationErrors: Reading<readonly string[]>;
+  readonly lockQueues: Reading<readonly LockQueue[]>;
   /**
    * The WAL file that the archiver failed to archive, or null. The file name is read from the archiver's process title,
    * so it is available without an SQL login.
@@ -71,11 +80,19 @@ export function createSlotHealthRules<S>(
       code: `${engine}/SlotLost`,
       kind: "data",
       level: "degraded",
-      find: createReplicationSlotProblemDetector(getServers, ({ role }, { walStatus }) => {
-        if (walStatus !== "lost") return null;
+      find: createReplicationSlotProblemDetector(getServers, ({ role }, { walStatus, kind }) => {
+        if (walStatus !== "lost" || kind === "logical") return null;
         const on = role === "standby" ? "-on-standby" : "";
         return { facts: { whose: `${engine}/slot-lost.whose${on}`, mend: `${engine}/slot-lost.mend${on}` } };
       }),
+    },
+    {
+      code: `${engine}/LogicalSlotLost`,
+      kind: "data",
+      level: "degraded",
+      find: createReplicationSlotProblemDetector(getServers, (_, { walStatus, kind }) =>
+        walStatus === "lost" && kind === "logical" ? { facts: {} } : null,
+      ),
     },
     {
       code: `${engine}/SlotRetainsWal`,
@@ -184,13 +201,16 @@ export function createWorkloadHealthRules<S>(
   const createServerRule = (
     name: string,
     level: NonNullable<DetectedProblem["level"]>,
-    detect: (server: PostgresqlServer) => (PartialDetection & { readonly by: Evidence }) | null,
+    detect: (
+      server: PostgresqlServer,
+      all: readonly PostgresqlServer[],
+    ) => (PartialDetection & { readonly by: Evidence }) | null,
   ): Rule<S> => ({
     code: `${engine}/${name}`,
     level,
     find: (snapshot) =>
-      getServers(snapshot).flatMap((server): readonly DetectedProblem[] => {
-        const detection = detect(server);
+      getServers(snapshot).flatMap((server, _, all): readonly DetectedProblem[] => {
+        const detection = detect(server, all);
         if (detection === null) return [];
         const { by, facts, ...rest } = detection;
         const { member } = server;
@@ -201,6 +221,17 @@ export function createWorkloadHealthRules<S>(
     createServerRule("WritesStalled", "critical", ({ stalledWriteCount, work }) =>
       stalledWriteCount === 0 ? null : { by: work.evidence, facts: { waiting: stalledWriteCount } },
     ),
+    createServerRule("QueuedBehindLock", "watch", (server) => detectLockQueue(engine, server)),
+    createServerRule("ConfigurationBroken", "degraded", ({ configurationErrors: errors }) =>
+      errors.kind === "value" && errors.value.length > 0
+        ? { facts: { places: errors.value.join(", ") }, by: errors.evidence }
+        : null,
+    ),
+    createServerRule("ConnectionLimitReached", "watch", ({ work }) => {
+      const limits = work.kind === "value" ? work.value.exhaustedLimits : null;
+      return limits === null ? null : { facts: { limits }, by: work.evidence };
+    }),
+    createServerRule("PrimaryNotArchiving", "degraded", detectEndedArchiving),
     createServerRule("ArchivingFails", "watch", (server) => detectArchivingFailure(engine, server)),
     createServerRule("ArchivingBehind", "watch", (server) => detectArchivingBacklog(engine, server)),
     {
@@ -325,4 +356,31 @@ function detectOldPreparedTransactions({ member, prepared }: PostgresqlServer): 
       evidence: [prepared.evidence.id],
       level: ageMs >= preparedDegradedMs ? "degraded" : "watch",
     }));
+}
+
+function detectLockQueue(
+  engine: PostgresqlEngineId,
+  { lockQueues }: PostgresqlServer,
+): (PartialDetection & { readonly by: Evidence }) | null {
+  const [longest] = lockQueues.kind === "value" ? lockQueues.value : [];
+  if (longest === undefined) return null;
+  const { pid, waiting, waitedMs } = longest;
+  return {
+    facts: { ...longest, holder: `${engine}/lock.${pid === 0 ? "prepared" : "session"}` },
+    level: waiting >= lockQueueDegradedCount || waitedMs >= lockQueueDegradedMs ? "degraded" : "watch",
+    by: lockQueues.evidence,
+  };
+}
+
+/** A standby with `archive_mode = always` archives in the primary's place. */
+function detectEndedArchiving(
+  { role, parameters }: PostgresqlServer,
+  all: readonly PostgresqlServer[],
+): (PartialDetection & { readonly by: Evidence }) | null {
+  if (role !== "primary" || parameters.kind !== "value" || isSetUpToArchive(parameters.value)) return null;
+  const others = all.filter(({ setup }) => setup.parameters !== null && isSetUpToArchive(setup.parameters));
+  const isCovered = others.some((one) => one.role === "standby" && one.setup.parameters?.["archive_mode"] === "always");
+  return others.length === 0 || isCovered
+    ? null
+    : { facts: { members: others.map(({ member }) => member).join(", ") }, by: parameters.evidence };
 }

@@ -1,8 +1,22 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseAvailableBytes } from "../../../probe/parse/free-space";
 import { parseSqlRows } from "../../../probe/parse/rows";
-import { ValueUnavailableError, ParseError, type PostgresLogin, type Probe } from "../../../probe/probe";
+import {
+  ValueUnavailableError,
+  ParseError,
+  type PostgresLogin,
+  type Probe,
+  type Probes,
+  type Reading,
+  type Readings,
+} from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
+import { type DataFiles, buildDataFilesScript, parseDataFiles } from "./data-files";
+import { type HbaRule, hbaRulesSql, parseHbaRules } from "./hba-rules";
+import { type LockQueue, lockQueuesSql, parseLockQueues } from "./lock-queues";
+import type { ProcessRunningState } from "../process/process-liveness";
+import { type ServerParameters, parametersSql, parseParameters } from "./parameters";
+import { configurationErrorsSql } from "./configuration";
 
 /** The engines whose members are PostgreSQL servers. */
 export type PostgresqlEngineId = "patroni" | "postgresql";
@@ -192,6 +206,12 @@ export interface SharedPostgresProbes {
   readonly archiving: Probe<ArchivingStatus>;
   /** Databases that have unlogged tables. */
   readonly unlogged: Probe<readonly string[]>;
+  readonly parameters: Probe<ServerParameters>;
+  readonly hbaRules: Probe<readonly HbaRule[]>;
+  /** The places of errors in the configuration files. */
+  readonly configurationErrors: Probe<readonly string[]>;
+  readonly lockQueues: Probe<readonly LockQueue[]>;
+  readonly dataFiles: Probe<DataFiles>;
 }
 
 /** Returns a function that creates SQL probes for this login. */
@@ -206,6 +226,16 @@ export function createSqlProbeFactory(
   });
 }
 
+const configurationIntervalMs = 30_000;
+
+/** Returns true if the role may read these views. A refused query would be written to the server's log every time. */
+function mayReadViews(others: Readings<Probes>, ...views: readonly string[]): boolean {
+  const parameters = others["parameters"] as Reading<ServerParameters> | undefined;
+  return parameters?.kind === "value" && views.every((view) => parameters.value[`may_read_${view}`] === "true");
+}
+
+type SessionCounts = { readonly activity: { readonly lockWaitCount: number } | null };
+
 export function createSharedPostgresProbes(
   engine: PostgresqlEngineId,
   login: PostgresLogin,
@@ -214,7 +244,40 @@ export function createSharedPostgresProbes(
 ): SharedPostgresProbes {
   const sql = createSqlProbeFactory(login);
   const argv = ["/bin/sh", "-c", walDiskScript, "sh", dataDirectory] as const;
+  const readConfiguration = <T>(statement: string, parse: (text: string) => T): Probe<T> => ({
+    ...sql(statement, parse, configurationIntervalMs),
+    isChangedByRecoveries: true,
+  });
+  const findState = (others: Readings<Probes>): SessionCounts | null => {
+    const state = others[engine === "patroni" ? "server" : "state"] as Reading<SessionCounts> | undefined;
+    return state?.kind === "value" ? state.value : null;
+  };
+  // Conditional probes run after the others, so on a hung server they would add a second timeout to the poll.
+  const requireViews =
+    (...views: readonly string[]) =>
+    (others: Readings<Probes>) =>
+      findState(others) !== null && mayReadViews(others, ...views);
   return {
+    parameters: readConfiguration(parametersSql, parseParameters),
+    hbaRules: { ...readConfiguration(hbaRulesSql, parseHbaRules), isNeeded: requireViews("pg_hba_file_rules") },
+    configurationErrors: {
+      ...readConfiguration(configurationErrorsSql, parseNameColumn),
+      isNeeded: requireViews("pg_hba_file_rules", "pg_file_settings"),
+    },
+    lockQueues: {
+      ...sql(lockQueuesSql, parseLockQueues),
+      isNeeded: (others) => (findState(others)?.activity?.lockWaitCount ?? 0) > 0,
+    },
+    dataFiles: {
+      ask: {
+        kind: "read",
+        script: buildDataFilesScript(dataDirectory),
+        ...(fileAccount !== "" && { runAs: fileAccount }),
+      },
+      parse: (text) => parseDataFiles(engine, text),
+      isNeeded: ({ liveness }) =>
+        liveness?.kind === "value" && (liveness.value as ProcessRunningState).kind === "not-running",
+    },
     slots: sql(slotsSql, parseSlots),
     slotsEachMinute: sql(slotsSql, parseSlots, slotsIntervalMs),
     walDisk: {

@@ -1,15 +1,16 @@
 import { describe, expect, it } from "vitest";
+import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import type { MemberStatus } from "../../../../main/engine/patroni/parsers";
 import { patroniHealthRules } from "../../../../main/engine/patroni/health";
 import { createPatroniProbes } from "../../../../main/engine/patroni/probes";
-import { failoverAction } from "../../../../main/engine/patroni/recovery/failover";
+import { failoverAction as failoverDefinition } from "../../../../main/engine/patroni/recovery/failover";
 import { fenceOldLeader } from "../../../../main/engine/patroni/recovery/fence";
 import { conditions, patroniConditionChecks } from "../../../../main/engine/patroni/recovery/conditions";
 import { restartPatroni } from "../../../../main/engine/patroni/recovery/restart-patroni";
 import { restartPostgresAction } from "../../../../main/engine/patroni/recovery/restart-server";
-import { switchoverAction } from "../../../../main/engine/patroni/recovery/switchover";
+import { switchoverAction as switchoverDefinition } from "../../../../main/engine/patroni/recovery/switchover";
 import { disableSynchronousMode, enableSynchronousMode } from "../../../../main/engine/patroni/recovery/synchronous";
 import { patroniSettings } from "../../../../main/engine/patroni/settings";
 import {
@@ -19,6 +20,11 @@ import {
   type PatroniSnapshot,
 } from "../../../../main/engine/patroni/snapshot";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
+import { patroniSafety } from "../../../../main/engine/patroni/safety";
+import { enforceSafetyRules } from "../../../../main/engine/shared/safety/enforce";
+
+const failoverAction = enforceSafetyRules(patroniSafety, failoverDefinition);
+const switchoverAction = enforceSafetyRules(patroniSafety, switchoverDefinition);
 
 type Members = readonly MemberProbeResults<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
 
@@ -162,7 +168,7 @@ describe("a replica that receives no WAL", () => {
     expect(switchoverAction.plan(lagging, other).warnings).toContainEqual(waits);
     expect(restartPostgresAction.plan(lagging, findSoleLeader(lagging)?.member ?? "").warnings).toContainEqual(waits);
     expect(codes(restartPostgresAction.plan(lagging, other).warnings)).toEqual([]);
-    const healthy = buildPatroniSnapshot(recorded("healthy"));
+    const healthy = buildPatroniSnapshot(recorded("healthy-with-settings"));
     expect(codes(switchoverAction.plan(healthy, replicasOf(healthy)[0] ?? "").warnings)).toEqual([
       "patroni/warning.writes-stop",
       "patroni/warning.link-may-break",
@@ -313,6 +319,6 @@ describe("the only synchronous replica", () => {
 });
 
 it("rates fencing a running server with an unknown timeline as a data-loss risk for the operator to accept", () => {
-  const { risk, warnings } = fenceOldLeader.plan(buildPatroniSnapshot(recorded("split-view")), "t2");
-  expect([risk, warnings.at(-1)?.code]).toEqual(["R3", "patroni/warning.timeline-unread"]);
+  const { effects, warnings } = fenceOldLeader.plan(buildPatroniSnapshot(recorded("split-view")), "t2");
+  expect([mayLoseData({ effects }), warnings.at(-1)?.code]).toEqual([true, "patroni/warning.timeline-unread"]);
 });

@@ -3,6 +3,7 @@ import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
@@ -45,12 +46,12 @@ it("warns of a tool that may promote a server before stopping the primary, and r
       switchoverAction.plan(managedBy("healthy", managers), "pg-2"),
       restartServerAction.plan(managedBy("healthy", managers), "pg-1"),
       restartServerAction.plan(managedBy("healthy", managers), "pg-2"),
-    ].map(({ warnings, risk }) => [
+    ].map(({ warnings, effects }) => [
       warnings.find(({ code }) => code === "postgresql/warning.other-managers")?.facts["managers"],
-      risk,
+      mayLoseData({ effects }),
     ]);
-  const none = [undefined, undefined];
-  const named = ["repmgrd (pg-3)", "R3"];
+  const none = [undefined, false];
+  const named = ["repmgrd (pg-3)", true];
   expect([summarize([]), summarize(["repmgrd"])]).toEqual([
     [none, none, none, none],
     [named, named, named, none],

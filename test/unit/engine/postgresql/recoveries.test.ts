@@ -17,7 +17,7 @@ import { repointStandby } from "../../../../main/engine/postgresql/recovery/rejo
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
 import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rejoining/rewind";
 import { commitPreparedAction } from "../../../../main/engine/postgresql/recovery/resolve-prepared";
-import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
+import { switchoverAction as switchoverDefinition } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
 import {
   buildPostgresClusterSnapshot,
@@ -27,6 +27,10 @@ import { formatMessage } from "../../../../contract/i18n/format-message";
 import { createMessage } from "../../../../contract/i18n/message";
 import { catalogues } from "../../../../main/core/catalogue";
 import { replayCase } from "../../../../tools/record/case";
+import { postgresqlSafety } from "../../../../main/engine/postgresql/safety";
+import { enforceSafetyRules } from "../../../../main/engine/shared/safety/enforce";
+
+const switchoverAction = enforceSafetyRules(postgresqlSafety, switchoverDefinition);
 
 type Members = readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[];
 

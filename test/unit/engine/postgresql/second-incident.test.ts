@@ -1,5 +1,6 @@
 // Recordings of real servers, modified to simulate a second fault before the first has been cleaned up.
 import { describe, expect, it } from "vitest";
+import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
@@ -12,13 +13,17 @@ import { findFailedPrimary } from "../../../../main/engine/postgresql/recovery/l
 import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoining/rejoin";
 import { repointStandby } from "../../../../main/engine/postgresql/recovery/rejoining/repoint";
 import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rejoining/rewind";
-import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
+import { switchoverAction as switchoverDefinition } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
 import { buildPostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { predictFailoverImpact } from "../../../../main/engine/postgresql/readiness";
 import { parseTimelineSwitches } from "../../../../main/engine/postgresql/history/timeline-switches";
 import { computePostgresqlTolerance } from "../../../../main/engine/postgresql/tolerance";
 import { replayCase } from "../../../../tools/record/case";
+import { postgresqlSafety } from "../../../../main/engine/postgresql/safety";
+import { enforceSafetyRules } from "../../../../main/engine/shared/safety/enforce";
+
+const switchoverAction = enforceSafetyRules(postgresqlSafety, switchoverDefinition);
 
 type Members = readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[];
 
@@ -79,7 +84,7 @@ describe("a second failover after pg-3 missed the failover from pg-1 to pg-2", (
 
   it("is rated R3, reports the data loss, fences both former primaries and uses a new timeline", () => {
     const planned = plan(failoverAction, members, "pg-3");
-    expect(planned.risk).toBe("R3");
+    expect(mayLoseData(planned)).toBe(true);
     expect(planned.warnings).toContainEqual(
       createMessage("postgresql/warning.missed-timeline", { member: "pg-3", primary: "pg-2", timeline: 2 }),
     );
@@ -143,7 +148,7 @@ describe("standby names and synchronous commits", () => {
       "disableSynchronous pg-2",
     );
     const planned = plan(failoverAction, requiring(killed, "pg-2", "ANY 2 (*)"), "pg-2");
-    expect([planned.risk, listSteps(planned)[2]]).toEqual(["R3", "disableSynchronous pg-2"]);
+    expect([mayLoseData(planned), listSteps(planned)[2]]).toEqual([true, "disableSynchronous pg-2"]);
   });
 
   it("fails verification of a primary whose commits are waiting", () => {
@@ -164,7 +169,10 @@ describe("choosing the failover candidate", () => {
   it("ranks a paused or delayed standby last and rates its promotion as R3", () => {
     for (const members of [paused, change(killed, "pg-2", { replay: { delayMs: 3_600_000 } })]) {
       expect(listTargets(failoverAction, members)).toEqual(["pg-3", "pg-2"]);
-      expect(["pg-3", "pg-2"].map((target) => plan(failoverAction, members, target).risk)).toEqual([undefined, "R3"]);
+      expect(["pg-3", "pg-2"].map((target) => mayLoseData(plan(failoverAction, members, target)))).toEqual([
+        false,
+        true,
+      ]);
     }
   });
 
@@ -178,8 +186,8 @@ describe("choosing the failover candidate", () => {
     const raised = change(paused, "pg-3", { state: { limits: { max_connections: 200 } } });
     expect(listTargets(failoverAction, raised)).toEqual(["pg-3", "pg-2 limit-too-low"]);
     const planned = plan(failoverAction, change(raised, "pg-2", { state: { receiveBytes: 1 << 30 } }), "pg-3");
-    expect([planned.risk, ...listCodes(planned.warnings)]).toEqual(
-      expect.arrayContaining(["R3", "warning.passes-over"]),
+    expect([mayLoseData(planned), ...listCodes(planned.warnings)]).toEqual(
+      expect.arrayContaining([true, "warning.passes-over"]),
     );
     expect(listSteps(planned)).not.toContain("pointAt pg-2");
   });
@@ -265,7 +273,7 @@ it("fences the primary on the older timeline at R2, and the newer one only at R3
   const split = load("two-primaries").filter(({ memberConfig }) => memberConfig.member !== "pg-3");
   expect(listTargets(fencePrimary, split)).toEqual(["pg-1", "pg-2"]);
   expect(listSteps(plan(fencePrimary, split, "pg-1"))).toEqual(["lock pg-1", "stop pg-1"]);
-  expect(["pg-1", "pg-2"].map((target) => plan(fencePrimary, split, target).risk)).toEqual([undefined, "R3"]);
+  expect(["pg-1", "pg-2"].map((target) => mayLoseData(plan(fencePrimary, split, target)))).toEqual([false, true]);
 });
 
 it("warns that fencing leaves commits hanging if the surviving primary lacks its synchronous standby", () => {
@@ -360,8 +368,12 @@ describe("a server that may have diverged from the primary", () => {
     const stopped = promoted.map((one) =>
       one.memberConfig.member === "pg-3" ? { ...one, readings: find(killed, "pg-1").readings } : one,
     );
+    const { systemIdentifier } = find(healthy, "pg-1").readings.state.value;
     const listFor = (walTimeline: number, checkpointBytes: number) =>
-      listTargets(rejoinAsStandby, change(stopped, "pg-3", { walTimeline, controlFile: { checkpointBytes } }));
+      listTargets(
+        rejoinAsStandby,
+        change(stopped, "pg-3", { walTimeline, controlFile: { checkpointBytes, systemIdentifier } }),
+      );
     expect(listFor(1, endBytes)).toEqual(["pg-3 has-diverged"]);
     expect([listFor(1, endBytes - 120), listFor(2, endBytes), listFor(3, 2 ** 40)].flat()).toEqual(
       Array(3).fill("pg-3"),

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
@@ -118,9 +119,9 @@ describe("starting a stopped primary", () => {
         facts: { member, primary: "pg-1" },
       })),
     ]);
-    expect(warnings[0]?.code).toBe("postgresql/warning.recovers-first");
+    expect(warnings.at(-1)?.code).toBe("postgresql/warning.recovers-first");
     const shutDown = startPrimary.plan(buildPostgresClusterSnapshot(closing(killed, { isShutDown: true })), "pg-1");
-    expect(shutDown.warnings[0]?.code).toBe("postgresql/warning.was-shut-down");
+    expect(shutDown.warnings.at(-1)?.code).toBe("postgresql/warning.was-shut-down");
   });
 
   it("is sent only after the recovery-only readings have been collected", () => {
@@ -237,12 +238,12 @@ describe("starting a stopped primary", () => {
       buildPostgresClusterSnapshot(onDisk(killed, ["pg-1"], { storedSlots: ["slot_far_away"] })),
       "pg-1",
     );
-    expect([own, plan.risk, plan.warnings[0]]).toEqual([
+    expect([own, mayLoseData(plan), plan.warnings[0]]).toEqual([
       true,
-      "R3",
+      true,
       { code: "postgresql/warning.slots-of-others", facts: { primary: "pg-1", slots: "slot_far_away" } },
     ]);
-    expect(startPrimary.plan(buildPostgresClusterSnapshot(killed), "pg-1").risk).toBeUndefined();
+    expect(mayLoseData(startPrimary.plan(buildPostgresClusterSnapshot(killed), "pg-1"))).toBe(false);
   });
 
   it("has a higher risk if another tool may promote a server in the meantime", () => {
@@ -250,8 +251,8 @@ describe("starting a stopped primary", () => {
       ...readings,
       managers: { kind: "value", value: ["repmgrd"], evidence: readings.managers.evidence },
     }));
-    const { risk, warnings } = startPrimary.plan(buildPostgresClusterSnapshot(managed), "pg-1");
-    expect([risk, warnings[0]?.code]).toEqual(["R3", "postgresql/warning.other-managers"]);
+    const { effects, warnings } = startPrimary.plan(buildPostgresClusterSnapshot(managed), "pg-1");
+    expect([mayLoseData({ effects }), warnings[0]?.code]).toEqual([true, "postgresql/warning.other-managers"]);
   });
 });
 
@@ -273,21 +274,24 @@ it("reads a server's latest timeline from its history files, and returns none if
 
 describe("failing over instead of starting the primary", () => {
   const planned = (members: Members): readonly unknown[] => {
-    const { risk, warnings } = failoverAction.plan(buildPostgresClusterSnapshot(members), "pg-2");
-    return [risk, ...warnings.filter(({ code }) => /lacks|slots-of-others/.test(code)).map(({ facts }) => facts)];
+    const { effects, warnings } = failoverAction.plan(buildPostgresClusterSnapshot(members), "pg-2");
+    return [
+      mayLoseData({ effects }),
+      ...warnings.filter(({ code }) => /lacks|slots-of-others/.test(code)).map(({ facts }) => facts),
+    ];
   };
 
   it("reports the minimum data loss and has a higher risk if the standby lacks the last checkpoint", () => {
-    expect(planned(killed)).toEqual([undefined]);
+    expect(planned(killed)).toEqual([false]);
     expect(planned(closing(killed, { checkpointBytes: receivedBytes + 2 ** 30 }))).toEqual([
-      "R3",
+      true,
       { member: "pg-2", primary: "pg-1", bytes: expect.closeTo(2 ** 30, -4) as number },
     ]);
   });
 
   it("also has a higher risk if a slot is not used by any known standby", () => {
     expect(planned(onDisk(killed, ["pg-1"], { storedSlots: ["slot_far_away"] }))).toEqual([
-      "R3",
+      true,
       { primary: "pg-1", slots: "slot_far_away" },
     ]);
   });

@@ -3,13 +3,15 @@ import type { PlannedSteps } from "../../../api/recovery";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
 import { listPrimaries, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../../snapshot";
 import { checkSameSystemId } from "../../history/system-identifiers";
-import { compareTimelines, findTimeline } from "../../history/timelines";
+import { findTimeline } from "../../history/timelines";
 import { checks, conditions } from "../conditions";
 import { findServer } from "../../server-lookup";
 import { listFileAccessBlockers } from "../rejoining/join-context";
 import { wouldStartAsPrimary } from "../lost-primary";
 import { buildDisableReturnedPrimaryStep } from "./start-lock";
 import { buildStopStep, buildIrreversibleStepNotice } from "../steps";
+import { describeRivals } from "../../safety/rivals";
+import { mayFenceUnattended } from "../../../shared/safety/split-brain";
 
 /**
  * Plans fencing an old primary that was unreachable during a failover and has now come back. The plan prevents the
@@ -23,7 +25,7 @@ export function planFencingOfReturnedPrimary(snapshot: PostgresClusterSnapshot, 
   if (unreadable.length > 0) return buildBlockedPlan(unreadable);
   const isFenced = checks.locked(snapshot, { member }) === null && server.memberState.kind === "stopped";
   if (isFenced || !(server.memberState.kind === "primary" || wouldStartAsPrimary(server))) return emptyRecoveryPlan;
-  const successor = snapshot.servers.find((other) => compareTimelines(other, server) > 0);
+  const successor = snapshot.servers.find((other) => mayFenceUnattended(describeRivals(snapshot, server, other)));
   if (successor === undefined)
     return isSolePrimaryAgain(snapshot, server)
       ? emptyRecoveryPlan

@@ -1,13 +1,7 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../../api/recovery";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
-import {
-  listPrimaries,
-  listStandbys,
-  findUpstreamServer,
-  type PostgresServerSnapshot,
-  type PostgresClusterSnapshot,
-} from "../../snapshot";
+import { listPrimaries, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../../snapshot";
 import { checkSameSystemId } from "../../history/system-identifiers";
 import { compareTimelines } from "../../history/timelines";
 import { listFileAccessBlockers } from "../rejoining/join-context";
@@ -17,6 +11,9 @@ import { planFencingOfReturnedPrimary } from "./deferred-fence";
 import { buildPreventPrimaryRestartStep } from "./start-lock";
 import { buildIrreversibleStepNotice, buildStopStep } from "../steps";
 import { planSyncCommitPostcondition } from "../synchronous";
+import { assessFence } from "../../../shared/safety/split-brain";
+import { describeRivals } from "../../safety/rivals";
+import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
 
 /**
  * Ends a split brain by stopping one of the primaries and preventing it from starting again. Its data is not changed.
@@ -50,33 +47,27 @@ export const fencePrimary: RecoveryAction<PostgresClusterSnapshot> = {
     const { member } = target;
     const params = { member, primary: survivor.member };
     const survives = [conditions.primary(survivor.member)];
-    const followers = listStandbys(snapshot)
-      .filter(
-        ({ memberState: { state } }) =>
-          state.receiver?.status === "streaming" && findUpstreamServer(state, snapshot.servers) === target,
-      )
-      .map((standby) => standby.member);
-    const risks = [
-      ...(compareTimelines(target, survivor) < 0 ? [] : [createMessage("postgresql/warning.fences-newer", params)]),
-      // Warn if standbys still stream from the primary to be fenced, because the other primary may have been promoted
-      // by mistake.
-      ...(followers.length === 0
-        ? []
-        : [createMessage("postgresql/warning.fences-followed", { ...params, members: followers.join(", ") })]),
-    ];
+    const rivals = describeRivals(snapshot, target, survivor);
+    const doubts = assessFence(rivals, (doubt) =>
+      doubt === "followed"
+        ? createMessage("postgresql/warning.fences-followed", {
+            ...params,
+            members: rivals.target.followers.join(", "),
+          })
+        : createMessage("postgresql/warning.fences-newer", params),
+    );
     const { title, node, effect, deadlineMs, postconditions } = buildStopStep(target, []);
     const undo = buildIrreversibleStepNotice("postgresql/no-undo.fenced", member);
     const commits = planSyncCommitPostcondition(snapshot, survivor);
-    return {
+    return mergePartialRecoveryPlans(doubts, {
       steps: [
         buildPreventPrimaryRestartStep(target, survives),
         { title, node, effect, deadlineMs, postconditions, preconditions: survives, changes: true, undo },
       ],
-      warnings: [...risks, createMessage("postgresql/warning.fences", params), ...commits.warnings],
+      warnings: [createMessage("postgresql/warning.fences", params), ...commits.warnings],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [conditions.stopped(member), conditions.locked(member), ...survives, ...commits.goal],
-      ...(risks.length > 0 && { risk: "R3" }),
-    };
+    });
   },
 };
 

@@ -54,7 +54,7 @@ export function buildRepointSteps(standby: PostgresServerSnapshot, primary: Post
     return [
       buildStopStep(standby, [conditions.standby(member), ...isPrimary]),
       buildConfigureStandbyStep(standby, upstream, getConfiguredSlot(standby) ?? ""),
-      buildStartStep(standby, isPrimary, joined),
+      buildStartStep(standby, {}, isPrimary, joined),
     ];
   const before = getUpstreamConnection(standby);
   const step: Step = {

@@ -10,7 +10,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../../snapshot";
-import { isInContainer } from "../../tools";
+import { isInContainer, findHostDataDirectory } from "../../tools";
 import { checkMajoritySystemId } from "../../history/system-identifiers";
 import { hasReadableConninfo, findServer, findSlot } from "../../server-lookup";
 import { buildPreventStartupCommands } from "../fencing/start-lock";
@@ -24,6 +24,7 @@ import {
   type UpstreamConnection,
 } from "./upstream";
 import { createUnreadBlocker } from "../../../shared/health/failed-readings";
+import { listConfigurationBlockers } from "../../../shared/postgresql-server/configuration";
 
 /** The parameters for making a server a standby of the current primary, shared by rejoin, rewind and rebuild. */
 export interface StandbySetupParameters {
@@ -79,13 +80,20 @@ export function listStandbySetupBlockers(snapshot: PostgresClusterSnapshot): rea
   ];
 }
 
-/**
- * Blocks an action if the data directory is unreadable, because Evenkeel must read files there to verify that each step
- * succeeded.
- */
-export function listFileAccessBlockers({ liveness, node }: PostgresServerSnapshot): readonly Message[] {
-  return liveness.kind === "value" && !liveness.value.isDirectoryClosed
-    ? []
+/** Blocks an action if the data directory is absent or unreadable, because each step is verified by reading files there. */
+export function listFileAccessBlockers({
+  liveness,
+  dataFiles,
+  member,
+  node,
+  memberConfig,
+}: PostgresServerSnapshot): readonly Message[] {
+  const files = dataFiles.kind === "value" ? dataFiles.value : null;
+  if (files?.kind === "unmounted")
+    return [createMessage("safety/start.unmounted", { member, members: "", path: files.path })];
+  if (liveness.kind === "value" && !liveness.value.isDirectoryClosed) return [];
+  return files?.kind === "empty"
+    ? [createMessage("postgresql/data-directory-missing", { node, path: findHostDataDirectory(memberConfig) })]
     : [createMessage("postgresql/files-not-seen", { node })];
 }
 
@@ -99,6 +107,7 @@ export function listStartBlockers({
   member,
   node,
   memberConfig,
+  configurationErrors,
 }: PostgresServerSnapshot): readonly Message[] {
   const { control, archiveVariables: names } = memberConfig.settings;
   const losesVariables = control === pgCtlControlMethodName && names !== "";
@@ -107,6 +116,7 @@ export function listStartBlockers({
   const locks = liveness.value.locks.filter((lock) => lock !== "own" || liveness.value.kind === "running");
   return [
     ...environment,
+    ...listConfigurationBlockers("postgresql", { member, configurationErrors }),
     ...locks.map((lock) =>
       createMessage("postgresql/kept-down", {
         member,

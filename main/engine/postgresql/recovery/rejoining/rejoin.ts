@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../../api/recovery";
-import type { PostgresClusterSnapshot } from "../../snapshot";
+import { type PostgresClusterSnapshot, findSolePrimary } from "../../snapshot";
 import { conditions, listUnchangedTopologyPreconditions } from "../conditions";
 import {
   buildStandbySetupParameters,
@@ -17,6 +17,7 @@ import { planFencingFileRemoval } from "../fencing/start-lock";
 import { addPrerequisites } from "../../../shared/control/prerequisites";
 import { listDivergenceBlockers, listDivergencePrerequisites } from "./divergence";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
+import { checkSameSystemId } from "../../history/system-identifiers";
 
 /** Starts a stopped server as a standby of the current primary. */
 export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
@@ -32,11 +33,13 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
       .filter(({ memberState }) => memberState.kind === "stopped")
       .map((server) => ({
         target: server.member,
+        starts: server.member,
         blockers: [
           ...listFileAccessBlockers(server),
           ...listStartBlockers(server),
           ...listInvalidatedSlotBlockers(snapshot, server),
           ...listDivergenceBlockers(snapshot, server),
+          ...checkSameSystemId(findSolePrimary(snapshot) ?? server, server),
         ],
       })),
 
@@ -56,10 +59,10 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
             mark: buildSettingsSavedMarker(target, upstream.connection, slot),
           }),
         ]),
-        addPrerequisites(buildStartStep(target, [conditions.solePrimary(primary.member)], joined), [
-          ...listDivergencePrerequisites(snapshot, target),
-          ...listUpstreamPrerequisites(joinContext),
-        ]),
+        addPrerequisites(
+          buildStartStep(target, { upstream: primary }, [conditions.solePrimary(primary.member)], joined),
+          [...listDivergencePrerequisites(snapshot, target), ...listUpstreamPrerequisites(joinContext)],
+        ),
         ...planDropLeftoverSlots(snapshot, target),
       ],
       warnings: [

@@ -32,6 +32,7 @@ import {
   planDropLeftoverSlots,
 } from "../steps";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
+import { mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 
 /**
  * The first version (PostgreSQL 15) in which pg_rewind has `--config-file`. Older versions cannot find a configuration
@@ -54,6 +55,7 @@ function createResyncAction(
   return {
     action,
     baseEffect: "possible-loss",
+    preparesMembers: true,
     answers: ["postgresql/ServerStopped", "postgresql/StandbyNotStreaming", "postgresql/TimelineDiffers"],
     verifyWithinMs: 120_000,
 
@@ -79,7 +81,13 @@ function createResyncAction(
       const { primary, target, slot, joined } = joinContext;
       const { member } = target;
       const isPrimary = [conditions.solePrimary(primary.member)];
-      return {
+      const loss = createMessage(isRewind ? "postgresql/warning.rewinds" : "postgresql/warning.rebuilds", {
+        member,
+        primary: primary.member,
+        user: chooseRewindLogin(joinContext).user,
+        account: target.memberConfig.settings.account,
+      });
+      return mergePartialRecoveryPlans(stateEffect("possible-loss", loss), {
         steps: [
           ...(target.memberState.kind === "standby" ? [buildStopStep(target, isPrimary, isPrimary)] : []),
           ...planCreateSlotIfNeeded(primary, slot),
@@ -87,23 +95,18 @@ function createResyncAction(
           // the old timeline on both servers and wrongly reports that no rewind is required.
           ...(isRewind ? [buildCheckpointStep(primary)] : []),
           isRewind ? buildRewindStep(joinContext) : buildBaseBackupStep(joinContext),
-          addPrerequisites(buildStartStep(target, isPrimary, joined), listUpstreamPrerequisites(joinContext)),
+          addPrerequisites(
+            buildStartStep(target, { upstream: primary }, isPrimary, joined),
+            listUpstreamPrerequisites(joinContext),
+          ),
           ...(isRewind ? planDropLeftoverSlots(snapshot, target) : []),
         ],
-        warnings: [
-          createMessage(isRewind ? "postgresql/warning.rewinds" : "postgresql/warning.rebuilds", {
-            member,
-            primary: primary.member,
-            user: chooseRewindLogin(joinContext).user,
-            account: target.memberConfig.settings.account,
-          }),
-          ...(isRewind
-            ? [...listRewindLoginWarnings(joinContext), ...listInvalidatedSlotWarnings(snapshot, target)]
-            : []),
-        ],
+        warnings: isRewind
+          ? [...listRewindLoginWarnings(joinContext), ...listInvalidatedSlotWarnings(snapshot, target)]
+          : [],
         assumptions: listUnchangedTopologyPreconditions(snapshot),
         goal: [...isPrimary, ...joined],
-      };
+      });
     },
   };
 }
@@ -161,6 +164,9 @@ function listRewindTargetBlockers(
     primary.memberState.state.versionNumber < configFileMinVersion;
   return [
     ...(primary === null ? [] : checkSameSystemId(primary, server)),
+    ...(server.dataFiles.kind === "value" && server.dataFiles.value.kind === "empty"
+      ? [createMessage("postgresql/data-directory-empty", { member })]
+      : []),
     ...(cannotFindConfig ? [createMessage("postgresql/rewind-finds-no-configuration", { member, configFile })] : []),
     ...listInvalidatedSlotBlockers(snapshot, server),
     ...(joinContext === null ? [] : listRewindBlockers(joinContext)),

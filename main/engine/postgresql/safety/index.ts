@@ -1,0 +1,15 @@
+import { cacheTakeoverGroups } from "../../shared/safety/enforce";
+import { listSuccessors } from "../../shared/safety/takeover";
+import type { PostgresClusterSnapshot } from "../snapshot";
+import { describeStart, listStartChecks } from "./start";
+import { describeTakeoverGroup } from "./takeover";
+
+export const postgresqlSafety = cacheTakeoverGroups<PostgresClusterSnapshot>({
+  listTakeoverGroups: (snapshot) => [describeTakeoverGroup(snapshot)],
+  describeStart,
+  listStartChecks,
+});
+
+export function listSuccessorNames(snapshot: PostgresClusterSnapshot): readonly string[] {
+  return postgresqlSafety.listTakeoverGroups(snapshot).flatMap(listSuccessors);
+}

@@ -1,0 +1,72 @@
+// Checks the configuration files as they are now, which is what the server's next start will read.
+import { type Message, createMessage } from "../../../../contract/i18n/message";
+import type { Reading } from "../../../probe/probe";
+import type { StartCheck } from "../../api/start-checks";
+import { type StartedMember, createValidatorCheck } from "../next-start/checks";
+import type { PostgresqlEngineId } from "./probes";
+
+/**
+ * Lists the errors that would end a start. Both views also report what a start accepts: a change that awaits a restart, an
+ * extension's unknown setting, a text value that is checked against the catalogs, and a `hostssl` line while `ssl` is off.
+ * Only places are returned, because an error may quote a secret.
+ */
+export const configurationErrorsSql = `SELECT concat_ws(':', sourcefile, sourceline) || coalesce(' (' || f.name || ')', '') AS name
+FROM pg_file_settings f WHERE error IS NOT NULL AND sourcefile IS NOT NULL AND coalesce(f.name, '') NOT LIKE '%.%'
+ AND (SELECT count(*) FROM pg_settings s WHERE lower(s.name) = lower(f.name) AND (pending_restart OR vartype = 'string')) = 0
+UNION ALL SELECT coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) || ':' || line_number
+FROM pg_hba_file_rules r WHERE error IS NOT NULL AND type IS NULL`;
+
+export function listConfigurationBlockers(
+  engine: PostgresqlEngineId,
+  {
+    member,
+    configurationErrors: errors,
+  }: { readonly member: string; readonly configurationErrors: Reading<readonly string[]> },
+): readonly Message[] {
+  return errors.kind === "value" && errors.value.length > 0
+    ? [createMessage(`${engine}/configuration-broken`, { member, places: errors.value.join(", ") })]
+    : [];
+}
+
+/**
+ * Defines `show NAME`, which prints a setting as a start with the last command line would take it. `postgres -C` needs no lock.
+ * The script's arguments are the server's program, its data directory and, if known, postgresql.conf.
+ */
+export const showSettingScript = String.raw`bin=$(dirname "$(readlink -f "$1")") data=$2 config=$3; cd / && [ -e "$data/PG_VERSION" ] || exit
+options=$(sed -n '1s/^[^"]*//p' "$data/postmaster.opts" 2>/dev/null | sed 's|"-D" "[^"]*" *||g')
+[ -z "$config" ] || options="$options -c \"config_file=$config\""
+show() { printf '%s\n' "$options" | LC_ALL=C PGDATA=$data xargs "$bin/postgres" -C "$1"; }`;
+
+/**
+ * `postgres -C` only parses the files, so the script adds what a start checks next: permissions, a standby's limits, certificates
+ * and libraries. Libraries are looked for beside plpgsql, which is always installed.
+ */
+const validateScript = String.raw`${showSettingScript}
+said=$(show ssl 2>&1) || { case $said in *"contains errors"*|*"could not access the server configuration"*)
+ printf '%s\n' "$said" | sed -n 's/, near token.*//; s/^.*\(LOG\|FATAL\|postgres\): */invalid: /p' ;; esac; exit; }
+mode=$(stat -Lc %a "$data") && [ $((0$mode & 027)) != 0 ] && echo "invalid: $data: chmod $mode > 750"
+[ "$(show wal_level)" != minimal ] || [ "$(show max_wal_senders)" = 0 ] || echo "invalid: wal_level = minimal, max_wal_senders > 0"
+[ ! -e "$data/standby.signal" ] || LC_ALL=C "$bin/pg_controldata" "$data" | sed -n 's/xact/transaction/; s/^\(max_[a-z_]*\) setting:/\1/p' |
+ while read -r name needed; do own=$(show $name) && [ "$own" -lt "$needed" ] && echo "invalid: $name = $own < $needed (primary)"; done
+files=hba_file; [ "$(show ssl)" != on ] || files="$files ssl_cert_file ssl_key_file ssl_ca_file"
+for name in $files; do file=$(show $name); case $file in "") continue ;; /*) ;; *) file=$data/$file ;; esac
+ said=$(head -c 0 "$file" 2>&1) || echo "invalid: $name:$(echo "$said" | cut -d: -f2-)"; done
+[ "$(show dynamic_library_path)" = '$libdir' ] || exit
+for lib in "$bin/../lib" "$bin/../lib/postgresql" "$bin/../lib64/pgsql"; do [ -e "$lib/plpgsql.so" ] || continue
+ for name in $(show shared_preload_libraries | tr ',"' '  '); do case $name in */*) continue ;; esac
+  [ -e "$lib/$name" ] || said=$(ls "$lib/$name.so" 2>&1) || echo "invalid: shared_preload_libraries:$(echo "$said" | cut -d: -f2-)"
+ done; break
+done`;
+
+/** Creates the check that a running server could start again. Paths are as the server sees them. */
+export function createConfigurationCheck(
+  server: StartedMember,
+  program: string,
+  dataDirectory: string,
+  configFile: string,
+): StartCheck {
+  return createValidatorCheck(server, {
+    argv: ["/bin/sh", "-c", validateScript, "sh", program, dataDirectory, configFile],
+    complaint: /^invalid: (.+)/m,
+  });
+}

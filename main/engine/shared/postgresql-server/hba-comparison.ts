@@ -1,0 +1,87 @@
+// Compares whom two servers admit, so the order, grouping and notation of their rules do not matter.
+import { removeDuplicates } from "../../api/plan-parts";
+import { isLoopback } from "../network/loopback";
+import { type HbaRule, toAddressBits } from "./hba-rules";
+
+export interface ServerAccess {
+  readonly rules: readonly HbaRule[];
+  /** The names and addresses under which other servers may know this one. */
+  readonly addresses: readonly string[];
+}
+
+/** Lists the groups of clients that the leader admits and the candidate does not, each as the rule that would admit it. */
+export function listRefusedClients(leader: ServerAccess, candidate: ServerAccess): readonly HbaRule[] {
+  const pair = [...leader.addresses, ...candidate.addresses].filter((address) => !isLoopback(address));
+  const namesPair = (rule: HbaRule): boolean =>
+    pair.some(
+      (address) => address === rule.address || (rule.prefix !== null && toAddressBits(address) === rule.prefix),
+    );
+  const mirrors = compareRules(candidate.rules, leader.rules).filter((rule) => !namesPair(rule));
+  // Servers often list each other, so each lacks the line for itself. It may use a name or an address that is not known here.
+  const isLineForPeer = (rule: HbaRule): boolean =>
+    namesPair(rule) ||
+    ((rule.prefix === null || rule.database === "replication") &&
+      mirrors.some((mirror) => isOneHost(mirror) && mirror.database === rule.database));
+  return compareRules(leader.rules, candidate.rules).filter((rule) =>
+    // A network's replication line may be narrowed to the members, for which there is `mayAdmitReplication`.
+    isOneHost(rule) ? !isLineForPeer(rule) : rule.database !== "replication",
+  );
+}
+
+/** Returns false only if no rule can let a standby with these addresses connect. */
+export function mayAdmitReplication(rules: readonly HbaRule[], addresses: readonly string[]): boolean {
+  const own = addresses.filter((address) => !isLoopback(address)).map(toAddressBits);
+  return rules.some(
+    ({ type, database, address, prefix, method }) =>
+      type !== "local" &&
+      database === "replication" &&
+      method !== "reject" &&
+      (prefix === null ? !isLoopback(address) : own.some((bits) => bits?.startsWith(prefix))),
+  );
+}
+
+/** A comparison takes quadratic time, and a reading of the rules serves many polls. */
+const comparisonCache = new WeakMap<object, WeakMap<object, readonly HbaRule[]>>();
+
+function compareRules(before: readonly HbaRule[], after: readonly HbaRule[]): readonly HbaRule[] {
+  const known = comparisonCache.get(before) ?? new WeakMap<object, readonly HbaRule[]>();
+  // The rules of `after` are tried too, because a narrow one may shadow a wide one.
+  const refused =
+    known.get(after) ??
+    removeDuplicates([...before, ...after]).flatMap((clients) => {
+      const method = findMethod(before, clients);
+      return method === "reject" || acceptsSameLogin(findMethod(after, clients), method)
+        ? []
+        : [{ ...clients, method }];
+    });
+  comparisonCache.set(before, known.set(after, refused));
+  return refused;
+}
+
+/** As in PostgreSQL, the first matching rule decides. */
+function findMethod(rules: readonly HbaRule[], clients: HbaRule): string {
+  const match = rules.find(
+    (rule) =>
+      (rule.type === clients.type || (rule.type === "host" && clients.type !== "local")) &&
+      (rule.database === clients.database || (rule.database === "all" && clients.database !== "replication")) &&
+      (rule.user === clients.user || rule.user === "all") &&
+      coversAddress(rule, clients),
+  );
+  return match?.method ?? "reject";
+}
+
+function coversAddress({ address, prefix }: HbaRule, clients: HbaRule): boolean {
+  if (address === "all" || address === clients.address) return true;
+  return prefix !== null && (clients.prefix?.startsWith(prefix) ?? address === "0.0.0.0/0");
+}
+
+const passwordMethods = ["password", "md5", "scram-sha-256"];
+
+function acceptsSameLogin(method: string, before: string): boolean {
+  return method === before || method === "trust" || [method, before].every((one) => passwordMethods.includes(one));
+}
+
+function isOneHost({ address, prefix }: HbaRule): boolean {
+  if (prefix === null) return !/^(|all|samenet|samehost|\..*)$/.test(address);
+  return prefix.length - 1 === (prefix.startsWith("4") ? 32 : 128);
+}
