@@ -7,7 +7,7 @@ import { computeBufferCacheDelta, type BufferCacheAccessDelta } from "../shared/
 import type { ServiceManagerState } from "../shared/control/service-manager";
 import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/process/member-process";
 import { isOutOfConnections } from "../shared/postgresql-server/health";
-import type { ArchivingStatus, PreparedTransaction, ReplicationSlot } from "../shared/postgresql-server/probes";
+import type { ArchivingStatus, PreparedTransaction } from "../shared/postgresql-server/probes";
 import { computeSlotGrowth, type ReplicationSlotDiskUsage } from "../shared/postgresql-server/slots";
 import { isCrashLooping } from "../shared/process/process-liveness";
 import { parseConninfo } from "./conninfo";
@@ -475,33 +475,4 @@ export function listStreamingLinks(snapshot: PostgresClusterSnapshot): readonly 
 export function formatUpstreamName(state: ServerState, servers: readonly PostgresServerSnapshot[]): string {
   const { host, port } = getUpstreamAddress(state);
   return findUpstreamServer(state, servers)?.member ?? (host === null ? "?" : `${host}:${port}`);
-}
-
-/**
- * Returns the server's `primary_slot_name`. Returns an empty string if the server uses no slot, and null if the setting
- * is unknown.
- */
-export function getConfiguredSlot({ memberState, liveness }: PostgresServerSnapshot): string | null {
-  if (memberState.kind === "primary") return "";
-  if (memberState.kind === "standby") return memberState.state.primarySlotName;
-  return liveness.kind === "value" && liveness.value.kind === "not-running" ? liveness.value.slotName : null;
-}
-
-/**
- * Returns true if a slot on a standby is left over from when that server was the primary. A slot counts as left over if
- * it is inactive and no other standby is configured to use it. Synchronized failover slots (PostgreSQL 17 and newer)
- * never count.
- */
-export function isSlotFromFormerPrimary(
-  { servers }: PostgresClusterSnapshot,
-  standby: PostgresServerSnapshot,
-  slot: ReplicationSlot,
-): boolean {
-  if (slot.isActive || slot.isSynced || slot.walStatus === null || slot.walStatus === "lost") return false;
-  return !servers.some(
-    (other) =>
-      other.memberState.kind === "standby" &&
-      other.memberState.state.primarySlotName === slot.name &&
-      findUpstreamServer(other.memberState.state, servers) === standby,
-  );
 }

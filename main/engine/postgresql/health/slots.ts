@@ -3,8 +3,9 @@ import {
   createReplicationSlotProblemDetector,
   createSlotHealthRules as sharedRules,
 } from "../../shared/postgresql-server/health";
-import { isSlotFromFormerPrimary, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
+import { listStandbys, type PostgresClusterSnapshot } from "../snapshot";
 import { listServersForHealthRules } from "./subjects";
+import { isSlotFromFormerPrimary } from "../server-lookup";
 
 /** Health rules for the WAL that replication slots retain and the disk space that remains. */
 export const replicationSlotHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [

@@ -1,18 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import type { ReplicationSlot } from "../../shared/postgresql-server/probes";
-import {
-  isSlotFromFormerPrimary,
-  findSolePrimary,
-  listStandbys,
-  getConfiguredSlot,
-  type PostgresServerSnapshot,
-  type PostgresClusterSnapshot,
-} from "../snapshot";
+import { findSolePrimary, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { buildDropSlotStep, getSlotName, buildDropInactiveSlotStep } from "./steps";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
-import { findSlot } from "../server-lookup";
+import { findSlot, getConfiguredSlot, isSlotFromFormerPrimary } from "../server-lookup";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 
 /**

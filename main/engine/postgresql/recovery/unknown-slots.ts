@@ -1,8 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
-import { getConfiguredSlot, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
+import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 import { getSlotName } from "./steps";
 import { stateEffect } from "../../api/plan-parts";
+import { getConfiguredSlot } from "../server-lookup";
 
 /**
  * Warns about slots on the primary that no monitored server uses. Such a slot may belong to an unmonitored standby,

@@ -14,7 +14,7 @@ import {
   isDelayedStandby,
   isReplayPaused,
   isStreamingFrom,
-  listStandbys,
+  type listStandbys,
 } from "../snapshot";
 
 type Standby = ReturnType<typeof listStandbys>[number];

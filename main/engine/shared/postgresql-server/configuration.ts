@@ -39,7 +39,8 @@ show() { printf '%s\n' "$options" | LC_ALL=C PGDATA=$data xargs "$bin/postgres" 
 
 /**
  * `postgres -C` only parses the files, so the script adds what a start checks next: permissions, a standby's limits, certificates
- * and libraries. Libraries are looked for beside plpgsql, which is always installed.
+ * and libraries. Libraries are looked for beside plpgsql, which is always installed. A limit on the last command line is
+ * passed over, because Patroni or an edited unit will pass a new one, and so is a credential that only the unit can see.
  */
 const validateScript = String.raw`${showSettingScript}
 said=$(show ssl 2>&1) || { case $said in *"contains errors"*|*"could not access the server configuration"*)
@@ -47,9 +48,10 @@ said=$(show ssl 2>&1) || { case $said in *"contains errors"*|*"could not access 
 mode=$(stat -Lc %a "$data") && [ $((0$mode & 027)) != 0 ] && echo "invalid: $data: chmod $mode > 750"
 [ "$(show wal_level)" != minimal ] || [ "$(show max_wal_senders)" = 0 ] || echo "invalid: wal_level = minimal, max_wal_senders > 0"
 [ ! -e "$data/standby.signal" ] || LC_ALL=C "$bin/pg_controldata" "$data" | sed -n 's/xact/transaction/; s/^\(max_[a-z_]*\) setting:/\1/p' |
- while read -r name needed; do own=$(show $name) && [ "$own" -lt "$needed" ] && echo "invalid: $name = $own < $needed (primary)"; done
+ while read -r name needed; do case $options in *$name*) continue ;; esac
+  own=$(show $name) && [ "$own" -lt "$needed" ] && echo "invalid: $name = $own < $needed (primary)"; done
 files=hba_file; [ "$(show ssl)" != on ] || files="$files ssl_cert_file ssl_key_file ssl_ca_file"
-for name in $files; do file=$(show $name); case $file in "") continue ;; /*) ;; *) file=$data/$file ;; esac
+for name in $files; do file=$(show $name); case $file in ""|/run/credentials/*) continue ;; /*) ;; *) file=$data/$file ;; esac
  said=$(head -c 0 "$file" 2>&1) || echo "invalid: $name:$(echo "$said" | cut -d: -f2-)"; done
 [ "$(show dynamic_library_path)" = '$libdir' ] || exit
 for lib in "$bin/../lib" "$bin/../lib/postgresql" "$bin/../lib64/pgsql"; do [ -e "$lib/plpgsql.so" ] || continue

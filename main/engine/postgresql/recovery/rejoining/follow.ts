@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import type { Condition, RecoveryStepCommand, Step } from "../../../api/recovery";
-import { getConfiguredSlot, type PostgresServerSnapshot } from "../../snapshot";
+import type { PostgresServerSnapshot } from "../../snapshot";
 import { findTimeline } from "../../history/timelines";
 import { isMajorVersionBelow } from "../../versions";
 import { isPausedOrDelayed } from "../candidates";
@@ -20,6 +20,7 @@ import {
   getPrimaryConninfo,
   type UpstreamConnection,
 } from "./upstream";
+import { getConfiguredSlot } from "../../server-lookup";
 
 const joinTimeoutMs = 60_000;
 

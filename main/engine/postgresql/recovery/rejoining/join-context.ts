@@ -6,13 +6,12 @@ import {
   findSolePrimary,
   listStandbys,
   findUpstreamServer,
-  getConfiguredSlot,
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../../snapshot";
 import { isInContainer, findHostDataDirectory } from "../../tools";
 import { checkMajoritySystemId } from "../../history/system-identifiers";
-import { hasReadableConninfo, findServer, findSlot } from "../../server-lookup";
+import { hasReadableConninfo, findServer, findSlot, getConfiguredSlot } from "../../server-lookup";
 import { buildPreventStartupCommands } from "../fencing/start-lock";
 import { chooseStandbyApplicationName } from "../../standby-names";
 import { listStandbyReplicatingPostconditions } from "./follow";
