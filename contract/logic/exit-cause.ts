@@ -14,6 +14,7 @@ import type { LogLine, Logs } from "../model/logs";
 
 /** Lines that are this much older than the end of the log belong to an earlier event, not to the exit. */
 const exitWindowMs = 2 * 60_000;
+const lastMessageWindowMs = 2_000;
 const maxLines = 3;
 const maxSummaryLength = 600;
 
@@ -80,7 +81,9 @@ const exitNoticePattern = /status FAILED|Exiting|[Ss]hutting down due/;
  * or else the last errors, with their innermost exception. The result is empty if the server logged no cause.
  */
 export function selectExitCauseLines<L extends PlainLogLine>(log: readonly L[]): readonly L[] {
-  const entries = listSuspectEntries(splitIntoRuns(log).at(-1) ?? []);
+  const run = splitIntoRuns(log).at(-1) ?? [];
+  const entries = listSuspectEntries(run);
+  if (entries.length === 0) return selectLastMessage(run);
   const explained = entries.flat().filter(({ explanation }) => explanation?.level === "critical");
   // A Java server ends with a general line, so the root cause in its stack trace takes precedence.
   const rootCauses = explained.filter(({ text }) => text.includes("Caused by: "));
@@ -103,6 +106,15 @@ export function selectExitCauseLines<L extends PlainLogLine>(log: readonly L[]):
     ...details.filter(({ text }) => !text.includes(">>> ")),
   ]);
   return entries.flat().filter((line) => shown.has(line));
+}
+
+/** Some servers give the journal no level, as etcd 3.4 does. The line right before a failing exit is then the cause. */
+function selectLastMessage<L extends PlainLogLine>(run: readonly L[]): readonly L[] {
+  const exit = run.find(({ text }) => /process exited, code=exited, status=[1-9]\d?\//.test(text));
+  const last = run.findLast((line) => !isServiceManagerLine(line));
+  if (exit?.at == null || last?.at == null || Math.abs(exit.at - last.at) > lastMessageWindowMs) return [];
+  const body = getLineBody(last);
+  return /^[\s*]/.test(body) || noticePattern.test(body) || sessionPattern.test(body) ? [] : [last];
 }
 
 function isError([head]: LogEntry<PlainLogLine>): boolean {

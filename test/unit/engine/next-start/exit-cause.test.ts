@@ -133,6 +133,16 @@ const explain = (exit: ProcessExit, ...lines: string[]) =>
     sources: [{ member: "m", node: "m", ask: "", reason: null, cursor: null, exit }],
   });
 
+it.each([
+  [1, 20, 1],
+  [1, 60_000, 0],
+  [143, 20, 0],
+])("status %i, %i ms after a line without a level, gives %i causes", (status, at, count) => {
+  const last = { at: 0, text: "etcd[7]: error listing data dir: /srv/kv", explanation: null };
+  const exit = { ...last, at, text: `systemd[1]: kv.service: Main process exited, code=exited, status=${status}/n/a` };
+  expect(selectExitCauseLines([last, exit])).toHaveLength(count);
+});
+
 it("blames no logged error for a kill", () =>
   expect(explain("killed", diskFull)).toMatchObject({ lines: [], kill: { code: "logs/exit.killed" } }));
 
