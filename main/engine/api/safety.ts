@@ -112,6 +112,8 @@ export interface StartFacts {
     | { readonly kind: "voter"; readonly quorumSize: number };
   /** Set if the member cannot rejoin with an empty directory. The message names the recovery that rebuilds it. */
   readonly emptyBlocker?: Message | undefined;
+  /** Faults in the member's data files that will probably make the start fail. */
+  readonly damage?: { readonly faults: readonly Message[]; readonly isServing: boolean };
   /** The engine's own words for an obstacle, where it knows a better way out than the general text gives. */
   readonly explain?: (obstacle: StartObstacle) => readonly Message[] | undefined;
 }

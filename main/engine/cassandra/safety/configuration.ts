@@ -14,6 +14,7 @@ import { filterFile, hasEntry, listDirectory } from "../../shared/server-files/r
 import { findRingMember, type CassandraNode, type CassandraSnapshot } from "../snapshot";
 import { integerSettings, listIdentityProperties, locateBesideConfigFile, readLaunchSettings } from "./launch-settings";
 import { joinedRingMarker, readNodeData } from "./start";
+import { listMisspelledKeys } from "./misspelled-keys";
 
 export function inspectCassandraConfiguration(
   node: CassandraNode,
@@ -59,6 +60,7 @@ function inspectYaml(snapshot: CassandraSnapshot, node: CassandraNode, lookUp: P
       { configured: dataDirectories, saved: [settings.dataDirectory] },
       (path) => hasEntry(listDirectory(node, lookUp, path), joinedRingMarker),
     ),
+    { blockers: listMisspelledKeys(node, lookUp) },
     requireFiles(node, lookUp, listStoreFiles(yaml)),
   );
 }

@@ -67,11 +67,11 @@ function parseOption(text: string): readonly [string, string | null] {
   return [name.toLowerCase().replaceAll("_", "-"), /^$|[$%`\\]/.test(value) ? null : value];
 }
 
-/** Returns the WAL directory as discovery found it, and as the next start will use it. */
+/** Returns the WAL directory as discovery found it, and the WAL and data directories of the next start. */
 export function findWalDirectories(
   { memberConfig }: EtcdMember,
   settings: LaunchSettings,
-): Readonly<Record<"saved" | "configured", string>> {
+): Readonly<Record<"saved" | "configured" | "dataDirectory", string>> {
   const { dataDirectory, walDirectory } = memberConfig.settings;
   const choose = (name: string, saved: string): string => {
     const path = settings.kind === "read" ? settings.get(name) : null;
@@ -80,6 +80,7 @@ export function findWalDirectories(
   };
   const locate = (wal: string, data: string): string => wal || (data && `${data}/member/wal`);
   return {
+    dataDirectory: choose("data-dir", dataDirectory),
     saved: locate(walDirectory, dataDirectory),
     configured: locate(choose("wal-dir", walDirectory), choose("data-dir", dataDirectory)),
   };

@@ -10,11 +10,14 @@ import {
   type EtcdMember,
   type EtcdSnapshot,
 } from "../snapshot";
-import { listWal, readWal } from "./wal";
+import { lacksDatabase, listWal, readWal } from "./wal";
 
 export function describeEtcdStart(snapshot: EtcdSnapshot, target: EtcdMember, lookUp: PlanLookup): StartFacts | null {
   const { member, memberState } = target;
-  if ("status" in memberState && ["present", "unread"].includes(listWal(target, lookUp).data.kind)) return null;
+  const faults = lacksDatabase(target, lookUp) ? [createMessage("etcd/database-missing", { member })] : [];
+  const damage = { faults, isServing: "status" in memberState };
+  if (damage.isServing && faults.length === 0 && ["present", "unread"].includes(listWal(target, lookUp).data.kind))
+    return null;
   const own = readWal(target, lookUp);
   const leader = findEtcdLeader(snapshot);
   const follower = { kind: "follower", isOverwritten: true } as const;
@@ -28,6 +31,7 @@ export function describeEtcdStart(snapshot: EtcdSnapshot, target: EtcdMember, lo
     return {
       member,
       data: own.data,
+      damage,
       role: follower,
       peers: [{ member: leader.member, state: "leading", data, hasOtherHistory: wereCreatedAfter(own, running) }],
       emptyBlocker: createMessage("etcd/empty-needs-replacement", { member }),
@@ -50,6 +54,7 @@ export function describeEtcdStart(snapshot: EtcdSnapshot, target: EtcdMember, lo
   return {
     member,
     data: own.data,
+    damage,
     role: voters.includes(target)
       ? { kind: "voter", quorumSize: getQuorumSize(snapshot) ?? countMajority(voters.length) }
       : follower,

@@ -1,7 +1,7 @@
 import type { PlanLookup } from "../../api/recovery";
 import type { RaftLog } from "../../shared/quorum/voter-start";
 import { buildBinaryScanFilter } from "../../shared/server-files/binary-scan";
-import { filterFile, findLabelledNumbers, listDirectory, locateOnHost } from "../../shared/server-files/read";
+import { filterFile, findLabelledNumbers, hasEntry, listDirectory, locateOnHost } from "../../shared/server-files/read";
 import type { EtcdMember } from "../snapshot";
 import { findWalDirectories, readLaunchSettings } from "./launch-settings";
 
@@ -59,4 +59,11 @@ export function readWal(member: EtcdMember, lookUp: PlanLookup): MemberWal {
     memberId: memberId?.toString(16),
     data: { kind: "present", clusterId: clusterId?.toString(16), end, lastWrite: end, committed },
   };
+}
+
+/** The WAL alone restores the keys only until the first snapshot. A `.snap.db` file can stand in for the database. */
+export function lacksDatabase(member: EtcdMember, lookUp: PlanLookup): boolean {
+  const { dataDirectory } = findWalDirectories(member, readLaunchSettings(member, lookUp));
+  const listing = listDirectory(member, lookUp, locateOnHost(member, dataDirectory && `${dataDirectory}/member/snap`));
+  return hasEntry(listing, /\.snap$/) === true && hasEntry(listing, /(^|\.)db$/) === false;
 }

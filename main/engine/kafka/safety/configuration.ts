@@ -117,21 +117,27 @@ function inspectDirectory(
 ): PartialRecoveryPlan {
   const { member, memberConfig, memberState } = server;
   const { isUnformatted, clusterId, nodeId } = readStorageIdentity(server, lookUp, path);
-  if (isUnformatted && !memberConfig.settings.usesZooKeeper) {
-    const messages = [createMessage("kafka/directory-unformatted", { member, path })];
-    // Some units and images format their directories first. Trying that costs a stopped server nothing.
-    return memberState.kind === "stopped" ? { warnings: messages } : { blockers: messages };
-  }
+  const hasLostFound =
+    memberConfig.settings.isBroker &&
+    readLaunchSettings(server, lookUp).logDirectories.includes(path) &&
+    hasEntry(listDirectory(server, lookUp, path), /^lost\+found$/) === true;
+  const faults = [
+    ...(isUnformatted && !memberConfig.settings.usesZooKeeper
+      ? [createMessage("kafka/directory-unformatted", { member, path })]
+      : []),
+    ...(hasLostFound ? [createMessage("kafka/lost-found", { member, path })] : []),
+  ];
   const servedIds = snapshot.servers.flatMap(({ served }) =>
     served.kind === "value" && served.value.clusterId !== "" ? served.value.clusterId : [],
   );
   const isOfOtherCluster = clusterId !== undefined && servedIds.length > 0 && !servedIds.includes(clusterId);
   const isOfOtherNode = nodeId !== undefined && server.nodeId >= 0 && Number(nodeId) !== server.nodeId;
-  return isOfOtherCluster || isOfOtherNode
-    ? {
-        blockers: [
-          createMessage("kafka/directory-of-another", { member, path, cluster: clusterId ?? "?", node: nodeId ?? "?" }),
-        ],
-      }
-    : {};
+  if (isOfOtherCluster || isOfOtherNode)
+    return {
+      blockers: [
+        createMessage("kafka/directory-of-another", { member, path, cluster: clusterId ?? "?", node: nodeId ?? "?" }),
+      ],
+    };
+  // Some units and images prepare their directories first. Trying that costs a stopped server nothing.
+  return memberState.kind === "stopped" ? { warnings: faults } : { blockers: faults };
 }

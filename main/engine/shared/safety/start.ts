@@ -5,7 +5,7 @@ import type { LogPosition, MemberData, StartFacts, StartObstacle, StartPeer } fr
 
 /** Returns the blockers, warnings and effects of starting a member with the data that it has. */
 export function assessStart(facts: StartFacts): PartialRecoveryPlan {
-  const { member, data, emptyBlocker } = facts;
+  const { member, data, emptyBlocker, damage } = facts;
   const obstacle = findStartObstacle(facts);
   if (obstacle !== null) {
     const params = {
@@ -15,7 +15,12 @@ export function assessStart(facts: StartFacts): PartialRecoveryPlan {
     };
     return { blockers: facts.explain?.(obstacle) ?? [createMessage(`safety/start.${obstacle.kind}`, params)] };
   }
-  return data.kind === "empty" && emptyBlocker !== undefined ? { blockers: [emptyBlocker] } : assessUncertainty(facts);
+  if (data.kind === "empty" && emptyBlocker !== undefined) return { blockers: [emptyBlocker] };
+  if (damage === undefined || damage.faults.length === 0) return assessUncertainty(facts);
+  // A member that is down loses nothing by trying, and some versions repair some faults.
+  return damage.isServing
+    ? { blockers: damage.faults }
+    : mergePartialRecoveryPlans({ warnings: damage.faults }, assessUncertainty(facts));
 }
 
 function findStartObstacle(facts: StartFacts): StartObstacle | null {

@@ -19,6 +19,8 @@ interface DataFiles {
   readonly directory: string;
   readonly logs: readonly DataFile[];
   readonly snapshots: readonly DataFile[];
+  /** The paths of logs without even a header, as a full disk leaves them. */
+  readonly emptyLogs: readonly string[];
 }
 
 export interface ServerHistory {
@@ -42,26 +44,36 @@ export function readDataFiles(
   if (log.kind === "unread") return log;
   const [snapshots, logs] = [selectFiles(data, "snapshot"), selectFiles(log, "log")];
   const unmounted = (snapshots.length === 0 ? data.unmounted : null) ?? (logs.length === 0 ? log.unmounted : null);
-  return unmounted ?? { kind: "files", directory: data.path, logs, snapshots };
+  const emptyLogs = selectFiles(log, "log", (bytes) => bytes === 0)
+    .filter((file) => snapshots.every((snapshot) => compareZxids(snapshot, file) < 0))
+    .map(({ path }) => path);
+  return unmounted ?? { kind: "files", directory: data.path, logs, snapshots, emptyLogs };
 }
 
-function selectFiles({ path, entries }: DirectoryListing, prefix: string): readonly DataFile[] {
+function selectFiles(
+  { path, entries }: DirectoryListing,
+  prefix: string,
+  hasSize = (bytes: number) => bytes > 0,
+): readonly DataFile[] {
   return entries
     .flatMap(({ name, bytes }) => {
       const [, kind, digits] = /^(\w+)\.([0-9a-f]{1,16})(?:\.gz|\.snappy)?$/.exec(name) ?? [];
-      if (kind !== prefix || digits === undefined || bytes === 0) return [];
+      if (kind !== prefix || digits === undefined || !hasSize(bytes)) return [];
       const { epoch, counter } = parseZxid(`0x${digits}`);
       return [{ path: `${path}/${name}`, zxid: [epoch, counter] }];
     })
     .sort(compareZxids);
 }
 
+export function readEpochFile(server: ZookeeperServer, lookUp: PlanLookup, path: string): number | undefined {
+  return findLabelledNumbers(filterFile(server, lookUp, path, 'read -r line; echo "epoch $line"'), "epoch")?.[0];
+}
+
 export function readServerHistory(server: ZookeeperServer, lookUp: PlanLookup): ServerHistory {
   const files = readDataFiles(server, lookUp);
   if (files.kind !== "files") return { server, data: files };
   const { directory, logs, snapshots } = files;
-  const epochFile = filterFile(server, lookUp, `${directory}/currentEpoch`, 'read -r line; echo "epoch $line"');
-  const [epoch] = findLabelledNumbers(epochFile, "epoch") ?? [];
+  const epoch = readEpochFile(server, lookUp, `${directory}/currentEpoch`);
   // A server that starts empty writes snapshot.0 and epoch 0 before it has joined anyone.
   if (logs.length === 0 && !epoch && snapshots.every(({ zxid }) => !zxid.some(Boolean)))
     return { server, data: { kind: "empty" } };

@@ -16,15 +16,17 @@ import {
   readServerHistory,
   type ServerHistory,
 } from "./history";
+import { listDataFaults } from "./damage";
 
 export function describeZookeeperStart(
   snapshot: EnsembleSnapshot,
   server: ZookeeperServer,
   lookUp: PlanLookup,
 ): StartFacts | null {
-  if ("served" in server.memberState && !hasLostFiles(server, lookUp)) return null;
+  const damage = { faults: listDataFaults(server, lookUp), isServing: "served" in server.memberState };
+  if (damage.isServing && damage.faults.length === 0 && !hasLostFiles(server, lookUp)) return null;
   const own = readServerHistory(server, lookUp);
-  const facts = { member: server.member, data: own.data };
+  const facts = { member: server.member, data: own.data, damage };
   const leader = findLeader(snapshot);
   const follower = { kind: "follower", isOverwritten: true } as const;
   if (leader !== null)
