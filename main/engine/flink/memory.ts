@@ -62,7 +62,14 @@ const rememberedJobSchema = z.object({
   savepoint: restorePointSchema.nullable(),
   checkpointConfiguration: checkpointConfigurationSchema.nullable(),
   /** Empty if the job's graph has not been read. */
-  vertices: z.array(z.object({ id: z.string(), parallelism: z.number(), maxParallelism: z.number().nullable() })),
+  vertices: z.array(
+    z.object({
+      id: z.string(),
+      parallelism: z.number(),
+      maxParallelism: z.number().nullable(),
+      group: z.string().nullable().default(null),
+    }),
+  ),
   hasProcessedRecords: z.boolean(),
   /** The state that an earlier run left behind, until it is known whether this run restored any state. */
   expectedState: restorePointSchema.nullable(),

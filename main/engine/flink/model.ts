@@ -65,6 +65,8 @@ export interface Vertex {
   readonly name: string;
   readonly parallelism: number;
   readonly maxParallelism: number | null;
+  /** The ID of the slot sharing group; null in versions that do not report it. */
+  readonly group: string | null;
   readonly isSource: boolean;
   /** False if the vertex sends records to no other vertex. */
   readonly hasOutputs: boolean;

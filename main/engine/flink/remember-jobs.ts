@@ -56,11 +56,14 @@ export function endJobsWithApplications(
   jobs: readonly RememberedJob[],
   applications: readonly YarnApplication[],
   nowMs: number,
+  isSession: boolean,
 ): readonly RememberedJob[] {
   return jobs.map((job) => {
     const application = applications.find(({ id }) => id === job.applicationId);
     if (job.outcome !== "active" || application?.hasEnded !== true) return job;
-    return { ...job, outcome: getApplicationOutcome(application), endedAtMs: nowMs };
+    const outcome = getApplicationOutcome(application);
+    // A session that is shut down on request reports success, even while its jobs run.
+    return { ...job, outcome: isSession && outcome === "finished" ? "vanished" : outcome, endedAtMs: nowMs };
   });
 }
 
@@ -163,7 +166,12 @@ function updateListedJob(known: RememberedJob | undefined, job: Job, nowMs: numb
       graph.vertices.length > 0 && {
         isBatch: graph.isBatch,
         parallelism: graph.parallelism,
-        vertices: graph.vertices.map(({ id, parallelism, maxParallelism }) => ({ id, parallelism, maxParallelism })),
+        vertices: graph.vertices.map(({ id, parallelism, maxParallelism, group }) => ({
+          id,
+          parallelism,
+          maxParallelism,
+          group,
+        })),
       }),
     hasProcessedRecords: before.hasProcessedRecords || (sumRecordsPerSecond(job) ?? 0) > 0,
     restartsAtMs: [...before.restartsAtMs, ...restarts]

@@ -228,7 +228,8 @@ function updateMemory(results: readonly Results[], { report, yarn, version, nowM
     id === undefined || state === undefined || finalStatus === undefined
       ? before.application
       : { id, state, finalStatus };
-  const earlier = endJobsWithApplications(before.jobs, getReadingValue(yarn?.applications) ?? [], nowMs);
+  const isSession = results[0]?.memberConfig.settings.mode === "session";
+  const earlier = endJobsWithApplications(before.jobs, getReadingValue(yarn?.applications) ?? [], nowMs, isSession);
   const dismissed = listDismissalCodes(results);
   const jobs = (fresh === null ? earlier : updateRememberedJobs(earlier, fresh, application?.id ?? null)).map(
     (job) => ({

@@ -15,6 +15,7 @@ import { classifyStorage } from "../storage";
 import { areAllTasksRunning } from "./jobs";
 import { createJobRule, describeJobProblem, createClusterRule } from "./job-rule";
 import { findStorageFault, getJobManagerGroup } from "../safety/candidates";
+import { findCheckpointDirectory } from "../recovery/paths";
 
 const minOverdueMs = 60_000;
 const minConsecutiveFailures = 3;
@@ -48,6 +49,21 @@ const checkpointsFailing = withKind(
       (statistics.completed?.triggeredAtMs ?? 0) > job.changedAtMs || takenAtMs - job.changedAtMs > minOverdueMs;
     if (!hasSettled || statistics.consecutiveFailures < minConsecutiveFailures) return null;
     return { facts: { count: statistics.consecutiveFailures, error: statistics.lastFailure ?? "" } };
+  }),
+);
+
+/** By default one failed checkpoint restarts the job, which then never runs long enough for the rules above. */
+const checkpointsRestartJob = withKind(
+  "data",
+  createJobRule("flink/CheckpointsRestartJob", "degraded", ({ failures, periodic, remembered }, { configuration }) => {
+    const completedAtMs = periodic?.statistics.completed?.triggeredAtMs ?? remembered.checkpoint?.triggeredAtMs ?? 0;
+    const since = (getDetailValue(failures) ?? []).filter(
+      ({ atMs, cause }) =>
+        atMs > completedAtMs && /checkpoint tolerable failure|No space left|quota.*exceeded/i.test(cause),
+    );
+    if (periodic === null || since.length < 2) return null;
+    const directory = findCheckpointDirectory(remembered.checkpoint?.path) ?? configuration?.checkpointDirectory ?? "";
+    return { facts: { directory, error: since[0]?.cause ?? "" } };
   }),
 );
 
@@ -158,6 +174,7 @@ export const checkpointRules: readonly HealthRule<FlinkSnapshot>[] = [
   recoveryFilesDamaged,
   startedWithoutState,
   checkpointsFailing,
+  checkpointsRestartJob,
   checkpointOverdue,
   checkpointsSlow,
   checkpointingOff,

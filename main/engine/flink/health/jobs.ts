@@ -202,11 +202,23 @@ const jobPartlyRead: HealthRule<FlinkSnapshot> = {
   ],
 };
 
+/** The adaptive scheduler fits a job into the slots that exist, and then reports all its tasks as running. */
+const jobScaledDown = createJobRule("flink/JobScaledDown", "watch", (job, { configuration, slots }) => {
+  const isAdaptive = configuration?.options.get("jobmanager.scheduler")?.toLowerCase() === "adaptive";
+  if (!isAdaptive || configuration.options.has("scheduler-mode") || slots?.free !== 0 || !areAllTasksRunning(job))
+    return null;
+  const [parallelism, wanted] = [getDetailValue(job.graph)?.parallelism, getDetailValue(job.execution)?.parallelism];
+  return parallelism !== undefined && wanted !== undefined && parallelism < wanted
+    ? { facts: { parallelism, wanted } }
+    : null;
+});
+
 export const jobRules: readonly HealthRule<FlinkSnapshot>[] = [
   jobFailed,
   jobVanished,
   restartLoop,
   jobNotRunning,
+  jobScaledDown,
   backpressure,
   noRecords,
   restartsOften,

@@ -47,7 +47,8 @@ function checkEndedWithoutLeader(now: FlinkSnapshot, job: RememberedJob): Messag
   if (now.deployment.mode !== "application" || !isDown || now.leadership.kind === "unmonitored")
     return createMessage("flink/end-unproven.no-leader", { name });
   if (outcome !== "active" && outcome !== "vanished") return null;
-  return now.highAvailability === "none"
+  // With ZooKeeper, the plan also requires that the job's znode is gone.
+  return now.highAvailability === "none" || now.highAvailability === "zookeeper"
     ? checkTasksHaveExited(now, job, job.lastActiveAtMs)
     : createMessage("flink/end-unproven.high-availability", { name });
 }

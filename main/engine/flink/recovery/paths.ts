@@ -1,3 +1,5 @@
+import type { RememberedJob } from "../memory";
+
 /** Returns one form for the spellings of a state path. Flink prints `file:///a/` as `file:/a`, and accepts `/_metadata`. */
 export function normalizeStatePath(path: string): string {
   return path
@@ -22,7 +24,18 @@ export function isUsableStatePath(path: string): boolean {
   return /^(?:[a-z][\w+.-]*:)?\/[^"\\\p{Control}]*$/iu.test(path);
 }
 
-/** Returns the configured checkpoint directory from the path of a checkpoint, `DIRECTORY/JOB_ID/chk-N`. */
+/** Returns the configured checkpoint directory from the path of a checkpoint, `DIRECTORY/[JOB_ID/]chk-N`. */
 export function findCheckpointDirectory(checkpointPath: string | null | undefined): string | null {
-  return /^(.+)\/[0-9a-f]{32}\/chk-\d+$/.exec(checkpointPath ?? "")?.[1] ?? null;
+  return /^(.+?)(?:\/[0-9a-f]{32})?\/chk-\d+$/.exec(checkpointPath ?? "")?.[1] ?? null;
+}
+
+/** With `execution.checkpointing.create-subdir: false`, a checkpoint's path does not say which job wrote it. */
+export function lacksJobDirectory(path: string): boolean {
+  return /(?<!\/[0-9a-f]{32})\/chk-\d+$/.test(path);
+}
+
+/** Returns where a job writes its checkpoints. One that it only restored may be a copy in any directory. */
+export function findOwnCheckpointDirectory({ checkpoint }: RememberedJob): string | null {
+  const mayBeCopy = checkpoint?.triggeredAtMs === null && lacksJobDirectory(checkpoint.path);
+  return mayBeCopy ? null : findCheckpointDirectory(checkpoint?.path);
 }

@@ -9,7 +9,7 @@ import { listActiveJobs } from "../snapshot";
 import { isVersionAtLeast } from "./checkpoint-settings";
 import { checks, conditions } from "./conditions";
 import { listActiveJobTargets, toJobParams } from "./job-targets";
-import { createRestProbe, refuse, requireEndpoint, requireValue, type PlanContext, catchRefusal } from "./lookups";
+import { refuse, type PlanContext, catchRefusal } from "./lookups";
 import { listRestartLimitWarnings } from "./restart-limits";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import { createRestartAction, type RestartDetails } from "../../shared/plans/restart-action";
@@ -18,6 +18,7 @@ import type { RememberedJob } from "../memory";
 import { findLeader, findStorageFault, getJobManagerGroup, listReadyStandbys } from "../safety/candidates";
 import { assessEditedHighAvailability } from "../safety/configuration";
 import { assessStoredJobs, lookUpJobZnode } from "../safety/stored-jobs";
+import { listSlotOwners } from "./slots";
 
 /** Flink's start scripts run several JVMs before the process itself. */
 const daemonSteps = createStopStartStepBuilders("flink", conditions, { stopMs: 100_000, startMs: 180_000 });
@@ -212,7 +213,8 @@ function assessTaskManagerRestart(context: PlanContext, daemon: TaskManager): Im
       watchMs: registrations.length > 0 ? staleRegistrationMs : 0,
     };
   }
-  const jobs = listJobsOnTaskManager(context, daemon);
+  const owners = listSlotOwners(context, registrations);
+  const jobs = listActiveJobs(snapshot).filter(({ id }) => owners.includes(id));
   const stale = jobs.flatMap((job) => checks.freshCheckpoint(snapshot, toJobParams(job)) ?? []);
   if (stale.length > 0) refuse(...stale);
   const limits = jobs.flatMap((job) => listRestartLimitWarnings(context, job));
@@ -226,19 +228,4 @@ function assessTaskManagerRestart(context: PlanContext, daemon: TaskManager): Im
       ...registered,
     ],
   };
-}
-
-/** Reads `{"id":"10.0.0.3:40211-9c1f2a",…,"allocatedSlots":[{"jobId":"5f1c…","resource":{…}}]}`. */
-function listJobsOnTaskManager(context: PlanContext, { member, registrations }: TaskManager): readonly Job[] {
-  const endpoint = requireEndpoint(context.snapshot);
-  const busy = registrations.filter(({ slots, freeSlots }) => freeSlots < slots);
-  const jobs = listActiveJobs(context.snapshot);
-  if (busy.length > 0 && jobs.length === 1) return jobs;
-  const ids = busy.flatMap(({ id }) => {
-    const probe = createRestProbe(endpoint, `/taskmanagers/${encodeURIComponent(id)}`, (body) =>
-      body.objects("allocatedSlots").map((slot) => slot.text("jobId")),
-    );
-    return requireValue(context, endpoint.node, probe, createMessage("flink/not-read", { member }));
-  });
-  return jobs.filter(({ id }) => ids.includes(id));
 }

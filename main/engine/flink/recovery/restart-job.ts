@@ -16,7 +16,9 @@ import {
 import { planJobStart } from "./submit";
 import { parallelismOption, submitOptionNames } from "./submit-options";
 import { listSavepointTargets } from "./take-savepoint";
-import { stateEffect } from "../../api/plan-parts";
+import { stateEffect, mergePartialRecoveryPlans } from "../../api/plan-parts";
+import { countHeldSlots } from "./slots";
+import { assessFailedStop } from "./restart-limits";
 
 /** Stops a job with a savepoint and starts it again from that savepoint, with another parallelism if one is chosen. */
 export const restartJob: RecoveryAction<FlinkSnapshot> = {
@@ -33,10 +35,8 @@ export const restartJob: RecoveryAction<FlinkSnapshot> = {
     const { snapshot } = context;
     const job = requireTargetJob(listActiveJobTargets(snapshot), target);
     const params = toJobParams(job);
-    if (
-      job.vertices.length === 0 ||
-      listActiveJobs(snapshot).find(({ id }) => id === job.id)?.checkpointConfiguration.kind !== "value"
-    )
+    const listed = listActiveJobs(snapshot).find(({ id }) => id === job.id);
+    if (job.vertices.length === 0 || listed?.checkpointConfiguration.kind !== "value")
       refuse(createMessage("flink/job-not-read", { name: job.name }));
     // A standby that takes over from the exiting leader would run the program again, without the savepoint.
     const running = snapshot.jobManagers.filter(({ memberState }) => memberState.kind !== "stopped");
@@ -44,7 +44,7 @@ export const restartJob: RecoveryAction<FlinkSnapshot> = {
       refuse(createMessage("flink/standby-would-rerun"));
     const directory = requireSavepointDirectory(context);
     const start = planJobStart(context, job, savepointPlaceholder, {
-      heldSlots: job.parallelism ?? 0,
+      heldSlots: countHeldSlots(context, job),
       preconditions: [conditions.jobStopped(params), conditions.noCopy(params)],
     });
     const stop: Step = {
@@ -62,7 +62,7 @@ export const restartJob: RecoveryAction<FlinkSnapshot> = {
       snapshot.jobManagers.some(
         ({ serviceManager }) => serviceManager.kind === "value" && serviceManager.value.restartsAfterMs !== null,
       );
-    return {
+    return mergePartialRecoveryPlans(assessFailedStop(context, listed), {
       steps: [...start.preparations, stop, ...start.steps],
       blockers: listSavepointDirectoryProblems(context, directory),
       warnings: [
@@ -79,6 +79,6 @@ export const restartJob: RecoveryAction<FlinkSnapshot> = {
       ],
       assumptions: [conditions.jobRuns(params), conditions.noCopy(params)],
       goal: start.goal,
-    };
+    });
   }),
 };

@@ -1,4 +1,4 @@
-import type { FlinkOptions } from "../options";
+import { type FlinkOptions, parseDurationMs } from "../options";
 import { isVersionAtLeast } from "./checkpoint-settings";
 
 export interface RestartLimit {
@@ -15,6 +15,8 @@ export function parseRestartLimit(description: string, cluster: FlinkOptions | n
 
 /** Flink 1.19 and 1.20 report the cluster's default for a job that was given a strategy in its own options. */
 export function mayHideOwnStrategy(version: string | null, description: string): boolean {
+  // Flink 2 describes an exponential delay without its limit.
+  if (/exponential/i.test(description)) return isVersionAtLeast(version, "2.0");
   return (
     description.startsWith("Cluster level default") &&
     isVersionAtLeast(version, "1.19") &&
@@ -51,7 +53,8 @@ export function parseLoggedRestartLimit(line: string): RestartLimit | null {
 function countAllowedRestarts(description: string, cluster: FlinkOptions | null): number | null {
   if (description.startsWith("Cluster level default")) return cluster === null ? null : countClusterRestarts(cluster);
   if (description.startsWith("Restart deactivated")) return 0;
-  if (/exponential/i.test(description)) return Infinity;
+  if (/exponential/i.test(description))
+    return Number(cluster?.get("restart-strategy.exponential-delay.attempts-before-reset-backoff") ?? Infinity);
   const count = /#(\d+) restart attempts|maximum of (\d+) failures/.exec(description);
   return count === null ? null : Number(count[1] ?? count[2]);
 }
@@ -77,4 +80,22 @@ function countsEveryRestart(description: string, cluster: FlinkOptions | null): 
   return description.startsWith("Cluster level default")
     ? /^fixed/i.test(type)
     : description.includes("restart attempts");
+}
+
+/** Returns how long a failure counts against a failure rate or an exponential delay. `description` may be a log line. */
+export function findFailureWindowMs(description: string, cluster: FlinkOptions | null): number {
+  const [, loggedMs] =
+    /(?:failuresIntervalMS=|resetBackoffThresholdMS=|within interval )(\d+)(?:[,)]| ms| milli)/.exec(description) ?? [];
+  if (loggedMs !== undefined) return Number(loggedMs);
+  const [period, hours = 0, minutes = 0, seconds = 0] =
+    /within interval PT(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?/.exec(description) ?? [];
+  if (period !== undefined) return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1_000;
+  const type = description.startsWith("Cluster level default")
+    ? (cluster?.get("restart-strategy.type") ?? cluster?.get("restart-strategy") ?? "")
+    : description;
+  if (type.startsWith("Failure rate")) return Infinity;
+  const configured = /^failure/i.test(type)
+    ? (cluster?.get("restart-strategy.failure-rate.failure-rate-interval") ?? "1 min")
+    : (cluster?.get("restart-strategy.exponential-delay.reset-backoff-threshold") ?? "1 h");
+  return parseDurationMs(configured) ?? Infinity;
 }

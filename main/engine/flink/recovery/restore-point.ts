@@ -4,9 +4,10 @@ import { createStateOwnerFinder } from "../jobs";
 import type { RememberedJob, RestorePoint } from "../memory";
 import { findLatestRestorePoint } from "../remember-jobs";
 import { refuse, type PlanContext } from "./lookups";
-import { isSameStatePath, isUsableStatePath, normalizeStatePath } from "./paths";
+import { isSameStatePath, isUsableStatePath, normalizeStatePath, lacksJobDirectory } from "./paths";
 import { canListState, listStoredStates, type StoredState } from "./state-listing";
 import { requireSubmitMember } from "./submit-options";
+import { isVersionAtLeast } from "./checkpoint-settings";
 
 export interface ChosenState {
   readonly path: string;
@@ -64,12 +65,19 @@ function locateRestorePoint(context: PlanContext, job: RememberedJob): ChosenSta
   if (!isUsableStatePath(chosen.path)) refuse(createMessage("flink/bad-path", { path: chosen.path }));
   const savedAtMs = (isSameStatePath(known?.path, chosen.path) ? known?.triggeredAtMs : null) ?? chosen.writtenAtMs;
   const ageMs = Math.max(0, context.snapshot.nowMs - savedAtMs);
+  // Since Flink 1.15, a restart goes back to the last checkpoint even if a savepoint is newer.
+  const mayBeSkipped =
+    !/\/chk-\d+$/.test(chosen.path) &&
+    job.outcome !== "finished" &&
+    job.checkpoint !== null &&
+    isVersionAtLeast(context.snapshot.version, "1.15");
   const hasNewer =
     newest !== undefined && !isSameStatePath(newest.path, chosen.path) && newest.writtenAtMs >= chosen.writtenAtMs;
   return {
     path: chosen.path,
     warnings: [
       createMessage("flink/warning.state-age", { name, path: chosen.path, ageMs, at: savedAtMs }),
+      ...(mayBeSkipped ? [createMessage("flink/warning.savepoint-skipped", { name })] : []),
       ...(hasNewer ? [createMessage("flink/warning.newer-state", { path: newest.path })] : []),
     ],
   };
@@ -126,7 +134,8 @@ function requireNewestState(
     );
   if (known === null || isSameStatePath(known.path, newest.path)) return newest;
   // In application mode, Flink 1.14 gives every job the ID 0, so jobs can share one checkpoint directory.
-  if (/^0+$/.test(id)) refuse(createMessage("flink/state-ambiguous", { name, path: known.path, found: newest.path }));
+  if (/^0+$/.test(id) || lacksJobDirectory(newest.path))
+    refuse(createMessage("flink/state-ambiguous", { name, path: known.path, found: newest.path }));
   const foundId = getCheckpointId(newest, known);
   const isNewer = foundId === null ? newest.writtenAtMs >= (known.triggeredAtMs ?? 0) : foundId > known.id;
   return isNewer

@@ -9,7 +9,7 @@ import { getDetailValue } from "../rest/response";
 import { conditions } from "./conditions";
 import { checkJobEnded, checkNoCopyRuns, listSiblingWarnings } from "./job-end";
 import { listAbsentJobTargets, requireTargetJob, toJobParams } from "./job-targets";
-import { buildRestCall, definePlan, refuse, requireValue, type PlanContext } from "./lookups";
+import { buildRestCall, definePlan, refuse, requireValue, type PlanContext, chooseWorkingMember } from "./lookups";
 import { chooseRestorePoint } from "./restore-point";
 import { planJobStart } from "./submit";
 import { parallelismOption, submitOptionNames } from "./submit-options";
@@ -87,14 +87,21 @@ function requireUnknownToLeader(context: PlanContext, { id, name }: RememberedJo
 /** Refuses the plan if ZooKeeper still has the job, because the next leader would start it. Warns if that is unknown. */
 function listHighAvailabilityDoubts(
   context: PlanContext,
-  { id, name, applicationId }: RememberedJob,
+  { id, name, applicationId, outcome }: RememberedJob,
 ): readonly Message[] {
   const { snapshot } = context;
-  // The data of an ended YARN application is under that application's ID, and no other application reads it.
+  // The data of an ended YARN application is under that application's ID, unless a cluster ID is configured.
+  const hasOwnData = /application_\d+_\d+$/.test(chooseWorkingMember(snapshot).memberConfig.settings.electionPath);
   const isOtherApplication =
     snapshot.yarn !== null && (snapshot.endpoint === null || applicationId !== snapshot.yarn.application?.id);
-  if (snapshot.highAvailability !== "zookeeper" || isOtherApplication) return [];
+  if (snapshot.highAvailability !== "zookeeper" || (isOtherApplication && hasOwnData)) return [];
   const { path, state } = lookUpJobZnode(context, id);
-  if (state === "present") refuse(createMessage("flink/end-unproven.znode", { name, path }));
+  const isOnlyProof =
+    snapshot.yarn === null && snapshot.endpoint === null && (outcome === "active" || outcome === "vanished");
+  if (isOnlyProof && state !== "absent") refuse(createMessage("flink/end-unproven.high-availability", { name }));
+  if (state === "present")
+    refuse(
+      createMessage(isOtherApplication ? "flink/end-unproven.fixed-id" : "flink/end-unproven.znode", { name, path }),
+    );
   return state === "absent" ? [] : [createMessage("flink/warning.znode-unread", { name, path })];
 }

@@ -14,6 +14,7 @@ import {
   type Submission,
   type SubmitRequest,
 } from "./submit-options";
+import { isVersionAtLeast } from "./checkpoint-settings";
 
 /**
  * The values arrive on standard input, so that the command line, which a sudo rule may name, does not depend on them. A
@@ -35,6 +36,8 @@ export function planCommandSubmission(context: PlanContext, { statePath, paralle
   requireVariable("SAVEPOINT", "flink/command-lacks-savepoint");
   if (getOptionValue(parallelismOption, options) > 0) requireVariable("PARALLELISM", "flink/command-lacks-parallelism");
   if (parallelism === null && usesVariable([line], "PARALLELISM")) refuse(createMessage("flink/parallelism-unknown"));
+  if (parsed.action === "run-application" && isVersionAtLeast(snapshot.version, "2"))
+    refuse(createMessage("flink/command-removed"));
   if (isAttachedRun(parsed)) refuse(createMessage("flink/command-attached"));
   const { node, memberConfig } = requireSubmitMember(context);
   const { account, control, applicationName } = memberConfig.settings;

@@ -20,7 +20,7 @@ import {
   requireValue,
   type PlanContext,
 } from "./lookups";
-import { findCheckpointDirectory } from "./paths";
+import { findOwnCheckpointDirectory } from "./paths";
 import {
   jarIdPlaceholder,
   requireSubmitMember,
@@ -63,7 +63,7 @@ export function planJarSubmission(context: PlanContext, request: SubmitRequest):
       : [];
   // Earlier versions give a job from a jar the JobManager's settings, unless its program sets its own.
   const settings = isVersionAtLeast(snapshot.version, "1.17") ? job.checkpointConfiguration : null;
-  const directory = findCheckpointDirectory(job.checkpoint?.path);
+  const directory = findOwnCheckpointDirectory(job);
   const run = buildRestCall(endpoint, `${jarPath}/run`, {
     ...program,
     parallelism,
@@ -80,12 +80,21 @@ export function planJarSubmission(context: PlanContext, request: SubmitRequest):
     warnings: [
       ...(otherName === null ? [] : [createMessage("flink/warning.other-name", { name: job.name, other: otherName })]),
       createMessage(program.programArgsList.length === 0 ? "flink/warning.no-arguments" : "flink/warning.arguments"),
+      ...(mayLoseIncrementalMode(context, job) ? [createMessage("flink/warning.incremental")] : []),
       ...(job.vertices.length === 0 ? [createMessage("flink/warning.not-compared", { name: job.name })] : []),
       ...(settings === null && job.checkpointConfiguration !== null
         ? [createMessage("flink/warning.cluster-settings")]
         : []),
     ],
   };
+}
+
+/** Flink does not report whether a job's checkpoints are incremental, so only the cluster's own option carries over. */
+function mayLoseIncrementalMode({ snapshot: { configuration } }: PlanContext, job: SubmitRequest["job"]): boolean {
+  const isDefault = ["execution.checkpointing.incremental", "state.backend.incremental"].some(
+    (name) => configuration?.options.get(name)?.toLowerCase() === "true",
+  );
+  return !isDefault && /RocksDB|ForSt/.test(job.checkpointConfiguration?.stateBackend ?? "");
 }
 
 /** Reads `{"files":[{"id":"9c1f…_count.jar","name":"count.jar","uploaded":1797526639198,…}]}`, newest first. */

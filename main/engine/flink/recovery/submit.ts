@@ -6,7 +6,7 @@ import { getDetailValue } from "../rest/response";
 import { formatCheckpointSettings } from "./checkpoint-settings";
 import { conditions } from "./conditions";
 import { refuse, type PlanContext } from "./lookups";
-import { findCheckpointDirectory } from "./paths";
+import { findOwnCheckpointDirectory } from "./paths";
 import { planCommandSubmission } from "./submit-command";
 import { formatJarNames, listUploadedJars, planJarSubmission } from "./submit-jar";
 import {
@@ -17,6 +17,7 @@ import {
   type SubmitRequest,
 } from "./submit-options";
 import type { PlanEffect } from "../../../../contract/model/plan-effects";
+import { countNeededSlots } from "./slots";
 
 export interface JobStart {
   /** The steps that change no job and must come before the old job is stopped. */
@@ -50,7 +51,7 @@ export function planJobStart(
   const { preparations, node, effect, warnings, mayDropState = false } = planSubmission(context, request);
   const params = { name: job.name, path: statePath };
   const settings = job.checkpointConfiguration;
-  const directory = findCheckpointDirectory(job.checkpoint?.path);
+  const directory = findOwnCheckpointDirectory(job);
   const unchanged = [
     ...(parallelism === null ? [] : [conditions.atParallelism({ ...params, parallelism })]),
     ...(settings === null
@@ -169,10 +170,13 @@ function requireCapacity(
   if (parallelism > max) refuse(createMessage("flink/above-max-parallelism", { name, parallelism, max }));
   // On YARN, Flink requests the TaskManagers that it needs. An application cluster has no slots before its job starts.
   if (snapshot.yarn !== null || snapshot.endpoint === null) return;
-  const needed = Math.max(
-    parallelism,
-    ...vertices.filter((one) => !scaled.includes(one)).map((one) => one.parallelism),
+  const rescaled = vertices.map((one) =>
+    scaled.includes(one) && one.maxParallelism !== 1 ? { ...one, parallelism } : one,
   );
+  // Slots beyond the known groups belong to groups that Flink does not name, which are assumed to scale too.
+  const unnamedSlots =
+    (Math.max(0, heldSlots - countNeededSlots(vertices)) * parallelism) / (formerParallelism ?? parallelism);
+  const needed = Math.max(parallelism, countNeededSlots(rescaled)) + Math.ceil(unnamedSlots);
   const available = (snapshot.slots ?? refuse(createMessage("flink/slots-unread"))).free + heldSlots;
   if (needed > available) refuse(createMessage("flink/too-few-slots", { name, needed, available }));
 }

@@ -82,6 +82,7 @@ export function parseJobGraph(text: string): ListedGraph {
       name: vertex.text("name").slice(0, maxVertexNameLength),
       parallelism: vertex.number("parallelism"),
       maxParallelism: vertex.has("maxParallelism") ? vertex.number("maxParallelism") : null,
+      group: vertex.textOrNull("slotSharingGroupId"),
       isSource: !withInputs.has(vertex.text("id")),
       hasOutputs: withOutputs.has(vertex.text("id")),
     })),

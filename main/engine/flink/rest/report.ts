@@ -65,7 +65,7 @@ const reuseMs = { changing: 2_000, metrics: 10_000, names: 60_000, settled: 600_
 /** For this long after a job changes its state, Flink's cache may still hold the data of the earlier state. */
 const settlingMs = 15_000;
 /** Enough to count the restarts of a restart loop. Each entry holds a stack trace. */
-const maxListedFailures = 6;
+export const maxListedFailures = 6;
 
 export function buildGetCall(login: HttpLogin, path: string): HttpCall {
   return { kind: "http", login, method: "GET", path };

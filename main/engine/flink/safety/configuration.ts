@@ -25,7 +25,7 @@ done | sed -nE 's/^(Exception in thread "main" |Caused by: )([a-z0-9]+[.])*//p; 
 
 /** A file without a memory size is not refused, because the start command may supply one. */
 const complaint =
-  /^(?!.*Either required fine-grained)(?:IllegalConfigurationException: |RuntimeException: (?=Error parsing YAML))(.*\S)/;
+  /^(?!.*Either required fine-grained).*?(?:IllegalConfigurationException: |RuntimeException: (?=Error parsing YAML))(.*\S)/;
 
 /** A process that is already down is not kept waiting for a JVM: its failed start loses nothing, and shows the same error. */
 export function listFlinkStartChecks(snapshot: FlinkSnapshot, member: string): readonly HostPrerequisite[] {

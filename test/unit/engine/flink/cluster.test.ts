@@ -6,7 +6,7 @@ import { flink } from "../../../../main/engine/flink";
 import { isOwnJobManager } from "../../../../main/engine/flink/identity";
 import { listClusterDependencies, listHostAliases } from "../../../../main/core/dependencies";
 import { replayCase } from "../../../../tools/record/case";
-import { assessMembers } from "../../../../tools/record/evaluate-case";
+import { assessMembers, assessCase } from "../../../../tools/record/evaluate-case";
 import { assessAltered, listOfferedActions } from "../../../support/altered";
 
 const list = ({ findings }) => findings.map(({ level, code }) => `${level} ${code.replace(/^.*\//, "")}`).sort();
@@ -239,4 +239,34 @@ it("links a cluster to its ZooKeeper, to YARN and to HDFS, also by nameservice",
   ]);
   expect(listClusterDependencies(describeCluster("flink", { kind: "jobmanager", storage: "file://" }))).toEqual([]);
   expect(listHostAliases(describeCluster("hdfs", { nameservice: "ns1" }))).toEqual(["ns1"]);
+});
+
+it("reports a job that the adaptive scheduler has fitted into too few slots", () => {
+  const assess = (scheduler: string) =>
+    flink.open((engine) =>
+      assessCase(engine, "healthy", (raw) =>
+        raw
+          .replace('[{"key"', `[{"key":"jobmanager.scheduler","value":"${scheduler}"},{"key"`)
+          .replace('"job-parallelism":2', '"job-parallelism":8')
+          .replaceAll('"freeSlots":1', '"freeSlots":0'),
+      ),
+    );
+  expect(["Adaptive", "Default"].map((name) => list(assess(name)).includes("watch JobScaledDown"))).toEqual([
+    true,
+    false,
+  ]);
+});
+
+it("reports the jobs that ran when a YARN session was shut down", () => {
+  const seen = flink.open((engine) => {
+    const members = replayCase(engine, "application-killed", (raw) =>
+      raw.replace('"KILLED","finalStatus":"KILLED"', '"FINISHED","finalStatus":"SUCCEEDED"'),
+    );
+    const asSession = ({ memberConfig, ...one }) => ({
+      ...one,
+      memberConfig: { ...memberConfig, settings: { ...memberConfig.settings, mode: "session" } },
+    });
+    return assessMembers(engine, "application-killed", members.map(asSession));
+  });
+  expect(list(seen)).toContain("critical JobVanished");
 });

@@ -36,6 +36,7 @@ function respond({ kind, path, body, command }, action) {
         })),
       },
     });
+  if (path.endsWith("numRestarts")) return ok([]);
   if (path.startsWith("/taskmanagers/")) return ok({ allocatedSlots: [{ jobId: running.id }] });
   return path.endsWith("/checkpoints")
     ? ok({ counts: { restored: 2 } })
@@ -65,6 +66,14 @@ function plan(
   };
 }
 
+const answerZnode =
+  (error) =>
+  ({ kind }) =>
+    kind === "znode" ? JSON.stringify({ error, data: "" }) : undefined;
+const listWarnings = ({ warnings }) => warnings.map(({ code }) => code);
+const withOption = (name, value) => ({
+  configuration: { ...healthy.configuration, options: new Map([...healthy.configuration.options, [name, value]]) },
+});
 const readBodies = ({ steps }) =>
   steps.flatMap(({ effect }) => (effect.body === undefined ? [] : [JSON.parse(effect.body)]));
 
@@ -278,7 +287,7 @@ describe("resubmit-job", () => {
     [
       "high availability would recover the application",
       { outcome: "active" },
-      asApplication,
+      { ...asApplication, highAvailability: "custom" },
       "end-unproven.high-availability",
     ],
     ["YARN cannot be read", { outcome: "active" }, onYarn({ kind: "failed" }), "end-unproven.yarn-unread"],
@@ -297,6 +306,48 @@ describe("resubmit-job", () => {
     ["a copy runs", {}, withJobs([{ ...running, id: "c".repeat(32) }]), "copy-runs"],
   ])("is refused while %s", (_, job, changes, expected) => {
     expect(plan("resubmit-job", { ...createDeadJob(["chk-5"], job), ...changes }, options).refusal).toBe(expected);
+  });
+
+  const submitCommand = 'start-job "$SAVEPOINT"';
+
+  it("resubmits an application that ended between two polls, once its znode is known to be gone", () => {
+    const dead = { ...createDeadJob(["chk-5"], { outcome: "active", lastActiveAtMs: 0 }), ...asApplication };
+    expect(
+      [-101, 0, -102].map((error) => plan("resubmit-job", dead, { submitCommand }, answerZnode(error)).refusal),
+    ).toEqual([undefined, "end-unproven.high-availability", "end-unproven.high-availability"]);
+  });
+
+  it("is refused if a new YARN application would recover the job under a fixed cluster ID", () => {
+    const dead = {
+      ...createDeadJob(["chk-5"], { applicationId: "a1" }),
+      ...onYarn(known([{ id: "a1", hasEnded: true }])),
+    };
+    expect(plan("resubmit-job", dead, { submitCommand }, answerZnode(0)).refusal).toBe("end-unproven.fixed-id");
+  });
+
+  it("looks for the job under the configured znode", () => {
+    const dead = {
+      ...createDeadJob(["chk-5"]),
+      ...withOption("high-availability.zookeeper.path.jobgraphs", "/graphs"),
+    };
+    expect(plan("resubmit-job", dead, options, answerZnode(0)).blockers[0].facts.path).toBe(
+      `/flink/lab/graphs/${running.id}`,
+    );
+  });
+
+  it("does not choose among checkpoints whose paths name no job", () => {
+    const dead = createDeadJob(["../chk-5", "../chk-70"]);
+    const { checkpoint } = dead.rememberedJobs[0];
+    checkpoint.path = checkpoint.path.replace(`/${running.id}`, "");
+    expect(plan("resubmit-job", dead, options).refusal).toBe("state-ambiguous");
+  });
+
+  it("warns of a savepoint that the job's own restarts would have skipped", () => {
+    const dead = createDeadJob(["chk-5", "savepoint-1"]);
+    const checkpoint = dead.rememberedJobs[0].checkpoint.path.replace("chk-5", "savepoint-1");
+    expect(listWarnings(plan("resubmit-job", dead, { ...options, checkpoint }))).toContain(
+      "flink/warning.savepoint-skipped",
+    );
   });
 
   it("warns of a namesake that ran beside the job or continues another one, and refuses for one that began later", () => {
@@ -431,5 +482,74 @@ describe("restart-daemon", () => {
           restart(leader, { ...noLeader, jobManagers, members: jobManagers, highAvailability }).risk,
       ),
     ).toEqual(["R3", undefined]);
+    expect(plan("restart-daemon", { ...noLeader, jobManagers }, {}, answerZnode(-101), leader).risk).toBe("R3");
+  });
+
+  it("counts failures that restored nothing, and those within the interval of a failure rate", () => {
+    const failedAgo = (...agesMs) => ({ failures: known(agesMs.map((ageMs) => ({ atMs: healthy.nowMs - ageMs }))) });
+    const rate = "Failure rate restart with maximum of 3 failures within interval PT5M and fixed delay PT1S";
+    const cases = [
+      withStrategy(attempts(5), failedAgo(1, 2, 3, 4)),
+      withStrategy(rate, failedAgo(1, 200_000)),
+      withStrategy(rate, failedAgo(1, 400_000)),
+    ];
+    expect(cases.map((changes) => restart(taskManager, changes).refusal)).toEqual([
+      "too-few-restarts",
+      "too-few-restarts",
+      undefined,
+    ]);
+  });
+
+  it("applies the limit of an exponential delay, which Flink 2 does not describe", () => {
+    const limit = withOption("restart-strategy.exponential-delay.attempts-before-reset-backoff", "1");
+    expect(
+      restart(taskManager, { ...withStrategy("Restart with exponential delay"), ...limit, version: "2.3.0" }).refusal,
+    ).toBe("too-few-restarts");
+  });
+});
+
+describe("stopping a job for a restart", () => {
+  const jar = "count.jar";
+
+  it.each(["named", "unnamed"])("needs slots for each of two %s slot sharing groups", (kind) => {
+    const vertices = ["a", "b"].map((id) => ({
+      id,
+      parallelism: 1,
+      maxParallelism: 128,
+      group: kind === "named" ? id : null,
+    }));
+    const changes = { rememberedJobs: [{ ...remembered, parallelism: 1, vertices }] };
+    const submitCommand = 'start-job "$SAVEPOINT" "$PARALLELISM"';
+    expect(
+      [2, 3].map((parallelism) => plan("restart-job", changes, { submitCommand, parallelism }).blockers),
+    ).toMatchObject([[], [{ code: "flink/too-few-slots", facts: { needed: 6, available: 4 } }]]);
+  });
+
+  it("refuses run-application on Flink 2", () => {
+    const submitCommand = 'flink run-application -s "$SAVEPOINT" count.jar';
+    expect(["1.20.5", "2.0.0"].map((version) => plan("restart-job", { version }, { submitCommand }).refusal)).toEqual([
+      undefined,
+      "command-removed",
+    ]);
+  });
+
+  it("may lose data if a failed stop would fail the job and delete its checkpoints", () => {
+    const execution = known({ restartStrategy: "Restart deactivated.", parallelism: 2 });
+    const checkpointConfiguration = known({ ...running.checkpointConfiguration.value, isRetainedOnFailure: false });
+    const jobs = [{ execution }, { checkpointConfiguration }, { execution, checkpointConfiguration }];
+    expect(jobs.map((job) => plan("restart-job", withJobs([{ ...running, ...job }]), { jar }).risk)).toEqual([
+      undefined,
+      undefined,
+      "R3",
+    ]);
+  });
+
+  it("warns that incremental checkpoints are not carried over", () => {
+    const checkpointConfiguration = {
+      ...remembered.checkpointConfiguration,
+      stateBackend: "EmbeddedRocksDBStateBackend",
+    };
+    const changes = { rememberedJobs: [{ ...remembered, checkpointConfiguration }] };
+    expect(listWarnings(plan("restart-job", changes, { jar }))).toContain("flink/warning.incremental");
   });
 });
