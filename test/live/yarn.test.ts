@@ -159,6 +159,43 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
       expect(names).toContain(`yarn/figure.${name}`);
   });
 
+  it(
+    "live: yarn / safety: files that a standby would reject block the failover, and stopped queues are critical",
+    { tags: ["core"] },
+    async () => {
+      const active = await waitForHealthyActive();
+      await recordCase("healthy-with-files", "A healthy cluster, with its configuration files and queues.");
+      const edit = async (host: string, script: string): Promise<readonly string[]> => {
+        await lab.run(
+          host,
+          `cd /etc/hadoop/conf; [ -d /root/conf ] || cp -a . /root/conf; cp -p /root/conf/* .; ${script}`,
+        );
+        const answer = await console.plan("yarn/failover", `${active}:resourcemanager`);
+        return answer.state === "refused" ? answer.objections.map(({ code }) => code) : [];
+      };
+      const standby = otherThan(active);
+      cleanUps.push(() => edit(standby, ""));
+      expect(await edit(standby, "sed -i '/reports.capacity/s/50/60/' capacity-scheduler.xml")).toContain(
+        "yarn/queues.sum",
+      );
+      expect((await console.until(has("degraded safety/FailoverBlocked"))).tolerances[0]?.tolerates).toBe(0);
+      expect(await edit(standby, "sed -i 's/,reports//; s/>50</>100</' capacity-scheduler.xml")).toContain(
+        "yarn/queues.removed",
+      );
+      expect(await edit(standby, "")).toEqual([]);
+      const setState = (state: string) =>
+        edit(
+          active,
+          `for queue in default reports; do
+sed -i "1a <property><name>yarn.scheduler.capacity.root.$queue.state</name><value>${state}</value></property>" capacity-scheduler.xml
+done; runuser -u yarn -- yarn rmadmin -refreshQueues 2>&1`,
+        );
+      cleanUps.push(() => setState("RUNNING"));
+      await setState("STOPPED");
+      await console.until(has("critical yarn/QueuesRejectApplications"));
+    },
+  );
+
   it("live: yarn / failover: the other ResourceManager takes over, and a running application continues", async () => {
     const old = findActiveHost(await ensureApplicationRuns());
     expect(summarizeRun(await console.recover("yarn/failover", `${old}:resourcemanager`))).toBe("done");

@@ -8,7 +8,7 @@ import { formatSiteXml } from "../../tools/lab/clusters/hadoop-host";
 /** A file's text, its properties, or null if it is absent. `DIR` stands for the configuration directory. */
 export type HadoopFiles = Record<string, string | object | null>;
 
-export const soundFiles = {
+export const soundFiles: HadoopFiles = {
   "hdfs-site.xml": { "dfs.ha.namenodes.lab": "nn1,nn2" },
   "yarn-site.xml": { "yarn.resourcemanager.ha.rm-ids": "rm1,rm2" },
   ...withQueues({ "root.queues": "default,reports", "root.default.capacity": 50, "root.reports.capacity": 50 }),
@@ -30,7 +30,7 @@ export function withAllocations(body: string): HadoopFiles {
 export function writeHadoopFiles(directory: string, files: HadoopFiles): void {
   for (const [name, content] of Object.entries({ ...soundFiles, ...files })) {
     if (content === null) continue;
-    const text = typeof content === "string" ? content : formatSiteXml({ ...soundFiles[name], ...content });
+    const text = typeof content === "string" ? content : formatSiteXml({ ...(soundFiles[name] as object), ...content });
     writeFileSync(join(directory, name), text.replaceAll("DIR", directory));
   }
 }

@@ -16,6 +16,7 @@ import { hasZooKeeperSession, type ResourceManager, type YarnSnapshot } from "..
 import { createsChildQueues, listQueues, queuePrefix, readQueueTree } from "./capacity-queues";
 import { readAllocations } from "./fair-queues";
 import { findQueueSettings, listYarnFileFaults } from "./start-files";
+import { compareVersionToBound } from "../../shared/versions";
 
 const groups = new WeakMap<readonly ResourceManager[], TakeoverGroup>();
 
@@ -42,11 +43,14 @@ export function listReadyStandbys(snapshot: YarnSnapshot): readonly string[] {
  * A ResourceManager loads these again on becoming active, and stays a standby if that fails. The Fair Scheduler keeps
  * its old allocations instead.
  */
-const reloadedFiles: readonly FileFault["source"][] = ["site", "queues", "resources", "policy", "include", "exclude"];
+const reloadedFiles: readonly FileFault["source"][] = ["site", "queues", "resources", "policy"];
 
 export function listReloadFaults(resourceManager: ResourceManager): readonly Message[] {
-  return listYarnFileFaults(resourceManager).flatMap(({ source, message }) =>
-    reloadedFiles.includes(source) ? [message] : [],
+  const { info } = resourceManager;
+  // Since Hadoop 3.4, it takes over without a host list that is missing (YARN-11467).
+  const needsLists = info.kind === "value" && compareVersionToBound(info.value.version ?? "", "3.4") === -1;
+  return listYarnFileFaults(resourceManager).flatMap(({ source, start, message }) =>
+    reloadedFiles.includes(source) || (needsLists && start === "impaired") ? [message] : [],
   );
 }
 
@@ -62,6 +66,9 @@ function listShortfalls(standby: ResourceManager, active: ResourceManager | null
       hasSession === true ? null : createMessage("yarn/not-in-election", { member }),
     ),
     ...toShortfalls("cannot-lead", ...listReloadFaults(standby)),
+    ...listYarnFileFaults(standby)
+      .filter(({ source }) => ["include", "exclude", "allocations"].includes(source))
+      .map(({ message }): Shortfall => ({ kind: "differs", message, reportedAs: "yarn/ConfigurationInvalid" })),
     ...(active === null ? [] : compareWithActive(standby, active)),
   ];
 }

@@ -6,11 +6,11 @@ import { fileCases } from "./file-cases";
 
 const [active, standby] = ["y1:resourcemanager", "y2:resourcemanager"];
 
-function observeFiles(own, theirs = {}, action = "restart-daemon") {
+function observeFiles(own, theirs = {}, action = "restart-daemon", alter = undefined) {
   const outputs = [];
   const alterMembers = giveFiles(yarn, { [standby]: own, [active]: theirs }, outputs);
   const target = action === "failover" ? active : standby;
-  const seen = yarn.open((engine) => observe(engine, { recording: "healthy", alterMembers, action, target }));
+  const seen = yarn.open((engine) => observe(engine, { recording: "healthy", alter, alterMembers, action, target }));
   expect(outputs.join()).not.toContain("hunter2");
   return { ...seen, causes: seen.assessment.findings.map(({ facts }) => facts.fault ?? facts.shortfall) };
 }
@@ -56,9 +56,30 @@ it.each([
 });
 
 it.each([
-  [hosts("exclude", null), {}, "file.list-missing"],
   [{ "capacity-scheduler.xml": null }, {}, "file.missing"],
   [{}, withAllocations("<queue>"), "file.malformed"],
 ])("refuses a failover after which a ResourceManager would not work, case %#", (own, theirs, code) => {
   expect(observeFiles(own, theirs, "failover").blockers).toContain(`yarn/${code}`);
+});
+
+it("refuses a failover to a standby without its host list only before Hadoop 3.4", () => {
+  const [older, newer] = ["3.3.6", "3.4.0"].map((version) =>
+    observeFiles(hosts("exclude", null), {}, "failover", (raw) => raw.replaceAll("3.4.3", version)),
+  );
+  expect(older.blockers).toContain("yarn/file.list-missing");
+  expect([newer.blockers, newer.plan.warnings[0].code]).toEqual([[], "yarn/file.list-missing"]);
+});
+
+it("refuses a maximum below the capacity on Hadoop 2", () => {
+  const files = withQueues({ "root.reports.maximum-capacity": 30 });
+  expect(observeFiles(files, files, "failover", (raw) => raw.replaceAll("3.4.3", "2.10.2")).blockers).toContain(
+    "yarn/queues.limits",
+  );
+});
+
+it("restarts a standby while no ResourceManager becomes active", () => {
+  const { blockers, assessment } = observeFiles({}, {}, "restart-daemon", (raw) =>
+    raw.replace('"State" : "active"', '"State" : "standby"'),
+  );
+  expect([blockers, assessment.findings[0].code]).toEqual([[], "yarn/NoActiveResourceManager"]);
 });
