@@ -86,7 +86,7 @@ s.sendall(struct.pack(">iiqiqi16x", 44, 0, 0, 30000, 0, 16)); time.sleep(600)`;
     await app.findAndKeep(host.name, "zookeeper");
     await app.read();
     expect(summarizeRun(await app.recover(restart, host.name))).toBe("done");
-    await site.run(host, "kill -9 $(pidof java); echo tickTime=soon >>/opt/zookeeper/conf/one.cfg");
+    await site.run(host, "kill -9 $(pidof java); echo autopurge.purgeInterval=soon >>/opt/zookeeper/conf/one.cfg");
     await waitUntilStopped(app, "zookeeper/ServerStopped");
     const run = await app.recover(restart, host.name);
     expect(run).toMatchObject({ state: "failed", verdict: { code: "control/exited" } });

@@ -59,7 +59,7 @@ describe("a voter", () => {
   it("starts in any order after a power cut, however far each of five logs got", () => {
     const verdicts = new Set<string>();
     for (let code = 0; code < 3 ** 5; code += 1) {
-      const ends = [...code.toString(3).padStart(5, "0")].map(Number);
+      const ends = Array.from(code.toString(3).padStart(5, "0"), Number);
       const logs = ends.map((end) => upTo(end, Math.min(end, ends.toSorted()[2])));
       for (const [turn, log] of logs.entries())
         verdicts.add(

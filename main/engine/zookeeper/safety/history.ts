@@ -74,9 +74,10 @@ export function readServerHistory(server: ZookeeperServer, lookUp: PlanLookup): 
   if (files.kind !== "files") return { server, data: files };
   const { directory, logs, snapshots } = files;
   const epoch = readEpochFile(server, lookUp, `${directory}/currentEpoch`);
-  // A server that starts empty writes snapshot.0 and epoch 0 before it has joined anyone.
-  if (logs.length === 0 && !epoch && snapshots.every(({ zxid }) => !zxid.some(Boolean)))
-    return { server, data: { kind: "empty" } };
+  // A member that starts empty writes snapshot.0 and epoch 0 before it has joined anyone. A standalone server has no ID.
+  const hasServed =
+    server.serverId === 0 ? snapshots.length > 0 : Boolean(epoch) || snapshots.some(({ zxid }) => zxid.some(Boolean));
+  if (logs.length === 0 && !hasServed) return { server, data: { kind: "empty" } };
   let last: Transaction | undefined;
   let confirmed: Transaction | undefined;
   for (const { path } of logs.slice(-maxScannedLogs).reverse()) {
