@@ -1,6 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
 import { getReplicationInfo } from "../shared/redis-server/server";
+import { simulateStarts } from "../shared/redis-server/preflight";
 import { findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
 
 export const redisClusterPreflight: EnginePreflightConfig<ClusterSnapshot> = {
@@ -33,6 +34,7 @@ export const redisClusterPreflight: EnginePreflightConfig<ClusterSnapshot> = {
     // majority to elect a replacement.
     const votable = now.shards.length < 3 ? [] : now.shards;
     return [
+      ...simulateStarts(simulator, "redis-cluster/start-node", now.nodes),
       ...votable.map((shard) => loseMasters([shard], "redis-cluster/forced-failover")),
       ...(now.shards.length === 0 ? [] : [loseMasters(now.shards, "redis-cluster/takeover")]),
     ];

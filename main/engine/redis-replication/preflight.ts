@@ -2,6 +2,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { RedisReplicationInfo } from "../../probe/parse/redis-info";
 import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
 import { getServerInfo, getReplicaState } from "../shared/redis-server/server";
+import { simulateStarts } from "../shared/redis-server/preflight";
 import { rankFailoverCandidates } from "./candidates";
 import { findSoleMaster, listDirectReplicas, type ReplicationSnapshot } from "./snapshot";
 
@@ -13,15 +14,7 @@ export const redisReplicationPreflightChecks: EnginePreflightConfig<ReplicationS
   outages: (simulator) => {
     const { now } = simulator;
     const master = findSoleMaster(now);
-    // Simulate each server failing and being started again. A master with replicas is skipped, because it would be
-    // replaced by a failover instead of being restarted.
-    const starts = now.servers
-      .filter((server) => server !== master || now.servers.length === 1)
-      .map(({ member }) => ({
-        scenario: createMessage("discover/scenario.member-down"),
-        snapshot: simulator.kill([member]),
-        recoveries: [{ action: startActionCode, targets: [member] }],
-      }));
+    const starts = simulateStarts(simulator, startActionCode, now.servers);
     if (master === null || now.servers.length === 1) return starts;
     const { member } = master;
     const killed = listDirectReplicas(now, master).reduce(

@@ -1,5 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
+import { simulateStarts } from "../shared/redis-server/preflight";
 import { findDataServerByAddress, type Sentinel, type SentinelSnapshot } from "./snapshot";
 
 export const redisSentinelPreflightChecks: EnginePreflightConfig<SentinelSnapshot> = {
@@ -23,6 +24,7 @@ export const redisSentinelPreflightChecks: EnginePreflightConfig<SentinelSnapsho
     const sentinels = killed.sentinels.map(loseQuorum);
     const members = killed.members.map((one) => sentinels.find(({ member }) => member === one.member) ?? one);
     return [
+      ...simulateStarts(simulator, "redis-sentinel/start-member", now.members),
       {
         scenario: createMessage("discover/scenario.no-quorum", { member: master.member }),
         snapshot: { ...killed, sentinels, members },

@@ -70,6 +70,8 @@ describe.skipIf(getRedisServerPath() === null && process.env.CI !== "true")("a r
   it.each([
     ["appendonly yes", /^$/],
     ["dir ./elsewhere", /^$/],
+    ["appendonly maybe", /must be 'yes' or 'no'/],
+    ["include /etc/evenkeel-missing.conf", /can't open config file/],
     ["maxmemroy 1gb", /line 2: Bad directive/],
     ["requirepass hunter 2", /line 2: wrong number/],
     ["user app on hunter2", /line 2: Error in user declaration/],

@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { chooseRecoveryDryRunScenarios } from "../../../main/core/handlers/preflight-checks";
+import { replayCase } from "../../../tools/record/case";
 import { observe } from "../safety/rules";
-import { addKeys, answerLookups, combine, openEngine, replaceIn, setMinReplicas } from "./redis-support";
+import { addKeys, answerLookups, combine, findRecovery, openEngine, replaceIn, setMinReplicas } from "./redis-support";
 
 const [cluster, replication, sentinel] = ["cluster", "replication", "sentinel"].map((name) =>
   openEngine(`redis-${name}`),
@@ -146,4 +148,15 @@ it("names the one sentinel that has had no INFO from a replica", () => {
     replaceIn(/s2 replicas/, /"info-refresh","\d+"/, '"info-refresh","9000000"'),
   );
   expect(seen.findings).toMatchObject([{ code: "redis-sentinel/ReplicaInfoStale", subject: { member: "s2" } }]);
+});
+
+it.each([
+  ["redis-cluster/start-node", cluster],
+  ["redis-sentinel/start-member", sentinel],
+])("doctor finds no fault with %s on a sound cluster that holds data", (action, engine) => {
+  const { trials } = chooseRecoveryDryRunScenarios(engine, replayCase(engine, "healthy", addKeys)).find(
+    (one) => one.action === action,
+  );
+  expect(trials.length).toBeGreaterThan(2);
+  expect(trials.flatMap(({ snapshot, target }) => findRecovery(action).plan(snapshot, target).blockers)).toEqual([]);
 });
