@@ -359,7 +359,7 @@ function sampleCluster(
       refresh: async () => {
         await entry.pace.now();
         const [{ assessment }, seen] = [entry, findLastPoll()];
-        return assessment === null || seen === undefined ? null : { assessment, seen: seen as never };
+        return assessment === null || seen === undefined ? null : { assessment, seen };
       },
       peek: (previous) => pollClusterMembers(deps, engine, entry.cluster.members, previous),
     }),

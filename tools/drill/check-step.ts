@@ -91,28 +91,24 @@ export async function waitForRuns({ evenkeel, clusterId }: Scene) {
   return { runs: await Promise.all(runs.map(({ runId }) => evenkeel.ended(runId))), hasWaited };
 }
 
-function promisesWrites(scene: Scene, { runId, state, action, target }: RunRecord): boolean {
+function promisesWrites(scene: Scene, { runId, state, verdict, action, target }: RunRecord): boolean {
   const isWarned = scene.approved.get(runId)?.warnings.some(({ code }) => writesWillFailPattern.test(code)) === true;
   const isOtherShard = action.startsWith("redis-cluster/") && !holdsRows(scene, target);
-  return state === "done" && makesLeaderPattern.test(action) && !isWarned && !isOtherShard;
+  const isVerified = state === "done" || verdict?.code === "recovery/done-partly";
+  return isVerified && makesLeaderPattern.test(action) && !isWarned && !isOtherShard;
 }
 
-/**
- * The journal does not keep a plan's warnings. An automatic failover always warns of the unreplicated writes of the
- * primary that its first step fences, and an automatic fence of the writes that only its target has.
- */
-function describeAutomaticPlan({ action, target, steps, approvedAt, endedAt }: RunRecord): ApprovedPlan {
+/** The journal keeps a plan's effects but not its other warnings. A fence always warns of the writes that only its target has. */
+function describeAutomaticPlan({ action, target, effects = [], approvedAt, endedAt }: RunRecord): ApprovedPlan {
   const warning = {
-    "postgresql/failover": createMessage("postgresql/warning.unsent-lost", { primary: steps[0]?.step.node ?? "" }),
     "postgresql/fence-primary": createMessage("postgresql/warning.fences", { member: target, primary: "" }),
-    "mysql/failover": createMessage("mysql/warning.unsent-lost", { primary: steps[0]?.step.node ?? "" }),
     "mysql/fence-primary": createMessage("mysql/warning.fences", { member: target, primary: "" }),
   }[action];
   const clockOffsetMs = Date.now() - performance.now();
   return {
     atMs: approvedAt - clockOffsetMs,
     endedAtMs: (endedAt ?? Infinity) - clockOffsetMs,
-    warnings: warning === undefined ? [] : [warning],
+    warnings: [...effects.map(({ message }) => message), ...(warning === undefined ? [] : [warning])],
     isSwitchover: false,
   };
 }

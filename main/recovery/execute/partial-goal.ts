@@ -4,7 +4,7 @@ import { findSuccessCaveat } from "../../../contract/logic/run-caveat";
 import type { RunRecord } from "../../../contract/model/recovery";
 import type { Condition } from "../../engine/api/recovery";
 
-function listFailedParts({ steps }: RunRecord): readonly string[] {
+export function listFailedParts({ steps }: RunRecord): readonly string[] {
   return steps
     .filter(({ isLeftUndone, state }) => isLeftUndone && state !== "kept")
     .flatMap(({ step }) => step.independentPart ?? []);

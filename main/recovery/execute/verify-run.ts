@@ -4,13 +4,15 @@ import { getStateAfterRollback } from "../plan/guards";
 import { pollClusterBeforeSteps } from "./check-step";
 import { endRun, type ExecutionDeps, type ActiveRecoveryRunHandle, type RunExecutionContext } from "./live-run";
 import { wasStepSent } from "../journal/run-state";
-import { concludeRun } from "./partial-goal";
+import { concludeRun, listFailedParts } from "./partial-goal";
 
 /**
  * How long a run that has reached its goal waits for a critical problem to clear. A started replica, for example, needs
  * a moment before its leader counts it.
  */
 const criticalSettleMs = 5_000;
+/** The rest of a goal may depend on a part that was left undone, as commits do on a replica. The operator must hear of that soon. */
+const partialGoalWaitMs = 15_000;
 
 /**
  * Verifies that the cluster has reached the recovery's intended end state, in two consecutive polls. If the plan sets a
@@ -22,6 +24,10 @@ export async function verifyRecoveryGoalReached(
   work: RunExecutionContext,
 ): Promise<void> {
   const until = deps.clock.monotonicMs() + work.verifyWithinMs + work.watchMs;
+  const isPartial = !work.isUndo && listFailedParts(live.run()).length > 0;
+  const partialUntil = isPartial
+    ? deps.clock.monotonicMs() + Math.min(partialGoalWaitMs, work.verifyWithinMs / 2)
+    : Infinity;
   let consecutivePasses = 0;
   let passingSince = 0;
   let missing: Message = createMessage("recovery/not-verified");
@@ -38,6 +44,13 @@ export async function verifyRecoveryGoalReached(
     const exit = seen.kind === "read" ? work.exits.findExit(seen.observation, work.goal, [live.run().target]) : null;
     if (exit !== null) return endRun(deps, live, "failed", exit);
     const reason = seen.kind === "unread" ? seen.reason : seen.observation.missing(work.goal);
+    if (seen.kind === "read" && reason !== null && deps.clock.monotonicMs() >= partialUntil)
+      return endRun(
+        deps,
+        live,
+        "failed",
+        createMessage("recovery/done-partly-critical", { ...reason.facts, finding: reason.code }),
+      );
     consecutivePasses = reason === null ? consecutivePasses + 1 : 0;
     if (consecutivePasses === 1) passingSince = deps.clock.monotonicMs();
     missing = reason ?? missing;

@@ -8,14 +8,14 @@ import { listAvailableTargets, openLabConsole, type LabConsole } from "../../../
 import { startLab, type Lab } from "../../../tools/lab/start-lab";
 import type { WritingClient } from "./clients";
 import { getRunStateKey } from "../../../contract/logic/run-caveat";
+import type * as performing from "../../../main/recovery/execute/perform";
 
 const fault = vi.hoisted(() => ({ indexes: [] as readonly number[], isStart: false }));
 
 // No server fails an arbitrary command on demand. The chosen step ends with an error before it has changed anything, and
 // says so if its command can. Every other step, rollback and poll is real.
 vi.mock("../../../main/recovery/execute/perform", async (importOriginal) => {
-  const { createRecoveryStepExecutor } =
-    await importOriginal<typeof import("../../../main/recovery/execute/perform")>();
+  const { createRecoveryStepExecutor } = await importOriginal<typeof performing>();
   return {
     createRecoveryStepExecutor: (deps) => {
       const real = createRecoveryStepExecutor(deps);

@@ -42,8 +42,8 @@ it.each([
   await sampleUntilSettled(engine, {
     clock,
     pause: clock.pause,
-    peek: async ({ taken }) => ({ members: [{ readings: { threads: taken.get("threads") ?? read() } }] }),
-    refresh: async () => {
+    peek: ({ taken }) => Promise.resolve({ members: [{ readings: { threads: taken.get("threads") ?? read() } }] }),
+    refresh: () => {
       const isCached = clock.nowMs() - cached.evidence.takenAt < 15_000;
       const members = [{ previous: { threads: cached }, readings: { threads: isCached ? cached : read() } }];
       const assessment = {
@@ -53,7 +53,7 @@ it.each([
         findings: [],
         consistency: { witnesses: [] },
       };
-      return { assessment, seen: { members, taken: new Map([["threads", cached]]) } };
+      return Promise.resolve({ assessment, seen: { members, taken: new Map([["threads", cached]]) } });
     },
   });
   expect(cycle).toBe(pollCount);

@@ -4,6 +4,7 @@ import { getRunStateKey, listRunNotes } from "../../../contract/logic/run-caveat
 import type { PlanEffect } from "../../../contract/model/plan-effects";
 import { runRecordSchema } from "../../../contract/model/recovery";
 import { createRunnerHarness } from "./runner-harness";
+import type { RecoveryError } from "../../../main/recovery/recovery-error";
 
 const message = createMessage("fake/loses");
 const lose = (lostBytes?: number): PlanEffect => ({ kind: "known-loss", message, lostBytes });
@@ -37,7 +38,7 @@ it.each([
   expect(
     await harness.approve(plan).then(
       ({ state }) => state,
-      ({ sentence }) => sentence.code,
+      (error: unknown) => (error as RecoveryError).sentence.code,
     ),
   ).toBe(outcome);
 });

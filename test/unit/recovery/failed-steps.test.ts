@@ -38,6 +38,16 @@ describe("an independent part that fails", () => {
     expect((await harness.runner.resolve(runId)).state).toBe("failed");
   });
 
+  it("is not in doubt if the rest of the goal is missed too, and says what is missing", async () => {
+    const harness = createRunnerHarness(switchover);
+    harness.service.faults.set("turn on b-moved", "problem-without-effect");
+    harness.service.onSend = (line) => line === "turn on routed" && (harness.service.switches.promoted = false);
+    expect(await harness.run()).toMatchObject({
+      state: "failed",
+      verdict: { code: "recovery/done-partly-critical", facts: { name: "promoted" } },
+    });
+  });
+
   it("ends the run if the lease is lost", async () => {
     const harness = createRunnerHarness(switchover);
     harness.options.lostAfter = 3;
