@@ -21,7 +21,7 @@ export function mergePartialRecoveryPlans(...parts: readonly PartialRecoveryPlan
     parts.findLast((part) => part[key] !== undefined)?.[key];
   const effects = collect((part) => part.effects);
   // `satisfies` makes a new field of a plan a compile error until it is merged here.
-  const { attestedNode, powersOff, risk, ...merged } = {
+  const { attestedNode, powersOff, ...merged } = {
     steps: parts.flatMap(({ steps = [] }) => steps),
     effects,
     warnings: collect(({ warnings = [], effects: own = [] }) => [...warnings, ...own.map(({ message }) => message)]),
@@ -32,13 +32,11 @@ export function mergePartialRecoveryPlans(...parts: readonly PartialRecoveryPlan
     watchMs: Math.max(0, ...parts.map(({ watchMs = 0 }) => watchMs)),
     attestedNode: findLast("attestedNode"),
     powersOff: findLast("powersOff"),
-    risk: findLast("risk"),
   } satisfies Record<keyof PlannedSteps, unknown>;
   return {
     ...merged,
     ...(attestedNode !== undefined && { attestedNode }),
     ...(powersOff !== undefined && { powersOff }),
-    ...(risk !== undefined && { risk }),
   };
 }
 

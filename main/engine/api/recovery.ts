@@ -1,12 +1,7 @@
 import type { AutoRecoveryKind } from "../../../contract/model/automatic";
 import type { FindingCode } from "../../../contract/model/health";
 import type { PlanEffect, PlanEffectKind } from "../../../contract/model/plan-effects";
-import type {
-  ServerAwaitingFencing,
-  RecoveryOptionValues,
-  RecoveryOption,
-  RecoveryRiskLevel,
-} from "../../../contract/model/recovery";
+import type { ServerAwaitingFencing, RecoveryOptionValues, RecoveryOption } from "../../../contract/model/recovery";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type {
   HadoopCall,
@@ -332,8 +327,6 @@ export interface PlannedSteps {
   readonly powersOff?: string;
   /** What the plan does to clients and data. Build them with `stateEffect`. */
   readonly effects?: readonly PlanEffect[];
-  /** Superseded by `effects`. */
-  readonly risk?: RecoveryRiskLevel;
   /**
    * How long the `goal` conditions must remain true before the run counts as successful. The default is two consecutive
    * polls.

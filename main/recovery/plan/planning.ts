@@ -41,7 +41,7 @@ import {
 } from "./guards";
 import { planWithLookups } from "./lookups";
 import { wasStepSent } from "../journal/run-state";
-import { deriveRiskLevel, mayLoseData } from "../../../contract/logic/plan-risk";
+import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
 import { mergePartialRecoveryPlans, removeDuplicates, stateEffect } from "../../engine/api/plan-parts";
 import { computePlanFingerprint } from "./fingerprint";
 import { showSteps, type StepDisplayDeps } from "./show-steps";
@@ -128,9 +128,7 @@ export function draftRecoveryPlan(
         target,
       );
     const { warnings, effects = [], assumptions, goal, watchMs = 0, deferredFences = [] } = plannedSteps;
-    const risk = mayLoseData(plannedSteps)
-      ? "R3"
-      : (plannedSteps.risk ?? deriveRiskLevel(recovery.baseEffect, effects));
+    const risk = deriveRiskLevel(recovery.baseEffect, effects);
     const left = plannedSteps.steps.filter(
       ({ rollingMember }) => rollingMember === undefined || !leftOut.includes(rollingMember),
     );

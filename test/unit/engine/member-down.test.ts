@@ -79,14 +79,14 @@ describe("a replaced member", () => {
   });
 
   it("is fenced through its service manager before another member is promoted", () => {
-    const { steps, goal, risk } = planMemberFencing("etcd", keptBy({}));
+    const { steps, goal, effects } = planMemberFencing("etcd", keptBy({}));
     expect(steps.map(({ title }) => title.code)).toEqual(["etcd/step.keepDown"]);
-    expect([goal.map(({ code }) => code), risk]).toEqual([["etcd/holds.kept-down"], undefined]);
+    expect([goal.map(({ code }) => code), effects]).toEqual([["etcd/holds.kept-down"], undefined]);
   });
 
   it("makes the plan a data-loss risk if its service cannot be stopped, and is monitored past its restart delay", () => {
-    const { steps, warnings, risk, watchMs } = planMemberFencing("etcd", keptBy({ mayStop: "no" }));
-    expect([steps, risk]).toEqual([[], "R3"]);
+    const { steps, warnings, effects, watchMs } = planMemberFencing("etcd", keptBy({ mayStop: "no" }));
+    expect([steps, effects]).toMatchObject([[], [{ kind: "second-leader" }]]);
     expect(warnings.map(({ code }) => code)).toEqual(["etcd/warning.restarts-by-itself"]);
     expect(watchMs).toBeGreaterThan(30_000);
   });

@@ -57,3 +57,29 @@ describe.each(engines.map((engine) => [engine.id, engine.open((opened) => opened
     expect([...undeclared]).toEqual([]);
   });
 });
+
+/** `npx vitest run test/unit/safety -u` rewrites the page. */
+it("is published in the manual", async () => {
+  const getTitle = ({ id, messages }) => messages.en[`${id}/title`];
+  const formatRow = (cells) => `|${cells.join("|")}|`;
+  const reasons = [];
+  const formatCell = (cell) => {
+    if (typeof cell !== "string") return "✓";
+    if (!reasons.includes(cell)) reasons.push(cell);
+    return reasons.indexOf(cell) + 1;
+  };
+  const rows = Object.entries(rules).map(([rule, { title }]) =>
+    formatRow([title, ...engines.map(({ id }) => formatCell(getCells(id)[rule]))]),
+  );
+  const page = [
+    "# Safety rules by engine\n",
+    "A tick means that the [rule](safety.md) is tested on that engine's recorded responses. A number gives the reason why it does not apply.",
+    "`test/unit/safety` generates this page.\n",
+    formatRow(["Rule", ...engines.map(getTitle)]),
+    formatRow(["---", ...engines.map(() => ":-:")]),
+    ...rows,
+    "",
+    ...reasons.map((reason, at) => `${at + 1}. ${reason}`),
+  ];
+  await expect(`${page.join("\n")}\n`).toMatchFileSnapshot("../../../docs/safety-by-engine.md");
+});

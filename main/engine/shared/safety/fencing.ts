@@ -1,4 +1,3 @@
-import type { RecoveryRiskLevel } from "../../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
@@ -24,7 +23,6 @@ export interface FencingPlan {
   readonly goal: readonly Condition[];
   /** Has an entry if the replaced member could still restart in its old role. */
   readonly effects?: readonly PlanEffect[];
-  readonly risk?: RecoveryRiskLevel & "R3";
   /**
    * How long to watch the stopped member to make sure that it is not restarted: longer than its service manager's
    * restart delay, or 0 if no watching is needed.
@@ -103,7 +101,6 @@ export function planMemberFencing(
               : [],
         }
       : stateEffect("second-leader", createMessage(`${engine}/warning.restarts-by-itself`, { member, node, delayMs }))),
-    ...(!staysDown && { risk: "R3" as const }),
   };
 }
 

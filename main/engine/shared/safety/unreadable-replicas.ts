@@ -1,4 +1,3 @@
-import type { RecoveryRiskLevel } from "../../../../contract/model/recovery";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { ServerEngineId } from "../messages";
 import { stateEffect } from "../../api/plan-parts";
@@ -12,14 +11,11 @@ export function warnAboutUnreachableReplicas(
   engine: ServerEngineId,
   member: string,
   unresponsive: readonly string[],
-): Pick<PlannedSteps, "warnings" | "effects"> & { readonly risk?: RecoveryRiskLevel & "R3" } {
+): Pick<PlannedSteps, "warnings" | "effects"> {
   return unresponsive.length === 0
     ? { warnings: [] }
-    : {
-        ...stateEffect(
-          "possible-loss",
-          createMessage(`${engine}/warning.copies-left-out`, { member, members: unresponsive.join(", ") }),
-        ),
-        risk: "R3",
-      };
+    : stateEffect(
+        "possible-loss",
+        createMessage(`${engine}/warning.copies-left-out`, { member, members: unresponsive.join(", ") }),
+      );
 }
