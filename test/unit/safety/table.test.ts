@@ -64,6 +64,7 @@ it("is published in the manual", async () => {
   const formatRow = (cells) => `|${cells.join("|")}|`;
   const reasons = [];
   const formatCell = (cell) => {
+    if (cell === undefined) return "not tested";
     if (typeof cell !== "string") return "✓";
     if (!reasons.includes(cell)) reasons.push(cell);
     return reasons.indexOf(cell) + 1;
