@@ -7,6 +7,7 @@ import { doctorCommand } from "../../../main/cli/subcommands/doctor-command";
 import { actionsCommand } from "../../../main/cli/subcommands/recover-commands";
 import { catalogues } from "../../../main/core/catalogue";
 import { assessAltered } from "../../support/altered";
+import { autoRecoveryCommand } from "../../../main/cli/subcommands/cluster-commands";
 
 /** Runs a command against fixed replies of the core. */
 async function run(command, replies) {
@@ -38,6 +39,7 @@ it.each([
   vi.stubEnv("EVENKEEL_PASSWORD_FILE", path);
   const recoveries = [{ action: "etcd/defragment", status: "would-work", checks: [], reasons: [] }];
   const { code, text, data } = await run(doctorCommand, {
+    "cluster:read": { findings: [] },
     "preflight:run": { name: "orders", problems: [], recoveries },
   });
   expect([code, data.problems.map((one) => one.code), text.includes(path)]).toEqual([
@@ -75,4 +77,42 @@ it("actions does not list an action as available on a host where sudo forbids it
   const restarts = data.actions.filter(({ name }) => name === "restart-server");
   expect(restarts.map((row) => row.blockers.map(({ code }) => code))).toEqual([[], ["control/sudo-missing"], []]);
   expect(text.split("\n")).toContain(sudoers);
+});
+
+it("doctor warns of a blocked failover and gives its reason", async () => {
+  const facts = { currentLeader: "a", member: "b", shortfall: "recovery/member-exited" };
+  const finding = {
+    code: "safety/FailoverBlocked",
+    level: "degraded",
+    facts,
+    subject: { kind: "cluster" },
+    explainedBy: null,
+  };
+  const { code, text } = await run(doctorCommand, {
+    "cluster:read": { findings: [finding] },
+    "preflight:run": { name: "orders", problems: [], recoveries: [] },
+  });
+  expect([code, text]).toEqual([1, expect.stringContaining("b exited")]);
+});
+
+it.each([
+  ["0", 0],
+  ["512KiB", 2 ** 19],
+  ["1GiB", 2 ** 30],
+  ["16", null],
+  ["-1MiB", null],
+  ["2000GiB", null],
+])("automatic max-lag=%s", async (text, bytes) => {
+  const lines = [];
+  let maxLagBytes = null;
+  const handle = (channel, argument) => {
+    if (channel === "automatic:set-max-lag") maxLagBytes = argument.bytes;
+    const value = channel === "fleet:read" ? [{ clusterId: "1", name: "orders" }] : { allowed: {}, maxLagBytes };
+    return Promise.resolve({ ok: true, value });
+  };
+  const context = { core: { handle }, deps: { out: (line) => lines.push(line) }, data: () => undefined };
+  const [{ status }] = await Promise.allSettled([autoRecoveryCommand.run(context, ["orders", `max-lag=${text}`], {})]);
+  expect([status, maxLagBytes, lines.at(-1)]).toEqual(
+    bytes === null ? ["rejected", null, undefined] : ["fulfilled", bytes, `max-lag\t${text}`],
+  );
 });
