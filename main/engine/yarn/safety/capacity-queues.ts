@@ -1,7 +1,7 @@
 // The Capacity Scheduler has no validator for a file. These are the common mistakes that it rejects.
-import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { equalsIgnoreCase, splitCommaList, type HadoopConfiguration } from "../../shared/hadoop/configuration";
 import { isIntegerOrVariable } from "../../shared/hadoop/start-files/faults";
+import { createMistake, type Mistake } from "./mistakes";
 
 export interface ConfiguredQueue {
   /** Such as `root.default`. */
@@ -59,19 +59,18 @@ const leafChecks: ValueChecks = {
 /** The scheduler allows 0.05 percentage points, and adds the capacities with single precision. */
 const sumTolerancePercent = 0.051;
 
-/** The messages lack the facts `member` and `file`. */
-export function listCapacityMistakes({ setting, names }: QueueSettings, isHadoop2: boolean): readonly Message[] {
+export function listCapacityMistakes({ setting, names }: QueueSettings, isHadoop2: boolean): readonly Mistake[] {
   const root = readQueueTree(setting);
   const queues = listQueues(root);
   if (queues.some(({ path }) => path.includes("${"))) return [];
   if (root.children.length === 0 && !createsChildQueues(root))
-    return [createMessage("yarn/file.setting-missing", { setting: `${queuePrefix}root.queues` })];
-  const listRejected = (prefix: string, checks: ValueChecks): readonly Message[] =>
+    return [createMistake("yarn/file.setting-missing", { setting: `${queuePrefix}root.queues` })];
+  const listRejected = (prefix: string, checks: ValueChecks): readonly Mistake[] =>
     Object.entries(checks).flatMap(([property, isValid]) => {
       const value = setting(`${prefix}${property}`);
       return value === null || value.includes("${") || isValid(value)
         ? []
-        : [createMessage("yarn/file.value-rejected", { setting: `${prefix}${property}`, value })];
+        : [createMistake("yarn/file.value-rejected", { setting: `${prefix}${property}`, value })];
     });
   const labels = new Set(
     names.flatMap((name) => /\.accessible-node-labels\.([\w-]+)\.capacity$/.exec(name)?.[1] ?? []),
@@ -96,9 +95,9 @@ export function listCapacityMistakes({ setting, names }: QueueSettings, isHadoop
 }
 
 /** Returns a mistake if both settings are numbers and the first is larger. */
-export function checkLimitOrder(setting: QueueSettings["setting"], minimum: string, maximum: string): Message | null {
+export function checkLimitOrder(setting: QueueSettings["setting"], minimum: string, maximum: string): Mistake | null {
   const [low, high] = [parseJavaFloat(setting(minimum) ?? ""), parseJavaFloat(setting(maximum) ?? "")];
-  return high >= 0 && low > high ? createMessage("yarn/queues.limits", { minimum, maximum }) : null;
+  return high >= 0 && low > high ? createMistake("yarn/queues.limits", { minimum, maximum }) : null;
 }
 
 function listConflicts(
@@ -106,7 +105,7 @@ function listConflicts(
   parent: ConfiguredQueue,
   { path, read }: ConfiguredQueue,
   isHadoop2: boolean,
-): readonly Message[] {
+): readonly Mistake[] {
   const prefix = `${queuePrefix}${path}.`;
   const runsInStopped = equalsIgnoreCase(parent.read("state"), "stopped") && equalsIgnoreCase(read("state"), "running");
   return [
@@ -118,25 +117,25 @@ function listConflicts(
       ? checkLimitOrder(setting, `${prefix}capacity`, `${prefix}maximum-capacity`)
       : null,
     !isHadoop2 && runsInStopped
-      ? createMessage("yarn/file.value-rejected", { setting: `${prefix}state`, value: "RUNNING" })
+      ? createMistake("yarn/file.value-rejected", { setting: `${prefix}state`, value: "RUNNING" })
       : null,
   ].filter((one) => one !== null);
 }
 
 /** `label` is a node label, or empty for the nodes without one. */
-function checkCapacitySum({ path, children, read }: ConfiguredQueue, label: string): Message | null {
+function checkCapacitySum({ path, children, read }: ConfiguredQueue, label: string): Mistake | null {
   const property = label === "" ? "capacity" : `accessible-node-labels.${label}.capacity`;
   if (label !== "" && read(property) === null) return null;
   const capacities = children.map((child) => child.read(property) ?? "0");
   if (capacities.some(isWeight) && capacities.some((text) => parseJavaFloat(text) > 0))
-    return createMessage("yarn/queues.mixed", { queue: path });
+    return createMistake("yarn/queues.mixed", { queue: path });
   if (children.length === 0 || !capacities.every(isPercentage)) return null;
   const sum = capacities.reduce((total, text) => total + parseJavaFloat(text), 0);
   const hasShare =
     path === "root" ? !isWeight(read("capacity") ?? "") : parseJavaFloat(read("capacity") ?? "0") > sumTolerancePercent;
   const mayBeZero = label !== "" || !hasShare || equalsIgnoreCase(read("allow-zero-capacity-sum"), "true");
   if (Math.abs(sum - 100) <= sumTolerancePercent || (mayBeZero && sum <= sumTolerancePercent)) return null;
-  return createMessage("yarn/queues.sum", {
+  return createMistake("yarn/queues.sum", {
     queue: label === "" ? path : `${path} (${label})`,
     sum: Number(sum.toFixed(2)),
   });
@@ -146,16 +145,16 @@ function checkCapacitySum({ path, children, read }: ConfiguredQueue, label: stri
 function listMappingMistakes(
   setting: HadoopConfiguration["setting"],
   queues: readonly ConfiguredQueue[],
-): readonly Message[] {
+): readonly Mistake[] {
   if (equalsIgnoreCase(setting(`${queuePrefix}mapping-rule-format`), "json")) return [];
   const name = `${queuePrefix}queue-mappings`;
   const mappings = splitCommaList(setting(name) ?? "").flatMap((line) => line.split(/\s*\n\s*/));
   const value = mappings.find((mapping) => !/^[ug]\s*:[^:]+:[^:]+$|\$\{/.test(mapping));
-  if (value !== undefined) return [createMessage("yarn/file.value-rejected", { setting: name, value })];
+  if (value !== undefined) return [createMistake("yarn/file.value-rejected", { setting: name, value })];
   if (queues.some(createsChildQueues)) return [];
   const leaves = queues.filter(({ children }) => children.length === 0);
   return mappings
     .flatMap((mapping) => /^[ug]:[^:]+:([\w.-]+)$/.exec(mapping)?.[1] ?? [])
     .filter((queue) => !leaves.some(({ path }) => `.${path}`.endsWith(`.${queue}`)))
-    .map((queue) => createMessage("yarn/queues.mapping", { queue }));
+    .map((queue) => createMistake("yarn/queues.mapping", { queue }));
 }

@@ -1,6 +1,6 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseXml, type XmlElement } from "../../shared/hadoop/configuration";
 import { parseJavaFloat } from "./capacity-queues";
+import { createMistake, type Mistake } from "./mistakes";
 
 const isQueue = ({ tag }: XmlElement): boolean => tag === "queue" || tag === "pool";
 
@@ -29,26 +29,26 @@ const valueChecks: readonly (readonly [RegExp, (text: string) => boolean])[] = [
   [/\.schedulingPolicy$|^defaultQueueSchedulingPolicy$/, (text) => /^(?:fair|drf|fifo)$|\./i.test(text)],
 ];
 
-/** Lists mistakes that the Fair Scheduler rejects in a well-formed file. The messages lack the facts `member` and `file`. */
-export function listAllocationMistakes(text: string): readonly Message[] {
+/** Lists mistakes that the Fair Scheduler rejects in a well-formed file. */
+export function listAllocationMistakes(text: string): readonly Mistake[] {
   const root = findRoot(text);
   if (root === undefined) return [];
-  if (root.tag !== "allocations") return [createMessage("yarn/file.setting-missing", { setting: "<allocations>" })];
+  if (root.tag !== "allocations") return [createMistake("yarn/file.setting-missing", { setting: "<allocations>" })];
   const listNames = ({ children }: XmlElement): readonly string[] =>
     children.filter(isQueue).flatMap((queue) => [queue.attributes["name"]?.trim() ?? "", ...listNames(queue)]);
   const top = root.children.filter(isQueue);
   const isRootBesideOthers =
     top.length > 1 && top.some(({ attributes }) => attributes["name"]?.toLowerCase() === "root");
   return [
-    ...(isRootBesideOthers ? [createMessage("yarn/queues.beside-root")] : []),
+    ...(isRootBesideOthers ? [createMistake("yarn/queues.beside-root")] : []),
     ...listNames(root)
       .filter((name) => name === "" || name.includes("."))
-      .map((value) => createMessage("yarn/file.value-rejected", { setting: "<queue name>", value })),
+      .map((value) => createMistake("yarn/file.value-rejected", { setting: "<queue name>", value })),
     ...[...readAllocations(text)]
       .filter(
         ([name, value]) =>
           value !== "queue" && valueChecks.some(([pattern, isValid]) => pattern.test(name) && !isValid(value)),
       )
-      .map(([setting, value]) => createMessage("yarn/file.value-rejected", { setting, value })),
+      .map(([setting, value]) => createMistake("yarn/file.value-rejected", { setting, value })),
   ];
 }

@@ -1,4 +1,4 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import type { HadoopConfiguration } from "../../shared/hadoop/configuration";
 import { createStartFileChecks } from "../../shared/hadoop/start-files/checks";
 import { findNamedFile, isSound } from "../../shared/hadoop/start-files/differences";
@@ -8,6 +8,7 @@ import type { YarnDaemon, YarnSnapshot } from "../snapshot";
 import { listCapacityMistakes, checkLimitOrder, type QueueSettings } from "./capacity-queues";
 import { listAllocationMistakes } from "./fair-queues";
 import { allocationFileSetting, getYarnFileSpec } from "./file-spec";
+import { createMistake, type Mistake } from "./mistakes";
 
 export const yarnFileChecks = createStartFileChecks<YarnDaemon, YarnSnapshot>(
   "yarn",
@@ -22,9 +23,9 @@ export function listYarnFileFaults(daemon: YarnDaemon): readonly FileFault[] {
     daemon.info.kind === "value" &&
     daemon.info.value.version?.startsWith("2.") === true;
   if (startFiles === null) return [];
-  const toFaults = (source: FileFault["source"], file: string, mistakes: readonly Message[]): readonly FileFault[] =>
-    mistakes.map(({ code, facts }) => ({
-      message: { code, facts: { ...facts, member, file } },
+  const toFaults = (source: FileFault["source"], file: string, mistakes: readonly Mistake[]): readonly FileFault[] =>
+    mistakes.map(({ code, details }) => ({
+      message: createMessage(code, { ...details, member, file }),
       start: "fails",
       source,
     }));
@@ -53,17 +54,17 @@ function listSchedulerMistakes(
   files: StartFiles,
   file: StartFiles["named"][number],
   isHadoop2: boolean,
-): readonly Message[] {
+): readonly Mistake[] {
   const settings = file.role === "queues" ? findQueueSettings(files) : null;
   if (settings !== null) return listCapacityMistakes(settings, isHadoop2);
   if (file.role !== "allocations") return [];
   // The Fair Scheduler does without an allocation file that it cannot find on the class path.
   const isRequired = files.site.configuration.setting(allocationFileSetting)?.endsWith(file.path) === true;
-  if (file.state === "absent") return isRequired ? [createMessage("yarn/file.missing")] : [];
+  if (file.state === "absent") return isRequired ? [createMistake("yarn/file.missing")] : [];
   return isSound(file) ? listAllocationMistakes(file.text) : [];
 }
 
-function listLimitMistakes({ setting }: HadoopConfiguration): readonly Message[] {
+function listLimitMistakes({ setting }: HadoopConfiguration): readonly Mistake[] {
   return ["mb", "vcores"].flatMap(
     (unit) =>
       checkLimitOrder(
