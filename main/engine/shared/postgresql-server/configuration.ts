@@ -3,7 +3,7 @@ import { type Message, createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { StartCheck } from "../../api/start-checks";
 import { type StartedMember, createValidatorCheck } from "../next-start/checks";
-import type { PostgresqlEngineId } from "./probes";
+import type { PostgresqlEngineId } from "./messages";
 
 /**
  * Lists the errors that would end a start. Both views also report what a start accepts: a change that awaits a restart, an

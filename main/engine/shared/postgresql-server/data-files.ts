@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { ParseError, ValueUnavailableError } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
 import { buildMountCheckScript, parseUnmountedData } from "../next-start/mounts";
-import type { PostgresqlEngineId } from "./probes";
+import type { PostgresqlEngineId } from "./messages";
 
 /** What a server would find in its data directory at a start. */
 export type DataFiles =

@@ -1,6 +1,6 @@
 import type { Evidence } from "../../../../contract/model/metric";
 import { withKind, type DetectedProblem, type ConfirmedOrSuspectedProblem, type HealthRule } from "../../api/rules";
-import type { ArchivingStatus, PostgresqlEngineId, PreparedTransaction, ReplicationSlot } from "./probes";
+import type { ArchivingStatus, PreparedTransaction, ReplicationSlot } from "./probes";
 import {
   forecastDiskFull,
   estimateMsUntilSlotInvalidated,
@@ -12,6 +12,7 @@ import type { Reading } from "../../../probe/probe";
 import type { LockQueue } from "./lock-queues";
 import { type ServerParameters, isSetUpToArchive } from "./parameters";
 import type { ServerSetup } from "./successor";
+import type { PostgresqlEngineId } from "./messages";
 
 const mebibyte = 1 << 20;
 const slotWatchBytes = 1024 * mebibyte;

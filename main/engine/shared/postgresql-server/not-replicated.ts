@@ -1,6 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
-import type { PostgresqlEngineId, ReplicationSlot } from "./probes";
+import type { ReplicationSlot } from "./probes";
+import type { PostgresqlEngineId } from "./messages";
 
 /** Warns that the server's unlogged tables will be empty on the new primary, because they are not replicated. */
 export function listUnloggedTableWarnings(

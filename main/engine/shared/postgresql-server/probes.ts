@@ -17,9 +17,7 @@ import { type LockQueue, lockQueuesSql, parseLockQueues } from "./lock-queues";
 import type { ProcessRunningState } from "../process/process-liveness";
 import { type ServerParameters, parametersSql, parseParameters } from "./parameters";
 import { configurationErrorsSql } from "./configuration";
-
-/** The engines whose members are PostgreSQL servers. */
-export type PostgresqlEngineId = "patroni" | "postgresql";
+import type { PostgresqlEngineId } from "./messages";
 
 /**
  * Returns whether promotion resumes paused WAL replay. Before PostgreSQL 13, the server stays a standby until replay is

@@ -12,7 +12,8 @@ import {
   listensOnlyLocally,
   standbyLimitSettings,
 } from "./parameters";
-import type { PostgresqlEngineId, SharedPostgresProbes } from "./probes";
+import type { SharedPostgresProbes } from "./probes";
+import type { PostgresqlEngineId } from "./messages";
 
 /** Each part is null if it has never been read. */
 export interface ServerSetup {
