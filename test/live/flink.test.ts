@@ -367,6 +367,47 @@ describe.skipIf(why !== null)(`Flink on the lab ${why ?? ""}`, { timeout: 300_00
 
   const { recover, readRefusal, keepState } = driveRecoveries(() => ({ app: console, flink: client }));
 
+  it(
+    "live: flink / safety: the leader is not restarted if its configuration or a job's graph could not be loaded",
+    { tags: ["core"] },
+    async () => {
+      const host = await findLeaderHost();
+      await recordCase("healthy-with-files", "A healthy cluster, with its recovery files.");
+      const [leader, file, storage] = [`${host}:jobmanager`, "/opt/flink/conf/config.yaml", "/mnt/shared/flink/ha/lab"];
+      const listWarnings = async () => {
+        const answer = await console.plan("flink/restart-daemon", leader);
+        return answer.state === "refused" ? answer.objections : answer.plan.warnings.map(({ code }) => code);
+      };
+      expect.soft(await listWarnings()).toEqual(["flink/warning.jobs-restart", "flink/warning.jars-lost"]);
+      await lab.run(host, `cp -p ${file} /root/config; echo 'password: [hunter2' >>${file}`);
+      expect.soft(await readRefusal("restart-daemon", leader)).toMatch(/^(?!.*hunter2).*Flink rejects.*line \d+/);
+      await lab.run(host, `sed 's|/lab|/other|' /root/config >${file}`);
+      expect.soft(await listWarnings()).toContain("flink/high-availability-edited");
+      await lab.run(host, `cp -p /root/config ${file}; mv ${storage}/submitted* /root/`);
+      cleanUps.push(() =>
+        lab.run(host, `rm -f ${storage}/submitted*; mv /root/submitted* ${storage}`).then(listWarnings),
+      );
+      expect.soft(await readRefusal("restart-daemon", leader)).toContain(storage);
+      const { ifGone } = await console.until((now) => findFacts(now, "RecoveryFilesDamaged") !== undefined);
+      expect.soft(ifGone.find(({ member }) => member === leader)?.level).toBe("critical");
+      // The file of another job does not stand in for the missing one.
+      await lab.run(host, `echo left >${storage}/submittedJobGraph0123`);
+      expect(await readRefusal("restart-daemon", leader)).toContain("No new leader could recover count");
+    },
+  );
+
+  it("live: flink / safety: the job keeps its state through a restart of the leader", async () => {
+    await keepState(async () => recover("restart-daemon", `${await findLeaderHost()}:jobmanager`));
+  });
+
+  it("live: flink / disk-full: a full checkpoint storage is named", async () => {
+    await lab.attempt("f1", "cat /dev/zero >/mnt/shared/filler");
+    cleanUps.push(() => lab.run("f1", "rm /mnt/shared/filler"));
+    const seen = await console.until((now) => findFacts(now, "CheckpointsRestartJob") !== undefined, 60_000);
+    expect(findFacts(seen, "CheckpointsRestartJob")?.directory).toBe("file:/mnt/shared/flink/checkpoints");
+    await recordCase("disk-full", "The file system of the checkpoints is full.");
+  });
+
   it("live: flink / restart-job: the job continues from the savepoint with which it was stopped", async () => {
     const run = await keepState(() => recover("restart-job", "count", { jar: getCountingJobPath() }));
     expect(getSavepointPath(run)).toMatch(/^file:\/mnt\/shared\/flink\/savepoints\/savepoint-/);
