@@ -45,11 +45,13 @@ function listShortfalls(snapshot: EtcdSnapshot, leader: EtcdMember, candidate: E
     );
   if (listInSyncVoters(snapshot).every((voter) => voter !== candidate))
     return toShortfalls("not-replicating", notInSync);
+  // A follower is connected to its leader, so without that link the metric is missing.
+  const areLinksKnown = metrics.kind === "value" && metrics.value.links.has(leader.id ?? "");
   const damage = checks.soundKeys(snapshot, { member });
   const [quotaBytes, leaderBytes] = [getQuotaBytes(candidate) ?? 0, getQuotaBytes(leader) ?? 0];
   return [
     ...toShortfalls("busy", checks.inSync(snapshot, { member })),
-    ...toShortfalls(metrics.kind === "value" ? "cannot-lead" : "unread", checks.reachesMajority(snapshot, { member })),
+    ...toShortfalls(areLinksKnown ? "cannot-lead" : "unread", checks.reachesMajority(snapshot, { member })),
     ...(damage === null ? [] : [{ kind: "diverged", message: damage, reportedAs: "etcd/KeysDiffer" } as const]),
     ...toShortfalls(
       "differs",
