@@ -140,7 +140,7 @@ it.each([
 ])("status %i, %i ms after a line without a level, gives %i causes", (status, at, count) => {
   const last = { at: 0, text: "etcd[7]: error listing data dir: /srv/kv", explanation: null };
   const exit = { ...last, at, text: `systemd[1]: kv.service: Main process exited, code=exited, status=${status}/n/a` };
-  expect(selectExitCauseLines([last, exit])).toHaveLength(count);
+  expect(selectExitCauseLines([last, { ...last, text: "etcd[7]: [WARNING] Deprecated" }, exit])).toHaveLength(count);
 });
 
 it("blames no logged error for a kill", () =>
