@@ -90,6 +90,12 @@ it.each([
   ["zookeeper", "an empty last log", { [`${log}0`]: "" }, "zookeeper/log-empty"],
   ["zookeeper", "no disk for its logs", { [log]: null, ...fstab("/srv/log") }, "safety/start.unmounted"],
   ["etcd", "a snapshot but no database", { "/srv/etcd/member/snap/2-9.snap": "" }, "etcd/database-missing"],
+  [
+    "cassandra",
+    "an indented key",
+    { [cassandra.file]: `${cassandra.yaml}auto_snapshot: true\n trickle_fsync: true\n` },
+    "safety/start.file-invalid",
+  ],
   ["kafka", "lost+found in a log directory", { "/srv/kafka/lost+found/1": "" }, "kafka/lost-found"],
 ])("a running %s server is not stopped with %s", (id, _name, files, code) => {
   expect(observeIn(id, setups[id](files, {})).blockers).toEqual([code]);

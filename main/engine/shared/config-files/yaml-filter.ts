@@ -41,7 +41,7 @@ function scan(line,  out, indent, column, char, name) {
   if (mode == "block" && (indent > parent || line ~ /^[ \t]*$/)) return keep ? reveal(line) : ""
   if (mode == "plain" && line ~ /^[ \t]*$/) return ""
   if (mode == "plain" && (depth ? line !~ /^[ \t]*[][{},#:]/ : indent > parent && line !~ /^[ \t]*#/)) {
-    out = readPlain(); out = keep && rest !~ /^:/ ? reveal(out) : substr(line, 1, indent)
+    out = readPlain(); out = keep && rest !~ /^:/ ? reveal(out) : substr(line, 1, indent) (rest ~ /^:/ ? mask : "")
   } else if (mode ~ /^["\047]/) { out = readQuoted(); out = keep ? reveal(out) : substr(line, 1, indent) }
   else mode = ""
   if (mode == "" && line ~ /^%/) return ""
