@@ -110,7 +110,7 @@ export function selectExitCauseLines<L extends PlainLogLine>(log: readonly L[]):
 
 /** Some servers give the journal no level, as etcd 3.4 does. The line right before a failing exit is then the cause. */
 function selectLastMessage<L extends PlainLogLine>(run: readonly L[]): readonly L[] {
-  const exit = run.find(({ text }) => /process exited, code=exited, status=[1-9]\d?\//.test(text));
+  const exit = run.find(({ text }) => /[Mm]ain process exited, code=exited, status=[1-9]\d?\//.test(text));
   // The journal may sort a notice on standard error after the lines that the server sent to it directly.
   const last = run.findLast((line) => !isServiceManagerLine(line) && !noticePattern.test(getLineBody(line)));
   if (exit?.at == null || last?.at == null || Math.abs(exit.at - last.at) > lastMessageWindowMs) return [];

@@ -44,7 +44,6 @@ export function parseProcessExit(text: string): ProcessExit | null {
   if (status !== "137" && !(status === "9" && shown.get("ExecMainCode") === "2")) return null;
   if (result === "timeout") return "timed-out";
   // A later start that failed before it had a main process leaves the old status in place.
-  return result === undefined || result === (status === "9" ? "signal" : "exit-code") || result === "success"
-    ? "killed"
-    : null;
+  // Debian's PostgreSQL unit reports `exit-code` after a kill, because its stop command then fails.
+  return result === "protocol" || result === "resources" ? null : "killed";
 }

@@ -153,6 +153,7 @@ it.each([
   ["Result=oom-kill ExecMainCode=2 ExecMainStatus=9", "out-of-memory"],
   ["Result=timeout ExecMainCode=2 ExecMainStatus=9", "timed-out"],
   ["Result=exit-code ExecMainCode=1 ExecMainStatus=9", null],
+  ["Result=exit-code ExecMainCode=2 ExecMainStatus=9", "killed"],
   ["Result=protocol ExecMainCode=2 ExecMainStatus=9", null],
   ["Status=exited ExitCode=137 OOMKilled=true", "out-of-memory"],
   ["Status=exited ExitCode=0 OOMKilled=true", null],
