@@ -6,7 +6,7 @@ import { fileCases } from "./file-cases";
 
 const [active, standby] = ["y1:resourcemanager", "y2:resourcemanager"];
 
-function observeFiles(own, theirs = {}, action = "restart-daemon", alter = undefined) {
+function observeFiles(own, theirs = {}, action = "restart-daemon", alter?) {
   const outputs = [];
   const alterMembers = giveFiles(yarn, { [standby]: own, [active]: theirs }, outputs);
   const target = action === "failover" ? active : standby;
