@@ -15,8 +15,8 @@ import { corruptFileSchema } from "../model/corrupt-file";
 import { trayAndAutostartStatusSchema, notificationResultSchema } from "../model/desktop";
 import { evidenceDetailSchema } from "../model/metric";
 import { healthLevelSchema } from "../model/health";
-import { historyRequestSchema, metricHistorySchema } from "../model/metric-history";
-import { hostKeysSchema, suspendedPasswordLoginSchema } from "../model/host-keys";
+import { historyRequestSchema, metricHistorySchema } from "../model/history/metric-history";
+import { hostKeysSchema, suspendedPasswordLoginSchema } from "../model/ssh/host-keys";
 import {
   importColumnMappingSchema,
   importFormatSchema,
@@ -42,12 +42,12 @@ import {
 } from "../model/inventory";
 import { logCursorSchema, logsSchema } from "../model/logs";
 import { hostMaintenancePlanSchema, maintenanceSchema } from "../model/maintenance";
-import { eventHistoryRequestSchema, eventHistorySchema } from "../model/event-history";
+import { eventHistoryRequestSchema, eventHistorySchema } from "../model/history/event-history";
 import { preferencesSchema } from "../model/preferences";
 import { preflightSchema } from "../model/preflight";
 import { recoveryOptionValuesSchema, planResponseSchema, runRecordSchema } from "../model/recovery";
-import { reportFormatSchema } from "../model/report";
-import { savedSecretsSchema, secretNameSchema } from "../model/secrets";
+import { reportFormatSchema } from "../model/history/report";
+import { savedSecretsSchema, secretNameSchema } from "../model/ssh/secrets";
 import { catalogueSchema, languageSchema, messageSchema } from "../i18n/message";
 import { memberSettingsSchema, settingsChangeSchema } from "../model/settings";
 

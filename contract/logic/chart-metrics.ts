@@ -3,7 +3,7 @@ import { getNumericMetricValue } from "./balance-limits";
 import type { ObservedMetric, MetricUnit } from "../model/metric";
 import type { PartitionOrBlockCounts } from "../model/consistency";
 import type { HealthLevel, NamedMetric } from "../model/health";
-import { buildSeriesId } from "../model/metric-history";
+import { buildSeriesId } from "../model/history/metric-history";
 
 export interface MetricChartLine {
   /** The name of the member, host or table row that this chart line represents; empty for a cluster-wide value. */

@@ -1,4 +1,4 @@
-import type { EventHistory } from "../model/event-history";
+import type { EventHistory } from "../model/history/event-history";
 import type { RunRecord } from "../model/recovery";
 import {
   listFindingSpans,

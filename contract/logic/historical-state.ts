@@ -1,5 +1,5 @@
 import type { Finding, HealthLevel } from "../model/health";
-import type { EventActivePeriod, EventHistory } from "../model/event-history";
+import type { EventActivePeriod, EventHistory } from "../model/history/event-history";
 
 /** What Evenkeel knew about a cluster at a point in time. */
 export interface ClusterStateAtTime {

@@ -1,7 +1,7 @@
 import { listRootCauseFindings } from "./findings";
 import type { Finding, HealthLevel } from "../model/health";
 import { compareSeverity } from "./level";
-import type { EventActivePeriod, EventHistory, TimeInterval, HistoryEvent } from "../model/event-history";
+import type { EventActivePeriod, EventHistory, TimeInterval, HistoryEvent } from "../model/history/event-history";
 import type { RunRecord } from "../model/recovery";
 import { isLeaderRole } from "./build-topology";
 import { getRunStateKey } from "./run-caveat";

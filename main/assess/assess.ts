@@ -1,7 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { Evidence } from "../../contract/model/metric";
 import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
-import { buildSeriesId } from "../../contract/model/metric-history";
+import { buildSeriesId } from "../../contract/model/history/metric-history";
 import type {
   Finding,
   FindingCode,

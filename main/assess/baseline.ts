@@ -1,4 +1,4 @@
-import type { HourlyMetricRange } from "../../contract/model/metric-history";
+import type { HourlyMetricRange } from "../../contract/model/history/metric-history";
 
 export interface ValueRange {
   readonly low: number;

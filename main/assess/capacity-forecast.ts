@@ -1,4 +1,4 @@
-import type { DailyMetricMean } from "../../contract/model/metric-history";
+import type { DailyMetricMean } from "../../contract/model/history/metric-history";
 import type { DetectedProblem, HealthRule } from "../engine/api/rules";
 import { filterMemberAndHostMetrics, type ServerOrHostMetric, type ClusterMetrics } from "./watched-metrics";
 

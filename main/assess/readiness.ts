@@ -1,4 +1,4 @@
-import type { DailyMetricMean } from "../../contract/model/metric-history";
+import type { DailyMetricMean } from "../../contract/model/history/metric-history";
 import { listSinglePointsOfFailure, type FailureImpact } from "../../contract/model/tolerance";
 import type { HealthRule } from "../engine/api/rules";
 

@@ -1,6 +1,6 @@
 import type { Evidence, ObservedMetric } from "../../contract/model/metric";
 import type { NamedMetric, AffectedResource } from "../../contract/model/health";
-import { buildSeriesId } from "../../contract/model/metric-history";
+import { buildSeriesId } from "../../contract/model/history/metric-history";
 
 /**
  * The current metrics of a cluster's servers (`members`) and hosts (`nodes`). Anomaly and capacity checks take this

@@ -1,7 +1,7 @@
 import { alertLevels } from "../../contract/model/alerts";
 import { environments } from "../../contract/model/inventory";
 import { importFormatSchema } from "../../contract/model/hosts";
-import { reportFormatSchema } from "../../contract/model/report";
+import { reportFormatSchema } from "../../contract/model/history/report";
 import { languageSchema } from "../../contract/i18n/message";
 import type { CommandContext, CommandOutput } from "./context";
 

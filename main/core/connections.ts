@@ -7,7 +7,7 @@ import {
   pinnedTlsCertificateSchema,
   type PinnedTlsCertificate,
 } from "../../contract/model/certificates";
-import { hostKeyAuditEntrySchema } from "../../contract/model/host-keys";
+import { hostKeyAuditEntrySchema } from "../../contract/model/ssh/host-keys";
 import type { Login } from "../../contract/model/inventory";
 import { formatMessage } from "../../contract/i18n/format-message";
 import { catalogues } from "./catalogue";

@@ -4,7 +4,7 @@ import { clusterSchema, type Cluster } from "../../contract/model/inventory";
 import { muteSchema, type Mute } from "../../contract/model/mutes";
 import { maintenanceSchema, type Maintenance } from "../../contract/model/maintenance";
 import { preferencesSchema, defaultPreferences } from "../../contract/model/preferences";
-import { reportComparisonBaselineSchema, type ReportComparisonBaseline } from "../../contract/model/report";
+import { reportComparisonBaselineSchema, type ReportComparisonBaseline } from "../../contract/model/history/report";
 import { createCorruptFileTracker, type CorruptFileTracker } from "../store/corruption-log";
 import { writeDataDirectoryVersion } from "../store/directory-format";
 import { checkFileFormatIsSupported, dataFormatVersionFileName, findNewerFormatFile } from "../store/newer-data";

@@ -2,7 +2,7 @@ import { listCapacityMetrics, type DailyMeansBySeries } from "../assess/capacity
 import type { AnomalyHistory } from "../assess/anomalies";
 import { computeBaseline } from "../assess/baseline";
 import { listThroughputMetrics, listAnomalyCheckedMetrics, type ClusterMetrics } from "../assess/watched-metrics";
-import { buildSeriesId, type HourlyMetricRange } from "../../contract/model/metric-history";
+import { buildSeriesId, type HourlyMetricRange } from "../../contract/model/history/metric-history";
 import type { Clock } from "../clock";
 
 /** Daily trends and hourly baselines change slowly, so they are cached for an hour. */

@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import type { Report } from "../../contract/model/report";
+import type { Report } from "../../contract/model/history/report";
 
 /** Standard account names are not anonymised, because they do not identify an installation. */
 const standardAccounts = new Set([

@@ -6,7 +6,7 @@ import {
 } from "../../contract/logic/balance-limits";
 import { formatValueWithUnit } from "../../contract/i18n/format";
 import type { HealthLevel } from "../../contract/model/health";
-import type { TimeInterval } from "../../contract/model/event-history";
+import type { TimeInterval } from "../../contract/model/history/event-history";
 import { createMessage } from "../../contract/i18n/message";
 import { getStateLabelCode } from "../../contract/logic/chart-metrics";
 import { buildTopology } from "../../contract/logic/build-topology";

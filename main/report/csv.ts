@@ -1,6 +1,6 @@
 import type { ObservedMetric } from "../../contract/model/metric";
 import type { NamedMetric } from "../../contract/model/health";
-import type { Report } from "../../contract/model/report";
+import type { Report } from "../../contract/model/history/report";
 import { getMessageTemplate } from "../../contract/i18n/format-message";
 import type { Catalogue } from "../../contract/i18n/message";
 import { buildReportSummary, type ReportEventRow } from "./summary";

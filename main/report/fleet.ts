@@ -1,7 +1,7 @@
 import type { HealthLevel } from "../../contract/model/health";
 import { compareSeverity, getMostSevereLevel } from "../../contract/logic/level";
-import { isMostlyUnmonitored, getWorstLevelInPeriod } from "../../contract/model/period";
-import type { Report } from "../../contract/model/report";
+import { isMostlyUnmonitored, getWorstLevelInPeriod } from "../../contract/model/history/period";
+import type { Report } from "../../contract/model/history/report";
 import { formatMessage } from "../../contract/i18n/format-message";
 import { createMessage, type Catalogue, type MessageCode, type MessageParam } from "../../contract/i18n/message";
 import { renderSummaryPage } from "./summary-html";

@@ -2,7 +2,7 @@ import { getFindingMessage } from "../../contract/logic/findings";
 import { formatValueWithUnit } from "../../contract/i18n/format";
 import type { Finding } from "../../contract/model/health";
 import type { RunRecord } from "../../contract/model/recovery";
-import type { Report } from "../../contract/model/report";
+import type { Report } from "../../contract/model/history/report";
 import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
 import {
   createMessage,

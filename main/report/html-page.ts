@@ -2,7 +2,7 @@ import type { ObservedMetric } from "../../contract/model/metric";
 import { getFindingCause, getFindingMessage } from "../../contract/logic/findings";
 import { formatValueWithUnit } from "../../contract/i18n/format";
 import type { Finding, HealthLevel } from "../../contract/model/health";
-import type { Report } from "../../contract/model/report";
+import type { Report } from "../../contract/model/history/report";
 import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
 import type { Catalogue, Language, Message } from "../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";

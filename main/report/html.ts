@@ -8,7 +8,7 @@ import { formatValueWithUnit } from "../../contract/i18n/format";
 import { listConsequentFindingsChronologically, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Finding, HealthLevel, NamedMetric } from "../../contract/model/health";
 import type { RunRecord } from "../../contract/model/recovery";
-import type { Report } from "../../contract/model/report";
+import type { Report } from "../../contract/model/history/report";
 import { createMessage, type Catalogue } from "../../contract/i18n/message";
 import { isReplicaHealthTable } from "../../contract/logic/verdicts";
 import { buildReportSummary } from "./summary";

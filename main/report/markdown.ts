@@ -1,4 +1,4 @@
-import type { Report } from "../../contract/model/report";
+import type { Report } from "../../contract/model/history/report";
 import type { Catalogue, MessageCode } from "../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
 import { buildReportSummary, type ReportEventRow } from "./summary";

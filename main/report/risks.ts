@@ -1,6 +1,6 @@
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import { listRootCauseFindings } from "../../contract/logic/findings";
-import type { Report } from "../../contract/model/report";
+import type { Report } from "../../contract/model/history/report";
 import { evaluateBalance } from "../../contract/logic/verdicts";
 import type { ReportFormatter } from "./formatter";
 

@@ -1,5 +1,5 @@
 import type { Assessment } from "../../contract/model/assessment";
-import type { Report, ReportComparisonBaseline } from "../../contract/model/report";
+import type { Report, ReportComparisonBaseline } from "../../contract/model/history/report";
 import { createMessage, type Message } from "../../contract/i18n/message";
 
 /** Exports within this interval count as one report, for example the same report saved in several formats. */

@@ -6,8 +6,8 @@ import {
   getWorstLevelInPeriod,
   type Incident,
   type PeriodSummary,
-} from "../../contract/model/period";
-import type { Report } from "../../contract/model/report";
+} from "../../contract/model/history/period";
+import type { Report } from "../../contract/model/history/report";
 import type { Catalogue, MessageCode } from "../../contract/i18n/message";
 import { evaluateBalance, evaluateConsistency, type HealthLevelWithHeadline } from "../../contract/logic/verdicts";
 import { formatReasonOrDash, createReportFormatter, type ReportFormatter } from "./formatter";

@@ -7,7 +7,7 @@ import {
   type EventActivePeriod,
   type EventHistory,
   type TimeInterval,
-} from "../../contract/model/event-history";
+} from "../../contract/model/history/event-history";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import {
   readHistoricalEvidence,

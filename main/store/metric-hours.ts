@@ -1,5 +1,5 @@
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
-import type { HourlyMetricRange } from "../../contract/model/metric-history";
+import type { HourlyMetricRange } from "../../contract/model/history/metric-history";
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
 /**

@@ -1,6 +1,6 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { ObservedMetric } from "../../contract/model/metric";
-import { healthLevelsBestFirst, buildSeriesId } from "../../contract/model/metric-history";
+import { healthLevelsBestFirst, buildSeriesId } from "../../contract/model/history/metric-history";
 import { listClusterMetrics } from "../../contract/logic/chart-metrics";
 
 /**

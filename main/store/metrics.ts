@@ -6,7 +6,7 @@ import type {
   MetricHistory,
   MetricMinMeanMaxPoint,
   HourlyMetricRange,
-} from "../../contract/model/metric-history";
+} from "../../contract/model/history/metric-history";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { extractMetricSamples } from "./metric-samples";
 import { createHourlyMetricReader } from "./metric-hours";

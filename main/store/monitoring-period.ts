@@ -2,7 +2,7 @@ import type { Assessment } from "../../contract/model/assessment";
 import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
 import { maxEvidencePerFinding, type Finding } from "../../contract/model/health";
 import type { LogLine } from "../../contract/model/logs";
-import type { HistoryEvent } from "../../contract/model/event-history";
+import type { HistoryEvent } from "../../contract/model/history/event-history";
 
 /**
  * A period during which a cluster was polled without a gap, with the events (health level, findings and roles) that are

@@ -8,7 +8,7 @@ import {
   type SavedSecrets,
   type KeyStorageState,
   type SecretName,
-} from "../../contract/model/secrets";
+} from "../../contract/model/ssh/secrets";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { openJsonDocument, StoreError, type JsonDocument } from "./durable-file";
 import { secretsFormatVersion } from "./newer-data";

@@ -1,7 +1,7 @@
 import { createContext, useContext, useId, useMemo, type ReactElement } from "react";
 import { usePlotArea, useXAxisScale, useYAxisScale } from "recharts";
 import type { HealthLevel } from "../../contract/model/health";
-import type { MetricHistory } from "../../contract/model/metric-history";
+import type { MetricHistory } from "../../contract/model/history/metric-history";
 import type { TimeSpan } from "./history-model";
 import { findSeriesPoints, listUsualRanges, type ChartSpec } from "./series-model";
 

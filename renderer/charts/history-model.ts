@@ -3,7 +3,7 @@ import {
   healthLevelsBestFirst,
   type MetricHistory,
   type MetricMinMeanMaxPoint,
-} from "../../contract/model/metric-history";
+} from "../../contract/model/history/metric-history";
 
 export interface TimeSpan {
   readonly fromMs: number;

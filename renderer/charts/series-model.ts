@@ -1,6 +1,10 @@
 import { getNumericMetricValue } from "../../contract/logic/balance-limits";
 import type { MetricUnit } from "../../contract/model/metric";
-import { buildSeriesId, type MetricHistory, type MetricMinMeanMaxPoint } from "../../contract/model/metric-history";
+import {
+  buildSeriesId,
+  type MetricHistory,
+  type MetricMinMeanMaxPoint,
+} from "../../contract/model/history/metric-history";
 import type { ChartMetric } from "../../contract/logic/chart-metrics";
 import { findTimeGaps, type TimeSpan } from "./history-model";
 

@@ -1,7 +1,7 @@
 import { memo, useContext, useMemo, type ReactElement } from "react";
 import { Line, LineChart, ReferenceLine, Tooltip, XAxis, YAxis } from "recharts";
 import { formatValueWithUnit } from "../../contract/i18n/format";
-import type { MetricHistory } from "../../contract/model/metric-history";
+import type { MetricHistory } from "../../contract/model/history/metric-history";
 import { useTranslator } from "../i18n/translator";
 import { ChartAnnotationsContext, ChartBackdrop } from "./chart-backdrop";
 import { ActiveDots, ChartLines } from "./chart-lines";

@@ -1,5 +1,5 @@
 import { memo, useMemo, useRef, type DOMAttributes, type ReactElement } from "react";
-import type { MetricHistory } from "../../contract/model/metric-history";
+import type { MetricHistory } from "../../contract/model/history/metric-history";
 import { useTranslator } from "../i18n/translator";
 import type { TimeSpan } from "./history-model";
 import { formatLocalTime } from "./time-model";

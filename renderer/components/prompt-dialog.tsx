@@ -2,7 +2,7 @@ import { Alert, Button, Checkbox, Code, Group, Modal, PasswordInput, Stack, Text
 import { IconAlertTriangle } from "@tabler/icons-react";
 import { useEffect, useState, type ReactElement } from "react";
 import type { PromptResponse, UserPrompt } from "../../contract/model/inventory";
-import type { KeyStorageState } from "../../contract/model/secrets";
+import type { KeyStorageState } from "../../contract/model/ssh/secrets";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
 import { request } from "../api";
 import { useTranslator, type Translator } from "../i18n/translator";

@@ -2,7 +2,7 @@ import { Button, Menu } from "@mantine/core";
 import { IconCheck, IconFileText } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import { getNumberFormat } from "../../contract/i18n/format";
-import { reportFormatSchema } from "../../contract/model/report";
+import { reportFormatSchema } from "../../contract/model/history/report";
 import { useTranslator } from "../i18n/translator";
 import { saveReport } from "../state/store";
 

@@ -1,6 +1,6 @@
 import { useEffect } from "react";
 import { create } from "zustand";
-import { buildSeriesId } from "../../contract/model/metric-history";
+import { buildSeriesId } from "../../contract/model/history/metric-history";
 import { request } from "../api";
 import { buildHealthLevelSpans, type HealthLevelSpan, type TimeSpan } from "../charts/history-model";
 

@@ -6,7 +6,7 @@ import type { CorruptFile } from "../../contract/model/corrupt-file";
 import type { UserPrompt } from "../../contract/model/inventory";
 import type { Maintenance } from "../../contract/model/maintenance";
 import { defaultPreferences, type Preferences } from "../../contract/model/preferences";
-import type { ReportFormat } from "../../contract/model/report";
+import type { ReportFormat } from "../../contract/model/history/report";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Catalogue, Message } from "../../contract/i18n/message";
 import { subscribeToEvent, request } from "../api";

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "react";
-import type { EventHistory } from "../../contract/model/event-history";
+import type { EventHistory } from "../../contract/model/history/event-history";
 import { request } from "../api";
 
 const refreshIntervalMs = 10_000;

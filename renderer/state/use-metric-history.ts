@@ -1,5 +1,5 @@
 import { useEffect, useEffectEvent, useState } from "react";
-import type { MetricHistory } from "../../contract/model/metric-history";
+import type { MetricHistory } from "../../contract/model/history/metric-history";
 import { request } from "../api";
 
 interface RefreshOptions {

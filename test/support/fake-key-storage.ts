@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes } from "node:crypto";
-import type { KeyStorageState } from "../../contract/model/secrets";
+import type { KeyStorageState } from "../../contract/model/ssh/secrets";
 import type { KeyStorage } from "../../main/store/secrets";
 
 /** Creates a key storage for the named owner. A storage with a different owner cannot decrypt its data. */

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { listChartMetrics } from "../../contract/logic/chart-metrics";
 import { listRootCauseFindings } from "../../contract/logic/findings";
-import { healthLevelsBestFirst, type MetricMinMeanMaxPoint } from "../../contract/model/metric-history";
+import { healthLevelsBestFirst, type MetricMinMeanMaxPoint } from "../../contract/model/history/metric-history";
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
-import type { EventActivePeriod } from "../../contract/model/event-history";
+import type { EventActivePeriod } from "../../contract/model/history/event-history";
 import type { Mute } from "../../contract/model/mutes";
 import { defaultPreferences } from "../../contract/model/preferences";
 import type { RecoveryOptionValues, Plan, RunRecord, RunStep } from "../../contract/model/recovery";

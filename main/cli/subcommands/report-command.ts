@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { reportFormatSchema, type ReportFormat } from "../../../contract/model/report";
+import { reportFormatSchema, type ReportFormat } from "../../../contract/model/history/report";
 import { createMessage } from "../../../contract/i18n/message";
 import {
   sendCoreRequest,

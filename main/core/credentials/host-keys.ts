@@ -1,4 +1,4 @@
-import type { HostKeyAuditEntry, HostKeys } from "../../../contract/model/host-keys";
+import type { HostKeyAuditEntry, HostKeys } from "../../../contract/model/ssh/host-keys";
 import type { Login } from "../../../contract/model/inventory";
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";

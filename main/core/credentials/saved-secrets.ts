@@ -1,4 +1,4 @@
-import type { SecretName } from "../../../contract/model/secrets";
+import type { SecretName } from "../../../contract/model/ssh/secrets";
 import type { Message } from "../../../contract/i18n/message";
 import type { Prompter, PrompterResult, PasswordResultCallback } from "../../ssh/prompter";
 import { StoreError } from "../../store/durable-file";

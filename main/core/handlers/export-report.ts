@@ -3,7 +3,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { RequestOutput, RequestInput } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Mute } from "../../../contract/model/mutes";
-import type { Report, ReportComparisonBaseline, ReportFormat } from "../../../contract/model/report";
+import type { Report, ReportComparisonBaseline, ReportFormat } from "../../../contract/model/history/report";
 import { createMessage } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import type { Monitor } from "../../monitor/monitor";

@@ -5,7 +5,7 @@ import type { Maintenance } from "../../../contract/model/maintenance";
 import type { ClusterChangeAuditEntry } from "../../../contract/model/settings";
 import type { Mute } from "../../../contract/model/mutes";
 import type { Preferences } from "../../../contract/model/preferences";
-import type { ReportComparisonBaseline } from "../../../contract/model/report";
+import type { ReportComparisonBaseline } from "../../../contract/model/history/report";
 import type { IpcRequestHandlers } from "../ipc/dispatch";
 import type { AutoRecoveryScheduler } from "../automatic/scheduler";
 import type { FleetManager } from "../fleet";

@@ -1,5 +1,5 @@
 import type { PlanStep, RunRecord } from "../../../contract/model/recovery";
-import type { Report } from "../../../contract/model/report";
+import type { Report } from "../../../contract/model/history/report";
 
 export type ReportSchemaVersion = 1 | 2;
 

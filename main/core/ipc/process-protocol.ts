@@ -1,6 +1,6 @@
 import type { EventName, RequestName } from "../../../contract/ipc/channel-names";
 import type { TrayAndAutostartStatus } from "../../../contract/model/desktop";
-import type { KeyStorageState } from "../../../contract/model/secrets";
+import type { KeyStorageState } from "../../../contract/model/ssh/secrets";
 import type { CoreDeps } from "./port";
 
 /**

@@ -8,7 +8,7 @@ import { createCqlClient } from "./cql";
 import { sendHadoopRpc } from "./hadoop";
 import { watchDisconnects } from "./disconnects";
 import { createHttpClient } from "./http";
-import { readJmxBeans } from "./jmx";
+import { readJmxBeans } from "./jmx/jmx";
 import { createKafkaClient } from "./kafka/wire";
 import { createMysqlClient } from "./mysql";
 import { createPostgresClient } from "./postgres";

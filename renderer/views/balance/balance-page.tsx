@@ -4,7 +4,7 @@ import type { ClusterLoadDistribution, BalancePlan } from "../../../contract/mod
 import { computeImbalanceThresholds } from "../../../contract/logic/balance-limits";
 import { getOptionValue, listRecoveryOptionErrors } from "../../../contract/logic/recovery-options";
 import type { RecoveryOptionValues, RecoveryActionAvailability } from "../../../contract/model/recovery";
-import { buildSeriesId } from "../../../contract/model/metric-history";
+import { buildSeriesId } from "../../../contract/model/history/metric-history";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { evaluateBalance, getBalanceHealthLevel } from "../../../contract/logic/verdicts";
 import { formatCompactValue } from "../../charts/axis-model";

@@ -1,5 +1,5 @@
 import { useEffect, useState, type ReactElement } from "react";
-import type { EventHistory } from "../../../contract/model/event-history";
+import type { EventHistory } from "../../../contract/model/history/event-history";
 import type { Message } from "../../../contract/i18n/message";
 import type { LeaderChangeEvent } from "../../../contract/logic/timeline";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";

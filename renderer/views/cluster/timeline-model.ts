@@ -1,7 +1,7 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import type { MetricUnit } from "../../../contract/model/metric";
 import type { HealthLevel } from "../../../contract/model/health";
-import type { MetricHistory } from "../../../contract/model/metric-history";
+import type { MetricHistory } from "../../../contract/model/history/metric-history";
 import { compareSeverity } from "../../../contract/logic/level";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { getDateFormat } from "../../../contract/i18n/format";

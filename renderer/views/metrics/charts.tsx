@@ -2,7 +2,7 @@ import { Alert, Button, MultiSelect } from "@mantine/core";
 import { useElementSize } from "@mantine/hooks";
 import { IconDownload, IconZoomReset } from "@tabler/icons-react";
 import { memo, useDeferredValue, useMemo, useState, type ReactElement } from "react";
-import type { MetricHistory } from "../../../contract/model/metric-history";
+import type { MetricHistory } from "../../../contract/model/history/metric-history";
 import { buildEventTimeline, getTimelineEventLevel } from "../../../contract/logic/timeline";
 import { request } from "../../api";
 import {

@@ -1,5 +1,5 @@
 import type { NamedMetric } from "../../../contract/model/health";
-import type { MetricHistory } from "../../../contract/model/metric-history";
+import type { MetricHistory } from "../../../contract/model/history/metric-history";
 
 export interface ReplicationLag {
   readonly bytes: number;

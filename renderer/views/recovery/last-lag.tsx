@@ -1,7 +1,7 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
-import { buildSeriesId } from "../../../contract/model/metric-history";
+import { buildSeriesId } from "../../../contract/model/history/metric-history";
 import { isLeaderChangeAction } from "../../../contract/logic/build-topology";
 import { useTranslator } from "../../i18n/translator";
 import { formatLocalTime } from "../../charts/time-model";

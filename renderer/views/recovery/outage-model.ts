@@ -1,10 +1,10 @@
-import type { EventHistory } from "../../../contract/model/event-history";
+import type { EventHistory } from "../../../contract/model/history/event-history";
 import {
   findPlannedOperationCausingOutage,
   listIncidents,
   wasRecoveryRunningAt,
   type Incident,
-} from "../../../contract/model/period";
+} from "../../../contract/model/history/period";
 import type { RunRecord } from "../../../contract/model/recovery";
 
 /**

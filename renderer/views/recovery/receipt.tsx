@@ -14,7 +14,7 @@ import { listSuggestedActions } from "../../../contract/logic/suggested-actions"
 import type { Assessment } from "../../../contract/model/assessment";
 import { getFindingMessage, listRootCauseFindings } from "../../../contract/logic/findings";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
-import type { EventHistory, TimeInterval } from "../../../contract/model/event-history";
+import type { EventHistory, TimeInterval } from "../../../contract/model/history/event-history";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { findSuccessCaveat, getRunStateKey, hasLostData, listRunNotes } from "../../../contract/logic/run-caveat";
 import { buildEventTimeline } from "../../../contract/logic/timeline";

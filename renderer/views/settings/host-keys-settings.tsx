@@ -1,7 +1,7 @@
 import { Button, Code, Group, Radio, Stack, Text, TextInput, Title } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { RequestOutput } from "../../../contract/ipc/channels";
-import type { HostKeys } from "../../../contract/model/host-keys";
+import type { HostKeys } from "../../../contract/model/ssh/host-keys";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";

@@ -1,6 +1,6 @@
 import { Alert, Button, Group, Stack, Text, Title } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import type { SavedSecrets, SecretName } from "../../../contract/model/secrets";
+import type { SavedSecrets, SecretName } from "../../../contract/model/ssh/secrets";
 import { request } from "../../api";
 import { useTranslator, type Translator } from "../../i18n/translator";
 import { unwrapOrShowError } from "../../state/store";

@@ -7,7 +7,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { RequestOutput, RequestName, RequestInput } from "../../../contract/ipc/channels";
 import { listMemberRoleChanges } from "../../../contract/model/maintenance";
 import type { PlanResponse, RunRecord } from "../../../contract/model/recovery";
-import type { Report } from "../../../contract/model/report";
+import type { Report } from "../../../contract/model/history/report";
 import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
 import type { BackendApi } from "../../../main/core/ipc/port";

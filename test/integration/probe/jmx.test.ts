@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { JmxCall } from "../../../main/probe/probe";
-import { readJmxBeans } from "../../../main/probe/wire/jmx";
+import { readJmxBeans } from "../../../main/probe/wire/jmx/jmx";
 import type { HostSshClient } from "../../../main/ssh/access";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { createFakePasswords } from "../../support/wire-helpers";

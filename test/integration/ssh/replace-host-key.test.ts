@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { hostKeyAuditEntrySchema, type HostKeyAuditEntry } from "../../../contract/model/host-keys";
+import { hostKeyAuditEntrySchema, type HostKeyAuditEntry } from "../../../contract/model/ssh/host-keys";
 import { systemClock } from "../../../main/clock";
 import { RequestError } from "../../../main/core/ipc/dispatch";
 import {

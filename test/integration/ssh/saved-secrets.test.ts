@@ -4,7 +4,7 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster, UserPrompt, SshClientType } from "../../../contract/model/inventory";
-import type { SecretName } from "../../../contract/model/secrets";
+import type { SecretName } from "../../../contract/model/ssh/secrets";
 import { createCore } from "../../../main/core/core";
 import { createSecretVault } from "../../../main/store/secrets";
 import { createFakeKeyStorage } from "../../support/fake-key-storage";

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import { listRootCauseFindings } from "../../../contract/logic/findings";
 import type { NamedMetric } from "../../../contract/model/health";
-import type { HourlyMetricRange } from "../../../contract/model/metric-history";
+import type { HourlyMetricRange } from "../../../contract/model/history/metric-history";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { buildAssessment } from "../../../main/assess/assess";
 import {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import type { DailyMetricMean } from "../../../contract/model/metric-history";
+import type { DailyMetricMean } from "../../../contract/model/history/metric-history";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { listCapacityMetrics, forecastCapacity, capacityRules } from "../../../main/assess/capacity-forecast";
 import type { ClusterMetrics } from "../../../main/assess/watched-metrics";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { DailyMetricMean } from "../../../contract/model/metric-history";
+import type { DailyMetricMean } from "../../../contract/model/history/metric-history";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { buildAssessment } from "../../../main/assess/assess";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
 import { getClusterStateAtTime } from "../../../contract/logic/historical-state";
-import type { EventActivePeriod, HistoryEvent } from "../../../contract/model/event-history";
+import type { EventActivePeriod, HistoryEvent } from "../../../contract/model/history/event-history";
 
 const finding: Finding = {
   code: "postgresql/NoPrimary",

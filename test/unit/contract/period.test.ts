@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { getWorstLevelInPeriod, summarizePeriod } from "../../../contract/model/period";
-import type { EventHistory } from "../../../contract/model/event-history";
+import { getWorstLevelInPeriod, summarizePeriod } from "../../../contract/model/history/period";
+import type { EventHistory } from "../../../contract/model/history/event-history";
 
 const dayMs = 86_400_000;
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
-import type { EventActivePeriod } from "../../../contract/model/event-history";
+import type { EventActivePeriod } from "../../../contract/model/history/event-history";
 import { listFindingSpans, buildEventTimeline, listLeaderChanges } from "../../../contract/logic/timeline";
 import { explainTakeover } from "../../../contract/logic/explain-takeover";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { MetricHistory } from "../../../contract/model/metric-history";
+import type { MetricHistory } from "../../../contract/model/history/metric-history";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { formatCsv } from "../../../main/report/csv";
 import { chooseAxisTicks, placeTickLabels } from "../../../renderer/charts/axis-model";

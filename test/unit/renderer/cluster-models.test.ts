@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { EventActivePeriod } from "../../../contract/model/event-history";
+import type { EventActivePeriod } from "../../../contract/model/history/event-history";
 import { engines } from "../../../main/engine/registry";
 import { formatDurationInLargestUnit, formatLocalTime } from "../../../renderer/charts/time-model";
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { healthLevelsBestFirst } from "../../../contract/model/metric-history";
+import { healthLevelsBestFirst } from "../../../contract/model/history/metric-history";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { findTimeGaps, buildHealthLevelSpans, splitAtGaps } from "../../../renderer/charts/history-model";
 import { buildLagAssessment } from "../store/sample-assessments";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { MetricHistory } from "../../../contract/model/metric-history";
+import type { MetricHistory } from "../../../contract/model/history/metric-history";
 import { postgresql } from "../../../main/engine/postgresql";
 import { redisClusterEngine } from "../../../main/engine/redis-cluster";
 import { selectLagMetrics, findLastKnownLag, getCurrentLag } from "../../../renderer/views/recovery/lag-model";

@@ -1,9 +1,9 @@
 import { parse } from "csv-parse/sync";
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
-import type { EventActivePeriod } from "../../../contract/model/event-history";
+import type { EventActivePeriod } from "../../../contract/model/history/event-history";
 import type { PlanStep, RunRecord } from "../../../contract/model/recovery";
-import type { Report } from "../../../contract/model/report";
+import type { Report } from "../../../contract/model/history/report";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { createMessage } from "../../../contract/i18n/message";
 import { catalogues } from "../../../main/core/catalogue";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { EventHistory } from "../../../contract/model/event-history";
+import type { EventHistory } from "../../../contract/model/history/event-history";
 import { createMessage } from "../../../contract/i18n/message";
 import { createEventHistoryStore, type EventHistoryStore } from "../../../main/store/events";
 import { buildLagAssessment, buildFindingAssessment } from "./sample-assessments";

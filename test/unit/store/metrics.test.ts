@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { DatabaseSync } from "@photostructure/sqlite";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { healthLevelsBestFirst, buildSeriesId } from "../../../contract/model/metric-history";
+import { healthLevelsBestFirst, buildSeriesId } from "../../../contract/model/history/metric-history";
 import { createMetricHistoryStore, type MetricHistoryStore } from "../../../main/store/metrics";
 import { buildLagAssessment, cpuSeriesId, lagSeriesId } from "./sample-assessments";
 

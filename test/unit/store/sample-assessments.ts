@@ -1,7 +1,7 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { Finding } from "../../../contract/model/health";
-import { buildSeriesId } from "../../../contract/model/metric-history";
+import { buildSeriesId } from "../../../contract/model/history/metric-history";
 import { createMessage } from "../../../contract/i18n/message";
 
 export const lagSeriesId = buildSeriesId({ kind: "member", name: "db-2", figure: "postgresql/figure.lagBytes" });

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { SecretName } from "../../../contract/model/secrets";
+import type { SecretName } from "../../../contract/model/ssh/secrets";
 import {
   createSecretVault,
   unavailableKeyStorage,

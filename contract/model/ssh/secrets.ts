@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { secretFieldSchema } from "./alerts";
-import { messageSchema } from "../i18n/message";
+import { secretFieldSchema } from "../alerts";
+import { messageSchema } from "../../i18n/message";
 
 /** Identifies a saved secret, using the same fields as the prompt that asks for it. */
 export const secretNameSchema = z.discriminatedUnion("kind", [

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { findingSchema, healthLevelSchema } from "./health";
-import { logPatternMatchSchema } from "./logs";
-import { messageSchema } from "../i18n/message";
+import { findingSchema, healthLevelSchema } from "../health";
+import { logPatternMatchSchema } from "../logs";
+import { messageSchema } from "../../i18n/message";
 
 /** One entry in a cluster's history: a health level, a detected problem, a server's role or a log line. */
 export const historyEventSchema = z.discriminatedUnion("kind", [

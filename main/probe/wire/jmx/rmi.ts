@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Duplex } from "node:stream";
-import type { ServiceProtocolError } from "../wire-error";
-import { catchStreamListenerErrors, attachStreamListeners, type ServiceErrorContext } from "./stream-guard";
+import type { ServiceProtocolError } from "../../wire-error";
+import { catchStreamListenerErrors, attachStreamListeners, type ServiceErrorContext } from "../stream-guard";
 import {
   IncompleteInputError,
   JavaObject,

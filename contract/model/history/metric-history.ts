@@ -1,6 +1,6 @@
 import { z } from "zod";
-import type { HealthLevel } from "./health";
-import { messageSchema } from "../i18n/message";
+import type { HealthLevel } from "../health";
+import { messageSchema } from "../../i18n/message";
 
 /**
  * Identifies what a stored time series measures: a server or host metric, the imbalance of a quantity across servers,

@@ -1,9 +1,9 @@
 import type { Duplex } from "node:stream";
-import type { HostSshClient } from "../../ssh/access";
-import type { JmxCall } from "../probe";
-import { ServiceProtocolError } from "../wire-error";
-import { startDeadlineCountdown } from "./call-timer";
-import { withDeadline } from "./deadline";
+import type { HostSshClient } from "../../../ssh/access";
+import type { JmxCall } from "../../probe";
+import { ServiceProtocolError } from "../../wire-error";
+import { startDeadlineCountdown } from "../call-timer";
+import { withDeadline } from "../deadline";
 import {
   encodeJavaString,
   javaTypeCodes,
@@ -21,7 +21,7 @@ import {
   type RemoteObjectRef,
   type RmiConnection,
 } from "./rmi";
-import type { ServicePasswordAttempt, ServicePasswordProvider } from "./service-login";
+import type { ServicePasswordAttempt, ServicePasswordProvider } from "../service-login";
 
 const [objectNameType, subjectType] = ["Ljavax/management/ObjectName;", "Ljavax/security/auth/Subject;"];
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { listConsequentFindingsChronologically, listRootCauseFindings } from "../logic/findings";
-import { findingSchema, healthLevelSchema, type HealthLevel } from "./health";
+import { listConsequentFindingsChronologically, listRootCauseFindings } from "../../logic/findings";
+import { findingSchema, healthLevelSchema, type HealthLevel } from "../health";
 import {
   eventActivePeriodSchema,
   timeIntervalSchema,
@@ -8,9 +8,9 @@ import {
   type EventHistory,
   type TimeInterval,
 } from "./event-history";
-import { runRecordSchema, type RunRecord } from "./recovery";
-import { listFindingSpans, listLeaderChanges } from "../logic/timeline";
-import { isLeaderChangeAction } from "../logic/build-topology";
+import { runRecordSchema, type RunRecord } from "../recovery";
+import { listFindingSpans, listLeaderChanges } from "../../logic/timeline";
+import { isLeaderChangeAction } from "../../logic/build-topology";
 
 const endSchema = eventActivePeriodSchema.shape.end;
 

@@ -1,13 +1,13 @@
 import { z } from "zod";
-import { assessmentSchema } from "./assessment";
-import { clusterSchema } from "./inventory";
-import { muteSchema } from "./mutes";
-import { runRecordSchema } from "./recovery";
-import { evidenceDetailSchema } from "./metric";
+import { assessmentSchema } from "../assessment";
+import { clusterSchema } from "../inventory";
+import { muteSchema } from "../mutes";
+import { runRecordSchema } from "../recovery";
+import { evidenceDetailSchema } from "../metric";
 import { periodSummarySchema } from "./period";
-import { healthLevelSchema } from "./health";
-import { languageSchema, messageSchema } from "../i18n/message";
-import { clusterStatusSchema } from "./status";
+import { healthLevelSchema } from "../health";
+import { languageSchema, messageSchema } from "../../i18n/message";
+import { clusterStatusSchema } from "../status";
 
 export const reportFormatSchema = z.enum(["html", "pdf", "md", "csv", "figures.csv", "json"]);
 export type ReportFormat = z.infer<typeof reportFormatSchema>;
