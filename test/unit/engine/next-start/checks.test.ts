@@ -10,11 +10,11 @@ import { buildWrongRoleStop } from "../../../../main/engine/shared/next-start/wr
 
 /** Runs commands on this computer. */
 const access = {
-  ready: async () => undefined,
+  ready: () => Promise.resolve(),
   state: () => ({ state: "ready", account: "db", isRoot: false }),
-  run: async ({ argv: [program, ...args] }) => {
+  run: ({ argv: [program, ...args] }) => {
     const { stdout, stderr, status } = spawnSync(program, args, { encoding: "utf8" });
-    return { stdout, stderr, ending: { kind: "exited", code: status } };
+    return Promise.resolve({ stdout, stderr, ending: { kind: "exited", code: status } });
   },
 };
 const member = {
