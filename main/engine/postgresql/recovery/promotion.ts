@@ -1,6 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, Step } from "../../api/recovery";
-import { isDelayedStandby, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
+import {
+  isDelayedStandby,
+  listStandbys,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
+  listPrimaries,
+} from "../snapshot";
 import { isPausedOrDelayed } from "./candidates";
 import { buildRepointSteps, listStandbyReplicatingPostconditions } from "./rejoining/follow";
 import { hasReadableConninfo } from "../server-lookup";
@@ -46,7 +52,9 @@ export function planStandbyRepoint(
     steps: [
       ...markIndependent("CHECKPOINT", [buildCheckpointStep(target)]),
       ...moved.flatMap((other) => markIndependent(other.member, planStandbySlotCreation(target, other))),
-      ...moved.flatMap((other) => markIndependent(other.member, buildRepointSteps(other, target))),
+      ...moved.flatMap((other) =>
+        markIndependent(other.member, buildRepointSteps(other, target, listPrimaries(snapshot).length === 0)),
+      ),
     ],
     warnings: [
       ...stranded.flatMap((server) =>

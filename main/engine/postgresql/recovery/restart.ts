@@ -8,6 +8,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
   hasStandbySignalFile,
+  findUpstreamServer,
 } from "../snapshot";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { checkNoOtherReachablePrimary } from "./role-checks";
@@ -28,15 +29,19 @@ import { createRestartAction } from "../../shared/plans/restart-action";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { parseServiceControl } from "../../shared/control/service-control";
 
+type RestartedServer = PostgresServerSnapshot & { readonly upstream: PostgresServerSnapshot | null };
+
 /** Restarts a server in the role that it has. A hung server is killed first. */
-export const restartServerAction = createRestartAction<PostgresClusterSnapshot, PostgresServerSnapshot>({
+export const restartServerAction = createRestartAction<PostgresClusterSnapshot, RestartedServer>({
   engine: "postgresql",
   action: "postgresql/restart-server",
   answers: ["postgresql/ConnectionsNearLimit", "postgresql/ServerHung"],
   verifyWithinMs: 60_000,
   steps: { stop: buildStopStep, endHung: buildKillStep, start: buildStartAgainStep },
-  listMembers: ({ servers }) =>
-    servers.filter(({ memberState }) => ["primary", "standby", "hung"].includes(memberState.kind)),
+  listMembers: (snapshot) =>
+    snapshot.servers
+      .filter(({ memberState }) => ["primary", "standby", "hung"].includes(memberState.kind))
+      .map((server) => ({ ...server, upstream: findRunningUpstream(snapshot, server) })),
   listControlBlockers: listStartBlockers,
   listMemberBlockers: listRoleBlockers,
   describeRestart: (snapshot, server) => {
@@ -64,6 +69,14 @@ export const restartServerAction = createRestartAction<PostgresClusterSnapshot, 
   },
 });
 
+function findRunningUpstream(
+  snapshot: PostgresClusterSnapshot,
+  { memberState }: PostgresServerSnapshot,
+): PostgresServerSnapshot | null {
+  const own = memberState.kind === "standby" ? findUpstreamServer(memberState.state, snapshot.servers) : null;
+  return own?.state.kind === "value" ? own : findSolePrimary(snapshot);
+}
+
 function isRestartedAsPrimary(server: PostgresServerSnapshot): boolean {
   return server.memberState.kind === "hung" ? !hasStandbySignalFile(server) : server.memberState.kind === "primary";
 }
@@ -87,10 +100,10 @@ function buildKillStep(server: PostgresServerSnapshot, pid: number): Step {
 }
 
 /** A primary may start only if no other server was promoted while it was stopped. */
-function buildStartAgainStep(server: PostgresServerSnapshot, recovered: readonly Condition[]): Step {
+function buildStartAgainStep(server: RestartedServer, recovered: readonly Condition[]): Step {
   const step = isRestartedAsPrimary(server)
     ? buildStartStep(server, "primary", getPrimaryRestartConditions(server).atOnce, recovered)
-    : buildStartStep(server, {}, [], recovered);
+    : buildStartStep(server, { upstream: server.upstream }, [], recovered);
   // A service manager may already have started a killed server again.
   return server.memberState.kind === "hung" ? { ...step, preconditions: [] } : step;
 }
@@ -107,7 +120,9 @@ function planCommitsAfterRestart(
   const current = planSyncCommitPostcondition(snapshot, primary);
   const standbys = listStandbys(snapshot);
   const remaining = standbys.filter((one) =>
-    restarted === primary ? !isPausedOrDelayed(one) : one !== restarted || !isDelayedStandby(one),
+    restarted.member === primary.member
+      ? !isPausedOrDelayed(one)
+      : one.member !== restarted.member || !isDelayedStandby(one),
   );
   if (current.goal.length === 0 || remaining.length === standbys.length) return current;
   const connected = remaining.filter(({ memberState }) => memberState.state.receiver !== null);

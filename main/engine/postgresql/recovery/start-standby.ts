@@ -1,5 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { hasStandbySignalFile, type PostgresClusterSnapshot, type PostgresServerSnapshot } from "../snapshot";
+import {
+  hasStandbySignalFile,
+  type PostgresClusterSnapshot,
+  type PostgresServerSnapshot,
+  findSolePrimary,
+} from "../snapshot";
 import { listStartBlockers } from "./rejoining/join-context";
 import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { buildStartStep } from "./steps";
@@ -24,7 +29,14 @@ export const startStandby = defineMemberAction<PostgresClusterSnapshot, Postgres
   plan: (snapshot, target) => {
     const isStandby = [conditions.standby(target.member)];
     return {
-      steps: [buildStartStep(target, {}, [conditions.unlocked(target.member)], isStandby)],
+      steps: [
+        buildStartStep(
+          target,
+          { upstream: findSolePrimary(snapshot) },
+          [conditions.unlocked(target.member)],
+          isStandby,
+        ),
+      ],
       warnings: [createMessage("postgresql/warning.may-lag", { member: target.member })],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: isStandby,

@@ -105,3 +105,12 @@ it("names the servers that could not follow a new timeline", () => {
     "p3",
   ]);
 });
+
+it("tells the check of an entry script which server a restarted standby follows", () => {
+  const { steps } = observe(engine, {
+    recording: "healthy-with-settings",
+    action: "restart-server",
+    target: "p2",
+  }).plan;
+  expect(steps.at(-1).effect.prerequisites.find(({ kind }) => kind === "starts-as").leaderHosts).toContain("p1");
+});

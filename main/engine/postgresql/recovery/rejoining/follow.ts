@@ -42,7 +42,11 @@ export function listStandbyReplicatingPostconditions(
  * Builds the steps that point a running standby at a primary without changing its other settings. On PostgreSQL 12 the
  * standby is restarted, because `primary_conninfo` is read only at startup.
  */
-export function buildRepointSteps(standby: PostgresServerSnapshot, primary: PostgresServerSnapshot): readonly Step[] {
+export function buildRepointSteps(
+  standby: PostgresServerSnapshot,
+  primary: PostgresServerSnapshot,
+  isFailover = false,
+): readonly Step[] {
   const { member, node } = standby;
   const upstream = buildUpstreamConnection(primary, standby);
   const { connection } = upstream;
@@ -55,7 +59,7 @@ export function buildRepointSteps(standby: PostgresServerSnapshot, primary: Post
     return [
       buildStopStep(standby, [conditions.standby(member), ...isPrimary]),
       buildConfigureStandbyStep(standby, upstream, getConfiguredSlot(standby) ?? ""),
-      buildStartStep(standby, {}, isPrimary, joined),
+      buildStartStep(standby, { upstream: primary, isFailover }, isPrimary, joined),
     ];
   const before = getUpstreamConnection(standby);
   const step: Step = {
