@@ -46,7 +46,7 @@ const faultSetups: Readonly<Record<string, FaultSetup>> = {
   },
   "redis-replication/failover": killLeader,
   "redis-replication/start-server": killFollower,
-  "redis-sentinel/start-member": killFollower,
+  "redis-sentinel/start-member": killLeader,
   "redis-sentinel/failover-after-loss": async ({ lab, kill, leader }) => {
     for (const { name } of lab.hosts.slice(0, 2)) await lab.faults.kill(name, "redis-sentinel");
     await kill(leader);
