@@ -20,6 +20,7 @@ import {
   type NameNode,
 } from "../snapshot";
 import { isAutoFailoverEnabled, lacksZooKeeperSession } from "../takeover";
+import { listCommonFileFaults } from "../../shared/hadoop/start-files/faults";
 
 const groups = new WeakMap<HdfsSnapshot, TakeoverGroup>();
 
@@ -122,5 +123,10 @@ function compareWithActive(snapshot: HdfsSnapshot, standby: NameNode, active: Na
     ...(isForeign ? [{ kind: "other-cluster", message, reportedAs: "hdfs/OfAnotherCluster" } as const] : []),
     ...toShortfalls("busy", silence && createMessage("hdfs/unheard", { ...silence })),
     ...toShortfalls("differs", ...listFileDifferences(active, standby, compareSetting)),
+    ...listCommonFileFaults(member, standby.startFiles).map((fault): Shortfall => ({
+      kind: "differs",
+      message: fault.message,
+      reportedAs: "hdfs/ConfigurationInvalid",
+    })),
   ];
 }

@@ -24,11 +24,14 @@ export const cells: Cells = {
     { recording: "one-node-silent", action: "restart-daemon", target: "h1:zkfc", cause: "hdfs/not-all-seen" },
   ],
   loss: { recording: "host-lost", action: "take-over", target: standby, cause: "hdfs/warning.unfenced" },
-  successorDiffers: {
-    ...failover,
-    alterMembers: giveFiles(hdfs, { [active]: excluding(""), [standby]: excluding("h3") }),
-    cause: "hdfs/differs.exclude",
-  },
+  successorDiffers: [
+    { ...failover, ...broken(standby) },
+    {
+      ...failover,
+      alterMembers: giveFiles(hdfs, { [active]: excluding(""), [standby]: excluding("h3") }),
+      cause: "hdfs/differs.exclude",
+    },
+  ],
   rightfulLeader: "The failover controllers and JournalNodes fence a replaced NameNode; Evenkeel fences none.",
   twoLeaders: { recording: "split-view", cause: "hdfs/TwoActiveNameNodes" },
   startChecked: { ...restart, ...broken(standby) },
