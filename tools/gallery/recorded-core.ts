@@ -44,6 +44,8 @@ export interface GalleryOptions {
   readonly isAutomatic?: true;
   /** True if the simulated run left the cluster critical. */
   readonly isUnverified?: true;
+  /** The run lost data. If it failed, it also left its last step undone. */
+  readonly hasNotes?: true;
   /** True if the suggested recovery is about to start automatically. */
   readonly isUpcoming?: true;
   /** True to show the recorded HDFS, YARN and ZooKeeper clusters on the same hosts, n1 to n3. */
@@ -110,8 +112,9 @@ export const recordedHandlers: RequestHandlers = {
   "logins:stopped": () => [],
   "secrets:read": () => ({ storage: { kind: "real", backend: "gnome_libsecret" }, kept: [], problem: null }),
   "recovery:journal": () => ({ barred: null, problem: null }),
-  "recovery:runs": async ({ clusterId }, { run, clusterIds, isAutomatic, isUnverified }) => {
+  "recovery:runs": async ({ clusterId }, { run, clusterIds, isAutomatic, isUnverified, hasNotes }) => {
     if (run === null || clusterId !== clusterIds[0]) return [];
+    if (hasNotes) return [addRunNotes(await buildFakeRun(clusterId, "done"), run)];
     const verdict = isUnverified ? buildStillCriticalVerdict(clusterId) : null;
     return [{ ...(await buildFakeRun(clusterId, run)), verdict, ...(isAutomatic && { isAutomatic }) }];
   },
@@ -132,6 +135,27 @@ export const recordedHandlers: RequestHandlers = {
     ),
   "logs:read": ({ clusterId, after }) => buildFakeLogs(clusterId, after !== undefined),
 };
+
+function addRunNotes(run: RunRecord, state: RunRecord["state"]): RunRecord {
+  const message = { code: "postgresql/warning.passes-over", facts: { member: "pg-2", other: "pg-3", bytes: 81_920 } };
+  const lossy: RunRecord = {
+    ...run,
+    effects: [{ kind: "known-loss", message }],
+    verdict: { code: "recovery/verified", facts: {} },
+  };
+  if (state === "done") return lossy;
+  const steps = run.steps.map((one, at): RunStep =>
+    at < run.steps.length - 1
+      ? one
+      : {
+          ...one,
+          state: "broken",
+          isLeftUndone: true,
+          reason: { code: "recovery/member-exited", facts: { member: one.step.node } },
+        },
+  );
+  return { ...lossy, state, steps, verdict: { code: "recovery/done-partly", facts: {} } };
+}
 
 function buildStillCriticalVerdict(clusterId: string): Message {
   const finding = buildCaseAssessment(clusterId, getGalleryTimeMs()).findings.find(({ level }) => level === "critical");

@@ -212,6 +212,12 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
       clusterId: offlinePartitionCase,
       wanted: { action: "kafka/elect-unclean", target: "notes" },
     }),
+    defineScreenshot(
+      "recovery-automatic",
+      healthyCase,
+      { ...recovery, clusterId: healthyCase },
+      { height: 1400, act: (page) => page.locator("summary", { hasText: /Automatic|自动/ }).click() },
+    ),
     defineScreenshot("recovery-plan", primaryKilledCase, { ...recovery, wanted: failover }),
     defineScreenshot(
       "switchover-plan",
@@ -256,6 +262,10 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
       ...defineScreenshot("recovery-unverified", primaryKilledCase, recovery),
       galleryOptions: { ...appearance, clusterIds: [primaryKilledCase], run: "done", isUnverified: true },
     },
+    ...(["done", "failed"] as const).map((run) => ({
+      ...defineScreenshot(`recovery-notes-${run}`, primaryKilledCase, recovery),
+      galleryOptions: { ...appearance, clusterIds: [primaryKilledCase], run, hasNotes: true as const },
+    })),
     ...listRecordedClusterIds().flatMap((clusterId) =>
       clusterTabs.map((page) =>
         defineScreenshot(
