@@ -58,14 +58,15 @@ export function CompletedRunSummary({ run, assessment }: ReceiptProps): ReactEle
   const timeline = useRunTimeline(run, assessment);
   const lag = useFailoverTargetLagText(assessment, run, run.approvedAt);
   const took = formatValueWithUnit(Math.max(0, (run.endedAt ?? run.approvedAt) - run.approvedAt), "duration", language);
-  // An undone run gets the headline "Rolled back". Any other run uses the plan's first goal as its headline, because
-  // that is the most important goal.
+  // The headline is the first goal about the run's target. A failover's goal may begin with the old leader's fence.
+  const main = run.goal.find(({ facts }) => facts["member"] === run.target);
+  const goal = main === undefined ? run.goal : [main, ...run.goal.filter((one) => one !== main)];
   const isUndone = run.state === "undone";
   const caveat = findSuccessCaveat(run);
   const hasWarning = caveat !== null || hasLostData(run);
   const [outcome = t("ui/run.done"), ...alsoSeen] = isUndone
     ? [t("ui/rolled-back", { act: title(run) })]
-    : run.goal.map(translateMessage);
+    : goal.map(translateMessage);
   const costs = (
     isUndone
       ? [run.verdict === null ? null : translateMessage(run.verdict), timeline.downFor]
