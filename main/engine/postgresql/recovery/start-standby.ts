@@ -6,7 +6,7 @@ import {
   findSolePrimary,
 } from "../snapshot";
 import { listStartBlockers } from "./rejoining/join-context";
-import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
+import { checks, conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { buildStartStep } from "./steps";
 import { defineMemberAction } from "../../shared/plans/member-action";
 
@@ -23,7 +23,13 @@ export const startStandby = defineMemberAction<PostgresClusterSnapshot, Postgres
 
   listMembers: ({ servers }) =>
     servers.filter((server) => server.memberState.kind === "stopped" && hasStandbySignalFile(server)),
-  listMemberBlockers: (_snapshot, server) => listStartBlockers(server),
+  listMemberBlockers: (snapshot, server) => [
+    ...listStartBlockers(server),
+    // An interrupted switchover or rejoin can leave a standby with its fence.
+    checks.locked(snapshot, server) === null
+      ? createMessage("postgresql/standby-still-fenced", { member: server.member })
+      : null,
+  ],
   describeTarget: (_snapshot, { member }) => ({ starts: member }),
 
   plan: (snapshot, target) => {
