@@ -8,6 +8,7 @@ import {
   listDirectReplicas,
   type MysqlServer,
   type MysqlSnapshot,
+  listClusterChannels,
 } from "../snapshot";
 
 /**
@@ -53,7 +54,7 @@ export const unmonitoredMemberRule = createUnmonitoredMemberRule<MysqlSnapshot>(
     for (const address of addresses) found.set(address, { name: address, address, evidence: [evidence] });
   };
   for (const { replica, channel, source } of listLinks(snapshot))
-    if (source === null && replica.memberState.kind === "replica")
+    if (source === null && replica.memberState.kind === "replica" && listClusterChannels(replica).includes(channel))
       add([formatSourceName(snapshot, replica, channel)], replica.channels.evidence.id);
   for (const server of snapshot.servers) {
     add(listUnmonitoredReplicas(snapshot, server), server.sessions.evidence.id);

@@ -230,7 +230,7 @@ if [ ! -d "$d/mysql" ] && { [ -x "$d" ] || [ ! -e "$d" ]; }; then
 ${buildMountCheckScript(getHostDataDirectory(settings))}
 fi
 if [ -r "$d" ] && [ -x "$d" ]; then
- [ -d "$d/mysql" ] || echo empty
+ [ -d "$d/mysql" ] || [ -e "$d/mysql.ibd" ] || echo empty
  [ ! -d "$d/${fileNames.fence}" ] || echo fenced
  [ ! -e "$d/ibdata1" ] || echo innodb
  [ ! -e "$d/mysql.ibd" ] || echo dictionary

@@ -214,7 +214,8 @@ export function parseVariables(response: string): ServerVariables {
     ),
     conflictSettings: conflictPatterns.flatMap(({ names, pattern }) => {
       const name = names.find((one) => pattern.test(values.find(one) ?? ""));
-      return name === undefined ? [] : [`${name} = ${values.text(name)}`];
+      // MariaDB 10.11 shows `all` as a list of every error number.
+      return name === undefined ? [] : [`${name} = ${values.text(name).replace(/^0,1,2,3,.*/, "ALL")}`];
     }),
     recoversRelayLog: values.flag("relay_log_recovery"),
     semiSyncSource: readSemiSyncSource(values),

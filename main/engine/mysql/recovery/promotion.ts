@@ -7,7 +7,7 @@ import { isRunning, listReplicas, type MysqlServer, type MysqlSnapshot, type Run
 import { describeBackupLock } from "../locks";
 import { warnOfUncompared } from "../safety/differences";
 import { listOlderServers, checkUsesGtids, canFeed } from "./candidates";
-import { conditions, findSource } from "./conditions";
+import { conditions, findSource, checks } from "./conditions";
 import { joinNames } from "./history";
 import { buildSaveLoginStep, findOwnLogin } from "./logins";
 import { planSaveRole } from "./saved-role";
@@ -109,12 +109,16 @@ export function planPromotion(
     old !== null &&
     wasSchedulerOn(old);
   const values = { ...semiSync.values, ...(needsScheduler && { event_scheduler: "ON" }) };
+  // A pair of masters keeps replicating in both directions.
+  const isPair =
+    old !== null && isRunning(old) && checks.follows(snapshot, { member: old.member, primary: member }) === null;
+  const erased = isPair ? [] : state.channels;
   // The channel is erased as late as possible, so that a failed promotion leaves a replica that only needs to be started.
   const statements = [
     limitLockWaitStatement,
-    ...state.channels.map(({ name }) => buildReplicaStatement(state, "STOP", name)),
+    ...erased.map(({ name }) => buildReplicaStatement(state, "STOP", name)),
     ...buildSetStatements(values),
-    ...state.channels.map(({ name }) => buildReplicaStatement(state, "RESET", name, "ALL")),
+    ...erased.map(({ name }) => buildReplicaStatement(state, "RESET", name, "ALL")),
     ...listMakeWritableStatements(state, {}),
   ];
   const promote = buildSqlStep(target, createMessage("mysql/step.promote", { member }), statements, {

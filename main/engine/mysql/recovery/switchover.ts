@@ -177,7 +177,7 @@ function planSwitchover(snapshot: MysqlSnapshot, old: RunningServer, target: Run
       // The operator's commands before the promotion take their preconditions from the first step.
       steps: steps.map((step, at) => (at === 0 ? { ...step, preconditions: ready } : step)),
       warnings: [
-        ...(findSource(snapshot, old) === target
+        ...(findSource(snapshot, old) === target && checks.replicates(snapshot, old) !== null
           ? [createMessage("mysql/warning.ends-ring", { member: target.member, primary: old.member })]
           : []),
         ...(saveOldRole === null ? [createMessage("mysql/warning.role-not-saved", { member: old.member })] : []),

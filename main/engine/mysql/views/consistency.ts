@@ -21,7 +21,6 @@ import {
   measureLagTransactions,
   type ReplicationLink,
 } from "../lag";
-import { getRoleMetric } from "./members";
 import { startsReadOnly } from "../readings/option-files";
 import { acceptsWrites } from "../readings/server-state";
 import {
@@ -33,7 +32,12 @@ import {
   type MysqlServer,
   type MysqlSnapshot,
   type RunningServer,
+  listClusterChannels,
+  listPrimaries,
+  listUpstreamServers,
 } from "../snapshot";
+import { joinNames } from "../recovery/history";
+import { getRoleMetric } from "./members";
 
 export function checkMysqlConsistency(snapshot: MysqlSnapshot): ClusterConsistencyReport {
   const isClustered = snapshot.clustering !== null;
@@ -65,12 +69,20 @@ function compareReplicationViews(snapshot: MysqlSnapshot): CrossServerAgreementC
 function findOrigin(snapshot: MysqlSnapshot, start: RunningServer): string {
   let server: MysqlServer = start;
   for (const _ of snapshot.servers) {
-    const [link] = server.memberState.kind === "replica" ? listLinksOfServer(snapshot, server) : [];
+    const [link] =
+      server.memberState.kind === "replica"
+        ? listLinksOfServer(snapshot, server).filter(({ replica, channel }) =>
+            listClusterChannels(replica).includes(channel),
+          )
+        : [];
     if (link === undefined) break;
     if (link.source === null) return formatSourceName(snapshot, server, link.channel);
     server = link.source;
   }
-  return server.member;
+  if (server.memberState.kind !== "primary" || !server.isInRing) return server.member;
+  // Masters that replicate from each other are one origin.
+  const upstream = listUpstreamServers(snapshot.servers, server);
+  return joinNames(listPrimaries(snapshot).filter((one) => one === server || upstream.includes(one)));
 }
 
 function describeExtraTransactions(snapshot: MysqlSnapshot, server: RunningServer): string | Message {

@@ -540,13 +540,13 @@ describe("a switchover", () => {
     expect(planWith("").codes).toContain("warning.role-not-saved");
   });
 
-  it("warns that it ends the replication in both directions", () => {
-    const old = running(1, "0-1-90", { source: 2, channel: { receiver: "running" }, variables: { isReadOnly: false } });
-    const warns = (primary: UntypedValue) =>
-      open([primary, ...members.slice(1)])
-        .plan("switchover", "db2")
-        .codes.includes("warning.ends-ring");
-    expect([old, members[0]].map(warns)).toEqual([true, false]);
+  it.each([
+    ["running", false],
+    ["stopped", true],
+  ])("in a pair whose way back is %s erases the target's channel: %s", (receiver, isErased) => {
+    const old = running(1, "0-1-90", { source: 2, channel: { receiver }, variables: { isReadOnly: false } });
+    const { codes, sql } = open([old, ...members.slice(1)]).plan("switchover", "db2");
+    expect([codes.includes("warning.ends-ring"), sql.includes("RESET")]).toEqual([isErased, isErased]);
   });
 
   it("reads the saved role as the server's account if the SSH user may not", () => {
@@ -585,6 +585,13 @@ describe("a switchover", () => {
       { code: "mysql/has-long-write", facts: { member: "db1", ageMs: 600_000 } },
     ]);
   });
+});
+
+it("makes only the idle one of two masters read-only", () => {
+  const master = (id: number, gtids: string) =>
+    running(id, gtids, { source: 3 - id, channel: { receiver: "running" }, variables: { isReadOnly: false } });
+  const members = [1, 2].map((id) => ({ ...master(id, "0-1-95"), previous: master(id, "0-1-90").readings }));
+  expect(open(members).targets("make-read-only")).toEqual(["db1 master-is-active", "db2"]);
 });
 
 it("changes no role on Galera", () => {

@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../../api/recovery";
+import type { RecoveryAction, Condition } from "../../../api/recovery";
 import { addPrerequisites } from "../../../shared/control/prerequisites";
-import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../../api/plan-parts";
+import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 import { assessMissingWrites } from "../../../shared/safety/leader-replacement";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 import { listSourcesWithPurgedLogs } from "../../divergence";
-import { countMissingTransactions } from "../../gtid";
+import { countMissingTransactions, filterGtidsByServer, subtractGtids } from "../../gtid";
 import {
   findSolePrimary,
   getReceivedGtids,
@@ -14,6 +14,7 @@ import {
   listClusterChannels,
   listPrimaries,
   listRunningServers,
+  getGtidOrigin,
 } from "../../snapshot";
 import { removeStatement } from "../../readings/channels";
 import { checkUsesGtids } from "../candidates";
@@ -78,6 +79,10 @@ function createReplicaRepair({
         assumptions: listRoleAssumptions([primary, replica]),
       }),
   });
+}
+
+function getLeadCondition({ member, isInRing }: RunningServer): Condition {
+  return isInRing ? conditions.primary(member) : conditions.solePrimary(member);
 }
 
 /** Warns if the replica's relay log, which is about to be discarded, has transactions that the primary cannot send again. */
@@ -147,7 +152,7 @@ export const startReplication = createReplicaRepair({
     const statements = listClusterChannels(replica).map(({ name }) => buildReplicaStatement(state, "START", name));
     const goal = [conditions.replicates(member)];
     const step = buildSqlStep(replica, createMessage("mysql/step.start-replication", { member }), statements, {
-      preconditions: [(primary.isInRing ? conditions.primary : conditions.solePrimary)(primary.member)],
+      preconditions: [getLeadCondition(primary)],
       postconditions: goal,
       undo: declareIrreversible("mysql/no-undo.started", member),
     });
@@ -162,24 +167,49 @@ export const startReplication = createReplicaRepair({
   },
 });
 
+/** Returns true if clients have written on this server since the previous poll. */
+function hasNewOwnWrites({ memberState: { state }, previousState }: RunningServer): boolean {
+  const added = subtractGtids(state.gtids.history, (previousState ?? state).gtids.history);
+  return filterGtidsByServer(added, (origin) => origin === getGtidOrigin(state)) !== "";
+}
+
+/** In a pair of writable masters, this turns one into the standby, which allows a switchover and a failover. */
 export const makeReadOnly = createReplicaRepair({
   action: "mysql/make-read-only",
-  answers: ["mysql/ReplicaWritable", "mysql/ReplicaStartsWritable"],
+  answers: ["mysql/ReplicaWritable", "mysql/ReplicaStartsWritable", "mysql/WritableRing"],
+  repairsRing: true,
   applies: (snapshot, replica) => checks.readOnly(snapshot, replica) !== null || willStartReadOnly(replica) === false,
-  listBlockers: () => [],
+  listBlockers: (snapshot, server, other) =>
+    server.memberState.kind === "primary"
+      ? [
+          // The remaining master must get whatever was written on this one.
+          checks.replicates(snapshot, other),
+          hasNewOwnWrites(server)
+            ? createMessage("mysql/master-is-active", { member: server.member, primary: other.member })
+            : null,
+        ]
+      : [],
   plan: (replica, primary) => {
     const { member, memberState } = replica;
     const { state } = memberState;
-    const step = buildMakeReadOnlyStep(replica, state, [conditions.solePrimary(primary.member)]);
+    const step = buildMakeReadOnlyStep(replica, state, [getLeadCondition(primary)]);
     const goal = step.postconditions;
     const save = planSaveRole(replica, state, "replica", getCurrentValues(state));
-    return {
-      steps: [step, ...(save ?? [])],
-      warnings: [
-        ...(save === null ? [createMessage("mysql/warning.role-not-saved", { member })] : []),
-        ...warnOfPrivilegedWriters(replica),
-      ],
-      goal,
-    };
+    return mergePartialRecoveryPlans(
+      stateEffect(
+        "interruption",
+        memberState.kind === "primary"
+          ? createMessage("mysql/warning.becomes-standby", { member, primary: primary.member })
+          : null,
+      ),
+      {
+        steps: [step, ...(save ?? [])],
+        warnings: [
+          ...(save === null ? [createMessage("mysql/warning.role-not-saved", { member })] : []),
+          ...warnOfPrivilegedWriters(replica),
+        ],
+        goal,
+      },
+    );
   },
 });
