@@ -121,7 +121,9 @@ export const rules = {
     check(seen) {
       // A check runs on the host when the plan is made, unless the readings already show the fault.
       const onHost = (seen.plan?.steps ?? []).flatMap(({ effect }) => effect.prerequisites ?? []);
-      expect([...seen.blockers, ...onHost.map(({ blocker, message }) => (blocker ?? message)?.code)]).toContain(seen.cause);
+      expect([...seen.blockers, ...onHost.map(({ blocker, message }) => (blocker ?? message)?.code)]).toContain(
+        seen.cause,
+      );
     },
   },
   emptyStart: { title: "An empty or stale server does not displace data", check: expectRefusal },
