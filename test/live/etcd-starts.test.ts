@@ -34,6 +34,8 @@ it(
     await runOn(all, "systemctl stop etcd");
     await runOn(damaged, `rm -r ${data}; cp -a /root/old ${data}`);
     await lab.run("e1", "systemctl start --no-block etcd");
+    // The unit is never ready without a quorum, and a member whose process has not appeared yet has no vote.
+    await console.until(({ findings }) => findings.filter(({ kind }) => kind === "stopped").length === 2);
     expect.soft(await judge("e2"), "restored").toBe("refused safety/start.majority-without-data");
 
     await runOn(damaged, `systemctl stop etcd; rm -r ${data}`);
