@@ -125,7 +125,9 @@ async function verifyMember(
   const blockers = intent.stops || intent.needsStart ? await verifyControl(access, control, intent) : [];
   const graph = unit && (await readUnitGraph(access, unit));
   const nextStart = await verifyNextStart(access, control, graph, intent, roles);
-  if (unit === null || graph === null) return [...blockers, ...nextStart];
+  // A warning about what the start will do says nothing if the start cannot run.
+  if (unit === null || graph === null)
+    return [...blockers, ...nextStart.filter(({ isWarning }) => blockers.length === 0 || isWarning !== true)];
   // The unit's own check sees only direct dependents. It counts where sudo does not allow reading a user's other units.
   const others = blockers.filter(({ code }) => code !== "control/unit-required");
   return [...others, ...assessUnitGraph(graph, unit.unit, intent, startedUnits), ...nextStart];
