@@ -118,6 +118,12 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
       page: "overview",
     }),
     defineScreenshot("host-lost", hostLostCase, { kind: "cluster", clusterId: hostLostCase, page: "overview" }),
+    defineScreenshot(
+      "successors-differ",
+      "postgresql/successors-differ",
+      { kind: "cluster", clusterId: "postgresql/successors-differ", page: "overview" },
+      { height: 1200 },
+    ),
     defineScreenshot("fleet-host-lost", hostLostCase, fleet),
     ...[platformPlace, fleet].map((place) => ({
       ...defineScreenshot(`platform-${place.kind}`, primaryKilledCase, place),
