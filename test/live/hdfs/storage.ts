@@ -11,6 +11,7 @@ import {
   recordCase,
   getFindingParams,
   atDataNode,
+  tool,
   writeOnce,
   remove,
   listOffered,
@@ -92,6 +93,9 @@ export function defineStorageScenarios(): void {
   });
 
   it("live: hdfs / start-balancer: shows the planned moves, runs with the chosen bandwidth and reports the remaining bytes", async () => {
+    // A DataNode that registered before the NameNode became active has stale volumes. Blocks that move there also stay
+    // on their source, so the remaining bytes hardly fall. The plan's warning advises these block reports.
+    await Promise.all(["h1", "h2", "h3"].map((host) => tool(`dfsadmin -triggerBlockReport ${host}:9867`)));
     const seen = await console.until((now) => listOffered(now).includes("start-balancer 10 MiB/s"));
     const moves = balanceOf(seen, "used")?.plan?.moves ?? [];
     expect(new Set(moves.map(({ from }) => from))).toEqual(new Set(["h3:datanode"]));
