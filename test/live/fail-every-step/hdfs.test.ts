@@ -1,0 +1,31 @@
+import { describe, it } from "vitest";
+import { checkLabRequirements } from "../../../tools/lab/start-lab";
+import { createRetryingClient } from "./clients";
+import { failEveryStep, useSite } from "./harness";
+
+async function leaveTwoStandbys({ lab }, active: string) {
+  const hosts = active === "h1" ? ["h2", "h1"] : ["h1", "h2"];
+  for (const host of hosts) await lab.run(host, "systemctl stop hadoop-hdfs-zkfc");
+  await lab.run(
+    "h3",
+    `echo Y | runuser -u hdfs -- hdfs haadmin -ns lab -transitionToStandby --forcemanual ${active.replace("h", "nn")}`,
+  );
+  return () => Promise.all(hosts.map((host) => lab.run(host, "systemctl start hadoop-hdfs-zkfc")));
+}
+
+describe.skipIf(checkLabRequirements("hdfs") !== null)("failed steps in hdfs", { timeout: 600_000 }, () => {
+  const site = useSite("hdfs", "hdfs", "h1", (lab) =>
+    createRetryingClient(["h1", "h2"], (host) =>
+      lab.run("h3", `curl -sSf -m 5 -X PUT 'http://${host}:9870/webhdfs/v1/${Date.now()}?op=MKDIRS&user.name=hdfs'`),
+    ),
+  );
+
+  it("live: hdfs / failover: survives the failure of each step", () =>
+    failEveryStep(site, { action: "hdfs/failover" }));
+
+  it("live: hdfs / restart-daemon: survives the failure of each step", () =>
+    failEveryStep(site, { action: "hdfs/restart-daemon", role: /standby$/ }));
+
+  it("live: hdfs / force-active: survives the failure of each step", () =>
+    failEveryStep(site, { action: "hdfs/force-active", causeOutage: leaveTwoStandbys }));
+});
