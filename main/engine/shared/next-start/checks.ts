@@ -51,7 +51,7 @@ export function listEditedFileChecks(target: StartedMember, paths: readonly stri
   const { control, account } = target.memberConfig.settings;
   if (pid === null || files.length === 0) return [];
   const container = findContainer(parseServiceControl(control));
-  // An entry script writes the container's own files anew at each start, so only mounted files can hold an edit.
+  // An entry script writes the container's own files again at each start, so only mounted files can hold an edit.
   const kept = files.filter(
     (path) => container?.mounts.some(({ destination }) => `${path}/`.startsWith(`${destination}/`)) ?? true,
   );

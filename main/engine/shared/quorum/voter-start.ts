@@ -32,7 +32,7 @@ const ageMarginSeconds = 3;
 
 /**
  * Returns true if the logs of all running voters were begun after a stopped member's last write. They have then formed
- * a new cluster, which can have the old ID and a longer log. A copied directory is told by its older files.
+ * a new cluster, which can have the old ID and a longer log. Older files identify a copied directory.
  */
 export function wereCreatedAfter(own: RaftLog, running: readonly RaftLog[]): boolean {
   if (own.data.kind !== "present" || own.directory === undefined || running.length === 0) return false;
