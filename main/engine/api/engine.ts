@@ -23,7 +23,12 @@ import type { HealthRule } from "./rules";
 import type { Condition, RecoveryAction } from "./recovery";
 import type { EngineDiscovery } from "./discovery";
 import type { EngineSafetyFacts } from "./safety";
-import { cacheTakeoverGroups, enforceSafetyRules, enforceTakeoverRule } from "../shared/safety/enforce";
+import {
+  cacheTakeoverGroups,
+  enforceSafetyRules,
+  enforceTakeoverRule,
+  listVerifiedTolerances,
+} from "../shared/safety/enforce";
 import { createTakeoverRules } from "../shared/safety/takeover-findings";
 
 export { applyCustomStopStartCommands } from "../shared/control/service-control";
@@ -155,6 +160,10 @@ function addSafetyRules<F extends SettingFields, P extends Probes, S>(engine: En
       ...engine.health,
       ...createTakeoverRules((snapshot: S) => facts.listTakeoverGroups(snapshot)).map(hideAcceptedDifferences),
       dataDiffersRule,
+    ],
+    tolerance: (snapshot) => [
+      ...engine.tolerance(snapshot),
+      ...listVerifiedTolerances(facts.listTakeoverGroups(snapshot)),
     ],
     failureImpact: (snapshot, ended) =>
       engine

@@ -53,8 +53,10 @@ export type ShortfallKind =
   | "diverged"
   /** The leader never sends it some data. */
   | "missing-data"
-  /** A verification has proven that its data differs from the leader's. */
+  /** A verification has named its copy as the one that differs. */
   | "data-differs"
+  /** A verification has named the leader's copy as the one that differs, and clients have worked with that copy. */
+  | "leader-data-differs"
   /** As the leader it would refuse writes, or its replicas could not follow it, until a setting is changed. */
   | "refuses-writes"
   /** As the leader it accepts writes only while the old leader follows it, so a switchover works and a failover does not. */

@@ -32,3 +32,26 @@ it.each([
 ])("%s: %s with an odd copy on %s", (caseName, action, odd, expected) => {
   expect(describePlans(caseName, action, odd)).toEqual(expected);
 });
+
+it.each([
+  [[], 2, "watch"],
+  [["pg-2"], 1, "watch"],
+  [["pg-2", "pg-3"], 0, "critical"],
+  // The standbys hold the majority's copy.
+  [["pg-1"], 2, "watch"],
+])("with odd copies on %j, tolerates %i failures and rates the primary's loss %s", (odd, tolerates, level) => {
+  const peers = ["pg-1", "pg-2", "pg-3"].filter((member) => !odd.includes(member));
+  const data = odd.map((member) => ({
+    unit: "shop.orders",
+    member,
+    peers,
+    wasLeader: member === "pg-1",
+    lacksMajority: false,
+    foundAt: 0,
+  }));
+  postgresql.open((engine) => {
+    const snapshot = attachKnownDifferences(engine.snapshot(replayCase(engine, "healthy")), { data, accepted: [] });
+    expect(Math.min(...engine.tolerance(snapshot).map((one) => one.tolerates))).toBe(tolerates);
+    expect(engine.failureImpact(snapshot, new Set()).find(({ member }) => member === "pg-1").level).toBe(level);
+  });
+});

@@ -1,12 +1,12 @@
 // `defineEngine` passes every recovery through these functions, so no engine can leave a rule out.
 import { createMessage } from "../../../../contract/i18n/message";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
-import type { FailureImpact } from "../../../../contract/model/tolerance";
+import type { FailureImpact, FaultTolerance } from "../../../../contract/model/tolerance";
 import { mergePartialRecoveryPlans, removeDuplicates, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup, PlannedSteps, RecoveryAction, RoleChange, Step } from "../../api/recovery";
 import type { EngineSafetyFacts, TakeoverGroup } from "../../api/safety";
 import { assessStart } from "./start";
-import { assessElection, assessPromotion, listTakeoverObstacles } from "./takeover";
+import { assessElection, assessPromotion, listSuccessors, listTakeoverObstacles, mayMissSuccessor } from "./takeover";
 
 /** Applies the rules to the role changes that a recovery's targets and steps declare. Applying them twice changes nothing. */
 export function enforceSafetyRules<S>(facts: EngineSafetyFacts<S>, recovery: RecoveryAction<S>): RecoveryAction<S> {
@@ -79,6 +79,26 @@ export function enforceTakeoverRule(groups: readonly TakeoverGroup[], impact: Fa
   return impact.level === "critical"
     ? { ...impact, notes: [...removeDuplicates([...(impact.notes ?? []), ...reasons])] }
     : { member: impact.member, level: "critical", outcome: createMessage("safety/no-successor"), notes: reasons };
+}
+
+/** An engine counts its successors without the results of verifications, so a copy that is known to differ gets an entry of its own. */
+export function listVerifiedTolerances(groups: readonly TakeoverGroup[]): readonly FaultTolerance[] {
+  return groups
+    .filter(
+      ({ leader, candidates }) =>
+        leader !== null && candidates.some(({ shortfalls }) => shortfalls.some(({ kind }) => kind === "data-differs")),
+    )
+    .map((group) => {
+      const tolerates = mayMissSuccessor(group) ? null : listSuccessors(group).length;
+      return {
+        object: createMessage("verify/tolerance", { member: group.leader ?? "" }),
+        needs: 1,
+        has: tolerates === null ? null : tolerates + 1,
+        tolerates,
+        limitingDomain: null,
+        evidence: [...group.evidence],
+      };
+    });
 }
 
 /** Computes the groups once per snapshot, because each rule and each target of a poll asks for them. */

@@ -76,7 +76,7 @@ export function addDataShortfalls<S>(facts: EngineSafetyFacts<S>): EngineSafetyF
               (peers.includes(candidate.member) && (group.leader === null ? wasLeader : group.leader === member)),
           );
           const added = describeByMember(relevant).map((params): Shortfall => ({
-            kind: "data-differs",
+            kind: params.member === candidate.member ? "data-differs" : "leader-data-differs",
             message: createMessage("verify/shortfall", params),
             reportedAs: dataDiffersCode,
           }));
