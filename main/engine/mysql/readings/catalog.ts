@@ -24,6 +24,8 @@ export interface Catalog {
 export interface CatalogProbes {
   readonly catalog: Probe<Catalog>;
   readonly events: Probe<readonly ScheduledEvent[]>;
+  /** In the form `'app'@'%'`. Only an account that may read the `mysql` database gets a value. */
+  readonly lockedAccounts: Probe<readonly string[]>;
 }
 
 /** These views silently omit what the account may not see. The rows of the kind `own` show whether it sees every database. */
@@ -36,6 +38,14 @@ const catalogStatement = `SELECT 'database' AS kind, CONVERT(SCHEMA_NAME USING u
 const eventsStatement = `SELECT EVENT_SCHEMA AS db, EVENT_NAME AS name, DEFINER AS definer, SQL_MODE AS mode, STATUS AS status
  FROM information_schema.EVENTS ORDER BY 1, 2`;
 
+const selectAccountNames =
+  "SELECT CONCAT(CHAR(39 USING utf8mb4), User, CHAR(39 USING utf8mb4), '@', CHAR(39 USING utf8mb4), Host, CHAR(39 USING utf8mb4)) AS name";
+/** Only MariaDB has `global_priv`, and its `mysql.user` is a view without `account_locked`. */
+const lockedAccountsStatements = [
+  `${selectAccountNames} FROM mysql.global_priv WHERE JSON_EXTRACT(Priv, '$.account_locked') LIKE 'true'`,
+  `${selectAccountNames} FROM mysql.user WHERE account_locked = 'Y'`,
+] as const;
+
 export function createCatalogProbes(settings: MysqlSettings): CatalogProbes {
   const schedule = {
     // These statements may need the disk, and would hold up the poll if it has stalled.
@@ -46,6 +56,13 @@ export function createCatalogProbes(settings: MysqlSettings): CatalogProbes {
   return {
     catalog: { ...createSqlProbe(settings, [catalogStatement], parseCatalog), ...schedule },
     events: { ...createSqlProbe(settings, [eventsStatement], parseEvents), ...schedule },
+    lockedAccounts: {
+      ...createSqlProbe(settings, lockedAccountsStatements, (text) =>
+        parseSqlRows("the locked accounts", text).map((row) => row.text("name")),
+      ),
+      ...schedule,
+      cachesFailure: true,
+    },
   };
 }
 

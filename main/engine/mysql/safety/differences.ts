@@ -72,11 +72,14 @@ export function listDifferences(replica: RunningServer, primary: MysqlServer): r
     .filter((filter) => !listBinlogFilters(primary).includes(filter))
     .join(", ");
   const accounts = listMissingAccounts(replica, primary)?.slice(0, maxShownAccounts).join(", ") ?? "";
+  const locked = listLockedOutAccounts(replica, primary).slice(0, maxShownAccounts).join(", ");
   return [
     ...settings,
     losesSemiSync && createMessage("mysql/differs.semi-sync", { ...params, setting: "rpl_semi_sync" }),
     filters !== "" && createMessage("mysql/differs.binlog-filters", { member, filters, setting: "binlog_do_db" }),
     accounts !== "" && createMessage("mysql/differs.accounts", { ...params, accounts, setting: "mysql.user" }),
+    locked !== "" &&
+      createMessage("mysql/differs.locked-accounts", { ...params, accounts: locked, setting: "account_locked" }),
   ].filter((one) => one !== false);
 }
 
@@ -94,6 +97,17 @@ function listMissingAccounts(replica: RunningServer, primary: MysqlServer): read
     const [, user, host = ""] = /^'(.*)'@'(.*?)'/s.exec(account) ?? [];
     return !held.has(account) && user !== copyUser && !isLoopback(host) && !ownHosts.includes(host);
   });
+}
+
+/** Lists the accounts that can log in to the primary, but are locked on the replica. */
+function listLockedOutAccounts(replica: RunningServer, primary: MysqlServer): readonly string[] {
+  const [own, accepted] = [replica, primary].map(
+    ({ lockedAccounts, previous }) =>
+      [lockedAccounts, previous?.lockedAccounts].find((one) => one?.kind === "value")?.value,
+  );
+  const existing = [primary.catalog, primary.previous?.catalog].find((one) => one?.kind === "value")?.value.accounts;
+  if (own === undefined || accepted === undefined || existing == null) return [];
+  return own.filter((account) => existing.includes(account) && !accepted.includes(account));
 }
 
 /** Says what could not be compared. */
