@@ -45,6 +45,12 @@ describe.skipIf(why !== null)(`PostgreSQL's safety rules on the lab ${why ?? ""}
   it("refuses to stop a server that its edited files would keep from starting", { tags: ["core"] }, async () => {
     expect(summarizeFindings(await connect()).filter((one) => one.includes(" safety/"))).toEqual([]);
     await record("healthy-with-settings", "Nothing; the settings and the rules of pg_hba.conf were read too.");
+    await lab.run(
+      "p2",
+      `cd ${data}; for name in old new; do
+      runuser -u postgres -- openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=p2 -keyout $name-key -out $name-cert 2>&1; done
+      install -o postgres -m 644 new-key open-key`,
+    );
     for (const [file, line, expected] of [
       ["postgresql.conf", "shared_buffers = 20MB", /^R2/],
       ["pg_hba.conf", "hostssl all nobody 10.9.9.0/24 md5", /^R2/],
@@ -55,6 +61,13 @@ describe.skipIf(why !== null)(`PostgreSQL's safety rules on the lab ${why ?? ""}
       ["postgresql.conf", "timezone = Nowhere", /^refused.*Nowhere/],
       ["postgresql.conf", "shared_preload_libraries = absent", /^refused.*absent.so/],
       ["postgresql.conf", "ssl = on\nssl_cert_file = absent", /^refused.*ssl_cert_file/],
+      ["postgresql.conf", "ssl = on\nssl_cert_file = new-cert\nssl_key_file = new-key", /^R2/],
+      ["postgresql.conf", "ssl = on\nssl_cert_file = new-cert\nssl_key_file = old-key", /^refused.*mismatch/],
+      ["postgresql.conf", "ssl = on\nssl_cert_file = new-cert\nssl_key_file = open-key", /^refused.*644 > 600/],
+      ["postgresql.conf", "port = 5544", /^refused.*setting-disrupts.*port = 5544/],
+      ["postgresql.conf", "listen_addresses = localhost", /^refused.*setting-disrupts.*listen_addresses/],
+      ["postgresql.conf", "hot_standby = off", /^refused.*setting-disrupts.*hot_standby/],
+      ["postgresql.conf", "data_directory = '\"'/tmp'\"'", /^refused.*setting-disrupts.*data_directory/],
       ["pg_hba.conf", "host all all 10.9.9.0/24 md6", /^refused.*pg_hba.conf:/],
     ] as const) {
       await lab.run("p2", `cp ${etc}/${file} /tmp/intact; echo '${line}' >>${etc}/${file}`);

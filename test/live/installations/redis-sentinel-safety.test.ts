@@ -70,6 +70,9 @@ describe.skipIf(siteSkipReason !== null)(
       for (const [line, cause] of [
         ["requirepass new secret", "configuration-invalid"],
         ["maxmemroy 1gb", "next-start.unknown"],
+        ["loadmodule /opt/absent.so", "configuration-invalid"],
+        ['logfile "/var/log/absent/redis.log"', "configuration-invalid"],
+        ["bind 127.0.0.1 198.19.250.9", "configuration-invalid"],
       ]) {
         await site.run(second, `echo '${line}' >> /srv/kv/redis.conf`);
         await expectRefusal("restart-member", replica, cause);

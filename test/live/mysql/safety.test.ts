@@ -40,6 +40,37 @@ ${isMysql ? "source_auto_position = 1, get_source_public_key = 1" : "master_use_
       expect(await readStatus(second, `${replica}_IO_Running`)).toBe("Yes");
     });
 
+    it("live: mysql / restart-server: refuses valid options that would cost the server its data, clients or replicas", async () => {
+      const { lab, console, describePlan } = await startRecoveryCluster(flavor);
+      const file = isMysql ? mysqlOptionFile : mariadbOptionFile;
+      const intact = await describePlan("restart-server", first);
+      const peerId = (await lab.run(second, `sed -n 's/^server_id = //p' ${file}`)).trim();
+      await lab.run(first, `cp ${file} /root/intact`);
+      for (const [edit, expected] of [
+        ["$a max_connections = 90", null],
+        ["$a port = 3306", null],
+        ["$a datadir = /srv/new", /setting-changed.*srv.new/],
+        ["$a innodb_page_size = 32k", /setting-changed.*32768/],
+        ["$a port = 3307", /setting-disrupts.*port = 3307/],
+        ["$a bind-address = 127.0.0.1", /setting-disrupts.*bind_address/],
+        ["$a skip-networking", /setting-disrupts.*skip_networking/],
+        ["$a innodb_force_recovery = 4", /setting-disrupts.*innodb_force_recovery/],
+        ["$a skip-log-bin", /setting-disrupts.*log_bin = OFF/],
+        [`$a server_id = ${peerId}`, /setting-disrupts.*server_id/],
+        [isMysql ? "/^gtid_mode/d" : "/^log_bin/d", /setting-disrupts.*= OFF/],
+        ["$a ssl_cert = /etc/absent.pem", /file-missing.*absent.pem/],
+        ["$a tmpdir = /tmp:/srv/absent", /file-missing.*srv.absent/],
+      ] as const) {
+        await lab.run(first, `sed '${edit}' /root/intact >${file}`);
+        if (expected === null) expect.soft(await describePlan("restart-server", first), edit).toEqual(intact);
+        else
+          expect
+            .soft(JSON.stringify((await console.plan("mysql/restart-server", first)).objections), edit)
+            .toMatch(expected);
+      }
+      expect(intact[0]).toBe("R2");
+    });
+
     it("live: mysql / end-session: sees bad options, differences, lock queues and backups, and still fails over", async () => {
       const cluster = await startRecoveryCluster(flavor);
       const { lab, console, sql, until, untilSql, untilOffered, describePlan, recover } = cluster;
@@ -78,6 +109,15 @@ ${isMysql ? "source_auto_position = 1, get_source_public_key = 1" : "master_use_
       await (isMysql ? recover("end-session", `${first}/${tableHolder}`) : sql(first, `KILL ${tableHolder}`));
 
       await sql(second, "SET GLOBAL max_connections = 100, event_scheduler = OFF");
+      const alterApp = (change: string) =>
+        sql(
+          second,
+          `${isMysql ? "SET GLOBAL super_read_only = OFF;" : ""} SET sql_log_bin = 0; ALTER USER app ACCOUNT ${change};
+          ${isMysql ? "SET GLOBAL super_read_only = ON" : ""}`,
+        );
+      await alterApp("LOCK");
+      expect.soft(await describePlan("switchover", second)).toContain("mysql/differs.locked-accounts");
+      await alterApp("UNLOCK");
       await sql(
         first,
         `SET GLOBAL event_scheduler = ON; CREATE EVENT lab.tick ON SCHEDULE EVERY 1 DAY DO DO 0; SET sql_log_bin = 0; CREATE USER shop`,

@@ -1,6 +1,7 @@
 import { cacheTakeoverGroups } from "../../shared/safety/enforce";
 import { listSuccessors } from "../../shared/safety/takeover";
 import { type MysqlServer, type MysqlSnapshot, findServer } from "../snapshot";
+import { inspectMysqlConfiguration } from "./next-start";
 import { describeStart } from "./start";
 import { describeStrandedWrites } from "./stranded-writes";
 import { listStartChecks } from "./validate-options";
@@ -11,6 +12,7 @@ export const mysqlSafety = cacheTakeoverGroups<MysqlSnapshot>({
   listTakeoverGroups,
   describeStart,
   listStartChecks,
+  inspectConfiguration: inspectMysqlConfiguration,
 });
 
 /** Lists the servers other than the last primary, the best successor first. */

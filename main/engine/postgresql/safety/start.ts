@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { HostPrerequisite, PlanLookup } from "../../api/recovery";
 import type { MemberData, StartFacts, StartPeer } from "../../api/safety";
-import { createConfigurationCheck } from "../../shared/postgresql-server/configuration";
+import { createConfigurationCheck, createDisruptionCheck } from "../../shared/postgresql-server/configuration";
 import { findTimeline } from "../history/timelines";
 import { lookUpWal } from "../history/wal-tail";
 import { isServerDown } from "../recovery/lost-primary";
@@ -72,5 +72,7 @@ export function listStartChecks(snapshot: PostgresClusterSnapshot, member: strin
   const server = findServer(snapshot, member);
   if (server?.state.kind !== "value" || listPrimaries(snapshot).length === 0) return [];
   const { binDirectory, dataDirectory, configFile } = server.memberConfig.settings;
-  return [createConfigurationCheck(server, `${binDirectory}/postgres`, dataDirectory, configFile)];
+  return [createConfigurationCheck, createDisruptionCheck].map((create) =>
+    create(server, `${binDirectory}/postgres`, dataDirectory, configFile),
+  );
 }

@@ -38,8 +38,8 @@ options=$(sed -n '1s/^[^"]*//p' "$data/postmaster.opts" 2>/dev/null | sed 's|"-D
 show() { printf '%s\n' "$options" | LC_ALL=C PGDATA=$data xargs "$bin/postgres" -C "$1"; }`;
 
 /**
- * `postgres -C` only parses the files, so the script adds what a start checks next: permissions, a standby's limits, certificates
- * and libraries. Libraries are looked for beside plpgsql, which is always installed. A limit on the last command line is
+ * `postgres -C` only parses the files, so the script adds what a start checks next: permissions, a standby's limits, certificates,
+ * huge pages and libraries. Libraries are looked for beside plpgsql, which is always installed. A limit on the last command line is
  * passed over, because Patroni or an edited unit will pass a new one, and so is a credential that only the unit can see.
  */
 const validateScript = String.raw`${showSettingScript}
@@ -52,7 +52,15 @@ mode=$(stat -Lc %a "$data") && [ $((0$mode & 027)) != 0 ] && echo "invalid: $dat
   own=$(show $name) && [ "$own" -lt "$needed" ] && echo "invalid: $name = $own < $needed (primary)"; done
 files=hba_file; [ "$(show ssl)" != on ] || files="$files ssl_cert_file ssl_key_file ssl_ca_file"
 for name in $files; do file=$(show $name); case $file in ""|/run/credentials/*) continue ;; /*) ;; *) file=$data/$file ;; esac
- said=$(head -c 0 "$file" 2>&1) || echo "invalid: $name:$(echo "$said" | cut -d: -f2-)"; done
+ said=$(head -c 0 "$file" 2>&1) || { echo "invalid: $name:$(echo "$said" | cut -d: -f2-)"; continue; }
+ [ $name != ssl_cert_file ] || public=$(openssl x509 -noout -pubkey -in "$file" 2>/dev/null)
+ [ $name = ssl_key_file ] && mode=$(stat -Lc %a "$file") || continue
+ case $(stat -Lc %u "$file") in 0) most=640 ;; "$(stat -Lc %u "$data")") most=600 ;; *) echo "invalid: $file: chown $(stat -Lc %U "$data")"; continue ;; esac
+ [ "$public" ] && derived=$(openssl pkey -pubout -passin pass: -in "$file" 2>/dev/null) && [ "$derived" != "$public" ] &&
+  echo "invalid: ssl_key_file: key values mismatch"
+ [ $((0$mode & 077 & ~0$most)) = 0 ] || echo "invalid: $file: chmod $mode > $most"; done
+[ "$(show huge_pages)" != on ] || ! grep -Eq '^Hugetlb: +0 ' /proc/meminfo || ! grep -qx 0 /proc/sys/vm/nr_overcommit_hugepages ||
+ echo "invalid: huge_pages = on, vm.nr_hugepages = 0"
 [ "$(show dynamic_library_path)" = '$libdir' ] || exit
 for lib in "$bin/../lib" "$bin/../lib/postgresql" "$bin/../lib64/pgsql"; do [ -e "$lib/plpgsql.so" ] || continue
  for name in $(show shared_preload_libraries | tr ',"' '  '); do case $name in */*) continue ;; esac
@@ -70,5 +78,32 @@ export function createConfigurationCheck(
   return createValidatorCheck(server, {
     argv: ["/bin/sh", "-c", validateScript, "sh", program, dataDirectory, configFile],
     complaint: /^invalid: (.+)/m,
+  });
+}
+
+/**
+ * Lines 4 and 6 of postmaster.pid are the running port and the first listen address. The port may come from PGPORT, which
+ * this shell lacks.
+ */
+const listChangesScript = String.raw`${showSettingScript}
+PGPORT=$(sed -n 4p "$data/postmaster.pid"); export PGPORT; [ "$PGPORT" ] && port=$(show port) || exit
+is_local() { ! echo "$1" | tr ', ' '\n\n' | grep -Evq '^(localhost|127[.].*|::1|)$'; }
+[ "$port" = "$PGPORT" ] || echo "changes: port = $port"
+addresses=$(show listen_addresses) && is_local "$addresses" && ! is_local "$(sed -n 6p "$data/postmaster.pid")" &&
+ echo "changes: listen_addresses = '$addresses'"
+[ ! -e "$data/standby.signal" ] || [ "$(show hot_standby)" != off ] || echo "changes: hot_standby = off"
+moved=$(show data_directory) && [ "$moved" ] && [ ! "$moved" -ef "$data" ] && echo "changes: data_directory = $moved"`;
+
+/** Creates the check that a running server would come back where its clients and standbys expect it. */
+export function createDisruptionCheck(
+  server: StartedMember,
+  program: string,
+  dataDirectory: string,
+  configFile: string,
+): StartCheck {
+  return createValidatorCheck(server, {
+    argv: ["/bin/sh", "-c", listChangesScript, "sh", program, dataDirectory, configFile],
+    complaint: /^changes: (.+)/m,
+    message: createMessage("safety/start.setting-disrupts", { member: server.member, problem: "" }),
   });
 }

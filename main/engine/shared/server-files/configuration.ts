@@ -17,6 +17,12 @@ export function refuseInvalidSettings({ member }: ServerOnHost, settings: readon
   return { blockers: settings.map((setting) => createMessage("safety/start.setting-invalid", { member, setting })) };
 }
 
+/** Refuses a restart with valid settings, such as `port = 3307`, that would take the server away from its clients or peers. */
+export function refuseDisruptiveSettings({ member }: ServerOnHost, settings: readonly string[]): PartialRecoveryPlan {
+  const problem = settings.join(", ");
+  return { blockers: problem === "" ? [] : [createMessage("safety/start.setting-disrupts", { member, problem })] };
+}
+
 type KnownValue = string | number | null | undefined;
 
 /** Refuses a start if a setting that must stay the same for the life of the data is known to differ. */

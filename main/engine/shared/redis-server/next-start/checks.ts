@@ -3,6 +3,7 @@ import { createValidatorCheck } from "../../next-start/checks";
 import { findContainer } from "../../control/container";
 import { type RedisServer, getServerInfo } from "../server";
 import { getRedisServiceControl } from "../settings";
+import { isOlderThan } from "../takeover/access";
 
 /**
  * Redis has no test mode. It parses its options after the file, so an invalid last option ends it before it opens a port
@@ -22,6 +23,19 @@ for program; do [ -x "$program" ] || continue
 done
 [ -z "$problem" ] || echo "invalid: $file, $problem"`;
 
+/**
+ * Checks what Redis needs only after it has parsed the file: its modules, its log directory and its addresses. The last
+ * `logfile` and `bind` count. An address with a leading `-` is optional, and before 6.2 so is any.
+ */
+const resourcesScript = String.raw`file=$1 binds=$2; [ -r "$file" ] || exit
+list() { tr -d '"\047\r' <"$file" | awk -v name="$1" 'tolower($1) == name { $1 = ""; print }'; }
+is_missing() { case $1 in /run/*|/var/run/*) false ;; /*) LC_ALL=C ls -d "$1" 2>&1 | grep -q 'No such file' ;; *) false ;; esac; }
+list loadmodule | while read -r module _; do ! is_missing "$module" || echo "invalid: loadmodule $module: No such file"; done
+list logfile | tail -n 1 | { read -r log && is_missing "$(dirname "$log")" && echo "invalid: logfile $log: No such directory"; }
+[ "$binds" ] && grep -qx 0 /proc/sys/net/ipv4/ip_nonlocal_bind && [ -r /proc/net/fib_trie ] || exit
+list bind | tail -n 1 | tr ' ' '\n' | grep -Ex '([0-9]+[.]){3}[0-9]+' | grep -Ev '^(0|127)[.]' | while read -r address; do
+ grep -A 2 -e "-- $address\$" /proc/net/fib_trie | grep -q LOCAL || echo "invalid: bind $address: not an address of this host"; done`;
+
 export function listRedisStartChecks(server: RedisServer | null): readonly HostPrerequisite[] {
   if (server === null) return [];
   const { settings } = server.memberConfig;
@@ -33,10 +47,15 @@ export function listRedisStartChecks(server: RedisServer | null): readonly HostP
   const products = info === null ? ["redis", "valkey"] : [info.product.toLowerCase()];
   const programs = products.map((product) => `${settings.programDirectory}/${product}-server`);
   const mode = "kind" in settings && settings.kind === "sentinel" ? "--sentinel" : "";
-  return [
+  const check = (script: string, ...args: readonly string[]): HostPrerequisite =>
     createValidatorCheck(server, {
-      argv: ["/bin/sh", "-c", validatorScript, "sh", file, mode, ...programs],
+      argv: ["/bin/sh", "-c", script, "sh", file, ...args],
       complaint: /^invalid: (.+)/m,
-    }),
+    });
+  // A stopped server loses nothing by a failed start, and a container's entry script may override the file.
+  const isAtRisk = info !== null && isOnHost;
+  return [
+    check(validatorScript, mode, ...programs),
+    ...(isAtRisk ? [check(resourcesScript, isOlderThan(server, "6.2") ? "" : "binds")] : []),
   ];
 }
