@@ -250,6 +250,15 @@ it("starts a primary without waiting for a replica that has not noticed the end 
   expect([stopped(1, "0-1-90"), readOnly].map(waitsFor)).toEqual([false, true]);
 });
 
+it.each([
+  ["file", "db2 rebuild.followed-by-position"],
+  ["slave_pos", "db2"],
+])("rebuilds a server whose replica is positioned by %s: %s", (positioning, target) => {
+  const follower = running(3, "0-1-90", { source: 2, channel: { positioning } });
+  const cluster = open([running(1, "0-1-90"), running(2, "0-1-90", connected), follower]);
+  expect(cluster.targets("rebuild-from-primary")).toEqual([target, "db3"]);
+});
+
 it("refuses to rebuild from a primary whose binary log is in InnoDB", () => {
   const primary = running(1, "0-1-90", { variables: { hasInnodbBinaryLog: true } });
   const { blockers } = open([primary, running(2, "0-1-90", connected)]).plan("rebuild-from-primary", "db2");

@@ -8,8 +8,10 @@ import { mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts"
 import { filterGtidsByServer } from "../../gtid";
 import { buildMysqlLogin } from "../../settings";
 import {
+  findChannelSource,
   findSolePrimary,
   isRunning,
+  listReplicas,
   type MysqlServer,
   type MysqlSnapshot,
   type RunningServer,
@@ -60,9 +62,10 @@ export const rebuildFromPrimary = defineMemberAction<MysqlSnapshot, MysqlServer>
     servers.filter(
       (server) => ["stopped", "replica", "read-only"].includes(server.memberState.kind) || isKeptDown(server),
     ),
-  listMemberBlockers: (_snapshot, server) => [
+  listMemberBlockers: (snapshot, server) => [
     ...listMemberStopStartBlockers("mysql", server),
     ...listLayoutBlockers(server),
+    ...listFollowerBlockers(snapshot, server),
   ],
 
   plan: (snapshot, server, _options, lookUp = () => null) => {
@@ -100,6 +103,21 @@ function listLayoutBlockers({ member, memberConfig, bootOptions, lastState }: My
   return ["innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory"]
     .filter((option) => !inside.includes(options[option]?.value.replace(/\/$/, "") ?? ""))
     .map((option) => createMessage("mysql/rebuild.files-elsewhere", { member, option }));
+}
+
+/**
+ * A rebuilt server numbers its binary logs from the start. A replica that follows it by file and position would fail, or
+ * resume without an error at an unrelated transaction once a log of the same name is long enough. The primary of a pair
+ * would find only its own transactions there, which it skips.
+ */
+function listFollowerBlockers(snapshot: MysqlSnapshot, server: MysqlServer): readonly Message[] {
+  return listReplicas(snapshot)
+    .filter((replica) =>
+      replica.memberState.state.channels.some(
+        (one) => one.positioning === "file" && findChannelSource(snapshot.servers, replica, one) === server,
+      ),
+    )
+    .map(({ member }) => createMessage("mysql/rebuild.followed-by-position", { member, source: server.member }));
 }
 
 function chooseMethod(
