@@ -5,7 +5,7 @@ import { planMemberFencing, type FencingPlan } from "../../shared/safety/fencing
 import { canFence, createFenceStepCommand } from "../../shared/control/service";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { stateEffect } from "../../api/plan-parts";
-import type { MysqlServer } from "../snapshot";
+import { type MysqlServer, isRunning } from "../snapshot";
 import { conditions } from "./conditions";
 import { findDataFiles, isKeptDown } from "./history";
 import { buildDataDirectoryCommand, fileNames, getHostDataDirectory } from "./host-files";
@@ -68,19 +68,40 @@ export function buildUnfenceStep(server: MysqlServer, preconditions: readonly Co
 
 /** Builds the step that stops a server in such a way that neither its service manager nor a rollback starts it again. */
 export function buildFinalStopStep(server: MysqlServer, preconditions: readonly Condition[]): Step {
-  const { title, node, effect, deadlineMs, postconditions } = processSteps.stop(server, []);
+  const pid = findPidIfStopWouldHang(server);
+  const { title, node, effect, deadlineMs } =
+    pid === null ? processSteps.stop(server, []) : processSteps.endHung(server, pid);
   const { control: text, account } = server.memberConfig.settings;
   const control = parseServiceControl(text);
   return {
-    title,
+    title: pid === null ? title : createMessage("mysql/step.kill-waiting", { member: server.member }),
     node,
-    effect: canFence(control) ? createFenceStepCommand(control, account) : effect,
+    effect: canFence(control) ? createFenceStepCommand(control, account, pid) : effect,
     changes: true,
     deadlineMs,
     preconditions,
-    postconditions,
+    postconditions: [conditions.stopped(server.member)],
     undo: declareIrreversible("mysql/no-undo.fenced", server.member),
   };
+}
+
+const maxAcknowledgementWaitMs = 60_000;
+
+/**
+ * A shutdown waits for the applier, which waits for a semi-synchronous acknowledgement like any client. A replaced master
+ * of a pair has no replica left to send one. Turning semi-sync off instead would confirm its clients' waiting commits.
+ */
+function findPidIfStopWouldHang(server: MysqlServer): number | null {
+  const { liveness, status } = server;
+  if (!isRunning(server) || status.kind !== "value" || liveness.kind !== "value") return null;
+  const { semiSyncSource: settings, channels } = server.memberState.state;
+  const wouldHang =
+    settings?.isEnabled === true &&
+    settings.waitsWithoutReplicas &&
+    settings.timeoutMs > maxAcknowledgementWaitMs &&
+    (status.value.semiSyncSource?.replicaCount ?? 0) < settings.requiredReplicaCount &&
+    channels.some(({ applier }) => applier === "running");
+  return wouldHang && liveness.value.kind === "running" ? liveness.value.pid : null;
 }
 
 /** Plans how to end a service manager's attempts to start a fenced server, before the fence is removed. */

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { redact } from "../../../../contract/logic/redact";
 import { mysqlRecoveries } from "../../../../main/engine/mysql/recovery";
 import { checks } from "../../../../main/engine/mysql/recovery/conditions";
+import { buildFinalStopStep } from "../../../../main/engine/mysql/recovery/fence";
 import { countExtraTransactions, rememberPrimary } from "../../../../main/engine/mysql/recovery/history";
 import type { UntypedValue } from "../../../support/field-cases";
 import {
@@ -478,4 +479,19 @@ it("of two read-only masters, only the one with every transaction may become the
   const cluster = open([running(1, "0-1-90", { source: 2 }), running(2, "0-1-85", { source: 1 })]);
   expect(cluster.targets("start-primary")).toEqual(["db1", "db2 is-behind"]);
   expect(cluster.plan("start-primary", "db1").titles[0]).toBe("make-writable db1");
+});
+
+it.each([
+  ["waits an hour for a replica that it lacks", 3_600_000, 0, "kill-waiting"],
+  ["gives up waiting after ten seconds", 10_000, 0, "stop"],
+  ["has its replica", 3_600_000, 1, "stop"],
+])("fences a master whose applier %s", (_, timeoutMs, replicaCount, step) => {
+  const master = running(1, "0-1-90", {
+    source: 2,
+    variables: { isReadOnly: false, semiSyncSource: { ...semiSync, timeoutMs } },
+    readings: { status: read({ semiSyncSource: { replicaCount } }) },
+  });
+  const [server] = open([master, running(2, "0-1-90")]).snapshot.servers;
+  const { title, effect } = buildFinalStopStep(server, []);
+  expect([title.code, JSON.stringify(effect).includes("-KILL")]).toEqual([`mysql/step.${step}`, step !== "stop"]);
 });
