@@ -47,6 +47,19 @@ CHANGE MASTER TO master_host = '${lab.host("ma2").address}', ${login}, master_us
     await untilSql("ma3", "SELECT COUNT(*) FROM lab.t", "2");
   });
 
+  it("live: mysql / failover: salvages what a replica had received before CHANGE MASTER deleted its relay log", async () => {
+    const { lab, sql, recover, untilSql, untilOffered } = await startRecoveryCluster(mariadb);
+    await sql("ma3", "STOP SLAVE");
+    await sql("ma2", "STOP SLAVE SQL_THREAD");
+    // The commit waits until ma2 has received it.
+    await sql("ma1", buildInsertRowsSql(1));
+    await sql("ma2", "STOP SLAVE; CHANGE MASTER TO master_connect_retry = 2");
+    await lab.faults.kill("ma1", "mariadb");
+    await untilOffered("failover", "ma2");
+    await recover("failover", "ma2");
+    await untilSql("ma2", "SELECT COUNT(*) FROM lab.t", "1");
+  }, 120_000);
+
   it("live: mysql / failover: rates MaxScale, filters and skipped errors, and changes one channel of a multi-source replica", async () => {
     const { lab, sql, recover, until, untilSql, untilOffered, describePlan } = await startRecoveryCluster(mariadb);
     // The lab has no MaxScale. Evenkeel reads only the name and arguments of its process, and its files.

@@ -78,6 +78,9 @@ const tlsColumns = {
   SSL_VERIFY_SERVER_CERT: "Master_SSL_Verify_Server_Cert",
 };
 
+/** A new relay log has a header of 256 bytes. The source's own header, which precedes any transaction, doubles that. */
+const maxEmptyRelayLogBytes = 400;
+
 /** Parses the channels of asynchronous replication. */
 export function parseChannels(response: string): readonly ReplicationChannel[] {
   return parseSqlRows("the replication status", response)
@@ -104,6 +107,11 @@ function parseChannel(row: SqlRow): ReplicationChannel {
     return code === 0 ? null : { code, text: text(`Last_${thread}_Error`) };
   };
   const isMariadb = row.has("Using_Gtid");
+  // CHANGE MASTER deletes the relay log, and `Gtid_IO_Pos` still names what was in it until the receiver starts.
+  const isRelayLogDiscarded =
+    isMariadb &&
+    text("Slave_IO_Running") === "No" &&
+    Number(optional("Relay_Log_Space") || Infinity) <= maxEmptyRelayLogBytes;
   return {
     name: text(isMariadb ? "Connection_name" : "Channel_Name"),
     sourceHost: text("Master_Host"),
@@ -137,7 +145,7 @@ function parseChannel(row: SqlRow): ReplicationChannel {
           Current_Pos: "current_pos",
         })
       : choose("Auto_Position", { 0: "file", 1: "auto" }),
-    retrieved: normalizeGtids(text(isMariadb ? "Gtid_IO_Pos" : "Retrieved_Gtid_Set")),
+    retrieved: isRelayLogDiscarded ? "" : normalizeGtids(text(isMariadb ? "Gtid_IO_Pos" : "Retrieved_Gtid_Set")),
     readPosition: { file: text("Master_Log_File"), offsetBytes: number("Read_Master_Log_Pos") },
     appliedPosition: { file: text("Relay_Master_Log_File"), offsetBytes: number("Exec_Master_Log_Pos") },
     secondsBehind: row.numberOrNull(resolve("Seconds_Behind_Master")),
