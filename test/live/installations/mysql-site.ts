@@ -162,6 +162,7 @@ const runContainer = `${dockerRun} --name db --restart unless-stopped -u 999 -p 
 
 /** Builds the image `server` from `base` and the files under /tmp/image. */
 const buildImageScript = `install -d -m 1777 /tmp/image/run/mysqld
+mkdir -p /tmp/image/etc/alternatives; cp -a /etc/alternatives/awk /tmp/image/etc/alternatives/
 docker create --name image base true
 tar --create --directory /tmp/image $(ls /tmp/image) | docker cp - image:/
 docker commit image server; docker rm image`;

@@ -73,7 +73,8 @@ END { flush(); if (bad) print "irregular"; else if (open) print "torn " gtid; pr
  * In a file that was not closed, mysqlbinlog takes any damage for the end. So the script also prints the header of the
  * first event that was not read.
  */
-const scanScript = `cd "$1" && reader=$(pick mariadb-binlog mysqlbinlog) && command -v gzip base64 >/dev/null || { echo missing; exit; }
+const scanScript = `cd "$1" && reader=$(pick mariadb-binlog mysqlbinlog) || { echo missing; exit; }
+for tool in awk od gzip base64; do command -v $tool >/dev/null || { echo missing; exit; }; done
 program=$2 held=$3; shift 3; export LC_ALL=C
 while [ $# -gt 0 ]; do [ -r "$1" ] || { echo "absent $1"; exit; }; echo "file $(wc -c <"$1") $1"
  found=$("$reader" --no-defaults --verify-binlog-checksum --base64-output=decode-rows --local-load=/nonexistent --start-position="$2" \${4:+--stop-position=$4} "./$1" 2>/dev/null |
