@@ -10,11 +10,11 @@ import {
 } from "../../shared/server-files/configuration";
 import { hasEntry, listDirectory, locateOnHost, readOnHost } from "../../shared/server-files/read";
 import { normalizeSettingValue } from "../../shared/verify/setting-values";
-import { compareVersionToBound } from "../../shared/versions";
 import { type BootOptions, createBootOptionsProbe, isOptionOn } from "../readings/option-files";
-import { type NamedValues, type ServerVariables, buildShowStatement, parseNamedValues } from "../readings/server-state";
+import { type NamedValues, buildShowStatement, parseNamedValues } from "../readings/server-state";
 import { createSqlProbe } from "../readings/sql-probe";
 import { hasSource } from "../recovery/history";
+import { isMysqlFrom } from "../recovery/sql";
 import { type MysqlServer, type MysqlSnapshot, type RunningServer, findServer, isRunning } from "../snapshot";
 import { findLocalOnlySetting } from "./differences";
 
@@ -158,8 +158,4 @@ function listNeededPaths(server: RunningServer, options: Options, running: Named
     }),
     ...(options["tmpdir"]?.value.split(":") ?? []),
   ];
-}
-
-function isMysqlFrom({ flavor, version }: ServerVariables, oldest: string): boolean {
-  return flavor === "mysql" && (compareVersionToBound(version, oldest) ?? -1) >= 0;
 }
