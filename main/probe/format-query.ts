@@ -4,8 +4,20 @@ import type { ProbeQuery, SshForwardedCall } from "./probe";
 import { formatHostAndPort } from "./parse/connection-outcomes";
 import { getServiceAddress, formatDialTarget } from "./wire/service-login";
 
-/** Formats a probe query as text, showing exactly what is sent and where. */
+const formattedQueries = new WeakMap<ProbeQuery, { readonly state: unknown; readonly text: string }>();
+
+/** Formats a probe query as text, showing exactly what is sent and where. Polls repeat their queries, so the text is kept. */
 export function formatProbeQuery(access: HostSshClient, query: ProbeQuery): string {
+  // A command's text depends on the login, which can change only with the connection's state.
+  const state = query.kind === "run" ? access.state() : null;
+  const known = formattedQueries.get(query);
+  if (known?.state === state) return known.text;
+  const text = buildQueryText(access, query);
+  formattedQueries.set(query, { state, text });
+  return text;
+}
+
+function buildQueryText(access: HostSshClient, query: ProbeQuery): string {
   switch (query.kind) {
     case "read":
       return query.script;

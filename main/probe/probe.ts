@@ -11,7 +11,7 @@ import type { KafkaRequestName, KafkaFieldSelection } from "./wire/kafka/codec";
 export type ProbeQuery =
   /** A fixed script of shell builtins. It runs in the persistent shell and starts no process. */
   | { readonly kind: "read"; readonly script: string; readonly runAs?: string }
-  /** A command that starts a process. Never used for routine polling. */
+  /** A command that starts a process. A poll runs it at most once a minute. */
   | { readonly kind: "run"; readonly command: Command }
   | ConnectionTest
   | SshForwardedCall;
@@ -83,6 +83,8 @@ export interface PostgresCall {
   readonly kind: "postgres";
   readonly login: PostgresLogin;
   readonly statement: string;
+  /** Set for a statement that changes nothing. It is sent without waiting for earlier ones, and may be sent twice. */
+  readonly reads?: true;
   /** Closes the session after the call, because an open session prevents its database from being dropped. */
   readonly endsSession?: true;
 }

@@ -43,6 +43,8 @@ const unreadableResponseCode = "probe/unreadable";
 const emptyReadingTtlMs = 60_000;
 
 const defaultDeadlineMs = 5_000;
+/** A command that is given more time than this is expected to be slow. */
+const maxRepeatedDeadlineMs = 10_000;
 const defaultMaxBytes = 4 << 20;
 /** The maximum size of the raw response kept for display. */
 const defaultMaxRawBytes = 64 << 10;
@@ -56,38 +58,52 @@ export interface ProbeRunnerDeps {
 
 export function createProbeRunner(deps: ProbeRunnerDeps): ProbeRunner {
   return async (access, member, probes, previous, purpose = "cycle") => {
-    const runNamedProbe = async (
-      [name, probe]: readonly [string, Probe<unknown>],
-      others: Readings<Probes> = {},
-    ): Promise<readonly [string, ProbeResultWithRawResponse]> => {
-      const id = buildProbeResultId(access.node, member, name);
-      const earlier = previous.get(id);
-      // Compute the age of the cached result. A negative age means that this computer's clock was set back, so the
-      // probe runs again.
-      const ageMs = deps.clock.nowMs() - (earlier?.reading.evidence.takenAt ?? 0);
-      const isFresh = earlier !== undefined && ageMs >= 0 && ageMs < getCacheTtlMs(earlier.reading, probe);
+    const results: Record<string, ProbeResultWithRawResponse> = {};
+    const others: Record<string, Reading<unknown>> = {};
+    const othersBefore: Record<string, Reading<unknown> | undefined> = {};
+
+    /** Most probes of a poll are skipped or cached, and those cost no promise. */
+    const start = (
+      probe: Probe<unknown>,
+      id: EvidenceId,
+      earlier: ProbeResultWithRawResponse | undefined,
+      known: Readings<Probes>,
+    ): ProbeResultWithRawResponse | Promise<ProbeResultWithRawResponse> => {
       if (probe.asked === (purpose === "recovery" ? "in-cycles" : "for-recoveries"))
-        return [name, createSkippedReading(deps, access, id, probe, "probe/asked-seldom")];
-      if (isFresh) return [name, earlier];
-      if (probe.series === undefined) return [name, await runWithHidepidFallback(deps, access, id, probe, earlier)];
-      const input = { series: probe.series, others, earlier: earlier?.responses ?? new Map() };
-      return [name, await runSeriesProbe(deps, access, id, probe, input)];
+        return createSkippedReading(deps, access, id, probe, "probe/asked-seldom");
+      // A negative age means that this computer's clock was set back, so the probe runs again.
+      const ageMs = deps.clock.nowMs() - (earlier?.reading.evidence.takenAt ?? 0);
+      if (earlier !== undefined && ageMs >= 0 && ageMs < getCacheTtlMs(earlier.reading, probe)) return earlier;
+      if (probe.series === undefined) return runWithHidepidFallback(deps, access, id, probe, earlier);
+      const input = { series: probe.series, others: known, earlier: earlier?.responses ?? new Map() };
+      return runSeriesProbe(deps, access, id, probe, input);
     };
+
     const all = Object.entries(probes);
-    const first = await Promise.all(all.filter(([, probe]) => !isConditional(probe)).map((one) => runNamedProbe(one)));
-    const others = Object.fromEntries(first.map(([name, { reading }]) => [name, reading]));
-    const othersBefore: Partial<Readings<Probes>> = Object.fromEntries(
-      first.map(([name]) => [name, previous.get(buildProbeResultId(access.node, member, name))?.reading]),
-    );
+    const first = all
+      .filter(([, probe]) => !isConditional(probe))
+      .map(([name, probe]) => {
+        const id = buildProbeResultId(access.node, member, name);
+        const earlier = previous.get(id);
+        othersBefore[name] = earlier?.reading;
+        return { name, result: start(probe, id, earlier, {}) };
+      });
+    for (const { name, result } of first) {
+      const settled = result instanceof Promise ? await result : result;
+      results[name] = settled;
+      others[name] = settled.reading;
+    }
     const rest = all
       .filter(([, probe]) => isConditional(probe))
-      .map(async ([name, probe]): Promise<readonly [string, ProbeResultWithRawResponse]> => {
+      .map(([name, probe]) => {
+        const id = buildProbeResultId(access.node, member, name);
         const why = findSkipReason(probe, others, othersBefore);
-        if (why === null)
-          return runNamedProbe([name, { ...probe, ask: probe.buildQuery?.(others) ?? probe.ask }], others);
-        return [name, createSkippedReading(deps, access, buildProbeResultId(access.node, member, name), probe, why)];
+        if (why !== null) return { name, result: createSkippedReading(deps, access, id, probe, why) };
+        const built = probe.buildQuery === undefined ? probe : { ...probe, ask: probe.buildQuery(others) };
+        return { name, result: start(built, id, previous.get(id), others) };
       });
-    return Object.fromEntries([...first, ...(await Promise.all(rest))]);
+    for (const { name, result } of rest) results[name] = result instanceof Promise ? await result : result;
+    return results;
   };
 }
 
@@ -287,7 +303,8 @@ export async function sendProbeQuery(
       return requireCompleteOutput(output.stdout, output.droppedBytes, access.node);
     }
     case "run": {
-      const output = await access.run(query.command, limits);
+      const isRepeated = (probe.everyMs ?? 0) > 0 && limits.deadlineMs <= maxRepeatedDeadlineMs;
+      const output = await access.run(query.command, { ...limits, isRepeated });
       if (output.ending.kind !== "exited" && output.ending.kind !== "start-failed")
         throw createIncompleteOutputError(output.ending, limits.deadlineMs, access.node);
       return requireCompleteOutput(output.stdout, output.droppedBytes, access.node);
@@ -295,6 +312,7 @@ export async function sendProbeQuery(
     case "connect":
       return testConnections(access, query);
     case "postgres":
+      return callWithRetry(deps.wire, access, { ...query, reads: true }, limits);
     case "mysql":
     case "redis":
     case "http":

@@ -27,6 +27,11 @@ export interface CommandLimits {
   readonly maxBytes: number;
 }
 
+export interface RunOptions extends CommandLimits {
+  /** Set for a short command that polls repeat. It may be run twice, and its standard error may be discarded. */
+  readonly isRepeated?: boolean;
+}
+
 /**
  * How a remote command ended. `exited`, `killed` and `start-failed` come from the host's shell. The other kinds mean
  * that no exit status was received, so the outcome is unknown.
@@ -231,7 +236,7 @@ export interface HostSshClient {
    */
   read(script: string, options: ShellReadOptions): Promise<CommandOutput>;
   /** Runs a read-only command in a new process. Resolves even if no exit status was received. */
-  run(command: Command, limits: CommandLimits): Promise<CommandOutput>;
+  run(command: Command, options: RunOptions): Promise<CommandOutput>;
   /**
    * Runs a command that changes the host, at most once per `id`; repeated calls only return the command's state. The
    * command survives a lost connection and is killed at its timeout. The call rejects with SshError only if nothing was

@@ -1,5 +1,13 @@
 import type { Clock } from "../clock";
-import type { Command, DetachedCommandState, LeaseRequest, LeaseState, CommandLimits, CommandOutput } from "./access";
+import type {
+  Command,
+  DetachedCommandState,
+  LeaseRequest,
+  LeaseState,
+  CommandLimits,
+  CommandOutput,
+  RunOptions,
+} from "./access";
 import {
   buildDetachedCommandControlScript,
   getCommandRecordDirectory,
@@ -50,12 +58,14 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
     limits: CommandLimits,
     script: (nonce: string) => string,
     password?: (attempt: number) => Promise<string | null>,
+    startedAtMs = deps.clock.monotonicMs(),
   ): Promise<CommandOutput> {
-    const startedAtMs = deps.clock.monotonicMs();
-    const { channel, made } = await runWithDeadline(deps.node, limits.deadlineMs, async (signal) => {
+    const open = async (signal: AbortSignal) => {
       const connection = await getConnection();
       return { channel: await connection.sessions.open(signal), made: connection };
-    });
+    };
+    const leftMs = limits.deadlineMs - (deps.clock.monotonicMs() - startedAtMs);
+    const { channel, made } = await runWithDeadline(deps.node, limits.deadlineMs, open, undefined, leftMs);
     const nonce = deps.newNonce();
     return runScriptWithOutputMarkers(channel, script(nonce), limits, {
       clock: deps.clock,
@@ -86,11 +96,16 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
    * Runs a read-only command. A command that needs sudo is first tried without a password, and again with one if sudo
    * asks for it. Retrying is safe because the command changes nothing.
    */
-  async function run(getConnection: ConnectionOpener, command: Command, limits: CommandLimits): Promise<CommandOutput> {
-    await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
+  async function run(getConnection: ConnectionOpener, command: Command, limits: RunOptions): Promise<CommandOutput> {
+    const { sessions } = await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
     const line = command.checksPermissionOnly ? ":" : buildCommandLine(command, requireSessionInfo());
-    if (!needsSudo(command, requireSessionInfo()))
-      return send(getConnection, limits, (nonce) => wrapCommandWithOutputMarkers(line, command.stdin, nonce));
+    if (!needsSudo(command, requireSessionInfo())) {
+      const startedAtMs = deps.clock.monotonicMs();
+      const isShared = limits.isRepeated === true && command.stdin === undefined;
+      const frame = (nonce: string): string => wrapCommandWithOutputMarkers(line, command.stdin, nonce);
+      const output = isShared ? await sessions.runRepeated(line, limits) : null;
+      return output ?? send(getConnection, limits, frame, undefined, startedAtMs);
+    }
     if (!sudoNeedsPassword && !command.checksPermissionOnly) {
       const output = await send(getConnection, limits, (nonce) =>
         wrapCommandWithOutputMarkers(line, command.stdin, nonce),

@@ -25,6 +25,8 @@ export interface SshConnection {
    * the expiry is unknown.
    */
   readonly certifiedUntil: number | null;
+  /** Set if each shell and stream takes a process on this computer. */
+  readonly startsLocalProcesses?: true;
   /**
    * Starts a shell on a new channel. Rejects with an SshError: `channel-refused`, `silent`, or the reason that the
    * connection was lost.

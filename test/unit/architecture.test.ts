@@ -29,6 +29,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "main/ssh/": [
     "contract/",
     "main/clock",
+    "main/cork",
     "main/files/",
     "main/limiter",
     "main/ssh/",
@@ -40,6 +41,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "main/probe/": [
     "contract/",
     "main/clock",
+    "main/cork",
     "main/files/",
     "main/probe/",
     "main/ssh/access",
@@ -166,6 +168,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "main/engine/api/",
     "main/engine/shared/majority",
     "main/engine/shared/verify/",
+    "main/limiter",
     "main/probe/",
     "main/ssh/access",
     "main/verify/",
@@ -188,6 +191,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "main/cli/": ["contract/", "main/", "commander", "zod", "package.json", "node:"],
   "main/core/": ["contract/", "main/", "zod", "node:"],
   "main/clock": [],
+  "main/cork": ["node:stream"],
   "main/limiter": [],
   "main/electron/": [
     "contract/",

@@ -92,7 +92,8 @@ async function sendRequest(
 ): Promise<string> {
   const { target, service } = call.login;
   const about: ErrorContext = { service, node: access.node };
-  agent.dial = () => openGuardedStream(access, call.login, about, deadlineMs);
+  // A closure here would keep each service's last response in memory.
+  agent.dial = openGuardedStream.bind(null, access, call.login, about, deadlineMs);
   const outgoing = request({
     host: target.kind === "tcp" ? target.host : "localhost",
     port: target.kind === "tcp" ? target.port : 80,

@@ -1,5 +1,6 @@
 import type { Duplex } from "node:stream";
-import { Client, DatabaseError } from "pg";
+import { Client, DatabaseError, type QueryResult } from "pg";
+import { corkUntilNextTick } from "../../cork";
 import type { HostSshClient } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import type { PostgresCall, PostgresLogin } from "../probe";
@@ -25,8 +26,11 @@ const service = "PostgreSQL";
 /** The size limit for the server's messages during login. */
 const maxLoginBytes = 64 << 10;
 
+type SentStatement = Promise<QueryResult<Record<string, string | null>>>;
+
 interface Session {
   readonly client: Client;
+  readonly stream: Duplex;
   readonly contained: StreamSizeLimiter;
   isUsable: boolean;
 }
@@ -38,14 +42,16 @@ interface Session {
 export function createPostgresClient(passwords: ServicePasswordProvider): PostgresClient {
   const sessions = createSqlSessionCache(destroySession);
   return {
-    call: (access, { login, statement, endsSession }, deadlineMs, maxBytes, beforeSend) =>
+    call: (access, { login, statement, endsSession, reads }, deadlineMs, maxBytes, beforeSend) =>
       sessions.run(
         endsSession === true ? null : JSON.stringify([access.node, login]),
         () => openSession(access, login, deadlineMs, passwords),
-        (session) => {
+        (session, sentAhead: SentStatement | undefined) => {
           beforeSend();
-          return runStatement(session, access.node, statement, deadlineMs, maxBytes);
+          if (!session.isUsable) return Promise.resolve(null);
+          return awaitRows(session, access.node, sentAhead ?? sendStatement(session, statement), deadlineMs, maxBytes);
         },
+        reads && ((session) => (session.isUsable ? sendStatement(session, statement) : undefined)),
       ),
     close: sessions.close,
   };
@@ -100,6 +106,7 @@ async function connectWith(
     user: login.user,
     database: login.database,
     application_name: "evenkeel",
+    pipeline: true,
     stream: () => adaptConnectedStream(stream),
     password: () => {
       if (password === null) throw new PasswordRequiredError();
@@ -107,7 +114,7 @@ async function connectWith(
     },
     types: { getTypeParser: () => (text: string) => text },
   });
-  const session: Session = { client, contained, isUsable: true };
+  const session: Session = { client, stream, contained, isUsable: true };
   const lost = (): void => void (session.isUsable = false);
   client.on("error", lost);
   client.on("end", lost);
@@ -172,20 +179,23 @@ function adaptConnectedStream(stream: Duplex): Duplex {
   return Object.assign(stream, { connect: () => void process.nextTick(() => stream.emit("connect")) });
 }
 
-/**
- * Runs a statement. Returns null without sending it if the session has already ended, so that the caller can retry on a
- * new session.
- */
-async function runStatement(
+function sendStatement({ client, stream }: Session, statement: string): SentStatement {
+  corkUntilNextTick(stream);
+  const sent = client.query<Record<string, string | null>>(statement);
+  // If the session ends before this statement's turn, the statement is repeated and nobody awaits this attempt.
+  sent.catch(() => undefined);
+  return sent;
+}
+
+/** Applies the limits from the moment at which the statement is the session's oldest. */
+async function awaitRows(
   session: Session,
   node: string,
-  statement: string,
+  sent: SentStatement,
   deadlineMs: number,
   maxBytes: number,
-): Promise<readonly RawRow[] | null> {
-  if (!session.isUsable) return null;
+): Promise<readonly RawRow[]> {
   session.contained.await(maxBytes);
-  const sent = session.client.query<Record<string, string | null>>(statement);
   try {
     const result = await withDeadline(sent, deadlineMs, { service, node }, () => destroySession(session));
     return Array.isArray(result) ? [] : result.rows;
@@ -201,7 +211,7 @@ async function runStatement(
 function destroySession(session: Session): void {
   session.isUsable = false;
   // Destroy the stream directly, because `end` would wait for a server that may be unresponsive.
-  (session.client as unknown as { connection: { stream: Duplex } }).connection.stream.destroy();
+  session.stream.destroy();
 }
 
 /** Maps an error to a ServiceProtocolError by its SQLSTATE code (PostgreSQL manual, appendix A). */

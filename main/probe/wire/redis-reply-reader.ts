@@ -1,3 +1,4 @@
+import { isAscii } from "node:buffer";
 import type { RedisReply } from "../parse/redis-reply";
 
 /** The maximum nesting depth. Real Redis replies are only a few levels deep, and each level uses memory. */
@@ -7,6 +8,8 @@ interface OpenList {
   readonly entries: RedisReply[];
   readonly length: number;
 }
+
+type Decode = (from: number, to: number) => string;
 
 type RespElement =
   | { readonly kind: "reply"; readonly reply: RedisReply; readonly end: number }
@@ -41,8 +44,13 @@ export function createRespParser(take: (reply: RedisReply) => void): (chunk: Buf
     unreadBytes += chunk.length;
     if (unreadBytes < neededBytes) return;
     const bytes = chunks.length === 1 ? chunk : Buffer.concat(chunks);
+    // Searching and slicing one string costs a fraction of the same calls on a buffer. Its offsets are those of the bytes.
+    const text = bytes.toString("latin1");
+    const decode: Decode = isAscii(bytes)
+      ? (from, to) => text.slice(from, to)
+      : (from, to) => bytes.toString("utf8", from, to);
     let at = 0;
-    for (let next = readElement(bytes, at); ; next = readElement(bytes, at)) {
+    for (let next = readElement(text, at, decode); ; next = readElement(text, at, decode)) {
       if (next.kind === "cut") {
         neededBytes = next.neededBytes - at;
         break;
@@ -64,13 +72,13 @@ export function createRespParser(take: (reply: RedisReply) => void): (chunk: Buf
  * Parses one RESP element: `+OK`, `-ERR unknown command`, `:42`, `$5` followed by five bytes, `$-1` for null, or `*2`
  * followed by two elements. Each line ends with CRLF.
  */
-function readElement(bytes: Buffer, at: number): RespElement {
+function readElement(bytes: string, at: number, decode: Decode): RespElement {
   const lineEnd = bytes.indexOf("\r\n", at);
-  const type = String.fromCharCode(bytes[at] ?? 0);
+  const type = bytes.charAt(at);
   if (at < bytes.length && !"+-:$*".includes(type))
-    throw new Error(`${JSON.stringify(bytes.toString("utf8", at, at + 60))} starts no reply`);
+    throw new Error(`${JSON.stringify(decode(at, at + 60))} starts no reply`);
   if (lineEnd < 0) return { kind: "cut", neededBytes: bytes.length + 1 };
-  const line = bytes.toString("utf8", at + 1, lineEnd);
+  const line = decode(at + 1, lineEnd);
   const end = lineEnd + 2;
   if (type === "+") return { kind: "reply", reply: line, end };
   if (type === "-") return { kind: "reply", reply: { error: line }, end };
@@ -81,7 +89,6 @@ function readElement(bytes: Buffer, at: number): RespElement {
   if (number < 0) throw new Error(`${line} is no length`);
   if (type === "*") return { kind: "list", length: number, end };
   if (bytes.length < end + number + 2) return { kind: "cut", neededBytes: end + number + 2 };
-  if (bytes.toString("latin1", end + number, end + number + 2) !== "\r\n")
-    throw new Error(`a text of ${number} bytes goes on`);
-  return { kind: "reply", reply: bytes.toString("utf8", end, end + number), end: end + number + 2 };
+  if (!bytes.startsWith("\r\n", end + number)) throw new Error(`a text of ${number} bytes goes on`);
+  return { kind: "reply", reply: decode(end, end + number), end: end + number + 2 };
 }

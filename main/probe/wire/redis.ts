@@ -1,4 +1,5 @@
 import type { Duplex } from "node:stream";
+import { corkUntilNextTick } from "../../cork";
 import type { HostSshClient } from "../../ssh/access";
 import { getRedisError, type RedisReply } from "../parse/redis-reply";
 import type { RedisCall, RedisLogin } from "../probe";
@@ -189,6 +190,7 @@ function createSession(stream: Duplex, about: ErrorContext, deadlineMs: number, 
       new Promise((resolve, lost) => {
         waiting.push({ maxBytes, answer: resolve, lost });
         if (waiting.length === 1) awaitNext();
+        corkUntilNextTick(stream);
         stream.write(encodeCommand(command, encoding), encoding);
       }),
     isUsable: () => usable,

@@ -7,12 +7,14 @@ export interface SqlSessionCache<S> {
   /**
    * Calls `send` when the session's earlier statements have finished, and returns the rows as JSON. Sessions are shared
    * by `key`; with a null key, the session is closed afterwards. `send` returns null if it sent nothing because the
-   * session has ended, and is then called with a new session.
+   * session has ended, and is then called with a new session. `sendAhead` is called at once, if every earlier statement
+   * has been sent too, and its result is passed to `send`.
    */
-  run(
+  run<A>(
     key: string | null,
     open: () => Promise<S>,
-    send: (session: S) => Promise<readonly RawRow[] | null>,
+    send: (session: S, sentAhead: A | undefined) => Promise<readonly RawRow[] | null>,
+    sendAhead?: (session: S) => A | undefined,
   ): Promise<string>;
   readonly close: () => void;
 }
@@ -22,6 +24,8 @@ interface QueuedSession<S> {
   readonly forget: () => void;
   /** The most recently queued statement. */
   last: Promise<unknown>;
+  /** The number of unfinished statements that were not sent ahead. */
+  serialCount: number;
 }
 
 export function createSqlSessionCache<S>(closeSession: (session: S) => void): SqlSessionCache<S> {
@@ -32,23 +36,27 @@ export function createSqlSessionCache<S>(closeSession: (session: S) => void): Sq
       session: await open(),
       forget,
       last: Promise.resolve(),
+      serialCount: 0,
     });
     return key === null ? openQueue(() => undefined) : sessions.getOrOpen(key, openQueue);
   }
 
   return {
-    run: async (key, open, send) => {
+    run: async (key, open, send, sendAhead) => {
       for (;;) {
         const queued = await getOrOpenSession(key, open);
+        const sentAhead = queued.serialCount === 0 ? sendAhead?.(queued.session) : undefined;
+        if (sentAhead === undefined) queued.serialCount += 1;
         // The time spent connecting is not deducted from the statement's timeout, because connecting has its own
         // timeout and may include a password prompt.
-        const response = queued.last.then(() => send(queued.session));
+        const response = queued.last.then(() => send(queued.session, sentAhead));
         queued.last = response.catch(() => undefined);
         try {
           const rows = await response;
           if (rows !== null) return JSON.stringify(rows);
           queued.forget();
         } finally {
+          if (sentAhead === undefined) queued.serialCount -= 1;
           if (key === null) closeSession(queued.session);
         }
       }

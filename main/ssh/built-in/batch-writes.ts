@@ -1,5 +1,6 @@
 import type { Writable } from "node:stream";
 import type { Client } from "ssh2";
+import { corkUntilNextTick } from "../../cork";
 
 /**
  * Sends everything that ssh2 writes in one turn of the event loop with one system call. ssh2 writes a packet's length,
@@ -11,12 +12,8 @@ export function batchSocketWrites(client: Client): void {
   if (socket === undefined)
     throw new TypeError("this version of ssh2 lacks the socket that Evenkeel needs to batch writes");
   const write = socket.write.bind(socket);
-  const flush = (): void => socket.uncork();
   socket.write = (chunk: Buffer): boolean => {
-    if (socket.writableCorked === 0) {
-      socket.cork();
-      process.nextTick(flush);
-    }
+    corkUntilNextTick(socket);
     return write(chunk);
   };
 }

@@ -80,7 +80,7 @@ export class FrameReader {
   /** Consumes the next chunk. Returns true once the frame is complete. */
   push(chunk: Buffer): boolean {
     if (this.status !== null) return true;
-    this.pending = Buffer.concat([this.pending, chunk]);
+    this.pending = this.pending.length === 0 ? chunk : Buffer.concat([this.pending, chunk]);
     if (!this.started && !this.skipNoise()) return false;
     const at = this.pending.indexOf(this.end);
     const lineEnd = at < 0 ? -1 : this.pending.indexOf("\n", at + this.end.length);
@@ -90,16 +90,21 @@ export class FrameReader {
         .subarray(at + this.end.length, lineEnd)
         .toString("utf8")
         .trim();
-      this.pending = Buffer.alloc(0);
+      this.pending = this.pending.subarray(lineEnd + 1);
       return true;
     }
     this.keepAllBut(at >= 0 ? this.pending.length - at : this.end.length);
     return false;
   }
 
+  /** Returns what followed the end marker in the chunk that completed the frame. */
+  get rest(): Buffer {
+    return this.pending;
+  }
+
   /** Flushes the buffered bytes. Called when the stream ends without an end marker. */
   cutOff(): void {
-    if (this.started) this.keepAllBut(0);
+    if (this.started && this.status === null) this.keepAllBut(0);
   }
 
   private skipNoise(): boolean {
@@ -115,6 +120,7 @@ export class FrameReader {
 
   private keepAllBut(count: number): void {
     const keep = Math.max(0, this.pending.length - count);
+    if (keep === 0) return;
     this.bytes.push(this.pending.subarray(0, keep));
     this.pending = this.pending.subarray(keep);
   }

@@ -32,13 +32,14 @@ export function buildCommandLine(
 
 /**
  * Builds the setup script for a new persistent shell. The script prints `mark`, followed by details that identify the
- * shell's process. It also defines the shell function `ek`, which prints start and end markers around another
- * function's output without forking.
+ * shell's process. It also defines the shell function `ek`, which calls other functions and prints start and
+ * end markers around the output of each, without forking. Each print is an SSH packet, so one prints an end and the next start.
  */
 export function buildShellSetupScript(mark: string): string {
   return (
     `${environmentSetupScript}\n${buildPrintShellPidScript(mark)}` +
-    `ek() { printf '\\n%s\\n' "$1+"; "$2" </dev/null 2>/dev/null; printf '\\n%s %s\\n' "$1-" "$?"; }\n`
+    `ek() { ek_nonce=$1; shift; printf '\\n%s\\n' "$ek_nonce+"; for ek_name; do "$ek_name" </dev/null 2>/dev/null; ` +
+    `printf '\\n%s %s\\n\\n%s\\n' "$ek_nonce-" "$?" "$ek_nonce+"; done; }\n`
   );
 }
 
@@ -50,9 +51,9 @@ export function buildShellFunctionDefinition(name: string, script: string): stri
   return `${name}() {\n${script}\n}\n`;
 }
 
-/** Builds the shell line that calls a previously defined function and wraps its output in start and end markers. */
-export function buildShellFunctionCall(name: string, nonce: string): string {
-  return `ek ${nonce} ${name}\n`;
+/** Builds the shell line that calls previously defined functions and wraps the output of each in start and end markers. */
+export function buildShellFunctionCall(names: readonly string[], nonce: string): string {
+  return `ek ${nonce} ${names.join(" ")}\n`;
 }
 
 /**

@@ -2,6 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Clock } from "../../clock";
 import type { CommandLimits, CommandOutput } from "../access";
 import type { Backoff } from "../backoff";
+import { createCommandShell, type CommandShell } from "./command-shell";
 import { wrapScriptInMarkers } from "./launch";
 import { runScriptWithOutputMarkers } from "./one-command";
 import { createConcurrencyLimiter } from "../../limiter";
@@ -25,6 +26,8 @@ export interface SshSessionManager {
    * shell with their original deadlines.
    */
   read(script: string, limits: CommandLimits): Promise<CommandOutput>;
+  /** Runs a command in the shell for repeated commands. That shell gives up its session as soon as sshd refuses another. */
+  readonly runRepeated: CommandShell["run"];
   /** The estimated number of sessions that the server allows. */
   readonly sessionLimit: number;
   readonly taken: number;
@@ -36,7 +39,7 @@ const workerStartTimeoutMs = 20_000;
 const killScriptLimits: CommandLimits = { deadlineMs: 20_000, maxBytes: 1_000 };
 /**
  * The maximum number of SSH sessions that Evenkeel uses per connection. By default sshd allows ten (MaxSessions); two
- * are left free for other uses and for sessions that are still closing.
+ * are left for the command shell and for sessions that are still closing.
  */
 const maxSessions = 8;
 const maxRefusals = 10;
@@ -61,6 +64,8 @@ export function createSshSessionManager(
   sessionLimit?: number,
 ): SshSessionManager {
   const limiter = createConcurrencyLimiter(sessionLimit ?? maxSessions);
+  const commandShell = createCommandShell(connection, deps);
+  if (limiter.limit < maxSessions) commandShell.release();
   let worker: PersistentRemoteShell | null = null;
   let startingWorker: Promise<PersistentRemoteShell> | null = null;
 
@@ -112,7 +117,7 @@ export function createSshSessionManager(
       } catch (error) {
         leave();
         if (!isRefusal(error) || signal.aborted) throw error;
-        limiter.halve();
+        if (!commandShell.release()) limiter.halve();
         if (isExhausted() || (refusals === maxRefusals && limiter.activeCount === 0)) throwExhausted(error);
         if (refusals === maxRefusals) throw error;
         closeIdleWorker();
@@ -201,6 +206,7 @@ export function createSshSessionManager(
   return {
     open,
     begin: getUsableWorker,
+    runRepeated: commandShell.run,
     read: async (script, limits) => {
       const requestedAtMs = deps.clock.monotonicMs();
       try {
@@ -226,6 +232,7 @@ export function createSshSessionManager(
       return limiter.activeCount;
     },
     close: (error) => {
+      commandShell.release();
       worker?.close(error);
       worker = null;
     },

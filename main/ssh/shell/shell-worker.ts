@@ -13,7 +13,7 @@ import type { ShellChannel } from "../transport";
  */
 const maxStartupOutputBytes = 1 << 20;
 
-/** Thrown if the shell was abandoned before the request was sent, so the caller may safely retry in a new shell. */
+/** Thrown if the shell was abandoned before it began the request, so the caller may safely retry in a new shell. */
 export class RequestNotSentError extends Error {}
 
 /**
@@ -22,7 +22,7 @@ export class RequestNotSentError extends Error {}
  */
 const startupOutputTailLength = 1_000;
 
-/** A shell that stays open on a remote host and runs scripts one at a time, without starting a new process for each. */
+/** A shell that stays open on a remote host and runs scripts one at a time, without starting a new process for each. Scripts that are requested together are sent together. */
 export interface PersistentRemoteShell {
   /**
    * Runs a script in the persistent shell. The deadline includes time spent in the queue. Rejects with SshError or
@@ -43,6 +43,7 @@ interface ShellRequest {
   readonly reject: (error: SshError | RequestNotSentError) => void;
   readonly requestedAtMs: number;
   readonly timer: NodeJS.Timeout;
+  isExpired?: true;
 }
 
 /**
@@ -50,6 +51,8 @@ interface ShellRequest {
  * and function names are reused.
  */
 const maxCachedScripts = 64;
+/** The time that a script gets to finish if its request timed out before the shell reached it. */
+const expiredGraceMs = 1_000;
 
 /** Creates a worker that runs scripts in a persistent remote shell. `channel` must be a newly opened shell channel. */
 export function createPersistentRemoteShell(
@@ -70,7 +73,9 @@ export function createPersistentRemoteShell(
   const queue: ShellRequest[] = [];
   /** Maps each script to the name of the shell function that it was defined as. */
   const functionNames = new Map<string, string>();
-  let current: { request: ShellRequest; reader: FrameReader } | null = null;
+  /** The running request, and those that were sent with it and run next. */
+  let current: { request: ShellRequest; reader: FrameReader; nonce: string; following: ShellRequest[] } | null = null;
+  let isSendDue = false;
   let ended: SshError | RequestNotSentError | null = null;
   let stderrTail = "";
   /** The stdout received before the first response. If the login shell is unusable, this usually explains why. */
@@ -83,8 +88,8 @@ export function createPersistentRemoteShell(
   channel.write(buildShellSetupScript(mark));
   channel.on("data", (chunk: Buffer) => {
     if (!hasResponded) recordStartupOutput(chunk.toString("utf8"));
-    if (current?.reader.push(chunk) === true) finish();
-    else if (current?.reader.hasStarted !== true) countStartupOutput(chunk);
+    for (let rest = chunk; current?.reader.push(rest) === true; finish(current)) rest = current.reader.rest;
+    if (current?.reader.hasStarted !== true) countStartupOutput(chunk);
   });
   // stderr must be drained or the channel stalls. Login scripts may print here, which can explain why a shell is
   // unusable.
@@ -109,49 +114,61 @@ export function createPersistentRemoteShell(
     noise = noise.slice(-startupOutputTailLength);
   }
 
-  function sendNext(): void {
+  /** Waits for the promise reactions that are due, in which a poll requests its other scripts. */
+  function sendSoon(): void {
+    if (isSendDue || current !== null) return;
+    isSendDue = true;
+    queueMicrotask(() => process.nextTick(sendQueued));
+  }
+
+  function sendQueued(): void {
+    isSendDue = false;
     if (current !== null || ended !== null) return;
-    const [request] = queue;
-    if (request === undefined) return deps.onIdle();
-    if (deps.clock.monotonicMs() - request.requestedAtMs >= request.limits.deadlineMs) {
-      handleTimeout(request);
-      return sendNext();
-    }
-    queue.shift();
+    const nowMs = deps.clock.monotonicMs();
+    queue.filter(({ requestedAtMs, limits }) => nowMs - requestedAtMs >= limits.deadlineMs).forEach(handleTimeout);
+    const batch = queue.splice(0, maxCachedScripts);
+    if (batch.length === 0) return deps.onIdle();
     const nonce = deps.newNonce();
-    current = { request, reader: new FrameReader(nonce, request.limits.maxBytes) };
-    channel.write(buildRequestText(request.script, nonce));
+    channel.write(buildRequestText(batch, nonce));
+    awaitFirst(batch, nonce);
+  }
+
+  function awaitFirst([request, ...following]: readonly ShellRequest[], nonce: string): void {
+    current = request ? { request, reader: new FrameReader(nonce, request.limits.maxBytes), nonce, following } : null;
   }
 
   function handleTimeout(request: ShellRequest): void {
-    const error = new SshError("deadline", deps.node, { deadlineMs: request.limits.deadlineMs });
-    if (current?.request === request) {
-      shutDown(error, new RequestNotSentError());
-      if (shell !== null) deps.onAbandoned(shell);
-      return;
-    }
-    // The request timed out while queued. Nothing was sent, so the shell is still usable.
     clearTimeout(request.timer);
-    queue.splice(queue.indexOf(request), 1);
-    request.reject(error);
+    request.isExpired = true;
+    request.reject(new SshError("deadline", deps.node, { deadlineMs: request.limits.deadlineMs }));
+    if (queue.includes(request)) queue.splice(queue.indexOf(request), 1);
+    abandonIfExpired();
   }
 
-  function buildRequestText(script: string, nonce: string): string {
-    const known = functionNames.get(script);
-    if (known !== undefined) return buildShellFunctionCall(known, nonce);
-    if (functionNames.size === maxCachedScripts) functionNames.clear();
-    const name = `ek${functionNames.size}`;
-    functionNames.set(script, name);
-    return buildShellFunctionDefinition(name, script) + buildShellFunctionCall(name, nonce);
+  /** A request that timed out while it waited leaves the shell usable, unless the shell has begun it. */
+  function abandonIfExpired(): void {
+    if (current?.request.isExpired !== true) return;
+    shutDown(new RequestNotSentError());
+    if (shell !== null) deps.onAbandoned(shell);
   }
 
-  function finish(): void {
-    if (current === null) return;
+  function buildRequestText(batch: readonly ShellRequest[], nonce: string): string {
+    const newScripts = new Set(batch.map(({ script }) => script).filter((script) => !functionNames.has(script)));
+    if (functionNames.size + newScripts.size > maxCachedScripts) functionNames.clear();
+    let definitions = "";
+    const names = batch.map(({ script }) => {
+      const name = functionNames.get(script) ?? `ek${functionNames.size}`;
+      if (!functionNames.has(script)) definitions += buildShellFunctionDefinition(name, script);
+      functionNames.set(script, name);
+      return name;
+    });
+    return definitions + buildShellFunctionCall(names, nonce);
+  }
+
+  function finish({ request, reader, nonce, following }: NonNullable<typeof current>): void {
     hasResponded = true;
     noise = "";
-    const { request, reader } = current;
     clearTimeout(request.timer);
-    current = null;
     request.resolve({
       stdout: reader.bytes.text(),
       stderr: "",
@@ -160,21 +177,20 @@ export function createPersistentRemoteShell(
       takenAt: deps.clock.nowMs(),
       tookMs: deps.clock.monotonicMs() - request.requestedAtMs,
     });
-    sendNext();
+    awaitFirst(following, nonce);
+    if (current === null) sendQueued();
+    else if (current.request.isExpired) setTimeout(abandonIfExpired, expiredGraceMs).unref();
   }
 
-  /** Closes the remote shell. The running request is rejected with `error`, and queued requests with `queuedError`. */
-  function shutDown(error: SshError, queuedError: SshError | RequestNotSentError = error): void {
+  /** Closes the remote shell, and rejects the pending requests with `error`. */
+  function shutDown(error: SshError | RequestNotSentError): void {
     if (ended !== null) return;
-    ended = queuedError;
-    if (current !== null) {
-      clearTimeout(current.request.timer);
-      current.request.reject(error);
-      current = null;
-    }
-    for (const request of queue.splice(0)) {
+    ended = error;
+    const sent = current === null ? [] : [current.request, ...current.following];
+    current = null;
+    for (const request of [...sent, ...queue.splice(0)]) {
       clearTimeout(request.timer);
-      request.reject(queuedError);
+      request.reject(error);
     }
     channel.close();
   }
@@ -193,7 +209,7 @@ export function createPersistentRemoteShell(
           timer,
         };
         queue.push(request);
-        sendNext();
+        sendSoon();
       }),
     get isUsable() {
       return ended === null;

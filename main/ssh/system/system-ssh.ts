@@ -329,6 +329,7 @@ function createConnection(
   };
   return {
     login,
+    startsLocalProcesses: true,
     openShell: () =>
       awaitWhileConnected<ShellChannel>(
         loss.listen,

@@ -120,6 +120,37 @@ describe.skipIf(isSshdMissing)("databases that require TLS, behind a real sshd",
     }
     const own = "SELECT count(*) AS own FROM pg_stat_activity WHERE application_name = 'evenkeel'";
     expect(await call({ ...version, statement: own })).toBe('[{"own":"1"}]');
+    // Reads are sent together. One that fails, hangs or is too large must not take the others with it.
+    const read = (statement: string, deadlineMs = 10_000) =>
+      wire
+        .call(node, { ...version, statement, reads: true }, deadlineMs, 100_000)
+        .catch((error) => (error.problem ?? error).kind);
+    expect(
+      await Promise.all([
+        read("SELECT 1 AS n"),
+        read("SELECT 1 / 0"),
+        read("SELECT pg_sleep(0.6) AS n", 1_000),
+        read("SELECT pg_sleep(0.6) AS n", 1_000),
+        read("SELECT pg_sleep(3)", 300),
+        read("SELECT 2 AS n"),
+        read("SELECT repeat('x', 1000000)"),
+        read("SELECT 3 AS n"),
+      ]),
+    ).toEqual([
+      '[{"n":"1"}]',
+      "statement-failed",
+      '[{"n":""}]',
+      '[{"n":""}]',
+      "silent",
+      '[{"n":"2"}]',
+      "too-large",
+      '[{"n":"3"}]',
+    ]);
+    // A statement that may change something waits for its turn, so it is not sent twice if the session ends before.
+    await call({ ...version, statement: "CREATE SEQUENCE sent" });
+    const counted = [read("SELECT pg_sleep(0.6)", 200), call({ ...version, statement: "SELECT nextval('sent')" })];
+    await Promise.all([...counted, pause(1_000)]);
+    expect(await read("SELECT last_value AS n FROM sent")).toBe('[{"n":"1"}]');
     await expect(call({ ...version, login })).rejects.toMatchObject({ kind: "takes-tls" });
     // Discovery finds every server on the machine, including this one.
     const found = await postgresql.discovery?.detect(node, {
