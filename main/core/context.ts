@@ -74,6 +74,15 @@ export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreC
       ),
     operator: userInfo().username,
     findDataBlocker: () => findDataDirectoryBlocker(core.userDataDirectory, stores, corruptFiles),
-    findCluster: (clusterId) => stores.inventory.read().find((cluster) => cluster.clusterId === clusterId) ?? null,
+    findCluster: (clusterId) => indexClusters(stores.inventory.read()).get(clusterId) ?? null,
   };
+}
+
+const clusterIndexes = new WeakMap<readonly Cluster[], ReadonlyMap<string, Cluster>>();
+
+/** Every poll looks up its cluster several times, so a search would make the cost of a fleet grow with its square. */
+function indexClusters(clusters: readonly Cluster[]): ReadonlyMap<string, Cluster> {
+  const index = clusterIndexes.get(clusters) ?? new Map(clusters.toReversed().map((one) => [one.clusterId, one]));
+  clusterIndexes.set(clusters, index);
+  return index;
 }

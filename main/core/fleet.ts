@@ -1,3 +1,4 @@
+import { downgradeStaleHealthLevel } from "../../contract/logic/level";
 import type { ClusterSummary } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
 import { applyImportedLogin } from "./handlers/imports";
@@ -52,9 +53,12 @@ interface FleetDeps {
   readonly monitor: Pick<Monitor, "add" | "remove" | "latest">;
   readonly runner: Pick<RecoveryRunner, "isRecoveryActive" | "openRun">;
   readonly announce: <N extends EventName>(name: N, payload: EventPayload<N>) => void;
-  /** Called with the summary rows of all clusters whenever an update is sent to the UI. */
+  /** Called with the summary rows of all clusters when a level or the list changes, and regularly while polls finish. */
   readonly onPublished: (rows: readonly ClusterSummary[]) => void;
 }
+
+/** Another cluster's row can become stale without a poll of its own. */
+const summaryIntervalMs = 2_000;
 
 export function createFleetManager(deps: FleetDeps): FleetManager {
   /** Maps each cluster ID to the serialized configuration that the cluster is being polled with. */
@@ -107,6 +111,7 @@ export function createFleetManager(deps: FleetDeps): FleetManager {
   /** The inventory that was last sent to the UI. */
   let emittedInventory: readonly Cluster[] | null = null;
   let publishedRows = new Map<string, ClusterSummary>();
+  let summarizedAtMs = 0;
   const syncInventory = (): void => {
     syncLogins();
     const clusters = deps.inventory.read();
@@ -132,8 +137,13 @@ export function createFleetManager(deps: FleetDeps): FleetManager {
     const cluster = clusters.find((one) => one.clusterId === clusterId);
     if (cluster === undefined) return;
     const row = buildRow(cluster);
+    const [before, nowMs] = [publishedRows.get(clusterId), deps.clock.nowMs()];
     publishedRows.set(clusterId, row);
-    deps.onPublished([...publishedRows.values()]);
+    const isSame = before && downgradeStaleHealthLevel(before, nowMs) === downgradeStaleHealthLevel(row, nowMs);
+    if (isSame !== true || Math.abs(nowMs - summarizedAtMs) >= summaryIntervalMs) {
+      summarizedAtMs = nowMs;
+      deps.onPublished([...publishedRows.values()]);
+    }
     deps.announce("cluster:changed", row);
   };
   return {

@@ -90,11 +90,15 @@ export function startLivenessMonitor(deps: LivenessDeps): LivenessMonitor {
   function advance(): void {
     tick += 1;
     immediatePolls = Math.min(maxImmediatePolls, immediatePolls + immediatePollsPerTick);
-    for (const [clusterId, cluster] of armed)
-      if ([...cluster.pending.values()].some((sentTick) => tick - sentTick >= lateAfterTicks))
-        triggerEarlyPoll(clusterId, cluster);
-    const due = [...armed].filter(([, { dueTick }]) => dueTick <= tick);
-    const checkCount = [...armed.values()].reduce((count, { checks }) => count + checks.length, 0);
+    const due: (readonly [string, ArmedCluster])[] = [];
+    let checkCount = 0;
+    armed.forEach((cluster, clusterId) => {
+      const { pending, checks, dueTick } = cluster;
+      if (pending.size > 0 && tick - Math.min(...pending.values()) >= lateAfterTicks)
+        return triggerEarlyPoll(clusterId, cluster);
+      checkCount += checks.length;
+      if (dueTick <= tick) due.push([clusterId, cluster]);
+    });
     const maxChecksPerTick = Math.max(minChecksPerTick, (2 * checkCount) / intervalTicks);
     let sentCount = 0;
     for (const [clusterId, cluster] of due.sort(([, one], [, other]) => one.dueTick - other.dueTick)) {

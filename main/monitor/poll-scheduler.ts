@@ -131,6 +131,30 @@ const maxStretchedPauseMs = 55_000;
  */
 export type NumberPerPollPriority = Readonly<Record<"urgent" | "normal", number>>;
 
+/** Keeps the number of members for each priority, so that scheduling one poll does not visit every cluster. */
+export function createMemberCounter(): {
+  readonly totals: NumberPerPollPriority;
+  readonly set: (clusterId: string, priority: keyof NumberPerPollPriority, count: number) => void;
+  readonly delete: (clusterId: string) => void;
+} {
+  const totals = { urgent: 0, normal: 0 };
+  const counted = new Map<string, { readonly priority: keyof NumberPerPollPriority; readonly count: number }>();
+  const remove = (clusterId: string): void => {
+    const last = counted.get(clusterId);
+    if (last !== undefined) totals[last.priority] -= last.count;
+    counted.delete(clusterId);
+  };
+  return {
+    totals,
+    delete: remove,
+    set: (clusterId, priority, count) => {
+      remove(clusterId);
+      counted.set(clusterId, { priority, count });
+      totals[priority] += count;
+    },
+  };
+}
+
 /**
  * Computes two poll intervals: `urgent` for clusters that are unhealthy or being viewed, and `normal` for all others. Both
  * equal the configured interval unless polling would exceed its CPU budget. In that case the `urgent` clusters get half

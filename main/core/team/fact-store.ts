@@ -17,6 +17,8 @@ export interface FactDraft extends Pick<HostFact, "key" | "content"> {
 export interface HostFactStore {
   readonly machines: MachineIdentities;
   recall(clusterId: string): ClusterFacts;
+  /** The clusters for which a maintenance window has ever been read or written. */
+  readonly maintainedClusterIds: ReadonlySet<string>;
   /** Resolves to true if at least half of the hosts that keep facts answered. */
   refresh(cluster: Cluster): Promise<boolean>;
   /** Resolves to true if a host stored the facts. Later refreshes write them to the hosts that lack them. */
@@ -40,6 +42,7 @@ const noFacts: ClusterFacts = { trusted: [], all: [] };
 export function createHostFactStore({ access, clock, computer, getOperator }: FactStoreDeps): HostFactStore {
   const machines = new Map<string, string>();
   const known = new Map<string, ClusterFacts>();
+  const maintainedClusterIds = new Set<string>();
   const published = new Map<string, readonly HostFact[]>();
   const otherFilesByPlace = new Map<string, string>();
   const writtenAtByPlace = new Map<string, number>();
@@ -50,6 +53,7 @@ export function createHostFactStore({ access, clock, computer, getOperator }: Fa
     const merge = (part: keyof ClusterFacts) =>
       mergeFacts([...recall(clusterId)[part], ...added[part]]).filter(isCurrent);
     known.set(clusterId, { trusted: merge("trusted"), all: merge("all") });
+    if (added.trusted.some(({ content }) => content.kind === "maintenance")) maintainedClusterIds.add(clusterId);
   }
 
   /** Every installation sorts the hosts alike. A host that has not been identified is included until it is. */
@@ -94,6 +98,7 @@ export function createHostFactStore({ access, clock, computer, getOperator }: Fa
   return {
     machines,
     recall,
+    maintainedClusterIds,
     refresh: (cluster) =>
       waitForHosts(
         chooseHosts(cluster).map((node) => read(cluster, node)),

@@ -38,7 +38,6 @@ interface SharedFactsContext {
   readonly core: CoreDeps;
   readonly clock: Clock;
   readonly operator: string;
-  readonly inventory: JsonDocument<Cluster[]>;
   readonly preferences: JsonDocument<Preferences>;
   readonly maintenance: JsonDocument<Maintenance[]>;
   readonly leaders: LastLeaderStore;
@@ -61,7 +60,7 @@ export type SharedFacts = ReturnType<typeof createSharedFacts>;
 
 /** Connects the facts on the hosts to this installation's polls, runs and maintenance windows. */
 export function createSharedFacts(context: SharedFactsContext, { access, listRuns, changed }: SharedFactsDeps) {
-  const { core, clock, inventory, preferences } = context;
+  const { core, clock, preferences } = context;
   const store = createHostFactStore({
     access,
     clock,
@@ -169,11 +168,8 @@ export function createSharedFacts(context: SharedFactsContext, { access, listRun
     },
     /** Lists this installation's maintenance windows together with the others'. */
     listMaintenance: (): Maintenance[] => {
-      const shared = inventory
-        .read()
-        .filter(({ clusterId }) =>
-          store.recall(clusterId).trusted.some(({ content }) => content.kind === "maintenance"),
-        )
+      const shared = [...store.maintainedClusterIds]
+        .flatMap((clusterId) => context.findCluster(clusterId) ?? [])
         .flatMap((cluster) => listSharedMaintenance(getView(cluster)));
       const endingLast = [...shared, ...context.maintenance.read()].toSorted(
         (one, other) => one.untilMs - other.untilMs,

@@ -202,18 +202,46 @@ export interface EtcdPeerConnection {
  * ```
  */
 function parsePeerLinks(metrics: PrometheusMetrics): ReadonlyMap<string, EtcdPeerConnection> {
-  const breaks = metrics.by("etcd_network_disconnected_peers_total", "Remote");
+  const breaks = metrics.by(metricNames.peerBreaks, "Remote");
   return new Map(
-    [...metrics.by("etcd_network_active_peers", "Remote")].map(([id, up]) => [
+    [...metrics.by(metricNames.activePeers, "Remote")].map(([id, up]) => [
       id,
       { isUp: up === 1, breaks: breaks.get(id) ?? 0 },
     ]),
   );
 }
 
-/** Drops the comments and the counters of calls that were never made, which every poll would parse and keep. */
-function condenseMetrics(text: string): string {
-  return text.replaceAll(/\n(?:# .*|grpc_server_\w+\{(?!grpc_code="OK").* 0(?=\n))/g, "");
+const metricNames = {
+  quotaBytes: "etcd_server_quota_backend_bytes",
+  leaderChanges: "etcd_server_leader_changes_seen_total",
+  proposalsFailed: "etcd_server_proposals_failed_total",
+  proposalsPending: "etcd_server_proposals_pending",
+  watchers: "etcd_debugging_mvcc_watcher_total",
+  requests: "grpc_server_handled_total",
+  clientSentBytes: "etcd_network_client_grpc_sent_bytes_total",
+  openFiles: "process_open_fds",
+  maxFiles: "process_max_fds",
+  started: "process_start_time_seconds",
+  compactRevision: "etcd_debugging_mvcc_compact_revision",
+  openReadTransactions: "etcd_mvcc_db_open_read_transactions",
+  slowReads: "etcd_server_slow_read_indexes_total",
+  fsync: "etcd_disk_wal_fsync_duration_seconds",
+  commit: "etcd_disk_backend_commit_duration_seconds",
+  roundTrip: "etcd_network_peer_round_trip_time_seconds",
+  peerBreaks: "etcd_network_disconnected_peers_total",
+  activePeers: "etcd_network_active_peers",
+};
+
+/** Of the 700 counters of calls, it skips those at zero, except one that shows that the metric exists. */
+const usedMetricLinePattern = new RegExp(
+  `\\n(?!grpc_\\w+\\{(?!grpc_code="OK",grpc_method="Range").*\\} 0\\n)(?:${Object.values(metricNames).join("|")}).*`,
+  "g",
+);
+
+/** Keeps the lines that are read, which are 4 KiB of 130. Every poll would otherwise parse the rest and keep it. */
+export function condenseMetrics(text: string): string {
+  if (!text.startsWith("HTTP/1.1 200 ") || !text.includes(`\n${metricNames.started} `)) return text;
+  return [text.slice(0, text.indexOf("\n") + 1), ...(text.match(usedMetricLinePattern) ?? []), "\n"].join("");
 }
 
 function parseMemberMetrics(text: string): MemberMetrics {
@@ -222,25 +250,25 @@ function parseMemberMetrics(text: string): MemberMetrics {
   if (status !== 200)
     throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
   const metrics = parsePrometheusMetrics(what, body);
-  const started = metrics.sum("process_start_time_seconds");
+  const started = metrics.sum(metricNames.started);
   if (started === null) throw new ParseError(what, body);
   return {
-    quotaBytes: metrics.sum("etcd_server_quota_backend_bytes"),
-    leaderChanges: metrics.sum("etcd_server_leader_changes_seen_total"),
-    proposalsFailed: metrics.sum("etcd_server_proposals_failed_total"),
-    proposalsPending: metrics.sum("etcd_server_proposals_pending"),
-    watchers: metrics.sum("etcd_debugging_mvcc_watcher_total"),
-    requests: metrics.sum("grpc_server_handled_total"),
-    clientSentBytes: metrics.sum("etcd_network_client_grpc_sent_bytes_total"),
-    openFiles: metrics.sum("process_open_fds"),
-    maxFiles: metrics.sum("process_max_fds"),
+    quotaBytes: metrics.sum(metricNames.quotaBytes),
+    leaderChanges: metrics.sum(metricNames.leaderChanges),
+    proposalsFailed: metrics.sum(metricNames.proposalsFailed),
+    proposalsPending: metrics.sum(metricNames.proposalsPending),
+    watchers: metrics.sum(metricNames.watchers),
+    requests: metrics.sum(metricNames.requests),
+    clientSentBytes: metrics.sum(metricNames.clientSentBytes),
+    openFiles: metrics.sum(metricNames.openFiles),
+    maxFiles: metrics.sum(metricNames.maxFiles),
     startedAt: started * 1000,
-    compactRevision: metrics.sum("etcd_debugging_mvcc_compact_revision"),
-    openReadTransactions: metrics.sum("etcd_mvcc_db_open_read_transactions"),
-    slowReads: metrics.sum("etcd_server_slow_read_indexes_total"),
-    fsync: metrics.histogram("etcd_disk_wal_fsync_duration_seconds"),
-    commit: metrics.histogram("etcd_disk_backend_commit_duration_seconds"),
-    roundTrip: metrics.histogram("etcd_network_peer_round_trip_time_seconds"),
+    compactRevision: metrics.sum(metricNames.compactRevision),
+    openReadTransactions: metrics.sum(metricNames.openReadTransactions),
+    slowReads: metrics.sum(metricNames.slowReads),
+    fsync: metrics.histogram(metricNames.fsync),
+    commit: metrics.histogram(metricNames.commit),
+    roundTrip: metrics.histogram(metricNames.roundTrip),
     links: parsePeerLinks(metrics),
   };
 }

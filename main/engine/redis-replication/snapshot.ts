@@ -2,6 +2,7 @@ import type { ObservedMetric } from "../../../contract/model/metric";
 import type { ConnectedReplica } from "../../probe/parse/redis-info";
 import type { Reading } from "../../probe/probe";
 import type { MemberProbeResults, ReplicationConnection } from "../api/member";
+import { memoizeByObject } from "../shared/memoize";
 import { isLoopback } from "../shared/network/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import type { RedisConfigFile } from "../shared/redis-server/config-file";
@@ -149,6 +150,14 @@ export function findReplicationSource(
   snapshot: ReplicationSnapshot,
   replica: ReplicationServer,
 ): ReplicationServer | null {
+  return memoizeSources(snapshot)(replica);
+}
+
+const memoizeSources = memoizeByObject((snapshot: ReplicationSnapshot) =>
+  memoizeByObject((replica: ReplicationServer) => matchReplicationSource(snapshot, replica)),
+);
+
+function matchReplicationSource(snapshot: ReplicationSnapshot, replica: ReplicationServer): ReplicationServer | null {
   const state = getReplicaState(replica);
   if (state === null || isFenced(replica)) return null;
   const matched = findMemberByAddress(snapshot.servers, replica.memberConfig, getMasterAddress(state));

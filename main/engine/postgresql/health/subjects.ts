@@ -1,5 +1,6 @@
 import type { AffectedResource } from "../../../../contract/model/health";
 import type { ConfirmedOrSuspectedProblem } from "../../api/rules";
+import { memoizeByObject } from "../../shared/memoize";
 import type { PostgresqlServer } from "../../shared/postgresql-server/health";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 
@@ -28,11 +29,7 @@ function getServerRole({ memberState, liveness }: PostgresServerSnapshot): Postg
 }
 
 /** Converts the snapshot to the input of the health rules that are shared with the Patroni engine. */
-export function listServersForHealthRules({ servers }: PostgresClusterSnapshot): readonly PostgresqlServer[] {
-  return servers.map((server) => ({
-    ...server,
-    role: getServerRole(server),
-    work: server.state,
-    archiver: null,
-  }));
-}
+export const listServersForHealthRules = memoizeByObject(
+  ({ servers }: PostgresClusterSnapshot): readonly PostgresqlServer[] =>
+    servers.map((server) => ({ ...server, role: getServerRole(server), work: server.state, archiver: null })),
+);
