@@ -20,6 +20,7 @@ import { startLivenessMonitor } from "./liveness";
 import { prepareLivenessChecks } from "./liveness-checks";
 import { createPeerReachabilityCheck, type PeerReachabilityCheck } from "./peer-check";
 import {
+  createMemberCounter,
   createPollScheduler,
   createPollSpreader,
   withLastKnownFallback,
@@ -45,7 +46,7 @@ export interface Monitor extends ClusterObserver {
   /** Polls the cluster now. Resolves when a poll that started after this call has finished. */
   refresh(clusterId: string): Promise<void>;
   /** Like `refresh`, but takes as many samples as the health rules need. For commands that report once. */
-  sample(clusterId: string): Promise<void>;
+  sample(clusterId: string, purpose?: "status" | "rates"): Promise<void>;
   /**
    * Polls the cluster now without waiting for the result. The new assessment is published as usual, and errors are only
    * logged.
@@ -167,8 +168,11 @@ export function createMonitor(options: MonitorDeps): Monitor {
     pauseMs: withLastKnownFallback(options.pauseMs, initialPauseMs, (error) => logMonitorError("the pause", error)),
   };
   const cost = createPollCpuTimeMeter(deps.usedMs);
+  const memberCounts = createMemberCounter();
+  const recount = (entry: MonitoredCluster): void =>
+    memberCounts.set(entry.cluster.clusterId, getUrgency(entry), entry.cluster.members.length);
   const pauses = (): NumberPerPollPriority =>
-    computePollIntervalsMs(deps.pauseMs(), countMembersByUrgency(watched.values()), cost.costMs());
+    computePollIntervalsMs(deps.pauseMs(), memberCounts.totals, cost.costMs());
   const pauseAfter = (level: HealthLevel): number => pauses()[isHealthyLevel(level) ? "normal" : "urgent"];
   /**
    * Returns the age in milliseconds at which a cluster's health assessment counts as stale. This is normally about
@@ -227,6 +231,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
     if (node !== undefined) entry.uncheckedNodes.add(node);
     if (entry.isPollExpedited) return;
     entry.isPollExpedited = true;
+    recount(entry);
     entry.pace.shorten();
   }
 
@@ -247,6 +252,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
     const isWatched = (): boolean => watched.get(cluster.clusterId) === entry;
     const poll = async (): Promise<void> => {
       entry.isPollExpedited = false;
+      if (isWatched()) recount(entry);
       entry.uncheckedNodes.clear();
       liveness.disarm(cluster.clusterId);
       const { assessment, taken, startedAt } = await cycle(entry.isOneShot === true);
@@ -260,6 +266,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
       entry.hostLostAtMs = peers.verdict() === "confirmed" ? (entry.hostLostAtMs ?? deps.clock.monotonicMs()) : null;
       cost.read(cluster.members.length);
       if (!isWatched()) return;
+      recount(entry);
       deps.announce(entry.assessment, startedAt);
       if (!deps.watch) return;
       listChecks ??= prepareLivenessChecks(deps, deps.getEngineForCluster(cluster), cluster.members);
@@ -294,6 +301,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
       }),
     };
     watched.set(cluster.clusterId, entry);
+    recount(entry);
     if (deps.watch) entry.pace.start();
   }
 
@@ -302,6 +310,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
     clearTimeout(watched.get(clusterId)?.addedPoll);
     liveness.disarm(clusterId);
     watched.delete(clusterId);
+    memberCounts.delete(clusterId);
     lastObservations.delete(clusterId);
     recoveryPollTimes.delete(clusterId);
   }
@@ -313,9 +322,10 @@ export function createMonitor(options: MonitorDeps): Monitor {
       if (connectionCheck !== null) await connectionCheck;
       await watched.get(clusterId)?.pace.now();
     },
-    sample: async (clusterId) => {
+    sample: async (clusterId, purpose = "rates") => {
       const entry = watched.get(clusterId);
-      if (entry !== undefined) await sampleCluster(deps, entry, () => lastObservations.get(clusterId));
+      if (entry !== undefined)
+        await sampleCluster(deps, entry, purpose === "rates", () => lastObservations.get(clusterId));
     },
     refreshSoon,
     expeditePoll,
@@ -371,12 +381,14 @@ export function createMonitor(options: MonitorDeps): Monitor {
 function sampleCluster(
   deps: MonitorDeps,
   entry: MonitoredCluster,
+  needsRates: boolean,
   findLastPoll: () => ClusterPollResults<never, never> | undefined,
 ): Promise<void> {
   if (!deps.watch) entry.isOneShot = true;
   return deps.getEngineForCluster(entry.cluster).open((engine) =>
     sampleUntilSettled(engine, {
       clock: deps.clock,
+      needsRates,
       pause: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
       refresh: async () => {
         await entry.pace.now();
@@ -394,12 +406,6 @@ function isHealthyLevel(level: HealthLevel): boolean {
 
 function getUrgency({ assessment, isPollExpedited }: MonitoredCluster): keyof NumberPerPollPriority {
   return isPollExpedited || (assessment !== null && !isHealthyLevel(assessment.level)) ? "urgent" : "normal";
-}
-
-function countMembersByUrgency(all: Iterable<MonitoredCluster>): NumberPerPollPriority {
-  const members = { urgent: 0, normal: 0 };
-  for (const one of all) members[getUrgency(one)] += one.cluster.members.length;
-  return members;
 }
 
 function isConnecting({ nodes }: Assessment): boolean {

@@ -16,6 +16,8 @@ const maxSamplingMs = 40_000;
 export interface SamplingDeps<F extends SettingFields, P extends Probes> {
   readonly clock: Clock;
   readonly pause: (ms: number) => Promise<void>;
+  /** Set if the caller shows rates, which always take two polls. */
+  readonly needsRates: boolean;
   /** Polls and assesses the cluster. Resolves to null if the cluster has been removed. */
   readonly refresh: () => Promise<{ readonly assessment: Assessment; readonly seen: ClusterPollResults<F, P> } | null>;
   /** Polls without an assessment, reusing what `previous` has cached. */
@@ -23,19 +25,23 @@ export interface SamplingDeps<F extends SettingFields, P extends Probes> {
 }
 
 /**
- * Polls until the assessment shows what continuous monitoring would. That takes two polls, unless work is waiting without
- * progress or the members disagree for no known reason.
+ * Polls until the assessment shows what continuous monitoring would. That takes two polls; one if the engine
+ * can rule out what the second would show; and more if work is waiting without progress or the members disagree for no
+ * known reason.
  */
 export async function sampleUntilSettled<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
-  { clock, pause, refresh, peek }: SamplingDeps<F, P>,
+  { clock, pause, needsRates, refresh, peek }: SamplingDeps<F, P>,
 ): Promise<void> {
   const untilMs = clock.monotonicMs() + maxSamplingMs;
   let latest = await refresh();
   if (latest === null) return;
   const first = latest.seen.members;
   let stalls = listSuspectedStalls(engine, first, first, first);
-  while (needsAnotherPoll(latest.assessment, stalls.length > 0) && clock.monotonicMs() < untilMs) {
+  const isSettled =
+    !needsRates && latest.assessment.level === "ok" && engine.isSettledByOnePoll?.(engine.snapshot(first));
+  const minCycle = isSettled === true ? 1 : 2;
+  while (needsAnotherPoll(latest.assessment, stalls.length > 0, minCycle) && clock.monotonicMs() < untilMs) {
     await pause(sampleIntervalMs);
     latest = await refresh();
     if (latest === null) return;
@@ -63,8 +69,10 @@ export function canReuseAssessment(assessment: Assessment, changedAtMs: number, 
   );
 }
 
-function needsAnotherPoll(assessment: Assessment, isStallSuspected: boolean): boolean {
+function needsAnotherPoll(assessment: Assessment, isStallSuspected: boolean, minCycle = 2): boolean {
   const { level, cycle, nodes, findings } = assessment;
   if (level === "critical" || nodes.every(({ reachability }) => reachability.state !== "reachable")) return false;
-  return cycle < 2 || isStallSuspected || findings.some(isFindingSeenOnlyOnce) || hasUnsettledDisagreement(assessment);
+  return (
+    cycle < minCycle || isStallSuspected || findings.some(isFindingSeenOnlyOnce) || hasUnsettledDisagreement(assessment)
+  );
 }

@@ -1,4 +1,5 @@
 import { rmSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
 import { checkLabRequirements, startLab } from "../lab/start-lab";
 import { runBuiltCli, runProgram } from "./built-cli";
 import { createDataDirectory, discoverCluster, startBuiltWatch } from "./built-watch";
@@ -41,9 +42,16 @@ async function compareOnPatroni(times: number): Promise<readonly (readonly strin
       run: () => runProgram("ssh", ["-F", lab.sshConfigPath, "t1", "patronictl -c /etc/patroni/config.yml list"]),
     };
     try {
+      // A server that started less than a minute ago is polled twice, to see whether it keeps crashing.
+      await pause(60_000);
       return [
         await compare("`list` of one cluster", ["list", ...args.slice(1)], bareNode, times),
-        await compare("`status` of three Patroni members, with logins", ["status", "--fresh", ...args], patronictl, 3),
+        await compare(
+          "`status` of three Patroni members, with logins",
+          ["status", "--fresh", ...args],
+          patronictl,
+          times,
+        ),
         await compare("`status` while `watch` runs", ["status", ...args], bareNode, times),
         await compare("`check` while `watch` runs", ["check", ...args], bareNode, times),
       ];

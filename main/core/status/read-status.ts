@@ -35,7 +35,7 @@ export async function readStatus(
   });
   const limiter = createConcurrencyLimiter(core.watch ? maxConcurrentSamples : Infinity);
   access.retryNow(due.flatMap(({ nodes }) => nodes));
-  await Promise.all(due.map(({ clusterId }) => limiter.run(() => monitor.sample(clusterId), maxSlotHoldMs)));
+  await Promise.all(due.map(({ clusterId }) => limiter.run(() => monitor.sample(clusterId, "status"), maxSlotHoldMs)));
   const ids = new Set(rows.map(({ clusterId }) => clusterId));
   const clusters = fleet
     .listRows()

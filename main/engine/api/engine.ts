@@ -81,6 +81,11 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   aliases?(memberConfig: MemberConfig<F>): readonly string[];
   readonly health: readonly HealthRule<S>[];
   /**
+   * Returns true if nothing in a first poll could become a finding or change a verdict in a second one, a second later.
+   * `status` and `check` then poll only once. Omit it if a rule reads the growth of a counter.
+   */
+  isSettledByOnePoll?(snapshot: S): boolean;
+  /**
    * The text setting that lists the codes of dismissed findings, separated by commas. A finding that has the fact
    * `dismissalCode` can be dismissed, and the engine's rules must then look for that code in every member's list.
    */

@@ -6,6 +6,7 @@ import { computePatroniBalance } from "./views/balance";
 import { checkPatroniConsistency } from "./views/consistency";
 import { patroniDiscovery } from "./discovery";
 import { patroniHealthRules } from "./health";
+import { isSettledByOnePoll } from "./settled";
 import { patroniLogs } from "./logs";
 import { listPatroniMembers } from "./views/members";
 import { listPatroniPeerLinks } from "./peer-links";
@@ -72,6 +73,7 @@ export const patroni = defineEngine(
       }),
       health: patroniHealthRules,
       readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
+      isSettledByOnePoll,
       balance: computePatroniBalance,
       consistency: checkPatroniConsistency,
       comparison: () => patroniComparison,

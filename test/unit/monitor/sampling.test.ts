@@ -58,3 +58,52 @@ it.each([
   });
   expect(cycle).toBe(pollCount);
 });
+
+const openPatroni = (use) => engines.find(({ id }) => id === "patroni").open(use);
+/** The recorded servers had only just started. */
+const ageProcesses = (members) =>
+  members.map(({ previous: _previous, ...member }) => {
+    const { liveness } = member.readings;
+    return liveness.value?.kind === "running"
+      ? {
+          ...member,
+          readings: { ...member.readings, liveness: { ...liveness, value: { ...liveness.value, ageMs: 1e6 } } },
+        }
+      : member;
+  });
+
+it.each([
+  ["a commit waits for a replica", false, { commitWaitCount: 1 }],
+  ["a session waits for the disk", false, { diskWaitCount: 1 }],
+  ["a session has been busy for seconds", false, { busyPids: ["7"] }],
+  ["other sessions are hidden", false, { commitWaitCount: null }],
+  ["a replica is behind and has heard nothing", false, { flushBytes: 2 ** 40, receiverIdleMs: 11_000 }],
+  ["a replica is behind and receives", true, { flushBytes: 2 ** 40, receiverIdleMs: 5 }],
+  ["the cluster is idle", true, { flushBytes: 1, receiverIdleMs: 25_000 }],
+])("if %s, one poll settles a Patroni cluster: %s", (_what, isSettled, change) =>
+  openPatroni((engine) => {
+    const members = ageProcesses(replayCase(engine, "healthy-with-settings")).map(({ readings, ...member }) => ({
+      ...member,
+      readings: { ...readings, server: { ...readings.server, value: { ...readings.server.value, ...change } } },
+    }));
+    expect(engine.isSettledByOnePoll(engine.snapshot(members))).toBe(isSettled);
+  }),
+);
+
+it.each([
+  ["the status of long-running servers", false, ageProcesses, "ok", 1],
+  ["a report", true, ageProcesses, "ok", 2],
+  ["servers that have just started", false, (members) => members, "ok", 2],
+  ["a cluster with a finding", false, ageProcesses, "watch", 2],
+])("polls a healthy Patroni cluster only as often as needed: %s", (_what, needsRates, edit, level, pollCount) =>
+  openPatroni(async (engine) => {
+    const clock = createFakeClock();
+    const seen = { members: edit(replayCase(engine, "healthy-with-settings")), taken: new Map() };
+    const nodes = [{ reachability: { state: "reachable" } }];
+    let cycle = 0;
+    const assess = () => ({ cycle: (cycle += 1), level, nodes, findings: [], consistency: { witnesses: [] } });
+    const refresh = () => Promise.resolve({ assessment: assess(), seen });
+    await sampleUntilSettled(engine, { clock, pause: clock.pause, needsRates, refresh });
+    expect(cycle).toBe(pollCount);
+  }),
+);

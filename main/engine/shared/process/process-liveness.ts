@@ -124,6 +124,11 @@ type Process =
   | { readonly kind: "not-running" }
   | { readonly kind: "running"; readonly pid: number; readonly ageMs: number | null };
 
+/** Returns true if the process has run for too long to be in a crash loop. */
+export function isLongRunning(process: Reading<Process>): boolean {
+  return process.kind === "value" && process.value.kind === "running" && (process.value.ageMs ?? 0) >= recentStartMs;
+}
+
 /** Returns true if two consecutive polls saw different, recently started processes, which indicates a crash loop. */
 export function isCrashLooping(before: Reading<Process> | undefined, now: Reading<Process>): boolean {
   if (before?.kind !== "value" || now.kind !== "value") return false;
