@@ -11,35 +11,41 @@ import { defineRequest, voidSchema } from "./define";
 const channelName = z.object({ name: z.string().max(255) }).strict();
 
 export const applicationRequests = {
-  "about:read": defineRequest(
+  "about:read": defineRequest(() => [
     voidSchema,
     z.object({ version: z.string(), electron: z.string(), engines: z.array(engineDescriptionSchema) }),
-  ),
-  "catalogue:read": defineRequest(z.object({ language: languageSchema }).strict(), catalogueSchema),
-  "preferences:read": defineRequest(voidSchema, preferencesSchema),
-  "preferences:write": defineRequest(preferencesSchema.strict(), preferencesSchema),
+  ]),
+  "catalogue:read": defineRequest(() => [z.object({ language: languageSchema }).strict(), catalogueSchema]),
+  "preferences:read": defineRequest(() => [voidSchema, preferencesSchema]),
+  "preferences:write": defineRequest(() => [preferencesSchema.strict(), preferencesSchema]),
   /** Returns null if the window works on its own data. */
-  "server:read": defineRequest(voidSchema, serverLinkSchema.nullable()),
-  "server:choose": defineRequest(z.object({ server: serverAddressSchema.nullable() }).strict(), voidSchema),
-  "desktop:read": defineRequest(voidSchema, trayAndAutostartStatusSchema),
-  "desktop:start-at-login": defineRequest(z.object({ isOn: z.boolean() }).strict(), trayAndAutostartStatusSchema),
+  "server:read": defineRequest(() => [voidSchema, serverLinkSchema.nullable()]),
+  "server:choose": defineRequest(() => [z.object({ server: serverAddressSchema.nullable() }).strict(), voidSchema]),
+  "desktop:read": defineRequest(() => [voidSchema, trayAndAutostartStatusSchema]),
+  "desktop:start-at-login": defineRequest(() => [
+    z.object({ isOn: z.boolean() }).strict(),
+    trayAndAutostartStatusSchema,
+  ]),
   /** Shows a test system notification. The `notification:settled` event reports whether it was shown. */
-  "desktop:test-notification": defineRequest(voidSchema, voidSchema),
+  "desktop:test-notification": defineRequest(() => [voidSchema, voidSchema]),
 
-  "alerts:list": defineRequest(voidSchema, z.array(alertChannelStatusSchema)),
+  "alerts:list": defineRequest(() => [voidSchema, z.array(alertChannelStatusSchema)]),
   /** Saves an alert channel. Fails if a channel with the same name exists, unless `replace` is set. */
-  "alerts:save": defineRequest(
+  "alerts:save": defineRequest(() => [
     z.object({ channel: alertChannelSchema.strict(), replace: z.boolean() }).strict(),
     z.array(alertChannelStatusSchema),
-  ),
-  "alerts:remove": defineRequest(channelName, z.array(alertChannelStatusSchema)),
-  "alerts:test": defineRequest(
+  ]),
+  "alerts:remove": defineRequest(() => [channelName, z.array(alertChannelStatusSchema)]),
+  "alerts:test": defineRequest(() => [
     channelName.extend({ sendsReport: z.literal(true).optional() }),
     z.object({ problem: messageSchema.nullable() }),
-  ),
+  ]),
 
-  "damage:read": defineRequest(voidSchema, z.array(corruptFileSchema)),
-  "damage:acknowledge": defineRequest(z.object({ damageId: z.string().max(300) }).strict(), z.array(corruptFileSchema)),
+  "damage:read": defineRequest(() => [voidSchema, z.array(corruptFileSchema)]),
+  "damage:acknowledge": defineRequest(() => [
+    z.object({ damageId: z.string().max(300) }).strict(),
+    z.array(corruptFileSchema),
+  ]),
   /** Saves diagnostics to attach to a bug report. Returns null if the user cancelled the save dialog. */
-  "diagnostics:save": defineRequest(voidSchema, z.object({ path: z.string() }).nullable()),
+  "diagnostics:save": defineRequest(() => [voidSchema, z.object({ path: z.string() }).nullable()]),
 } as const;

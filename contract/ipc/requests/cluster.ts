@@ -15,49 +15,52 @@ const verificationScope = clusterId.extend({ only: z.array(z.string().min(1).max
 
 export const clusterRequests = {
   /** Returns null for an engine that stores no data. */
-  "verify:read": defineRequest(clusterId, verificationStatusSchema.nullable()),
-  "verify:estimate": defineRequest(verificationScope, verificationEstimateSchema),
-  "verify:grants": defineRequest(clusterId, z.array(messageSchema)),
+  "verify:read": defineRequest(() => [clusterId, verificationStatusSchema.nullable()]),
+  "verify:estimate": defineRequest(() => [verificationScope, verificationEstimateSchema]),
+  "verify:grants": defineRequest(() => [clusterId, z.array(messageSchema)]),
   /** Resumes an unfinished verification, or starts a new one. Returns without waiting for it. */
-  "verify:start": defineRequest(
+  "verify:start": defineRequest(() => [
     verificationScope.extend({ isThrottled: z.boolean().optional(), restarts: z.boolean().optional() }),
     voidSchema,
-  ),
-  "verify:pause": defineRequest(clusterId, voidSchema),
-  "verify:schedule": defineRequest(clusterId.extend({ everyMs: z.number().min(60_000).nullable() }), voidSchema),
-  "drift:read": defineRequest(clusterId.extend({ isFresh: z.boolean() }), driftReportSchema),
-  "drift:accept": defineRequest(
+  ]),
+  "verify:pause": defineRequest(() => [clusterId, voidSchema]),
+  "verify:schedule": defineRequest(() => [
+    clusterId.extend({ everyMs: z.number().min(60_000).nullable() }),
+    voidSchema,
+  ]),
+  "drift:read": defineRequest(() => [clusterId.extend({ isFresh: z.boolean() }), driftReportSchema]),
+  "drift:accept": defineRequest(() => [
     clusterId.extend({
       codes: z.array(z.string().max(64)).min(1).max(1_000),
       isAccepted: z.boolean(),
       reason: z.string().max(2_000),
     }),
     driftReportSchema,
-  ),
+  ]),
 
-  "fleet:read": defineRequest(voidSchema, z.array(clusterSummarySchema)),
+  "fleet:read": defineRequest(() => [voidSchema, z.array(clusterSummarySchema)]),
   /** The state of the cluster with this name or ID, or of all clusters. */
-  "status:read": defineRequest(
+  "status:read": defineRequest(() => [
     z.object({ cluster: z.string().max(255).optional(), polls: z.enum(["always", "if-outdated", "never"]) }).strict(),
     z.object({
       isWatching: z.boolean(),
       takenAt: z.number(),
       clusters: z.array(z.object({ summary: clusterSummarySchema, assessment: assessmentSchema.nullable() })),
     }),
-  ),
-  "cluster:read": defineRequest(clusterId, assessmentSchema.nullable()),
-  "cluster:refresh": defineRequest(clusterId.extend({ takesSamples: z.literal(true).optional() }), voidSchema),
-  "cluster:forget": defineRequest(clusterId, voidSchema),
-  "cluster:rename": defineRequest(
+  ]),
+  "cluster:read": defineRequest(() => [clusterId, assessmentSchema.nullable()]),
+  "cluster:refresh": defineRequest(() => [clusterId.extend({ takesSamples: z.literal(true).optional() }), voidSchema]),
+  "cluster:forget": defineRequest(() => [clusterId, voidSchema]),
+  "cluster:rename": defineRequest(() => [
     z.object({ clusterId: z.string().max(64), name: clusterNameSchema }).strict(),
     voidSchema,
-  ),
-  "settings:read": defineRequest(clusterId, z.array(memberSettingsSchema)),
+  ]),
+  "settings:read": defineRequest(() => [clusterId, z.array(memberSettingsSchema)]),
   /**
    * Applies the same settings change to each listed server of a cluster. Fails while the cluster has an unresolved
    * recovery run.
    */
-  "settings:change": defineRequest(
+  "settings:change": defineRequest(() => [
     z
       .object({
         clusterId: z.string().max(64),
@@ -66,9 +69,9 @@ export const clusterRequests = {
       })
       .strict(),
     z.array(memberSettingsSchema),
-  ),
+  ]),
   /** Adds the dismissal codes of findings to the cluster's settings. Fails like `settings:change`. */
-  "finding:dismiss": defineRequest(
+  "finding:dismiss": defineRequest(() => [
     z
       .object({
         clusterId: z.string().max(64),
@@ -79,13 +82,13 @@ export const clusterRequests = {
       })
       .strict(),
     voidSchema,
-  ),
-  "certificates:read": defineRequest(clusterId, z.array(pinnedAndPresentedCertificatesSchema)),
+  ]),
+  "certificates:read": defineRequest(() => [clusterId, z.array(pinnedAndPresentedCertificatesSchema)]),
   /**
    * Replaces the pinned TLS certificates with the certificates that the services present now. The user must confirm by
    * typing the cluster name, and the fingerprints in the request must still match.
    */
-  "certificates:accept": defineRequest(
+  "certificates:accept": defineRequest(() => [
     z
       .object({
         clusterId: z.string().max(64),
@@ -102,25 +105,25 @@ export const clusterRequests = {
       })
       .strict(),
     z.array(pinnedAndPresentedCertificatesSchema),
-  ),
-  "cluster:set-environment": defineRequest(
+  ]),
+  "cluster:set-environment": defineRequest(() => [
     z.object({ clusterId: z.string().max(64), environment: environmentSchema.nullable() }).strict(),
     voidSchema,
-  ),
+  ]),
   /** Mutes a cluster's alerts until `untilMs`. Null unmutes the cluster. */
-  "cluster:mute": defineRequest(
+  "cluster:mute": defineRequest(() => [
     z.object({ clusterId: z.string().max(64), untilMs: z.number().nullable(), reason: z.string().max(2000) }).strict(),
     voidSchema,
-  ),
+  ]),
   /**
    * Returns the raw server response from which a metric or finding was derived. The response comes from the last poll
    * or, if `atMs` is given, from the history of a finding that was active at that time.
    */
-  "evidence:read": defineRequest(
+  "evidence:read": defineRequest(() => [
     z.object({ clusterId: z.string().max(64), evidenceId: z.string().max(400), atMs: z.number().optional() }).strict(),
     evidenceDetailSchema.nullable(),
-  ),
-  "logs:read": defineRequest(
+  ]),
+  "logs:read": defineRequest(() => [
     z
       .object({
         clusterId: z.string().max(64),
@@ -139,23 +142,23 @@ export const clusterRequests = {
       })
       .strict(),
     logsSchema,
-  ),
+  ]),
   /** Returns the assessment of a cluster at an earlier time, or null if the cluster was not monitored then. */
-  "cluster:then": defineRequest(
+  "cluster:then": defineRequest(() => [
     z.object({ clusterId: z.string().max(64), atMs: z.number() }).strict(),
     z.object({ assessment: assessmentSchema.nullable(), problem: messageSchema.nullable() }),
-  ),
-  "fleet:then": defineRequest(z.object({ atMs: z.number() }).strict(), z.array(clusterSummarySchema)),
+  ]),
+  "fleet:then": defineRequest(() => [z.object({ atMs: z.number() }).strict(), z.array(clusterSummarySchema)]),
   /** Looks for backup sources on the cluster's hosts and on `otherNodes`, without saving any. */
-  "backups:discover": defineRequest(
+  "backups:discover": defineRequest(() => [
     clusterId.extend({ otherNodes: z.array(z.string().min(1).max(255)).max(20) }),
     backupDiscoverySchema,
-  ),
+  ]),
   /** Adds a source, or changes the one with the same tool, host and location. */
-  "backups:save": defineRequest(clusterId.extend({ source: backupSourceSettingsSchema }), voidSchema),
-  "backups:remove": defineRequest(clusterId.extend({ name: z.string().max(64) }), voidSchema),
+  "backups:save": defineRequest(() => [clusterId.extend({ source: backupSourceSettingsSchema }), voidSchema]),
+  "backups:remove": defineRequest(() => [clusterId.extend({ name: z.string().max(64) }), voidSchema]),
   /** Reads all sources now. The result is in the cluster's assessment. */
-  "backups:refresh": defineRequest(clusterId, voidSchema),
+  "backups:refresh": defineRequest(() => [clusterId, voidSchema]),
   /** Reads what loads one server. Routine polls never do. */
-  "load:read": defineRequest(clusterId.extend({ member: z.string().max(400) }), serverLoadSchema),
+  "load:read": defineRequest(() => [clusterId.extend({ member: z.string().max(400) }), serverLoadSchema]),
 } as const;

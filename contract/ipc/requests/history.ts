@@ -13,21 +13,21 @@ import { languageSchema, messageSchema } from "../../i18n/message";
 import { defineRequest, voidSchema } from "./define";
 
 export const historyRequests = {
-  "history:read": defineRequest(historyRequestSchema, metricHistorySchema),
+  "history:read": defineRequest(() => [historyRequestSchema, metricHistorySchema]),
   /** Saves the chart data as CSV to a file chosen in the system dialog. Returns null if the dialog was cancelled. */
-  "metrics:export": defineRequest(
+  "metrics:export": defineRequest(() => [
     z.object({ rows: z.array(z.array(z.string().max(1_000).or(z.number())).max(10)).max(50_000) }).strict(),
     z.object({ path: z.string() }).nullable(),
-  ),
-  "past:read": defineRequest(eventHistoryRequestSchema, eventHistorySchema),
+  ]),
+  "past:read": defineRequest(() => [eventHistoryRequestSchema, eventHistorySchema]),
 
   /** Lists the incidents since `fromMs` that involve a cluster, or any cluster, newest first. */
-  "incidents:list": defineRequest(
+  "incidents:list": defineRequest(() => [
     z.object({ clusterId: z.string().max(64).nullable(), fromMs: z.number() }).strict(),
     z.object({ incidents: z.array(incidentSummarySchema), problems: z.array(messageSchema) }),
-  ),
+  ]),
   /** `inspects` names what to read from the hosts first. Without it, only stored data is used. */
-  "incident:read": defineRequest(
+  "incident:read": defineRequest(() => [
     z
       .object({
         incidentId: incidentIdSchema,
@@ -38,8 +38,8 @@ export const historyRequests = {
       })
       .strict(),
     incidentDetailsSchema,
-  ),
-  "incident:note": defineRequest(
+  ]),
+  "incident:note": defineRequest(() => [
     z
       .object({
         incidentId: incidentIdSchema,
@@ -48,8 +48,8 @@ export const historyRequests = {
       })
       .strict(),
     voidSchema,
-  ),
-  "incident:export": defineRequest(
+  ]),
+  "incident:export": defineRequest(() => [
     z
       .object({
         incidentId: incidentIdSchema,
@@ -59,8 +59,8 @@ export const historyRequests = {
       })
       .strict(),
     z.object({ path: z.string() }).nullable(),
-  ),
-  "report:export": defineRequest(
+  ]),
+  "report:export": defineRequest(() => [
     z
       .object({
         /** The cluster to report on. If null, the report contains the summary page of every cluster. */
@@ -89,5 +89,5 @@ export const historyRequests = {
       .strict(),
     /** The path of the saved report; null if the user cancelled the save dialog. */
     z.object({ path: z.string() }).nullable(),
-  ),
+  ]),
 } as const;

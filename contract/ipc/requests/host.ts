@@ -24,12 +24,12 @@ import { savedSecretsSchema, secretNameSchema } from "../../model/ssh/secrets";
 import { clusterId, defineRequest, voidSchema } from "./define";
 
 export const hostRequests = {
-  "hosts:list": defineRequest(voidSchema, z.array(knownHostSchema)),
+  "hosts:list": defineRequest(() => [voidSchema, z.array(knownHostSchema)]),
   /**
    * Previews an import of hosts from a file. The user picks the file in the system dialog, so the renderer cannot read
    * arbitrary files. Returns null if the dialog was cancelled.
    */
-  "hosts:preview-import": defineRequest(
+  "hosts:preview-import": defineRequest(() => [
     z
       .object({
         format: importFormatSchema.nullable(),
@@ -42,13 +42,16 @@ export const hostRequests = {
       })
       .strict(),
     importPreviewSchema.nullable(),
-  ),
+  ]),
   /**
    * Imports the hosts of an earlier import preview. Only the preview's ID is sent, so the renderer cannot supply host
    * data.
    */
-  "hosts:accept-import": defineRequest(z.object({ importId: z.string().max(64) }).strict(), importOutcomeSchema),
-  "discovery:start": defineRequest(
+  "hosts:accept-import": defineRequest(() => [
+    z.object({ importId: z.string().max(64) }).strict(),
+    importOutcomeSchema,
+  ]),
+  "discovery:start": defineRequest(() => [
     z
       .object({
         discoveryId: z.string().max(64),
@@ -58,11 +61,11 @@ export const hostRequests = {
       })
       .strict(),
     discoverySchema,
-  ),
+  ]),
   /**
    * Runs discovery again for a saved cluster, starting from its hosts and any extra `logins`. The result is not saved.
    */
-  "discovery:again": defineRequest(
+  "discovery:again": defineRequest(() => [
     z
       .object({
         discoveryId: z.string().max(64),
@@ -73,25 +76,25 @@ export const hostRequests = {
       })
       .strict(),
     rediscoverySchema,
-  ),
+  ]),
   /**
    * Saves the result of rediscovering a cluster (`discovery:again`). A server that was no longer found is deleted only
    * if `remove` lists it. Fails while the cluster has a recovery in progress.
    */
-  "discovery:apply": defineRequest(
+  "discovery:apply": defineRequest(() => [
     z.object({ discoveryId: z.string().max(64), remove: z.array(z.string().max(255)).max(10_000) }).strict(),
     voidSchema,
-  ),
-  "discovery:keep": defineRequest(
+  ]),
+  "discovery:keep": defineRequest(() => [
     z.object({ name: clusterNameSchema, cluster: discoveredClusterSchema }).strict(),
     clusterId,
-  ),
-  "host-key:read": defineRequest(z.object({ login: loginSchema.strict() }).strict(), hostKeysSchema),
+  ]),
+  "host-key:read": defineRequest(() => [z.object({ login: loginSchema.strict() }).strict(), hostKeysSchema]),
   /**
    * Replaces the stored SSH host key with the key that the host presents now. The user must confirm by typing the host
    * name, and the old and new fingerprints in the request must still match.
    */
-  "host-key:replace": defineRequest(
+  "host-key:replace": defineRequest(() => [
     z
       .object({
         login: loginSchema.strict(),
@@ -102,10 +105,10 @@ export const hostRequests = {
       })
       .strict(),
     hostKeysSchema,
-  ),
-  "logins:read": defineRequest(clusterId, z.array(nodeSchema)),
+  ]),
+  "logins:read": defineRequest(() => [clusterId, z.array(nodeSchema)]),
   /** Changes the login of the listed hosts in every cluster that uses them. Refused while a recovery is running. */
-  "logins:change": defineRequest(
+  "logins:change": defineRequest(() => [
     z
       .object({
         clusterId: z.string().max(64),
@@ -114,19 +117,19 @@ export const hostRequests = {
       })
       .strict(),
     z.array(nodeSchema),
-  ),
-  "logins:stopped": defineRequest(voidSchema, z.array(suspendedPasswordLoginSchema)),
+  ]),
+  "logins:stopped": defineRequest(() => [voidSchema, z.array(suspendedPasswordLoginSchema)]),
   /**
    * Re-enables password and passphrase prompts, which are suspended after repeated failed logins. Sent only at the
    * user's request.
    */
-  "logins:ask-again": defineRequest(voidSchema, voidSchema),
-  "secrets:read": defineRequest(voidSchema, savedSecretsSchema),
+  "logins:ask-again": defineRequest(() => [voidSchema, voidSchema]),
+  "secrets:read": defineRequest(() => [voidSchema, savedSecretsSchema]),
   /** Deletes a saved secret. A null name deletes all saved secrets. */
-  "secrets:forget": defineRequest(z.object({ name: secretNameSchema.nullable() }).strict(), savedSecretsSchema),
-  "question:list": defineRequest(voidSchema, z.array(userPromptSchema)),
-  "question:answer": defineRequest(
+  "secrets:forget": defineRequest(() => [z.object({ name: secretNameSchema.nullable() }).strict(), savedSecretsSchema]),
+  "question:list": defineRequest(() => [voidSchema, z.array(userPromptSchema)]),
+  "question:answer": defineRequest(() => [
     z.object({ questionId: z.string().max(64), answer: promptResponseSchema }).strict(),
     voidSchema,
-  ),
+  ]),
 } as const;

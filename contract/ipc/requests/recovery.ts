@@ -28,8 +28,8 @@ const runId = z.object({ runId: z.string().max(64) }).strict();
 
 export const recoveryRequests = {
   /** Checks which recoveries would work by planning each one, including for simulated outages. No recovery is run. */
-  "preflight:run": defineRequest(clusterId, preflightSchema),
-  "recovery:plan": defineRequest(
+  "preflight:run": defineRequest(() => [clusterId, preflightSchema]),
+  "recovery:plan": defineRequest(() => [
     z
       .object({
         clusterId: z.string().max(64),
@@ -44,18 +44,18 @@ export const recoveryRequests = {
       })
       .strict(),
     planResponseSchema,
-  ),
+  ]),
   /**
    * Plans how to finish an interrupted rolling operation, such as a rolling restart. The plan covers only the servers
    * that were not yet processed.
    */
-  "recovery:plan-rest": defineRequest(runId, planResponseSchema),
-  "recovery:plan-undo": defineRequest(runId, planResponseSchema),
+  "recovery:plan-rest": defineRequest(() => [runId, planResponseSchema]),
+  "recovery:plan-undo": defineRequest(() => [runId, planResponseSchema]),
   /**
    * Approves and starts a recovery plan. The renderer sends only the plan's ID and fingerprint, so it cannot supply the
    * commands to run.
    */
-  "recovery:approve": defineRequest(
+  "recovery:approve": defineRequest(() => [
     z
       .object({
         planId: z.string().max(64),
@@ -65,26 +65,26 @@ export const recoveryRequests = {
       })
       .strict(),
     runRecordSchema,
-  ),
-  "recovery:stop": defineRequest(runId, runRecordSchema),
-  "recovery:resolve": defineRequest(runId, runRecordSchema),
-  "recovery:acknowledge": defineRequest(
+  ]),
+  "recovery:stop": defineRequest(() => [runId, runRecordSchema]),
+  "recovery:resolve": defineRequest(() => [runId, runRecordSchema]),
+  "recovery:acknowledge": defineRequest(() => [
     z.object({ runId: z.string().max(64), note: z.string().min(1).max(2000) }).strict(),
     runRecordSchema,
-  ),
-  "recovery:runs": defineRequest(clusterId, z.array(runRecordSchema)),
+  ]),
+  "recovery:runs": defineRequest(() => [clusterId, z.array(runRecordSchema)]),
   /**
    * Returns the state of the journal that records recovery runs. In the response, `barred` says why this computer
    * cannot start recoveries, and `problem` says why the journal may be incomplete. Both are normally null.
    */
-  "recovery:journal": defineRequest(
+  "recovery:journal": defineRequest(() => [
     voidSchema,
     z.object({ barred: messageSchema.nullable(), problem: messageSchema.nullable() }),
-  ),
+  ]),
   /** Plans the start or stop of a cluster and all related clusters. */
-  "platform:plan": defineRequest(clusterId.extend({ direction: platformDirectionSchema }), platformPlanSchema),
+  "platform:plan": defineRequest(() => [clusterId.extend({ direction: platformDirectionSchema }), platformPlanSchema]),
   /** Returns once the plan has begun. `platform:read` gives its progress. */
-  "platform:approve": defineRequest(
+  "platform:approve": defineRequest(() => [
     z
       .object({
         planId: z.string().max(64),
@@ -94,55 +94,58 @@ export const recoveryRequests = {
       })
       .strict(),
     platformRunSchema,
-  ),
-  "platform:read": defineRequest(clusterId, platformRunSchema.nullable()),
-  "platform:halt": defineRequest(z.object({ platformRunId: z.string().max(64) }).strict(), voidSchema),
-  "maintenance:list": defineRequest(voidSchema, z.array(maintenanceSchema)),
+  ]),
+  "platform:read": defineRequest(() => [clusterId, platformRunSchema.nullable()]),
+  "platform:halt": defineRequest(() => [z.object({ platformRunId: z.string().max(64) }).strict(), voidSchema]),
+  "maintenance:list": defineRequest(() => [voidSchema, z.array(maintenanceSchema)]),
   /** Puts a host into maintenance. If it is already in maintenance, updates the end time and the reason. */
-  "maintenance:begin": defineRequest(maintenanceRequestSchema, z.array(maintenanceSchema)),
-  "maintenance:end": defineRequest(z.object({ node: z.string().max(255) }).strict(), z.array(maintenanceSchema)),
+  "maintenance:begin": defineRequest(() => [maintenanceRequestSchema, z.array(maintenanceSchema)]),
+  "maintenance:end": defineRequest(() => [
+    z.object({ node: z.string().max(255) }).strict(),
+    z.array(maintenanceSchema),
+  ]),
   /**
    * Plans the role changes for host maintenance. `away` moves the leader roles off the host. `back` restores its
    * servers to their previous roles if possible.
    */
-  "maintenance:plan": defineRequest(
+  "maintenance:plan": defineRequest(() => [
     z.object({ node: z.string().max(255), way: z.enum(["away", "back"]) }).strict(),
     hostMaintenancePlanSchema,
-  ),
+  ]),
   /**
    * Runs an approved host maintenance plan to its end. Returns null on success, or the reason for the failure. If the
    * plan moved leader roles off the host, the host then enters maintenance for `forMs` milliseconds.
    */
-  "maintenance:approve": defineRequest(
+  "maintenance:approve": defineRequest(() => [
     maintenanceRequestSchema.extend({ hostPlanId: z.string().max(64), typed: z.string().max(400) }),
     messageSchema.nullable(),
-  ),
+  ]),
   /** Returns a cluster's automatic recovery policy, scheduled recovery and recent log entries. */
-  "automatic:read": defineRequest(clusterId, autoRecoveryStatusSchema),
+  "automatic:read": defineRequest(() => [clusterId, autoRecoveryStatusSchema]),
   /** Returns the scheduled automatic recoveries by cluster ID. */
-  "automatic:upcoming": defineRequest(voidSchema, z.record(z.string(), scheduledRecoverySchema)),
+  "automatic:upcoming": defineRequest(() => [voidSchema, z.record(z.string(), scheduledRecoverySchema)]),
   /** Sets the mode of one kind of automatic recovery for a cluster. A null `mode` disables that kind. */
-  "automatic:allow": defineRequest(
+  "automatic:allow": defineRequest(() => [
     z
       .object({ clusterId: z.string().max(64), kind: autoRecoveryKindSchema, mode: autoRecoveryModeSchema.nullable() })
       .strict(),
     autoRecoveryStatusSchema,
-  ),
+  ]),
   /**
    * Sets the delay between announcing an automatic recovery and starting it. Recoveries that are already announced are
    * not affected.
    */
-  "automatic:set-notice": defineRequest(
+  "automatic:set-notice": defineRequest(() => [
     z.object({ clusterId: z.string().max(64), seconds: autoRecoveryDelaySecondsSchema }).strict(),
     autoRecoveryStatusSchema,
-  ),
-  "automatic:set-max-lag": defineRequest(
+  ]),
+  "automatic:set-max-lag": defineRequest(() => [
     z.object({ clusterId: z.string().max(64), bytes: maxLagBytesSchema }).strict(),
     autoRecoveryStatusSchema,
-  ),
+  ]),
   /**
    * Cancels a cluster's scheduled automatic recovery. The same recovery is not scheduled again for a day, unless the
    * problem clears and then returns.
    */
-  "automatic:stop": defineRequest(clusterId, autoRecoveryStatusSchema),
+  "automatic:stop": defineRequest(() => [clusterId, autoRecoveryStatusSchema]),
 } as const;
