@@ -12,13 +12,14 @@ import {
   type ReplicationFence,
 } from "../engine/shared/verify/api";
 import { readCopies } from "../engine/shared/verify/units";
+import type { Throttle } from "./throttle";
 
 export interface ChunkContext {
   readonly leader: string;
   readonly replicas: readonly string[];
   readonly replication: ReplicationFence | undefined;
   readonly waitUntil: DataIo["waitUntil"];
-  readonly rest: () => Promise<void>;
+  readonly throttle: Pick<Throttle, "rest" | "readCopies">;
 }
 
 export interface ItemOutcome {
@@ -45,9 +46,12 @@ const catchUpMs = 30_000;
 export const maxCountedDifferences = 100;
 
 export async function compareItems(chunk: HashedChunk, context: ChunkContext): Promise<readonly ItemOutcome[]> {
-  const { leader, replicas } = context;
+  const { leader, replicas, throttle } = context;
   const { proof } = chunk;
-  const suspects = findSuspects(await readCopies([leader, ...replicas], (member) => chunk.list(member)), context);
+  const suspects = findSuspects(
+    await throttle.readCopies([leader, ...replicas], (member) => chunk.list(member)),
+    context,
+  );
   const readable = suspects.filter((one) => !isUnreadable(one));
   const unreadable = suspects.filter(isUnreadable).map((one) => judgeSuspect(one, false, context));
   // Most suspects are writes on their way to a replica, and clearing those needs no lock.
@@ -146,7 +150,7 @@ async function proveUnderGuard(
   for (let attempt = 0; attempt < guardAttempts; attempt += 1) {
     for (let at = 0; at < left.length && timeouts < guardAttempts; at += guard.maxItems) {
       const batch = left.slice(at, at + guard.maxItems);
-      await context.rest();
+      await context.throttle.rest();
       // After an error the caller closes the sessions, which ends the guard.
       const release = await guard.acquire(batch.map(({ id }) => id));
       const onLeader = await readAlternately(chunk, batch, context, true);

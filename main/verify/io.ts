@@ -6,6 +6,7 @@ import type { DataIo, SendQuery } from "../engine/shared/verify/api";
 import { ParseError, ValueUnavailableError } from "../probe/probe";
 import { describeProbeError, sendProbeQuery, type ProbeRunnerDeps } from "../probe/run-probes";
 import type { SshConnectionPool } from "../ssh/access";
+import type { HostLoad } from "./throttle";
 
 export interface IoDeps extends ProbeRunnerDeps {
   readonly access: Pick<SshConnectionPool, "node">;
@@ -57,7 +58,7 @@ const loadScript = `read -r load _ </proc/loadavg; count=0
 while read -r name _; do case $name in cpu) ;; cpu*) count=$((count + 1)) ;; *) break ;; esac; done </proc/stat
 echo "$load $count"`;
 
-export async function readLoadPerProcessor(send: SendQuery, node: string): Promise<number> {
+export async function readHostLoad(send: SendQuery, node: string): Promise<HostLoad> {
   const [load, processorCount] = (await send(node, { kind: "read", script: loadScript })).split(" ");
-  return Number(load) / Number(processorCount);
+  return { load: Number(load), processorCount: Number(processorCount) };
 }

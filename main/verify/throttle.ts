@@ -1,36 +1,57 @@
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { DataIo, DataUnit } from "../engine/shared/verify/api";
 import { readCopies } from "../engine/shared/verify/units";
+import { createConcurrencyLimiter } from "../limiter";
+import type { WorkMeter } from "./work-meter";
+
+export interface HostLoad {
+  /** The load average of the last minute. */
+  readonly load: number;
+  readonly processorCount: number;
+}
 
 export interface ThrottleDeps {
   readonly isThrottled: boolean;
   readonly monotonicMs: () => number;
+  readonly meter: Pick<WorkMeter, "readWorkMs" | "reset">;
   /** Rejects when the verification is to end. */
   readonly pause: (ms: number) => Promise<void>;
   readonly waitUntil: DataIo["waitUntil"];
-  /** Returns the load average of a member's host per processor. */
-  readonly readLoad: (member: string) => Promise<number>;
+  readonly readLoad: (member: string) => Promise<HostLoad>;
 }
 
 export interface Throttle {
   /** Rests in proportion to the work since the last rest. */
   readonly rest: () => Promise<void>;
+  /** Reads a whole chunk from every member. */
+  readonly readCopies: typeof readCopies;
   /** Measures lag and load if that is due. Throws `LeaderChangedError`. */
   checkPressure(unit: DataUnit, members: readonly string[]): Promise<void>;
   findSlowdown(): Message | null;
-  chooseChunkSize(unit: DataUnit, size: number, tookMs: number): number;
+  /** Returns the size of the next chunk, from the work of the one that has just been read. */
+  chooseChunkSize(unit: DataUnit, size: number): number;
 }
 
 const chunkTargetMs = { throttled: 100, unthrottled: 500 };
-const restPerWork = { normal: 4, underPressure: 16 };
+/** The share of its time for which a server works. A statement takes a whole processor, which a small host cannot spare. */
+const busyShare = { perProcessor: 0.025, max: 0.2 };
+const pressureRestFactor = 4;
+const slowChunkMs = 1_000;
 const maxRestMs = 60_000;
 const pressureIntervalMs = 2_000;
 const toleratedLagMs = 1_000;
 
-export function createThrottle({ isThrottled, monotonicMs, pause, waitUntil, readLoad }: ThrottleDeps): Throttle {
-  let workingSinceMs = monotonicMs();
+export function createThrottle({
+  isThrottled,
+  monotonicMs,
+  meter,
+  pause,
+  waitUntil,
+  readLoad,
+}: ThrottleDeps): Throttle {
   let checkedAtMs = -Infinity;
   let slowdown: Message | null = null;
+  let processorCount = Infinity;
 
   async function measurePressure(
     { replication, leader }: DataUnit,
@@ -43,30 +64,41 @@ export function createThrottle({ isThrottled, monotonicMs, pause, waitUntil, rea
         hasApplied === undefined ||
         (await waitUntil(() => hasApplied(member), isThrottled ? toleratedLagMs : 0));
       if (!isThrottled) return null;
+      const host = await readLoad(member);
+      processorCount = Math.min(processorCount, host.processorCount || 1);
       if (!isCurrent) return createMessage("verify/slowed.lag", { member });
-      return (await readLoad(member)) > 1 ? createMessage("verify/slowed.load", { member }) : null;
+      return host.load > host.processorCount ? createMessage("verify/slowed.load", { member }) : null;
     });
     return [...reasons.values()].find((reason) => reason !== null) ?? null;
   }
 
   return {
     rest: async () => {
-      const factor = restPerWork[slowdown === null ? "normal" : "underPressure"];
-      if (isThrottled) await pause(Math.min(maxRestMs, (monotonicMs() - workingSinceMs) * factor));
-      workingSinceMs = monotonicMs();
+      const share = Math.min(busyShare.max, busyShare.perProcessor * processorCount);
+      const factor = (1 / share - 1) * (slowdown === null ? 1 : pressureRestFactor);
+      if (isThrottled) await pause(Math.min(maxRestMs, meter.readWorkMs() * factor));
+      meter.reset();
+    },
+    // Members may share a machine, so they take turns. Otherwise they read at once, so that few writes fall in between.
+    readCopies: (members, read) => {
+      const turns = createConcurrencyLimiter(isThrottled ? 1 : Infinity);
+      return readCopies(members, (member) => turns.run(() => read(member)));
     },
     checkPressure: async (unit, members) => {
       if (monotonicMs() - checkedAtMs < pressureIntervalMs) return;
       slowdown = await measurePressure(unit, members);
-      checkedAtMs = workingSinceMs = monotonicMs();
+      checkedAtMs = monotonicMs();
+      meter.reset();
     },
     findSlowdown: () => slowdown,
-    chooseChunkSize: ({ chunkSizes }, size, tookMs) => {
+    chooseChunkSize: ({ chunkSizes }, size) => {
       if (chunkSizes === undefined) return 1;
       const { listed, max, maxThrottled = max } = chunkSizes;
-      // On a distant cluster the round trips alone exceed the target, so only a far slower chunk shrinks below `listed`.
-      const targetMs = size <= listed ? 1_000 : chunkTargetMs[isThrottled ? "throttled" : "unthrottled"];
-      return Math.min(isThrottled ? maxThrottled : max, Math.ceil(size * Math.min(2, targetMs / Math.max(1, tookMs))));
+      const targetMs = chunkTargetMs[isThrottled ? "throttled" : "unthrottled"];
+      const fitting = size * Math.min(2, targetMs / Math.max(0.1, meter.readWorkMs()));
+      // A small chunk costs little more than the statement itself, so only a far slower one shrinks below `listed`.
+      const least = Math.min(listed, size * Math.min(2, slowChunkMs / Math.max(1, meter.readWorkMs())));
+      return Math.min(isThrottled ? maxThrottled : max, Math.ceil(Math.max(least, fitting)));
     },
   };
 }

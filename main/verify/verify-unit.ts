@@ -1,6 +1,6 @@
 import type { Message } from "../../contract/i18n/message";
 import { CopyError, type DataIo, type DataUnit } from "../engine/shared/verify/api";
-import { getFailureReason, readCopies } from "../engine/shared/verify/units";
+import { getFailureReason } from "../engine/shared/verify/units";
 import { compareItems } from "./compare-items";
 import type { Throttle, ThrottleDeps } from "./throttle";
 import {
@@ -13,8 +13,7 @@ import {
   type UnitProgress,
 } from "./unit-progress";
 
-export interface UnitDeps
-  extends Pick<ThrottleDeps, "monotonicMs" | "pause">, Pick<DataIo, "waitUntil" | "closeSessions"> {
+export interface UnitDeps extends Pick<ThrottleDeps, "pause">, Pick<DataIo, "waitUntil" | "closeSessions"> {
   readonly throttle: Throttle;
   /** The members that could not be reached or did not catch up. The remaining units do not wait for them again. */
   readonly lostMembers: Map<string, Message>;
@@ -58,28 +57,26 @@ async function verifyChunk(
   unit: DataUnit,
   state: UnitProgress,
   size: number,
-  { throttle, monotonicMs, waitUntil }: UnitDeps,
+  { throttle, waitUntil }: UnitDeps,
 ): Promise<number> {
   const { leader, replication, chunkSizes } = unit;
-  const startedMs = monotonicMs();
   const chunk = await unit.openChunk(state.cursor, size, state.members);
   let isEqual = true;
   if ("outcomes" in chunk) addValidation(state, chunk);
   else {
     if (leader === null) throw new Error(`${unit.name} has hashes and no leader`);
-    // All members are asked at once, so that few writes fall between their snapshots.
-    const hashes = chunk.hash && (await readCopies(state.members, chunk.hash.bind(chunk)));
+    const hashes = chunk.hash && (await throttle.readCopies(state.members, chunk.hash.bind(chunk)));
     isEqual = hashes === undefined || new Set(hashes.values()).size === 1;
     if (!isEqual && chunkSizes !== undefined && size > chunkSizes.listed)
       return Math.max(chunkSizes.listed, Math.ceil(size / shrinkFactor));
     if (!isEqual || hashes === undefined) {
       const replicas = state.members.filter((member) => member !== leader);
-      const outcomes = await compareItems(chunk, { leader, replicas, replication, waitUntil, rest: throttle.rest });
+      const outcomes = await compareItems(chunk, { leader, replicas, replication, waitUntil, throttle });
       addItemOutcomes(state, outcomes, chunk.mismatchNote);
     }
   }
   advanceUnit(state, chunk.next, chunk.progress);
-  return isEqual ? throttle.chooseChunkSize(unit, size, monotonicMs() - startedMs) : size;
+  return isEqual ? throttle.chooseChunkSize(unit, size) : size;
 }
 
 /** Rethrows the error if the leader is lost, because nothing more can be compared then. */

@@ -6,10 +6,11 @@ import { LeaderChangedError, type DataIo, type DataPlan } from "../../engine/sha
 import { getFailureReason, getMember } from "../../engine/shared/verify/units";
 import { ValueUnavailableError } from "../../probe/probe";
 import { createServiceClient } from "../../probe/wire/wire";
-import { createDataIo, describeWithoutData, readLoadPerProcessor } from "../../verify/io";
+import { createDataIo, describeWithoutData, readHostLoad } from "../../verify/io";
 import { resumeUnits, selectUnits, type VerificationRun } from "../../verify/run-state";
 import { createThrottle } from "../../verify/throttle";
 import { verifyUnit } from "../../verify/verify-unit";
+import { createWorkMeter } from "../../verify/work-meter";
 import { getUserFacingMessage } from "../ipc/dispatch";
 import { createAbortController, openLastSnapshot, type ComparisonDeps } from "./deps";
 
@@ -81,7 +82,16 @@ export function continueVerification(
   run: VerificationRun,
   signal: AbortSignal,
 ): Promise<void> {
-  const compareUnits = async (io: DataIo): Promise<void> => {
+  const compareUnits = async (unmetered: DataIo): Promise<void> => {
+    const meter = createWorkMeter(
+      unmetered.send,
+      () => deps.clock.monotonicMs(),
+      (node) => {
+        const link = deps.access.node(node).state();
+        return link.state === "ready" ? link.roundTripMs : 0;
+      },
+    );
+    const io: DataIo = { ...unmetered, send: meter.send };
     const { units, notes = [] } = await planData(deps, cluster, io, run.only);
     const pairs = resumeUnits(units, run.units);
     run.notes = [...notes];
@@ -96,8 +106,9 @@ export function continueVerification(
     };
     const throttle = createThrottle({
       ...timing,
+      meter,
       isThrottled: run.isThrottled,
-      readLoad: (member) => readLoadPerProcessor(io.send, getMember(cluster.members, member).node),
+      readLoad: (member) => readHostLoad(io.send, getMember(cluster.members, member).node),
     });
     const lostMembers = new Map<string, Message>();
     for (const [unit, state] of pairs.filter(([, { members }]) => members.length > 0)) {

@@ -21,6 +21,7 @@ import {
 } from "../../../main/verify/run-state";
 import { findDueVerification } from "../../../main/verify/schedule";
 import { createThrottle } from "../../../main/verify/throttle";
+import { createWorkMeter } from "../../../main/verify/work-meter";
 import { startUnit } from "../../../main/verify/unit-progress";
 import { verifyUnit } from "../../../main/verify/verify-unit";
 
@@ -28,7 +29,8 @@ const timing = {
   isThrottled: true,
   monotonicMs: () => 0,
   pause: () => Promise.resolve(),
-  readLoad: () => Promise.resolve(0),
+  meter: { readWorkMs: () => 0, reset: () => undefined },
+  readLoad: () => Promise.resolve({ load: 0, processorCount: 8 }),
   waitUntil: (test: () => Promise<boolean>) => test(),
   closeSessions: () => undefined,
 };
@@ -140,21 +142,55 @@ it("keeps a difference until that copy has been compared again", async () => {
 });
 
 it.each([
-  ["", 0.5, 400],
-  ["b", 0.5, 1_600],
-  ["", 3, 1_600],
-])("with lag on %j and a load of %d, 100 ms of work earn %d ms of rest", async (lagging, load, restMs) => {
-  let nowMs = 0;
-  const throttle = createThrottle({
-    ...timing,
-    monotonicMs: () => nowMs,
-    readLoad: () => Promise.resolve(load),
-    pause: (ms) => Promise.resolve(void (nowMs += ms)),
+  ["", 4, 64, 400],
+  ["", 4, 8, 400],
+  ["", 1, 2, 1_900],
+  ["b", 4, 8, 1_600],
+  ["", 9, 8, 1_600],
+])(
+  "with lag on %j and a load of %d on %d processors, 100 ms of work earn %d ms of rest",
+  async (lagging, load, processorCount, restMs) => {
+    const pausesMs: number[] = [];
+    const throttle = createThrottle({
+      ...timing,
+      meter: { ...timing.meter, readWorkMs: () => 100 },
+      readLoad: (member) => Promise.resolve({ load, processorCount: member === "b" ? processorCount : 64 }),
+      pause: (ms) => Promise.resolve(void pausesMs.push(Math.round(ms))),
+    });
+    await throttle.checkPressure({ ...createUnit({}), replication: createFence(lagging) }, ["a", "b"]);
+    await throttle.rest();
+    expect(pausesMs).toEqual([restMs]);
+  },
+);
+
+it.each([
+  [true, 1],
+  [false, 3],
+])("throttled: %s; %d of three servers hash at once", async (isThrottled, expected) => {
+  let [busyCount, mostCount] = [0, 0];
+  await createThrottle({ ...timing, isThrottled }).readCopies(["a", "b", "c"], async () => {
+    mostCount = Math.max(mostCount, (busyCount += 1));
+    await Promise.resolve();
+    busyCount -= 1;
   });
-  await throttle.checkPressure({ ...createUnit({}), replication: createFence(lagging) }, ["a", "b"]);
-  nowMs = 100;
-  await throttle.rest();
-  expect(nowMs).toBe(100 + restMs);
+  expect(mostCount).toBe(expected);
+});
+
+it("counts no round trip as work, so chunks grow on a distant cluster, and counts a long first query whole", async () => {
+  let nowMs = 0;
+  const send = (_node, tookMs) => Promise.resolve(String((nowMs += tookMs)));
+  const meter = createWorkMeter(
+    send,
+    () => nowMs,
+    () => 200,
+  );
+  const throttle = createThrottle({ ...timing, meter });
+  const unit = { ...createUnit({}), chunkSizes: { listed: 32, max: 1_000 } };
+  for (const node of ["a", "a", "b"]) await meter.send(node, 210);
+  expect([meter.readWorkMs(), throttle.chooseChunkSize(unit, 64)]).toEqual([20, 128]);
+  meter.reset();
+  await meter.send("c", 4_200);
+  expect([meter.readWorkMs(), throttle.chooseChunkSize(unit, 64)]).toEqual([4_000, 16]);
 });
 
 it("follows the schedule, retries a stopped run later, and leaves a paused one alone", () => {

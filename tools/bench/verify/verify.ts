@@ -42,7 +42,7 @@ export async function benchVerification(subject: VerifySubject, sizeMb: number, 
           `\nVerification of ${subject.engine}, ${count} rows or keys on each of three servers, under writes`,
         );
         await measurePasses(subject, lab, client, isFull ? passes : Math.min(3, passes));
-        if (isFull) await measureLatency(client, takeLatencies, Math.min(10, passes));
+        if (isFull) await measureLatency(client, takeLatencies);
       } finally {
         writer.disconnect();
       }
@@ -82,20 +82,20 @@ async function measurePasses(subject: VerifySubject, lab: Lab, client: LabConsol
   console.log(`  largest live heap during a pass: ${heapMiB.toFixed(0)} MiB`);
 }
 
-const latencyWindowMs = 5_000;
+const latencyWindowMs = 8_000;
+const latencyWindowCount = 8;
+/** Chunks start small, and would flatter the first seconds. */
+const rampUpMs = 3_000;
 
 /** Alternates between windows without and with a throttled verification, so that both see the same machine. */
-async function measureLatency(
-  client: LabConsole,
-  takeLatencies: () => Promise<number[]>,
-  windows: number,
-): Promise<void> {
+async function measureLatency(client: LabConsole, takeLatencies: () => Promise<number[]>): Promise<void> {
   const clusterId = await getClusterId(client);
   const [alone, beside]: [number[], number[]] = [[], []];
-  for (let window = 0; window < windows; window += 1) {
+  for (let window = 0; window < latencyWindowCount; window += 1) {
     await takeLatencies();
     alone.push(...(await pause(latencyWindowMs).then(takeLatencies)));
     await client.ask("verify:start", { clusterId, isThrottled: true });
+    await pause(rampUpMs).then(takeLatencies);
     beside.push(...(await pause(latencyWindowMs).then(takeLatencies)));
     await client.ask("verify:pause", { clusterId });
   }
