@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { cpus, loadavg, totalmem } from "node:os";
-import { benchFleet, fleetRecipes } from "./fleet";
+import { benchFleet, fleetRecipes } from "./fleet/fleet";
 import { benchLabCycles, buildLabImages, selectLabCycleBenchmarks } from "./lab-cycle";
 import { selectVerifySubjects } from "./verify/subjects";
 
@@ -42,7 +42,7 @@ const allBenchmarks: typeof usualBenchmarks = {
     if (sizeMb < 10) throw new Error("--size-mb takes at least 10");
     for (const subject of selectVerifySubjects(process.argv)) await benchVerification(subject, sizeMb, passes);
   },
-  "--fleet": () => benchFleet(readNumberList("--fleet"), readNumberOption("--seconds", 60)),
+  "--fleet": () => benchFleet(readNumberList("--fleet"), readNumberOption("--seconds", 60), hasOption("--replay")),
 };
 
 const labCycles = selectLabCycleBenchmarks(process.argv);

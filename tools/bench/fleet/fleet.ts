@@ -1,13 +1,12 @@
-import { readFileSync, writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import type { Cluster } from "../../contract/model/inventory";
-import { writeFileAtomically } from "../../main/store/durable-file";
-import { setMemoryLimit } from "../lab/hosts/cgroups";
-import { startLab, type Lab } from "../lab/start-lab";
-import { discoverCluster, isHealthy, startBuiltWatch, waitUntil, type BuiltWatch } from "./built-watch";
-import { printTable } from "./measure";
+import type { Cluster } from "../../../contract/model/inventory";
+import { writeFileAtomically } from "../../../main/store/durable-file";
+import { startLab, type Lab } from "../../lab/start-lab";
+import { discoverCluster, isHealthy, startBuiltWatch, waitUntil, type BuiltWatch } from "../built-watch";
+import { printTable } from "../measure";
+import { nameRealHosts, nameReplayedHosts, prepareHosts } from "./host-names";
 
 /** Each engine with a host to discover it from. The last is saved only once, because it is made to fail. */
 const seeds = { postgresql: "p1", etcd: "e1", "redis-replication": "g1", patroni: "t1" };
@@ -15,54 +14,44 @@ export const fleetRecipes = Object.keys(seeds);
 const hostsPerCluster = 3;
 /** The servers share this machine's processors, so they could not serve all logins at once. */
 const clustersPerBatch = 12;
-const fleetSshPort = 2222;
-
-/**
- * Starts an SSH server whose sessions see only the processes that exist now, as on a real host. Otherwise every probe that
- * looks for a process would scan the sessions of all the host's other names. The load is fixed for the same reason.
- */
-const fleetSshdScript = `mkdir /run/real-proc /run/few-proc
-mount --bind /proc /run/real-proc
-ln -s /run/real-proc/* /run/few-proc
-rm -f /run/few-proc/loadavg /run/few-proc/pressure
-echo '0.10 0.10 0.10 1/100 1' >/run/few-proc/loadavg
-usermod -p '*' root
-systemd-run -q -p TasksMax=infinity unshare -m sh -c 'mount --bind /run/few-proc /proc &&
-  exec /usr/sbin/sshd -D -p ${fleetSshPort} -o MaxStartups=1000 -o UsePAM=no -o LogLevel=ERROR -o PidFile=none'`;
 const sampleMs = 10_000;
+/** The polls have spread over their interval by then. */
+const settleMs = 60_000;
 
 /**
  * Monitors fleets of the given sizes. Three lab clusters are saved many times under different host names, so that every
- * name has its own SSH connection and database sessions.
+ * name has its own SSH connection and database sessions. The cluster that is made to fail is never replayed.
  */
-export async function benchFleet(hostCounts: readonly number[], seconds: number): Promise<void> {
+export async function benchFleet(hostCounts: readonly number[], seconds: number, isReplayed: boolean): Promise<void> {
   const lab = await startLab(fleetRecipes);
   try {
-    await raiseHostLimits(lab, Math.max(...hostCounts));
+    const copied = lab.hosts.filter(({ cluster }) => cluster !== "patroni");
+    await prepareHosts(
+      lab,
+      copied.map(({ name }) => name),
+      isReplayed ? 0 : Math.max(...hostCounts),
+    );
     const originals = await Promise.all(
       Object.entries(seeds).map(([engine, host]) => discoverCluster(lab.sshConfigPath, host, engine)),
     );
     const victims = originals.splice(-1).map((one) => ({ ...one, name: "victim" }));
-    const sshConfigPath = `${lab.sshConfigPath}_fleet`;
-    writeFileSync(
-      sshConfigPath,
-      readFileSync(lab.sshConfigPath, "utf8").replace(
-        /^Host (\S+)\n +HostName (.*)/gm,
-        "Host $1 $1-*\nHostName $2\nHostKeyAlias $2",
-      ) + `Host *-*\nPort ${fleetSshPort}\n`,
-    );
-    await Promise.all(originals.flatMap(({ nodes }) => nodes).map(({ node }) => lab.run(node, fleetSshdScript)));
     for (const hostCount of hostCounts) {
       const length = Math.ceil((hostCount / hostsPerCluster - 1) / originals.length);
       const clusters = [
         ...victims,
         ...Array.from({ length }, (_, at) => originals.map((one) => copyCluster(one, at))).flat(),
       ];
-      const watch = await startBuiltWatch(`fleet-${hostCount}`, sshConfigPath, victims);
+      const names = isReplayed ? await nameReplayedHosts(lab.sshConfigPath, copied) : nameRealHosts(lab.sshConfigPath);
+      const watch = await startBuiltWatch(`fleet-${hostCount}`, names.sshConfigPath, isReplayed ? clusters : victims);
       try {
-        await measureFleet(lab, watch, clusters, seconds);
+        const startedAtMs = Date.now();
+        if (isReplayed) await waitUntil("the first polls", () => watch.levels.size === clusters.length, 600_000);
+        else await addInBatches(watch, clusters);
+        console.log(`  ${watch.levels.size} clusters polled in ${formatSeconds(Date.now() - startedAtMs)}`);
+        await measureFleet(lab, watch, seconds);
       } finally {
         await watch.stop();
+        names.stop();
       }
     }
   } finally {
@@ -70,35 +59,23 @@ export async function benchFleet(hostCounts: readonly number[], seconds: number)
   }
 }
 
-async function raiseHostLimits(lab: Lab, hostCount: number): Promise<void> {
-  // A standby needs at least as many connections as its primary, so the primary comes last.
-  for (const { name, cluster } of lab.hosts.toReversed()) {
-    setMemoryLimit(lab.record.cgroups, name, 1_024 + 2 * hostCount);
-    if (cluster === "postgresql")
-      await lab.run(
-        name,
-        `echo max_connections=${100 + Math.ceil(hostCount / 4)} >>/etc/postgresql/15/main/conf.d/lab.conf; systemctl restart postgresql@15-main`,
-      );
-  }
-  await lab.run(
-    "p1",
-    "until [ $(runuser -u postgres -- psql -AtXc 'select count(*) from pg_stat_replication') = 2 ]; do sleep 0.3; done",
-  );
-}
-
 function copyCluster(cluster: Cluster, at: number): Cluster {
   const name = `${cluster.engine}-${at}`;
+  const login = cluster.engine === "postgresql" ? { user: "root", peerAccount: "" } : {};
   return {
     ...cluster,
     clusterId: name,
     name,
     nodes: cluster.nodes.map((one) => ({ ...one, node: `${one.node}-${at}`, login: { host: `${one.node}-${at}` } })),
-    members: cluster.members.map((one) => ({ ...one, node: `${one.node}-${at}` })),
+    members: cluster.members.map((one) => ({
+      ...one,
+      node: `${one.node}-${at}`,
+      settings: { ...one.settings, ...login },
+    })),
   };
 }
 
-async function measureFleet(lab: Lab, watch: BuiltWatch, clusters: readonly Cluster[], seconds: number): Promise<void> {
-  const startedAtMs = Date.now();
+async function addInBatches(watch: BuiltWatch, clusters: readonly Cluster[]): Promise<void> {
   while (watch.levels.size < clusters.length) {
     const saved = clusters.slice(0, watch.levels.size + clustersPerBatch);
     writeFileAtomically(join(watch.directory, "inventory.json"), JSON.stringify(saved));
@@ -110,8 +87,10 @@ async function measureFleet(lab: Lab, watch: BuiltWatch, clusters: readonly Clus
     )
       break;
   }
-  console.log(`  ${watch.levels.size} clusters added in ${formatSeconds(Date.now() - startedAtMs)}`);
-  await pause(sampleMs);
+}
+
+async function measureFleet(lab: Lab, watch: BuiltWatch, seconds: number): Promise<void> {
+  await pause(settleMs);
   const [steady, faults] = await Promise.all([measureSteadyState(watch, seconds), measureFaults(lab, watch)]);
   printTable(["Measurement", `${watch.levels.size * hostsPerCluster} hosts`], [...steady, ...faults]);
 }

@@ -1,0 +1,166 @@
+// Serves thousands of hosts from a few real ones, as a caching SSH proxy. Real servers for that many would need more
+// processors than Evenkeel does. Each distinct request is sent to the real host, and its response is replayed with the
+// packet boundaries and delays that OpenSSH gave it.
+//   replay-server.ts KEY_FILE SSH_PORT ADDRESS...     sends its parent one loopback port per address
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer, type AddressInfo } from "node:net";
+import type { Duplex } from "node:stream";
+import { setTimeout as pause } from "node:timers/promises";
+import ssh2, { type Client, type ClientChannel, type Connection, type ServerChannel } from "ssh2";
+import { corkUntilNextTick } from "../../../main/cork";
+import { shellLauncherCommand } from "../../../main/ssh/shell/launch";
+
+type Response = readonly { readonly afterMs: number; readonly text: string; readonly isError: boolean }[];
+
+/** Shorter than the interval between polls, so that no poll sees the counters of its previous one. */
+const maxAgeMs = 30_000;
+const quietMs = 400;
+const noncePattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?=[ +=-])/;
+const recordedNonce = "00000000-0000-0000-0000-000000000000";
+
+const [keyFile = "", sshPort, ...addresses] = process.argv.slice(2);
+const privateKey = readFileSync(keyFile);
+
+/** Collects what a channel sends until `ended` resolves. Only delays of more than a millisecond can be replayed. */
+async function record(channel: ClientChannel, ended: () => Promise<unknown>): Promise<Response> {
+  const packets: Response[number][] = [];
+  let lastAtMs: number | null = null;
+  const collect = (isError: boolean) => (chunk: Buffer) => {
+    const afterMs = Math.min(5, performance.now() - (lastAtMs ?? -Infinity));
+    packets.push({ afterMs, text: chunk.toString("latin1"), isError });
+    lastAtMs = performance.now();
+  };
+  channel.on("data", collect(false)).stderr.on("data", collect(true));
+  await ended();
+  channel.close();
+  return packets;
+}
+
+async function waitForQuiet(channel: Duplex): Promise<void> {
+  await once(channel, "data");
+  await new Promise((resolve) => {
+    const timer = setTimeout(resolve, quietMs);
+    channel.on("data", () => timer.refresh());
+  });
+}
+
+function openChannel(
+  open: (done: (error: Error | undefined, channel: ClientChannel) => void) => void,
+): Promise<ClientChannel> {
+  return new Promise((resolve, reject) => open((error, channel) => (error ? reject(error) : resolve(channel))));
+}
+
+/** Returns a function that gives the last response to a request, and renews an old one in the background. */
+function createCache(): (key: string, read: () => Promise<Response>) => Promise<Response> {
+  const entries = new Map<string, { response: Promise<Response>; readAtMs: number }>();
+  return (key, read) => {
+    const entry = entries.get(key) ?? { response: read(), readAtMs: performance.now() };
+    entries.set(key, entry);
+    if (performance.now() - entry.readAtMs > maxAgeMs) {
+      entry.readAtMs = performance.now();
+      const renewed = read();
+      void renewed.then(() => (entry.response = renewed));
+    }
+    return entry.response;
+  };
+}
+
+async function replay(channel: ServerChannel, response: Response, edit = (text: string) => text): Promise<void> {
+  for (const { afterMs, text, isError } of response) {
+    if (afterMs >= 1) await pause(afterMs);
+    if (channel.writable) (isError ? channel.stderr : channel).write(edit(text), "latin1");
+  }
+}
+
+function createHost(real: Client): (connection: Connection) => void {
+  const recall = createCache();
+
+  async function runScript(channel: ServerChannel, script: string, nonce: string): Promise<void> {
+    const text = script.replaceAll(nonce, recordedNonce);
+    const response = await recall(text, async () => {
+      const shell = await openChannel((done) => real.exec(shellLauncherCommand, done));
+      return record(shell, () => once(shell.end(text, "latin1"), "close"));
+    });
+    // The host's clock is the only value that must not be old.
+    await replay(channel, response, (one) =>
+      one.replaceAll(recordedNonce, nonce).replace(/^\d{19}$/m, `${Date.now()}000000`),
+    );
+  }
+
+  /** A persistent shell defines each script as a function and calls it later. Any other gets one script and its end. */
+  function serveShell(channel: ServerChannel): void {
+    const bodies = new Map<string, string>();
+    let [input, setup] = ["", ""];
+    channel.on("data", (chunk: Buffer) => {
+      input += chunk.toString("latin1");
+      const [line, nonce = "", names = ""] = /(?:^|\n)ek (\S+) (.*)\n$/.exec(input) ?? [];
+      if (line === undefined) return;
+      const [head = "", ...definitions] = `\n${input.slice(0, -line.length)}`.split(/^(?=ek\d+\(\) \{$)/m);
+      setup ||= head.replace(/^.*ek_boot.*\n/m, "");
+      for (const one of definitions) bodies.set(one.slice(0, one.indexOf("(")), one.slice(one.indexOf("(")).trim());
+      input = "";
+      const called = names.split(" ");
+      const defined = called.map((name, at) => `ek${at}${bodies.get(name)}\n`).join("");
+      void runScript(channel, `${setup}\n${defined}ek ${nonce} ${called.map((_, at) => `ek${at}`).join(" ")}\n`, nonce);
+    });
+    channel.on("end", async () => {
+      if (input !== "" && setup === "") await runScript(channel, input, noncePattern.exec(input)?.[0] ?? recordedNonce);
+      channel.close();
+    });
+  }
+
+  /** The first request logs in to the service, so a later one is recorded after it. */
+  function serveStream(channel: ServerChannel, target: string, dial: () => Promise<ClientChannel>): void {
+    let first: string | null = null;
+    let replayed = Promise.resolve();
+    channel.on("data", (chunk: Buffer) => {
+      const [login, request] = [first, chunk.toString("latin1")];
+      first ??= request;
+      const response = recall(`${target} ${login === null} ${request}`, async () => {
+        const stream = await dial();
+        const send = (text: string): Promise<void> => (stream.write(text, "latin1"), waitForQuiet(stream));
+        if (login !== null) await send(login);
+        return record(stream, () => send(request));
+      });
+      replayed = replayed.then(async () => replay(channel, await response));
+    });
+    channel.on("end", () => channel.close());
+  }
+
+  return (connection) => {
+    // Evenkeel resets its connections when it stops.
+    connection.on("error", (error: NodeJS.ErrnoException) => error.syscall !== undefined || console.error(error));
+    connection.on("authentication", (login) =>
+      login.method === "publickey" ? login.accept() : login.reject(["publickey"]),
+    );
+    connection.on("session", (accept) => accept().on("exec", (start) => serveShell(start())));
+    connection.on("tcpip", (accept, _reject, { destIP, destPort }) =>
+      serveStream(accept(), `${destIP}:${destPort}`, () =>
+        openChannel((done) => real.forwardOut("127.0.0.1", 0, destIP, destPort, done)),
+      ),
+    );
+    connection.on("openssh.streamlocal", (accept, _reject, { socketPath }) =>
+      serveStream(accept(), socketPath, () =>
+        openChannel((done) => real.openssh_forwardOutStreamLocal(socketPath, done)),
+      ),
+    );
+  };
+}
+
+async function startProxy(host: string): Promise<number> {
+  const real = new ssh2.Client();
+  await once(real.connect({ host, port: Number(sshPort), username: "root", privateKey }), "ready");
+  const ssh = new ssh2.Server({ hostKeys: [privateKey] }, createHost(real.setNoDelay(true)));
+  const listener = createServer({ noDelay: true }, (socket) => {
+    // ssh2 writes a packet in three parts, and OpenSSH in one.
+    const write = socket.write.bind(socket);
+    socket.write = (chunk: Buffer): boolean => (corkUntilNextTick(socket), write(chunk));
+    ssh.injectSocket(socket);
+  });
+  await once(listener.listen(0, "127.0.0.1"), "listening");
+  return (listener.address() as AddressInfo).port;
+}
+
+process.on("disconnect", () => process.exit());
+process.send?.(await Promise.all(addresses.map(startProxy)));
