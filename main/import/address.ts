@@ -66,8 +66,8 @@ export function parseSshAddress(cell: string): SshAddress | null {
   const at = text.lastIndexOf("@");
   const user = at < 0 ? null : text.slice(0, at);
   const rest = text.slice(at + 1);
-  // Reject `user:password@host`, so that a password is never imported as part of a user name.
-  if (user !== null && !/^[^\s:,;]+$/.test(user)) return null;
+  // Reject `user:password@host` and `user/password@host`, so that a password is never imported as part of a user name.
+  if (user !== null && (!/^[^\s:,;]+$/.test(user) || /^[^/]*\/(?!\d+\.\d+\.)/.test(user))) return null;
   if (isIP(rest) === 6) return { host: rest, user, port: null };
   const [, bracketed, plain, port = null] = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(rest) ?? [];
   const host = bracketed ?? plain ?? "";

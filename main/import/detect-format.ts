@@ -69,7 +69,10 @@ function isEtcHostsLine(line: string): boolean {
  */
 function repeatsNames(lines: readonly string[]): boolean {
   const names = lines.map((line) => line.split(/\s+/)[1]);
-  return lines.every((line) => /^(?!127\.|0\.)\d+\./.test(line)) && new Set(names).size <= names.length / 2;
+  return (
+    lines.every((line) => /^(?!127\.|0\.)\d+\./.test(line)) &&
+    (names.includes("root") || new Set(names).size <= names.length / 2)
+  );
 }
 
 /**

@@ -5,7 +5,8 @@ import { isHostAddress, parseSshAddress } from "./address";
 import { buildValidatedSshLogin } from "./ansible/hosts";
 import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
 import { expandNodeSet, splitNodeSets } from "./node-set";
-import { collectHostsFromRows, maskPasswordInAddress, maxHostRows, type ParsedHostRow } from "./tables/table-hosts";
+import { maskPasswordInAddress } from "./tables/secret-cells";
+import { collectHostsFromRows, maxHostRows, type ParsedHostRow } from "./tables/table-hosts";
 import { ImportLimitError } from "./budget";
 
 export interface NumberedLine {

@@ -2,7 +2,8 @@ import type { MessageCode } from "../../../contract/i18n/message";
 import { parseSshAddress } from "../address";
 import { buildValidatedSshLogin, isHostName } from "../ansible/hosts";
 import { createImportProblem, type ParsedHosts } from "../parse-result";
-import { collectHostsFromRows, maskPasswordInAddress, type ParsedHostRow } from "../tables/table-hosts";
+import { maskPasswordInAddress } from "../tables/secret-cells";
+import { collectHostsFromRows, type ParsedHostRow } from "../tables/table-hosts";
 import type { Endpoint, SavedConnection } from "./connection";
 
 const maxHops = 8;

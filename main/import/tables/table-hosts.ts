@@ -18,6 +18,7 @@ import {
   findMappingForMissingColumn,
   guessHeaderlessColumns,
 } from "./table-columns";
+import { isKeyPath, maskExample, maskPasswordInAddress, removePasswordFromUser } from "./secret-cells";
 import { joinHeadingRows } from "./two-row-headings";
 
 export interface TableRow {
@@ -79,12 +80,18 @@ export function readHostTable(
   const sshRows: ParsedHostRow[] = [];
   for (const row of hostRows) {
     const parsed = readRow(row, meanings, headings, file);
-    const protocol = row.cells[meanings.indexOf("protocol")] ?? "";
+    const [protocol = "", user = "", key = ""] = (["protocol", "user", "key"] as const).map((meaning) =>
+      row.cells[meanings.indexOf(meaning)]?.trim(),
+    );
+    if ("host" in parsed) {
+      const facts = { name: parsed.name };
+      if (!isBlankCell(user) && removePasswordFromUser(user) !== user)
+        notTaken.push(createImportProblem(parsed.at, "import/user-with-password", facts));
+      if (!isBlankCell(key) && !isKeyPath(key))
+        notTaken.push(createImportProblem(parsed.at, "import/key-elsewhere", facts));
+    }
     if (isBlankCell(protocol) || /ssh(?!1)|sftp|scp|mosh|tcp/i.test(protocol)) sshRows.push(parsed);
-    else
-      notTaken.push(
-        createImportProblem(parsed.at, "import/other-protocol", { name: maskPasswordInAddress(parsed.name), protocol }),
-      );
+    else notTaken.push(createImportProblem(parsed.at, "import/other-protocol", { name: parsed.name, protocol }));
   }
   const found = collectHostsFromRows(sshRows);
   const unreadable = [...brokenRows, ...found.unreadable];
@@ -146,9 +153,12 @@ function describeColumn(
   body: readonly TableRow[],
   index: number,
 ): ImportColumn {
-  const isSecret = /pass|pwd|secret|token|密码|口令/i.test(heading);
   const example = body.find(({ cells }) => (cells[index] ?? "").trim() !== "")?.cells[index] ?? "";
-  return { heading: heading.slice(0, 100), meaning, example: isSecret ? "" : example.slice(0, 100) };
+  return {
+    heading: heading.slice(0, 100),
+    meaning,
+    example: maskExample(example.trim(), heading, meaning, index).slice(0, 100),
+  };
 }
 
 export type ParsedHostRow = { readonly at: FilePosition; readonly name: string } & (
@@ -173,7 +183,7 @@ function readRow(
   const written = read("address") || read("name");
   const address = parseSshAddress(written);
   const isNamed = read("name") !== "" && read("address") !== "";
-  const name = isNamed ? read("name").replace(/\p{Cf}/gu, "") : (address?.host ?? written);
+  const name = isNamed ? read("name").replace(/\p{Cf}/gu, "") : (address?.host ?? maskPasswordInAddress(written));
   const refuse = (
     ...why: Parameters<typeof createImportProblem> extends [FilePosition, ...infer Rest] ? Rest : never
   ): ParsedHostRow => ({
@@ -198,14 +208,14 @@ function readRow(
     normalizeCell(read("port")).replace(/[.,]0+$/, "") || /ssh\/(\d+)/i.exec(read("protocol"))?.[1] || address.port;
   if (port !== null && !(/^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535))
     return refuse("import/port-invalid", { port });
-  const user = read("user") || address.user;
+  const user = removePasswordFromUser(read("user")) || address.user;
   if (Number(address.port ?? port) !== Number(port) || (address.user ?? user) !== user)
     return refuse("import/address-conflict", { address: written });
   const login = buildValidatedSshLogin({
     host: address.host,
     user,
     port,
-    identityFile: read("key") || null,
+    identityFile: isKeyPath(read("key")) ? read("key") : null,
     jump: read("jump") || null,
   });
   if (login === null) return refuse("import/login-invalid", { name });
@@ -215,15 +225,6 @@ function readRow(
     .map((group) => group.trim())
     .filter((group) => group !== "");
   return { at, name, host: { name, login, groups: [...new Set(groups)].sort(), source: file } };
-}
-
-export function maskPasswordInAddress(address: string): string {
-  const at = address.lastIndexOf("@");
-  const colon = address.indexOf(":", address.startsWith("ssh://") ? 4 : 0);
-  if (colon >= 0 && colon < at) return `${address.slice(0, colon)}:…${address.slice(at)}`;
-  // Replace everything after the second colon with "…", because text such as `host:port:user:password` contains a
-  // secret. Text that looks like a mistyped IPv6 address is shown in full.
-  return /^[\da-f:.[\]/]*$/i.test(address) ? address : address.replace(/^([^:]*:[^:]*):.*/s, "$1:…");
 }
 
 function mergeHosts(before: ImportedHost | undefined, host: ImportedHost): ImportedHost | null {

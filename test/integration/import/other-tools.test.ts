@@ -251,3 +251,29 @@ describe("a workbook", () => {
     expect((await read(files, { sheets: ["C"] })).errors).toEqual(["sheet-unknown"]);
   });
 });
+
+it.each([
+  ["after the user", "主机名,IP,账号\npg1,192.0.2.7,dba/s3cret", ["pg1=dba@192.0.2.7"], ["user-with-password"]],
+  ["after a colon", "Name,IP,User\npg1,192.0.2.7,dba:s3cret", ["pg1=dba@192.0.2.7"], ["user-with-password"]],
+  [
+    "as a private key",
+    'Name,IP,SSH_KEY\npg1,192.0.2.7,"-----BEGIN PRIVATE KEY-----\ns3cret/x"',
+    ["pg1=192.0.2.7"],
+    ["key-elsewhere"],
+  ],
+  ["in the key column", "Name,IP,密钥\npg1,192.0.2.7,s3cret", ["pg1=192.0.2.7"], ["key-elsewhere"]],
+  ["under another heading", "Name,IP,PW\npg1,192.0.2.7,s3cret", ["pg1=192.0.2.7"], ["csv-column"]],
+  ["in an address", "Name,IP\npg1,dba/s3cret@192.0.2.7", [], []],
+  ["in a jump host", "Name,IP,Jump\npg1,192.0.2.7,hop:s3cret@gate.test", [], []],
+  ["without headings", "192.0.2.7,22,dba,s3cret\n", [], []],
+  ["in what looks like /etc/hosts", "192.0.2.7 root s3cret\n", [], []],
+])("neither imports nor shows a secret %s", async (_where, x, hosts, notes) => {
+  const result = await read({ x });
+  expect(result).toMatchObject({ hosts, notes });
+  expect(JSON.stringify(result)).not.toContain("s3cret");
+});
+
+it("keeps a user name that tells a bastion host its target", async () => {
+  const x = "Name,IP,User\npg1,192.0.2.1,ops/192.0.2.7/dba";
+  expect(await read({ x })).toMatchObject({ hosts: ["pg1=ops/192.0.2.7/dba@192.0.2.1"], notes: [] });
+});
