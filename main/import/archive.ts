@@ -4,6 +4,8 @@ import { ImportLimitError } from "./budget";
 /** For comparison, a workbook with 50,000 rows of ten columns takes about 25 MiB of XML. */
 export const maxUnpackedBytes = 64 * 2 ** 20;
 
+const maxFiles = 50_000;
+
 export class BrokenArchiveError extends Error {
   constructor(cause: unknown) {
     super(cause instanceof Error ? cause.message : String(cause), { cause });
@@ -12,13 +14,14 @@ export class BrokenArchiveError extends Error {
 
 /** Unpacks the matching files of a ZIP archive into memory. Throws `ImportLimitError` or `BrokenArchiveError`. */
 export function unpackArchive(bytes: Buffer, wantedName: RegExp): Record<string, Uint8Array> {
-  let unpackedBytes = 0;
+  let [unpackedBytes, fileCount] = [0, 0];
   try {
     return unzipSync(bytes, {
       filter: ({ name, originalSize }) => {
         if (!wantedName.test(name)) return false;
         unpackedBytes += originalSize;
-        if (unpackedBytes > maxUnpackedBytes) throw new ImportLimitError();
+        fileCount += 1;
+        if (unpackedBytes > maxUnpackedBytes || fileCount > maxFiles) throw new ImportLimitError();
         return true;
       },
     });

@@ -55,3 +55,12 @@ export function createImportWorkLimit(): ImportWorkLimit {
     },
   };
 }
+
+/** Throws `ImportLimitError` if the global pattern matches too often. Counting takes a fraction of the time of parsing. */
+export function limitMatches(text: string, pattern: RegExp, maxCount: number): void {
+  const matches = text.matchAll(pattern);
+  for (let count = 1; matches.next().done !== true; count += 1) if (count > maxCount) throw new ImportLimitError();
+}
+
+/** An inventory with more keys that open a host, a group or one of its three sections cannot fit the budget. */
+export const maxInventoryKeys = (3 * maxSteps) / importCostPerGroup;

@@ -7,7 +7,10 @@ import { createFailedImport, createImportProblem, type ParsedHosts, type FilePos
 import { expandNodeSet, splitNodeSets } from "./node-set";
 import { maskPasswordInAddress } from "./tables/secret-cells";
 import { collectHostsFromRows, maxHostRows, type ParsedHostRow } from "./tables/table-hosts";
-import { ImportLimitError } from "./budget";
+import { ImportLimitError, limitMatches } from "./budget";
+
+const maxEntries = 2 * maxHostRows;
+const contentLinePattern = /^[ \t]*[^\s#;]/gm;
 
 export interface NumberedLine {
   readonly text: string;
@@ -40,13 +43,15 @@ function readEntry(written: string, at: FilePosition): ParsedHostRow {
  */
 function createExpander(): (sets: readonly string[], at: FilePosition) => readonly ParsedHostRow[] {
   let count = 0;
-  return (sets, at) =>
-    sets.flatMap((set) => {
+  return (sets, at) => {
+    if (sets.length > maxEntries) throw new ImportLimitError(at);
+    return sets.flatMap((set) => {
       const names = expandNodeSet(set);
       count += names?.length ?? 1;
-      if (count > 2 * maxHostRows) throw new ImportLimitError(at);
+      if (count > maxEntries) throw new ImportLimitError(at);
       return (names ?? [set]).map((name) => readEntry(name, at));
     });
+  };
 }
 
 /** Returns true if the text starts like a JSON array, and not like an INI section or an IPv6 address in brackets. */
@@ -80,6 +85,7 @@ export const psshLinePattern = /^([^\s@,;]+:\d+)\s+([A-Za-z_][\w-]*)$/;
  */
 export function readHostList(text: string, file: string): ParsedHosts {
   const expand = createExpander();
+  limitMatches(text, isJsonArray(text) ? /"\s*[,\]]/g : contentLinePattern, maxEntries);
   const lines = isJsonArray(text) ? listJsonEntries(text) : listContentLines(text);
   if (lines === null) return createFailedImport(createImportProblem({ file, line: null }, "import/json-array"));
   // If any line has the form `host:port user`, read every two-word line in the file as a host and a user.
@@ -100,8 +106,8 @@ export function readHostList(text: string, file: string): ParsedHosts {
  * is repeated, the first line wins, as in the resolver.
  */
 export function readEtcHosts(text: string, file: string): ParsedHosts {
+  limitMatches(text, contentLinePattern, maxHostRows);
   const lines = listContentLines(text);
-  if (lines.length > maxHostRows) throw new ImportLimitError();
   const hosts = new Map<string, ImportedHost>();
   const unreadable: ImportProblem[] = [];
   for (const line of lines) {
@@ -116,6 +122,7 @@ export function readEtcHosts(text: string, file: string): ParsedHosts {
 
 /** Reads a ClusterShell group file with lines such as `db: db[01-03]`. `@other` includes the hosts of another group. */
 export function readClusterShellGroups(text: string, file: string): ParsedHosts {
+  limitMatches(text, contentLinePattern, maxEntries);
   const expand = createExpander();
   const unreadable: ImportProblem[] = [];
   const definitions = new Map<string, { readonly sets: string[]; readonly at: FilePosition }>();

@@ -21,11 +21,13 @@ export async function readClientDirectory(root: string): Promise<ClientFiles> {
   const found: ClientFiles = { files: [], unreadable: [] };
   let [entryCount, textLength] = [0, 0];
   const folders: (readonly string[])[] = [[]];
-  for (const folder of folders)
-    for (const entry of await readdir(join(root, ...folder), { withFileTypes: true })) {
+  for (const folder of folders) {
+    const entries = (await readdir(join(root, ...folder), { withFileTypes: true })).filter(
+      ({ name }) => !/^\.|^(?:group|host)_vars$/.test(name),
+    );
+    entryCount += entries.length;
+    for (const entry of entries) {
       const { name } = entry;
-      if (/^\.|^(?:group|host)_vars$/.test(name)) continue;
-      entryCount += 1;
       if (entryCount > maxFiles || textLength > maxUnpackedBytes) throw new ImportLimitError();
       const file = join(root, ...folder, name);
       if (entry.isDirectory()) folders.push([...folder, name]);
@@ -38,6 +40,7 @@ export async function readClientDirectory(root: string): Promise<ClientFiles> {
         found.files.push({ at: { file, line: null }, name, folder, text: content.text });
       }
     }
+  }
   return found;
 }
 

@@ -36,6 +36,8 @@ export interface ClientFile {
 export interface ClientReader {
   /** Matches the text of this client's files. */
   readonly signature: RegExp;
+  /** Matches once per connection, for a client that keeps many in one file. */
+  readonly entry?: RegExp;
   /** `others` are the unmatched files of the same directory or archive. Throws SyntaxError for a damaged file. */
   read(files: readonly ClientFile[], others: readonly ClientFile[]): readonly SavedConnection[];
 }

@@ -7,6 +7,7 @@ const puttyJumpMethod = "6";
 
 /** Also reads KiTTY, and the one file per session that PuTTY keeps on Unix. */
 export const putty: ClientReader = {
+  entry: /^"HostName"="[^"]/gm,
   signature: /^\[HKEY_.{1,200}\\(?:Pu|Ki)TTY\\Sessions|^TerminalSpeed=/im,
   read: (files) => {
     const sessions = files.flatMap((file) =>
@@ -37,6 +38,7 @@ export const putty: ClientReader = {
 const winScpProtocols = ["SCP", "SFTP", "SFTP", "SFTP", "SFTP", "FTP", "WebDAV", "S3"];
 
 export const winScp: ClientReader = {
+  entry: /^"?HostName"?=/gm,
   signature: /^\[(?:HKEY_.{1,200}\\WinSCP 2\\)?Sessions\\/m,
   read: (files) =>
     files.flatMap(parseSections).flatMap((section) => {
@@ -64,6 +66,7 @@ const mobaXtermProtocols = ["SSH", "Telnet", "Rsh", "XDMCP", "RDP", "VNC", "FTP"
 
 /** A session is `NAME=#ICON#TYPE%HOST%PORT%USER%…#…`. The later fields depend on the type. */
 export const mobaXterm: ClientReader = {
+  entry: /#\d+#\d+%/g,
   signature: /^SubRep=|= ?#\d+#\d+%/m,
   read: (files) =>
     files

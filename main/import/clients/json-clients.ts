@@ -1,6 +1,7 @@
 // The clients that keep their connections as JSON or YAML.
 import { parse } from "yaml";
 import { ImportLimitError } from "../budget";
+import { maxHostRows } from "../tables/table-hosts";
 import { toFields, toList, toText, type Fields } from "../untyped";
 import { maxYamlBytes } from "../yaml-reader";
 import { maxFolderDepth, type ClientReader, type Endpoint } from "./connection";
@@ -22,6 +23,7 @@ const finalShellProtocols = new Map([
 ]);
 
 export const finalShell: ClientReader = {
+  entry: /"conection_type"/g,
   // The misspelling is FinalShell's.
   signature: /"conection_type"\s*:/,
   read: (files, others) => {
@@ -45,6 +47,7 @@ export const finalShell: ClientReader = {
 };
 
 export const windTerm: ClientReader = {
+  entry: /"session\.target"/g,
   signature: /"session\.(?:target|protocol)"\s*:/,
   read: (files) =>
     files.flatMap(({ at, text }) =>
@@ -66,6 +69,7 @@ export const electerm: ClientReader = {
   read: (files) =>
     files.flatMap(({ at, text }) => {
       const { bookmarks, bookmarkGroups } = toFields(JSON.parse(text));
+      if (Array.isArray(bookmarks) && bookmarks.length > maxHostRows) throw new ImportLimitError();
       const groups = toList(bookmarkGroups).filter(({ id }) => id !== "default");
       const parentIds = new Map(
         groups.flatMap(({ id, bookmarkIds, bookmarkGroupIds }) =>
@@ -96,6 +100,7 @@ export const electerm: ClientReader = {
 };
 
 export const tabby: ClientReader = {
+  entry: /\btype: ssh\b/g,
   signature: /^profiles:[ \r]*\n *- /m,
   read: (files) =>
     files.flatMap(({ at, text }) => {

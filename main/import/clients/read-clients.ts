@@ -1,5 +1,5 @@
 import { sshClientFormats, type SshClientFormat } from "../../../contract/model/hosts";
-import { ImportLimitError } from "../budget";
+import { ImportLimitError, limitMatches } from "../budget";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "../parse-result";
 import { maxHostRows } from "../tables/table-hosts";
 import type { ClientFile, ClientReader } from "./connection";
@@ -36,6 +36,7 @@ export function readClientHosts(format: SshClientFormat, files: readonly ClientF
   const reader = readers[format];
   const at = { file: source, line: null };
   const isOwn = ({ text }: ClientFile): boolean => files.length === 1 || reader.signature.test(text);
+  if (reader.entry !== undefined) for (const { text } of files) limitMatches(text, reader.entry, maxHostRows);
   try {
     const connections = reader.read(
       files.filter(isOwn),

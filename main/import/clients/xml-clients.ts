@@ -6,6 +6,7 @@ import { openSection, parseSections } from "./sections";
 
 /** Reads the XML export, and the INI files of the Sessions folder, which have the same options. */
 export const secureCrt: ClientReader = {
+  entry: /name="Hostname">[^<]/g,
   signature: /<VanDyke\b|^S:"Hostname"=/m,
   read: (files) =>
     files.flatMap((file) => (file.text.includes("<VanDyke") ? readSecureCrtExport(file) : readSecureCrtIni(file))),
@@ -50,6 +51,7 @@ function toSecureCrtConnection(
 }
 
 export const mRemoteNg: ClientReader = {
+  entry: /\sHostname="[^"]/g,
   signature: /<(?:mrng:)?Connections\s/,
   read: (files) =>
     files.flatMap(({ at, text }) => {
@@ -78,6 +80,7 @@ export const mRemoteNg: ClientReader = {
 };
 
 export const superPutty: ClientReader = {
+  entry: /<SessionData\b/g,
   signature: /<ArrayOfSessionData\b/,
   read: (files) =>
     files.flatMap(({ at, text }) =>

@@ -3,7 +3,7 @@ import type { ImportColumnMapping, ImportProblem } from "../../../contract/model
 import { createImportProblem, type ParsedHosts } from "../parse-result";
 import { countKnownHeadings, findHeadingRow, maxRowsBeforeHeadings } from "./table-columns";
 import { maxHostRows, readHostTable, type TableRow } from "./table-hosts";
-import { ImportLimitError } from "../budget";
+import { ImportLimitError, limitMatches } from "../budget";
 
 const maxRows = maxHostRows + maxRowsBeforeHeadings + 1;
 /**
@@ -13,6 +13,8 @@ const maxRows = maxHostRows + maxRowsBeforeHeadings + 1;
  */
 const blankRuns: Readonly<Partial<Record<string, RegExp>>> = { " ": /[ \t]+/g, "  ": /[ \t]{2,}|\t/g };
 const maxAlignedWidth = 500;
+/** The width of an Excel sheet. A wider line is refused before it is parsed. */
+const maxCellsPerLine = 16_384;
 const separators = [",", ";", "\t", "|", "│", "，", " ", "  "];
 
 /**
@@ -128,6 +130,10 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
   const separator = declared?.[1] ?? detectSeparator(written).separator;
   const body = written.slice(declared?.[0].length ?? 0);
   const blanks = blankRuns[separator];
+  if (blanks !== undefined) limitMatches(body, /^[ \t]*[^\s#]/gm, maxRows);
+  for (const [line] of body.matchAll(/.+/g))
+    if (line.length > maxCellsPerLine && line.split(blanks ?? separator, maxCellsPerLine + 1).length > maxCellsPerLine)
+      throw new ImportLimitError();
   const text = blanks === undefined ? body : separateAlignedCells(body, blanks);
   const parsed: unknown = parse(text, {
     to: maxRows + 1,

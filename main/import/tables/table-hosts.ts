@@ -27,7 +27,7 @@ export interface TableRow {
 }
 
 export const maxHostRows = 50_000;
-const maxColumns = 200;
+export const maxColumns = 200;
 const maxGroupsPerHost = 1_000;
 
 /** Reads hosts from table rows. `brokenRows` lists the rows that the caller could not split into cells. */

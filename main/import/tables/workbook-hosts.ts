@@ -12,7 +12,7 @@ export async function readWorkbookHosts(
   names: readonly string[],
 ): Promise<ParsedHosts> {
   const at = { file, line: null };
-  const sheets = (await readSheets(bytes)).filter(({ rows }) => rows.length > 0);
+  const sheets = (await readSheets(bytes)).filter(({ rows, isTooLarge }) => isTooLarge || rows.length > 0);
   const missing = names.find((one) => !sheets.some(({ name }) => name === one));
   if (missing !== undefined)
     return createFailedImport(
@@ -31,8 +31,11 @@ export async function readWorkbookHosts(
   const likeliest = [...tables.filter(hasSeveralHeadings), ...tables, ...sheets].find(({ isHidden }) => !isHidden);
   const chosen = sheets.filter((sheet) => (names.length === 0 ? sheet === likeliest : names.includes(sheet.name)));
   const others = sheets.filter((sheet) => !chosen.includes(sheet));
-  const found =
-    chosen.length > 1 ? mergeSheets(chosen, file, choices) : readHostTable(chosen[0]?.rows ?? [], file, choices);
+  const found = chosen.some(({ isTooLarge }) => isTooLarge)
+    ? createFailedImport(createImportProblem(at, "import/too-much"))
+    : chosen.length > 1
+      ? mergeSheets(chosen, file, choices)
+      : readHostTable(chosen[0]?.rows ?? [], file, choices);
   const filtered = chosen.filter(({ hiddenRowCount }) => hiddenRowCount > 0);
   // Importing one sheet must not remove the hosts that were imported from another, whichever columns that used.
   const elsewhere = others.flatMap(({ rows }) => [
@@ -43,7 +46,7 @@ export async function readWorkbookHosts(
     ...found,
     sheets: sheets.map((sheet) => ({ name: sheet.name, isRead: chosen.includes(sheet) })),
     unreadHosts: [...found.unreadHosts, ...elsewhere],
-    isPartial: found.isPartial || filtered.length > 0,
+    isPartial: found.isPartial || filtered.length > 0 || others.some(({ isTooLarge }) => isTooLarge),
     notTaken: [
       ...others
         .filter((sheet) => tables.includes(sheet))

@@ -1,12 +1,12 @@
 // Reads the sheets of a workbook as they are displayed. The library gives only the values, so merged cells and hidden
 // rows are read from the XML.
-import { strFromU8, zipSync } from "fflate";
+import { strFromU8, strToU8, zipSync } from "fflate";
 import readWorkbook from "read-excel-file/node";
 import { holdsIp } from "../address";
 import { BrokenArchiveError, unpackArchive } from "../archive";
 import { createImportWorkLimit, ImportLimitError } from "../budget";
-import { countKnownHeadings } from "./table-columns";
-import type { TableRow } from "./table-hosts";
+import { countKnownHeadings, maxRowsBeforeHeadings } from "./table-columns";
+import { maxColumns, maxHostRows, type TableRow } from "./table-hosts";
 import { parseXml, toFields, toList, toText } from "../untyped";
 
 export interface Sheet {
@@ -14,6 +14,8 @@ export interface Sheet {
   readonly isHidden: boolean;
   readonly rows: readonly TableRow[];
   readonly hiddenRowCount: number;
+  /** If set, `rows` holds only the top of the sheet. */
+  readonly isTooLarge: boolean;
 }
 
 /** Throws `ImportLimitError` or `BrokenArchiveError`. */
@@ -21,6 +23,13 @@ export async function readSheets(bytes: Buffer): Promise<readonly Sheet[]> {
   // The library has no limit on unpacked size, so the archive is first unpacked here and then repacked.
   const parts = unpackArchive(bytes, /\.(?:xml|rels)$/);
   const readPart = (path: string): string => strFromU8(parts[path] ?? new Uint8Array());
+  const tooLarge = new Set<string>();
+  for (const path of Object.keys(parts).filter((one) => /worksheets\/[^/]+\.xml$/.test(one))) {
+    // Cells that have only a style can reach to the end of the sheet.
+    const xml = readPart(path).replace(/<(?:\w+:)?c\sr=[^<>]*\/>/g, "");
+    if (exceedsLimits(xml)) tooLarge.add(path);
+    parts[path] = strToU8(tooLarge.has(path) ? keepTopRows(xml) : xml);
+  }
   try {
     const sheets = await readWorkbook(Buffer.from(zipSync(parts, { level: 0 })));
     const listed = toList(toFields(toFields(parseXml(readPart("xl/workbook.xml")).workbook).sheets).sheet);
@@ -28,6 +37,7 @@ export async function readSheets(bytes: Buffer): Promise<readonly Sheet[]> {
     return sheets.map(({ sheet: name, data }) => {
       const { id, state = "visible" } = listed.find((one) => toText(one.name) === name.trim()) ?? {};
       const target = toText(links.find(({ Id }) => Id === id)?.Target);
+      const path = target.startsWith("/") ? target.slice(1) : `xl/${target}`;
       const rows = data.map((cells, index) => ({
         cells: cells.map((cell) => (cell === null ? "" : String(cell))),
         line: index + 1,
@@ -35,12 +45,35 @@ export async function readSheets(bytes: Buffer): Promise<readonly Sheet[]> {
       return {
         name,
         isHidden: state !== "visible",
-        ...applyLayout(rows, readPart(target.startsWith("/") ? target.slice(1) : `xl/${target}`)),
+        isTooLarge: tooLarge.has(path),
+        ...applyLayout(rows, readPart(path)),
       };
     });
   } catch (error) {
     throw error instanceof ImportLimitError ? error : new BrokenArchiveError(error);
   }
+}
+
+const maxRows = maxHostRows + maxRowsBeforeHeadings + 2;
+
+/** The library fills the whole rectangle up to the last cell, so one stray cell far away can exhaust the memory. */
+function exceedsLimits(xml: string): boolean {
+  const lines = new Set<number>();
+  let [width, height] = [0, 0];
+  for (const [, letters = "", digits] of xml.matchAll(/<(?:\w+:)?c\s(?:[^<>]*\s)?r=["']([A-Z]{1,3})(\d+)/g)) {
+    [width, height] = [Math.max(width, toColumnIndex(letters) + 1), Math.max(height, Number(digits))];
+    if (lines.add(Number(digits)).size > maxRows || width > maxColumns || width * height > maxRows * maxColumns)
+      return true;
+  }
+  return false;
+}
+
+/** Keeps the rows that may hold the headings, which decide whether the sheet is the one to import. */
+function keepTopRows(xml: string): string {
+  const end = xml.search(/<\/(?:\w+:)?sheetData>/);
+  for (const { 1: line, index } of xml.matchAll(/<(?:\w+:)?row\s(?:[^<>]*\s)?r=["'](\d+)/g))
+    if (Number(line) > maxRowsBeforeHeadings + 2) return xml.slice(0, index) + xml.slice(end);
+  return xml;
 }
 
 const isFilled = (cell: string): boolean => cell.trim() !== "";

@@ -5,6 +5,7 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ParsedHosts } from "../../../main/import/parse-result";
 import { readHostsFromFile } from "../../../main/import/read-hosts";
+import { createWorkbook } from "./workbook";
 
 let directory: string;
 beforeEach(() => {
@@ -168,6 +169,35 @@ describe("a malicious import file", () => {
         row,
         ["import/too-much"],
       ]);
+  });
+
+  it("is rejected if a table has a million columns", async () => {
+    expect(codes(await read(put("wide.csv", `name${",c1".repeat(1e6)}\ndb1\n`)))).toEqual(["import/too-much"]);
+  });
+
+  // Each ends in a syntax error, which only a parser would find.
+  it.each([
+    ["<VanDyke>", '<key><string name="Hostname">h</string></key>'],
+    ['<Connections Name="c">', '<Node Hostname="h"/>'],
+    ["<ArrayOfSessionData>", '<SessionData Host="h"/>'],
+    ["[", '{"session.target":"h"},'],
+    ["[", '{"conection_type":100},'],
+    ["[", '"h",'],
+    ["all:\n", " h:\n"],
+  ])("is rejected before it is parsed if %j has too many of %j", async (start, entry) => {
+    expect(codes(await read(put("many", `${start}${entry.repeat(160_000)}{`)))).toEqual(["import/too-much"]);
+  });
+
+  it("is rejected if a sheet has a stray cell at its far end, unless another sheet is read", async () => {
+    const editXml = (xml: string): string => xml.replace('r="3"', 'r="1048576"').replace('r="A3"', 'r="XFD1048576"');
+    const Far = [["Host"], ["db2"], ["x"]];
+    const far = await read(put("far.xlsx", Buffer.from(createWorkbook({ Far }, { editXml }))));
+    expect(codes(far)).toEqual(["import/too-much"]);
+    const both = createWorkbook({ Near: [["Host"], ["db1"]], Far }, { editXml });
+    expect(await read(put("both.xlsx", Buffer.from(both)))).toMatchObject({
+      hosts: [{ name: "db1" }],
+      isPartial: true,
+    });
   });
 
   it("reports the first 500 problems and the number of remaining ones", async () => {

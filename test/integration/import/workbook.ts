@@ -1,6 +1,6 @@
 import { strToU8, zipSync } from "fflate";
 
-export function createWorkbook(sheets, { merged = [], hiddenRows = [] } = {}) {
+export function createWorkbook(sheets, { merged = [], hiddenRows = [], editXml = (xml) => xml } = {}) {
   const names = Object.keys(sheets);
   const cell = (value, column, row) =>
     `<c r="${"ABCDEF"[column]}${row + 1}"${typeof value === "number" ? `><v>${value}</v>` : ` t="inlineStr"><is><t>${value}</t></is>`}</c>`;
@@ -15,5 +15,5 @@ export function createWorkbook(sheets, { merged = [], hiddenRows = [] } = {}) {
       ]),
     ),
   };
-  return zipSync(Object.fromEntries(Object.entries(parts).map(([name, xml]) => [name, strToU8(xml)])));
+  return zipSync(Object.fromEntries(Object.entries(parts).map(([name, xml]) => [name, strToU8(editXml(xml))])));
 }
