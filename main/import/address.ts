@@ -44,7 +44,7 @@ export function holdsIp(cell: string): boolean {
  * network, or its broadcast address, keeps its prefix length and so stays invalid.
  */
 function removeIpSuffix(text: string): string {
-  const [, ip = "", length] = /^([\da-f:.]+)(?:\/(\d{1,3})| ?\(\p{L}+\))$/iu.exec(text) ?? [];
+  const [, ip = "", length] = /^([\da-f:.]+)(?:\/(\d{1,3})| ?\(\p{L}[\p{L}\d-]*\))$/iu.exec(text) ?? [];
   if (isIP(ip) === 0) return text;
   const hostBits = (isIP(ip) === 4 ? 32 : 128) - Number(length);
   if (length === undefined || hostBits === 0 || hostBits === 1) return ip;
@@ -57,6 +57,11 @@ function removeIpSuffix(text: string): string {
 /** Returns true if a line looks like a heading and not a host name: several words, or Chinese text. */
 export function isHeadingLine(text: string): boolean {
   return /^[\p{L}\p{N} ]+[:：]?$/u.test(text) && /\p{sc=Han}| /u.test(text);
+}
+
+/** Returns true for Chinese text that is not a domain name. */
+export function isChinesePhrase(text: string): boolean {
+  return /\p{sc=Han}/u.test(text) && !text.includes(".");
 }
 
 /** Parses `[ssh://][user@]host[:port]`, where the host may be an IPv6 address in brackets. Returns null for anything else. */

@@ -47,7 +47,7 @@ export function detectHostFileFormat(path: string, text: string): Exclude<Import
 }
 
 function isYamlStart(line: string): boolean {
-  return /^(?:---|%YAML|\{|[\w"'.-]+:\s*(?:$|[{&]))/.test(line);
+  return /^(?:---(?!-)|%YAML|\{|[\w"'.-]+:\s*(?:$|[{&]))/.test(line);
 }
 
 function isClushGroups(lines: readonly string[]): boolean {

@@ -1,5 +1,6 @@
 import { parse } from "csv-parse/sync";
 import type { ImportColumnMapping, ImportProblem } from "../../../contract/model/hosts";
+import { parseSshAddress } from "../address";
 import { createImportProblem, type ParsedHosts } from "../parse-result";
 import { countKnownHeadings, findHeadingRow, maxRowsBeforeHeadings } from "./table-columns";
 import { maxHostRows, readHostTable, type TableRow } from "./table-hosts";
@@ -92,6 +93,16 @@ const rowCountPattern = /^\(\d+ (?:rows?|行记录)\)$|^\d+ rows? in set/;
 /** Puts tabs between aligned cells. In a row with empty cells, each value goes to the heading that stands above it. */
 function separateAlignedCells(text: string, blanks: RegExp): string {
   const lines = text.split(/\r\n|[\r\n]/);
+  const ruled = lines
+    .slice(0, maxRowsBeforeHeadings + 2)
+    .find((line) => /^-+(?: +-+)+ *$/.test(line.slice(0, maxAlignedWidth)));
+  const starts = [...(ruled ?? "").slice(0, maxAlignedWidth).matchAll(/-+/g)].map(({ index }) => index);
+  const cut = (line: string): string[] => starts.map((start, at) => line.slice(start, starts[at + 1]).trim());
+  // If dashes underline the full width of every column, as the Azure CLI's do, they tell where a cell with blanks ends.
+  const isRuled =
+    ruled !== undefined &&
+    lines.every((line) => starts.slice(1).every((start) => line.slice(start - 2, start).trim() === ""));
+  if (isRuled) return lines.map((line) => cut(line).join("\t")).join("\n");
   const split = (line: string): string[] => line.trim().split(blanks);
   const locate = (line: string): readonly (readonly [start: number, end: number])[] => {
     let end = 0;
@@ -110,6 +121,14 @@ function separateAlignedCells(text: string, blanks: RegExp): string {
       return (isAligned ? headings.map((_, column) => cells[columns.indexOf(column)] ?? "") : cells).join("\t");
     })
     .join("\n");
+}
+
+/** Removes Markdown's code, bold and link marks, and the doubled bars of a Jira or Confluence heading row. */
+function removeMarkup(text: string): string {
+  return text
+    .replace(/^\|\|(?:[^|\n]+\|\|)+(?=\r?$)/gm, (line) => line.replaceAll("||", "|"))
+    .replace(/\[([^[\]|\n]{1,300})\]\([^()|\n]{1,2000}\)/g, "$1")
+    .replace(/(`|\*\*)([^`*|\n]+)\1/g, "$2");
 }
 
 function getQuoteErrorCode(code: string | undefined): string {
@@ -134,7 +153,8 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
   for (const [line] of body.matchAll(/.+/g))
     if (line.length > maxCellsPerLine && line.split(blanks ?? separator, maxCellsPerLine + 1).length > maxCellsPerLine)
       throw new ImportLimitError();
-  const text = blanks === undefined ? body : separateAlignedCells(body, blanks);
+  const isDrawn = separator === "|" || separator === "│";
+  const text = isDrawn ? removeMarkup(body) : blanks === undefined ? body : separateAlignedCells(body, blanks);
   const parsed: unknown = parse(text, {
     to: maxRows + 1,
     delimiter: blanks === undefined ? separator : "\t",
@@ -168,6 +188,8 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
   // two or more column headings is kept, because some tools write the header row as a comment.
   const isDecoration = (cells: readonly string[]): boolean =>
     (/^#(?:\D|$)/.test(cells[0] ?? "") && countKnownHeadings(cells) < 2) ||
+    // Prose, a prompt or a footer beside a drawn table.
+    (isDrawn && cells.length === 1 && parseSshAddress(cells[0] ?? "") === null) ||
     (cells.length === 1 && rowCountPattern.test(cells[0] ?? "")) ||
     cells.every((cell) => /^[-=+:\s\u2500-\u257f]*$/.test(cell));
   return records

@@ -19,18 +19,21 @@ const headingPatterns: readonly (readonly [ColumnKind, rank: number, RegExp])[] 
   [
     "host",
     1,
-    /^(?:(?:server|node|machine|computer|instance|vm)(?:name|s)?|fqdn|dns(?:name)?|(?:主机|服务器|节点|机器|实例|设备)(?:名称?)?|域名)$/,
+    /^(?:(?:server|node|(?:virtual)?machine|computer|instance|vm)(?:name|s)?|memberhost|(?:主机|服务器|节点|机器|实例|设备)(?:名称?)?)$/,
   ],
+  ["host", 0, /^(?:fqdn|dns(?:name)?|域名)$/],
   ["address", 3, /^(?:ansible(?:ssh)?host|ssh(?:host|ip|address|地址))$/],
   [
     "address",
     2,
-    /^(?:address|addr|ip(?:v[46])?(?:address|addr|地址)?|地址|(?:host|server|主机|服务器)(?:ip|address|ipaddress|地址|ip地址))$/,
+    /^(?:address|addr|ip(?:address|addr|地址)?|地址|(?:host|server|主机|服务器)(?:ip|address|ipaddress|地址|ip地址))$/,
   ],
+  ["address", 1.5, /^ipv4(?:address|addr|地址)?$/],
+  ["address", 0.5, /^ipv6(?:address|addr|地址)?$/],
   [
     "address",
     1,
-    /^(?:主(?:ipv4)?)?(?:private|public|internal|external|primary|management|mgmt|node|lan|内网|外网|私网|公网|私有|管理|业务|节点)(?:ip(?:v[46])?(?:address|地址)?|address|地址)$/,
+    /^(?:主(?:ipv4)?)?(?:private|public|internal|external|primary|management|mgmt|node|lan|内网|外网|私网|公网|私有|管理|业务|节点)(?:ip(?:v[46])?(?:s|address(?:es)?|地址)?|address|地址)$/,
   ],
   ["user", 3, /^(?:ansible(?:ssh)?user|(?:ssh|login|登录)(?:user(?:name)?|用户名?|[账帐][号户]))$/],
   ["user", 2, /^(?:user(?:name|id)?|用户名?|使用者(?:名称)?)$/],
@@ -74,7 +77,10 @@ export function matchHeading(heading: string): { readonly kind: ColumnKind; read
   const parts = normalizeCell(heading.slice(0, 100)).replace(/\([^)]*\)/g, "");
   const whole = findPattern(parts);
   if (whole !== undefined) return { kind: whole[0], rank: whole[1] };
-  const found = parts.split(/[/\n或]| or |(?<=\p{sc=Han}) (?=[a-z])/iu).map(findPattern);
+  const found = parts
+    .split(/[/\n或]| or |(?<=\p{sc=Han}) (?=[a-z])/iu)
+    .filter((part) => !/^id$/i.test(part))
+    .map(findPattern);
   const [first] = found;
   if (first === undefined) return null;
   if (found.every((one) => one?.[0] === first[0])) return { kind: first[0], rank: first[1] };
@@ -93,10 +99,11 @@ function findPattern(heading: string): (typeof headingPatterns)[number] | undefi
 export function findIpColumns(headings: readonly string[], rows: readonly (readonly string[])[]): readonly number[] {
   return headings.flatMap((heading, index) => {
     const isCandidate =
-      headings.length === 1 || (/ip|adress|address|地址|位址/i.test(heading) && !otherDevicePattern.test(heading));
+      headings.length === 1 ||
+      (/ip|adress|address|地址|位址|^networks?$/i.test(heading) && !otherDevicePattern.test(heading));
     if (!isCandidate) return [];
     const filled = rows.map((cells) => cells[index]?.trim() ?? "").filter((cell) => !isBlankCell(cell));
-    return filled.filter(holdsIp).length > filled.length / 2 ? [index] : [];
+    return filled.filter((cell) => holdsIp(cell.split(",", 1)[0] ?? "")).length > filled.length / 2 ? [index] : [];
   });
 }
 
@@ -149,6 +156,20 @@ export function findHeadingRow(
   return isBelowHosts ? -1 : at;
 }
 
+export function namesSsh(heading: string): boolean {
+  return /ssh|ansible|登录|远程/i.test(heading);
+}
+
+/** The default ports of data services and their agents. */
+const servicePorts = new Set(
+  "1433 1521 2181 2379 2380 3306 5432 6379 6432 7077 8008 8020 8301 9042 9092 9200 26379 27017".split(" "),
+);
+
+/** Returns true for the ports of a service, as `patronictl list` prints them. Its other instances use nearby numbers. */
+export function areServicePorts(ports: readonly (string | null | undefined)[]): boolean {
+  return ports.some((port) => servicePorts.has(port?.trim() ?? "")) && !ports.some((port) => port?.trim() === "22");
+}
+
 const chosenRank = 9;
 
 export interface ColumnAssignment {
@@ -174,8 +195,13 @@ export function mapColumnsToHostFields(
   const repeats = (index: number, other: number): boolean =>
     rows.every((cells) => isBlankCell(cells[index] ?? "") || cells[index]?.trim() === cells[other]?.trim());
   const meanings = names.map((): HostImportColumnType => "ignore");
+  // In a list of virtual machines, "Host" is the hypervisor.
+  const listsGuests = names.some((name) => /^(?:vm|virtualmachine)(?:name)?$/.test(normalizeHeading(name)));
+  const isMisleading = (name: string, index: number): boolean =>
+    (listsGuests && normalizeHeading(name) === "host") ||
+    (matchHeading(name)?.kind === "port" && !namesSsh(name) && areServicePorts(rows.map((cells) => cells[index])));
   const matches = names.flatMap((name, index) => {
-    const chosen = findChoice(choices, name, index);
+    const chosen = findChoice(choices, name, index) ?? (isMisleading(name, index) ? "ignore" : undefined);
     const match =
       chosen === undefined ? matchHeading(name) : chosen === "ignore" ? null : { kind: chosen, rank: chosenRank };
     return match === null ? [] : [{ ...match, index }];

@@ -8,17 +8,20 @@ import type {
   ImportedHost,
   ImportProblem,
 } from "../../../contract/model/hosts";
-import { holdsIp, isBlankCell, isHeadingLine, normalizeCell, parseSshAddress } from "../address";
+import { holdsIp, isBlankCell, isChinesePhrase, isHeadingLine, normalizeCell, parseSshAddress } from "../address";
 import { isHostName, buildValidatedSshLogin } from "../ansible/hosts";
 import { ImportLimitError } from "../budget";
 import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "../parse-result";
 import {
+  areServicePorts,
+  namesSsh,
   mapColumnsToHostFields,
   findHeadingRow,
   findMappingForMissingColumn,
   guessHeaderlessColumns,
 } from "./table-columns";
 import { isKeyPath, maskExample, maskPasswordInAddress, removePasswordFromUser } from "./secret-cells";
+import { hasOtherRoute, isFolderRow, routeHeadingPattern, startsAnotherTable, unwrapNetworks } from "./table-body";
 import { joinHeadingRows } from "./two-row-headings";
 
 export interface TableRow {
@@ -55,7 +58,11 @@ export function readHostTable(
       .join("\t")
       .trimEnd();
   const above = new Set(rows.slice(0, rows.length - body.length).map(toKey));
-  const hostRows = body.filter((row) => !above.has(toKey(row)));
+  const listed = body.filter((row) => !above.has(toKey(row)) && !isFolderRow(row.cells, headings));
+  const nextTable = hasHeadings ? listed.slice(1).find(({ cells }) => startsAnotherTable(cells)) : undefined;
+  const hostRows = listed
+    .filter((row) => nextTable === undefined || row.line < nextTable.line)
+    .map((row) => ({ ...row, cells: unwrapNetworks(row.cells, headings) }));
   const { meanings, rivals } = mapColumnsToHostFields(
     headings,
     mappings.length > 0 ? mappings : guessed,
@@ -77,9 +84,17 @@ export function readHostTable(
       ? [createImportProblem(at, "import/csv-column", { column: nameColumn(index) })]
       : [];
   });
+  const hostAt = meanings.indexOf(meanings.includes("address") ? "address" : "name");
+  const hasServicePorts =
+    !namesSsh(headings[hostAt] ?? "") &&
+    areServicePorts(hostRows.map(({ cells }) => /:(\d+)\s*$/.exec(cells[hostAt] ?? "")?.[1]));
+  if (hasServicePorts) notTaken.push(createImportProblem(at, "import/service-ports", { column: nameColumn(hostAt) }));
+  const routeColumns = headings.flatMap((heading, index) =>
+    meanings[index] === "ignore" && routeHeadingPattern.test(heading) ? [index] : [],
+  );
   const sshRows: ParsedHostRow[] = [];
   for (const row of hostRows) {
-    const parsed = readRow(row, meanings, headings, file);
+    const parsed = readRow(row, { file, meanings, headings, hasServicePorts, routeColumns });
     const [protocol = "", user = "", key = ""] = (["protocol", "user", "key"] as const).map((meaning) =>
       row.cells[meanings.indexOf(meaning)]?.trim(),
     );
@@ -90,11 +105,15 @@ export function readHostTable(
       if (!isBlankCell(key) && !isKeyPath(key))
         notTaken.push(createImportProblem(parsed.at, "import/key-elsewhere", facts));
     }
-    if (isBlankCell(protocol) || /ssh(?!1)|sftp|scp|mosh|tcp/i.test(protocol)) sshRows.push(parsed);
+    if (isBlankCell(protocol) || /ssh(?!1)|sftp|scp|mosh|tcp|^\d+$/i.test(protocol)) sshRows.push(parsed);
     else notTaken.push(createImportProblem(parsed.at, "import/other-protocol", { name: parsed.name, protocol }));
   }
   const found = collectHostsFromRows(sshRows);
-  const unreadable = [...brokenRows, ...found.unreadable];
+  const unread =
+    nextTable === undefined
+      ? brokenRows
+      : [...brokenRows, createImportProblem({ file, line: nextTable.line }, "import/second-table")];
+  const unreadable = [...unread, ...found.unreadable];
   // Find the name and address columns, to warn about rows that have only a name. Such rows are imported as hosts, but
   // are often section titles.
   const [nameAt, addressAt] = [meanings.indexOf("name"), meanings.indexOf("address")];
@@ -107,7 +126,7 @@ export function readHostTable(
         notTaken.push(
           createImportProblem({ file, line: rowLine }, "import/row-name-only", { name: cells[nameAt] ?? "" }),
         );
-  return { ...found, columns, notTaken, unreadable, isPartial: found.isPartial || brokenRows.length > 0 };
+  return { ...found, columns, notTaken, unreadable, isPartial: found.isPartial || unread.length > 0 };
 }
 
 function splitHeadings(
@@ -168,11 +187,21 @@ export type ParsedHostRow = { readonly at: FilePosition; readonly name: string }
 
 const totalRowPattern = /^(?:(?:grand |sub)?totals?|sum|count)(?:[\s:]|$)|^(?:合计|总计|小计|总数|共计?)(?:[\s:\d]|$)/i;
 
+/** What a spreadsheet shows for a formula that failed. */
+const formulaErrorPattern = /^#(?:N\/A|REF!|VALUE!|NAME\?|DIV\/0!|NULL!|NUM!|SPILL!)$/;
+
+interface TableLayout {
+  readonly file: string;
+  readonly meanings: readonly HostImportColumnType[];
+  readonly headings: readonly string[];
+  /** Set if the ports in the address cells are those of another service than SSH. */
+  readonly hasServicePorts: boolean;
+  readonly routeColumns: readonly number[];
+}
+
 function readRow(
   row: TableRow,
-  meanings: readonly HostImportColumnType[],
-  headings: readonly string[],
-  file: string,
+  { file, meanings, headings, hasServicePorts, routeColumns }: TableLayout,
 ): ParsedHostRow {
   const at = { file, line: row.line };
   const read = (meaning: HostImportColumnType): string => {
@@ -181,7 +210,8 @@ function readRow(
     return isBlankCell(cell) && meaning !== "address" && !(meaning === "jump" && cell === "none") ? "" : cell;
   };
   const written = read("address") || read("name");
-  const address = parseSshAddress(written);
+  const parsed = parseSshAddress(written);
+  const address = parsed !== null && hasServicePorts ? { ...parsed, port: null } : parsed;
   const isNamed = read("name") !== "" && read("address") !== "";
   const name = isNamed ? read("name").replace(/\p{Cf}/gu, "") : (address?.host ?? maskPasswordInAddress(written));
   const refuse = (
@@ -202,7 +232,12 @@ function readRow(
   if (isShort || countFilled(row) > expected)
     return refuse("import/csv-row", { name, found: row.cells.length, expected });
   if (written === "") return refuse("import/row-no-host");
-  if (address === null) return refuse("import/address-invalid", { address: maskPasswordInAddress(written) });
+  if (meanings.some((meaning) => meaning !== "ignore" && formulaErrorPattern.test(read(meaning))))
+    return refuse("import/formula-failed", { name });
+  // A Chinese name without an address is a title or a description, and nothing that could be dialled.
+  if (address === null || (!isNamed && isChinesePhrase(address.host)))
+    return refuse("import/address-invalid", { address: maskPasswordInAddress(written) });
+  if (hasOtherRoute(row.cells, routeColumns)) return refuse("import/route-unknown", { name });
   // Strip a trailing ".0" from the port, because spreadsheets may write 22 as 22.0.
   const port =
     normalizeCell(read("port")).replace(/[.,]0+$/, "") || /ssh\/(\d+)/i.exec(read("protocol"))?.[1] || address.port;

@@ -1,4 +1,5 @@
 import type { ImportColumnMapping } from "../../../contract/model/hosts";
+import { holdsIp } from "../address";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "../parse-result";
 import { countKnownHeadings, findHeadingRow, maxRowsBeforeHeadings } from "./table-columns";
 import { collectHostsFromRows, readHostTable } from "./table-hosts";
@@ -28,7 +29,13 @@ export async function readWorkbookHosts(
   // A cover sheet often has a single cell such as "Name".
   const hasSeveralHeadings = ({ rows }: Sheet): boolean =>
     rows.slice(0, maxRowsBeforeHeadings + 1).some(({ cells }) => countKnownHeadings(cells, choices) > 1);
-  const likeliest = [...tables.filter(hasSeveralHeadings), ...tables, ...sheets].find(({ isHidden }) => !isHidden);
+  // A list of changes may have "Name" and "User", but no host below them.
+  const hasHosts = (sheet: Sheet): boolean =>
+    sheet.isTooLarge ||
+    readHostTable(sheet.rows.slice(0, 100), file, choices).hosts.length > 0 ||
+    sheet.rows.slice(0, 100).some(({ cells }) => cells.some(holdsIp));
+  const headed = tables.filter(hasSeveralHeadings);
+  const likeliest = [...headed.filter(hasHosts), ...headed, ...tables, ...sheets].find(({ isHidden }) => !isHidden);
   const chosen = sheets.filter((sheet) => (names.length === 0 ? sheet === likeliest : names.includes(sheet.name)));
   const others = sheets.filter((sheet) => !chosen.includes(sheet));
   const found = chosen.some(({ isTooLarge }) => isTooLarge)
@@ -54,6 +61,11 @@ export async function readWorkbookHosts(
       ...filtered.map(({ name, hiddenRowCount }) =>
         createImportProblem(at, "import/rows-hidden", { sheet: name, count: hiddenRowCount }),
       ),
+      ...chosen
+        .filter(({ hiddenColumnCount }) => hiddenColumnCount > 0)
+        .map(({ name, hiddenColumnCount }) =>
+          createImportProblem(at, "import/columns-hidden", { sheet: name, count: hiddenColumnCount }),
+        ),
       ...found.notTaken,
     ],
   };

@@ -14,6 +14,7 @@ export interface Sheet {
   readonly isHidden: boolean;
   readonly rows: readonly TableRow[];
   readonly hiddenRowCount: number;
+  readonly hiddenColumnCount: number;
   /** If set, `rows` holds only the top of the sheet. */
   readonly isTooLarge: boolean;
 }
@@ -81,7 +82,8 @@ const isFilled = (cell: string): boolean => cell.trim() !== "";
 function applyLayout(
   rows: readonly { cells: string[]; line: number }[],
   xml: string,
-): Pick<Sheet, "rows" | "hiddenRowCount"> {
+): Pick<Sheet, "rows" | "hiddenRowCount" | "hiddenColumnCount"> {
+  markFailedFormulas(rows, xml);
   const used = new Set(rows.filter(({ cells }) => cells.some(isFilled)));
   const budget = createImportWorkLimit();
   for (const [, left = "", top, right = "", bottom] of xml.matchAll(
@@ -108,7 +110,36 @@ function applyLayout(
       .map(([tag]) => Number(/\sr=["'](\d+)/.exec(tag)?.[1])),
   );
   const shown = [...used].filter(({ line }) => !hiddenLines.has(line));
-  return { rows: shown, hiddenRowCount: used.size - shown.length };
+  const hiddenColumnCount = clearHiddenColumns(shown, xml);
+  return {
+    rows: shown.filter(({ cells }) => cells.some(isFilled)),
+    hiddenRowCount: used.size - shown.length,
+    hiddenColumnCount,
+  };
+}
+
+/** The library returns an empty cell for an error, and for a formula that a script wrote without its result. */
+function markFailedFormulas(rows: readonly { cells: string[] }[], xml: string): void {
+  for (const [, attributes = "", formula] of xml.matchAll(/<(?:\w+:)?c(\s[^<>]*)>\s*(<(?:\w+:)?f\b)?/g)) {
+    if (formula === undefined ? !/\st=["']e["']/.test(attributes) : /\st=["'](?:str|s|inlineStr)["']/.test(attributes))
+      continue;
+    const [, letters = "", line] = /\sr=["']([A-Z]{1,3})(\d+)/.exec(attributes) ?? [];
+    const cells = rows[Number(line) - 1]?.cells;
+    if (cells?.[toColumnIndex(letters)] === "") cells[toColumnIndex(letters)] = "#N/A";
+  }
+}
+
+/** Returns the number of hidden columns that had content. */
+function clearHiddenColumns(rows: readonly { cells: string[] }[], xml: string): number {
+  const hidden = new Set<number>();
+  for (const [tag] of xml.matchAll(/<(?:\w+:)?col\s[^<>]*/g)) {
+    if (!/\shidden=["'](?:1|true)/.test(tag)) continue;
+    const last = Math.min(maxColumns, Number(/\smax=["'](\d+)/.exec(tag)?.[1]));
+    for (let at = Number(/\smin=["'](\d+)/.exec(tag)?.[1]); at <= last; at += 1) hidden.add(at - 1);
+  }
+  const filled = [...hidden].filter((at) => rows.some(({ cells }) => isFilled(cells[at] ?? "")));
+  for (const at of filled) for (const { cells } of rows) cells[at] = "";
+  return filled.length;
 }
 
 function toColumnIndex(letters: string): number {

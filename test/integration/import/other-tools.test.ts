@@ -277,3 +277,82 @@ it("keeps a user name that tells a bastion host its target", async () => {
   const x = "Name,IP,User\npg1,192.0.2.1,ops/192.0.2.7/dba";
   expect(await read({ x })).toMatchObject({ hosts: ["pg1=ops/192.0.2.7/dba@192.0.2.1"], notes: [] });
 });
+
+it.each([
+  ["OpenStack's networks", "| ID | Name | Networks |\n| a1 | pg1 | lan=192.0.2.7 |"],
+  ["OpenStack's networks as CSV", `"Name","Networks"\n"pg1","{'lan': ['192.0.2.7']}"`],
+  [
+    "the AWS CLI's title",
+    "--------\n| DescribeInstances |\n+--+--+\n| Name | PrivateIp |\n+--+--+\n| pg1 | 192.0.2.7 |",
+  ],
+  [
+    "the Azure CLI's ruler",
+    "Name    PowerState    PublicIps    Fqdns\n------  ------------  -----------  -------\npg1     VM running    192.0.2.7",
+  ],
+  ["plural headings", "VirtualMachine,PrivateIPAddresses\npg1,192.0.2.7"],
+  ["both IP versions", "NAME   IPV4        IPV6\npg1    192.0.2.7   2001:db8::/64"],
+  [
+    "NetBox's three addresses",
+    "Name,IP Address,IPv4 Address,IPv6 Address\npg1,192.0.2.7/24,192.0.2.7/24,2001:db8::7/64",
+  ],
+  ["an interface", "| NAME | IPV4 |\n| pg1 | 192.0.2.7 (eth0) |"],
+  ["Markdown", "The hosts.\n\n| **Host** | IP |\n|--|--|\n| [pg1](https://wiki.test) | `192.0.2.7` |\n\nAsk first."],
+  ["Jira's headings", "||Host||IP||\n|pg1|192.0.2.7|"],
+  ["psql's prompts", "db=# table hosts;\n name | ip\n---+---\n pg1 | 192.0.2.7\n(1 row)\n\ndb=# \\q"],
+  ["a name and an ID", "名称/ID,私有IP地址\npg1,192.0.2.7"],
+  ["a hypervisor", "VM,DNS Name,Primary IP Address,Host\npg1,pg1.test,192.0.2.7,esx1.test"],
+  ["a service's port in the address", "| Member | Host |\n| pg1 | 192.0.2.7:5432 |"],
+  ["a service's port in a column", "Name,IP,Port\npg1,192.0.2.7,3306"],
+  ["a protocol version", "Node  Address         Protocol\npg1   192.0.2.7:8301  2"],
+])("reads another tool's table with %s", async (_what, x) => {
+  expect(await read({ x })).toMatchObject({ hosts: ["pg1=192.0.2.7"], errors: [] });
+});
+
+it("takes a service's port for SSH if the heading or the operator says so", async () => {
+  const hosts = ["pg1=192.0.2.7:3306"];
+  expect(await read({ x: "Name,IP,SSH Port\npg1,192.0.2.7,3306" })).toMatchObject({ hosts });
+  const columns = [{ column: "Port", meaning: "port" }];
+  expect(await read({ x: "Name,IP,Port\npg1,192.0.2.7,3306" }, { columns })).toMatchObject({ hosts });
+});
+
+it.each([
+  ["second-table", "Host,IP,User\npg1,192.0.2.7,dba\n\nHost,User,IP\npg2,dba,192.0.2.8"],
+  ["address-invalid", "Host,IP,User\n生产环境,,\npg1,192.0.2.7,dba"],
+  ["formula-failed", "Host,IP,User\npg1,192.0.2.7,dba\npg2,192.0.2.8,#REF!"],
+  [
+    "route-unknown",
+    "Name;NodeType;Hostname;Username;SSHTunnelConnectionName\ndb;Container;;;\npg1;Connection;192.0.2.7;dba;\npg2;Connection;192.0.2.8;dba;pg1",
+  ],
+])("leaves out part of a table with %s", async (code, x) => {
+  expect(await read({ x })).toMatchObject({ hosts: ["pg1=dba@192.0.2.7"], errors: [code] });
+});
+
+describe("what a workbook displays", () => {
+  const A = [
+    ["Host", "IP", "Private IP"],
+    ["pg1", "OLD", "192.0.2.7"],
+  ];
+
+  it("has no hidden columns", async () => {
+    const editXml = (xml) => xml.replace("<sheetData>", '<cols><col min="2" max="2" hidden="1"/></cols>$&');
+    expect(await read({ x: createWorkbook({ A }, { editXml }) })).toMatchObject({
+      hosts: ["pg1=192.0.2.7"],
+      notes: ["columns-hidden"],
+    });
+  });
+
+  it.each([' t="e"><f>X</f><v>#N/A</v>', "><f>X</f><v/>"])("has no value in the cell %s", async (cell) => {
+    const editXml = (xml) => xml.replace(' t="inlineStr"><is><t>OLD</t></is>', cell);
+    const x = createWorkbook({ A }, { editXml });
+    expect(await read({ x })).toMatchObject({ hosts: [], errors: ["formula-failed"] });
+  });
+
+  it("may start with a list of changes", async () => {
+    const Changes = [
+      ["User", "Name"],
+      ["ann", "First draft"],
+    ];
+    const x = createWorkbook({ Changes, Hosts: A.map((cells) => cells.toSpliced(1, 1)) });
+    expect((await read({ x })).hosts).toEqual(["pg1=192.0.2.7"]);
+  });
+});
