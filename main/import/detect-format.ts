@@ -4,7 +4,7 @@ import type { ImportFormat } from "../../contract/model/hosts";
 import { isHeadingLine, parseSshAddress } from "./address";
 import { detectSeparator } from "./tables/csv-hosts";
 import { splitNodeSets } from "./node-set";
-import { isJsonArray, listContentLines, psshLinePattern } from "./plain-lists";
+import { isJsonArray, listContentLines, psshLinePattern, sshCommandPattern } from "./plain-lists";
 
 const sampleBytes = 64 << 10;
 const sampleLineCount = 200;
@@ -20,7 +20,7 @@ export function detectHostFileFormat(path: string, text: string): Exclude<Import
   const isSheet = [".csv", ".tsv"].includes(extension);
   // TOML and INI look alike, so they are distinguished by extension, as in Ansible.
   if (extension === ".toml") return "ansible-toml";
-  if (isJsonArray(sample)) return "host-list";
+  if (isJsonArray(sample) || sshCommandPattern.test(first)) return "host-list";
   if (lines.some((line) => /^\[[^\s\]]+\]$/.test(line))) return isYamlStart(first) ? "ansible-yaml" : "ansible-ini";
   const { separator, headingCount } = detectSeparator(sample);
   if (isYamlStart(first) && !isSheet && !isClushGroups(lines)) return "ansible-yaml";

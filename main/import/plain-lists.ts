@@ -76,6 +76,16 @@ function listJsonEntries(text: string): readonly NumberedLine[] | null {
   return entries.map((entry, at) => ({ text: entry.trim(), number: numbers[at] ?? 1 }));
 }
 
+export const sshCommandPattern = /^ssh(?:pass)?\s+\S/;
+
+/** Reads `ssh [-p PORT] [USER@]HOST [-p PORT]`. Any other option may change the route, and sshpass has a password. */
+function readSshCommand(line: string, at: FilePosition): ParsedHostRow {
+  const [, before, target, after] = /^ssh(?:\s+-p\s*(\d+))?\s+([^\s-]\S*)(?:\s+-p\s*(\d+))?$/.exec(line) ?? [];
+  if (target === undefined) return { at, name: "", problem: createImportProblem(at, "import/ssh-command") };
+  const port = before ?? after;
+  return readEntry(port === undefined ? target : `${target.replace(/[^@]*:.*:.*/, "[$&]")}:${port}`, at);
+}
+
 /** Matches pssh's older format, `host:port user`. Without the port, the two words are read as two hosts. */
 export const psshLinePattern = /^([^\s@,;]+:\d+)\s+([A-Za-z_][\w-]*)$/;
 
@@ -93,6 +103,7 @@ export function readHostList(text: string, file: string): ParsedHosts {
     ? /^([^\s@,;]+)\s+([A-Za-z_][\w-]*)$/
     : psshLinePattern;
   const rows = lines.flatMap((line) => {
+    if (sshCommandPattern.test(line.text)) return [readSshCommand(line.text, { file, line: line.number })];
     const [, address, user] = pattern.exec(line.text) ?? [];
     return expand(user === undefined ? splitNodeSets(line.text) : [`${user}@${address}`], { file, line: line.number });
   });

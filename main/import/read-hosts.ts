@@ -12,7 +12,7 @@ import { describeReadError, readImportFile } from "./read-file";
 import { readInventories, readInventoryFile } from "./read-inventories";
 import { importSshConfigHosts, type SshConfigHosts } from "./ssh-config-hosts";
 import { ImportLimitError } from "./budget";
-import { isUnrecognisedFile } from "./unrecognised";
+import { isUnrecognisedFile, isUnrecognisedTable } from "./unrecognised";
 import { readWorkbookHosts } from "./tables/workbook-hosts";
 
 export interface HostFileImportResult {
@@ -86,7 +86,11 @@ async function readCollection(
       unreadable: [...unreadable, ...read.unreadable],
     };
   });
-  return { format, found };
+  if (requestedFormat !== null || columns.length + sheets.length > 0 || !isUnrecognisedTable(found))
+    return { format, found };
+  // The operator may still choose another sheet.
+  const refused = createFailedImport(createImportProblem({ file: path, line: null }, "import/unrecognised"));
+  return { format, found: { ...refused, sheets: (found.sheets ?? []).map(({ name }) => ({ name, isRead: false })) } };
 }
 
 async function readText(

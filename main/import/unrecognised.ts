@@ -1,6 +1,7 @@
 // Several host formats are so loose that almost any text parses as one. These rules tell when a detected format is a guess.
 import { basename } from "node:path";
 import type { ImportFormat } from "../../contract/model/hosts";
+import { isChinesePhrase } from "./address";
 import type { ParsedHosts } from "./parse-result";
 import { isJsonArray, listContentLines } from "./plain-lists";
 
@@ -10,7 +11,7 @@ const foreignText =
 const ansibleMarker = /\bansible_\w|:(?:children|vars)\]|\b(?:hosts|children)"?:/;
 
 export function isUnrecognisedFile(path: string, text: string, format: ImportFormat, found: ParsedHosts): boolean {
-  const { hosts, unreadable, unreadHosts, columns = [] } = found;
+  const { hosts, unreadable, unreadHosts } = found;
   if (unreadable.some(({ what }) => /^import\/too-/.test(what.code))) return false;
   const sample = text.slice(0, 64 << 10);
   if (foreignText.test(sample) || /^nameserver\s/m.test(sample)) return true;
@@ -21,13 +22,36 @@ export function isUnrecognisedFile(path: string, text: string, format: ImportFor
   const areMostlyWords =
     hosts.filter(({ login }) => !/\d|\.\w/.test(login.host) && login.user === undefined).length > hosts.length / 2;
   const isDoubtful = isMostlyFaults || (areMostlyWords && faultCount > 0);
-  if (format === "ansible-ini") return isDoubtful || lines.some((line) => /^[^\s=]+\s*=/.test(line));
+  const isProse = hosts.length > 0 && hosts.every(({ login }) => isChinesePhrase(login.host));
+  if (format === "ansible-ini") return isDoubtful || isProse || lines.some((line) => /^[^\s=]+\s*=/.test(line));
   if (format === "host-list" && !isJsonArray(sample))
     return isDoubtful || (areMostlyWords && lines.some((line) => /\p{L} \p{L}|\p{sc=Han}/u.test(line)));
   if (format === "clush-groups") return !/groups|\.cfg$/.test(basename(path)) && (isMostlyFaults || areMostlyWords);
-  // Any table may have a column called "Name".
-  const used = columns.filter(({ meaning }) => meaning !== "ignore");
-  if (format === "csv")
-    return areMostlyWords && columns.length > 1 && used.every(({ heading }) => /^(?:name|名称|名字)$/i.test(heading));
-  return format.startsWith("ansible") && hosts.length > 0 && faultCount > 0;
+  if (format === "csv") return isUnrecognisedTable(found);
+  const hasForeignKeys = unreadable.some(({ what }) => /^import\/yaml-(?:section|no-group)$/.test(what.code));
+  return format.startsWith("ansible") && faultCount > 0 && (hosts.length > 0 || hasForeignKeys);
+}
+
+function areMostlyPlainWords(hosts: ParsedHosts["hosts"]): boolean {
+  return hosts.filter(({ login }) => !/\d|\.\w/.test(login.host)).length > hosts.length / 2;
+}
+
+/** Matches the headings that lists of machines have, and lists of people, goods or disks do not. */
+const machineHeading =
+  /\b(?:os|ip|cpus?|ram|env|dc)\b|ssh|host|server|rack|memory|cluster|device|platform|flavor|image|zone|kernel|roles?\b|environment|系统|机[房柜架器]|内存|集群|环境|角色|可用区|主机|服务器/i;
+
+/** Any table may have a column called "Name", so something else must show that its rows are machines. */
+export function isUnrecognisedTable({ hosts, unreadable, columns = [] }: ParsedHosts): boolean {
+  if (hosts.length === 0) return false;
+  const areWords = areMostlyPlainWords(hosts);
+  const hasLogin = hosts.some(({ login }) => login.user !== undefined || login.port !== undefined);
+  if (areWords && !hasLogin && unreadable.length >= hosts.length) return true;
+  const named = columns.filter(({ heading }) => heading !== "");
+  const has = (pattern: RegExp): boolean => named.some(({ heading }) => pattern.test(heading.replaceAll("_", " ")));
+  const meanings = new Set(named.map(({ meaning }) => meaning));
+  const isGeneric = named.some(({ heading, meaning }) => meaning === "name" && /^(?:name|名称|名字)$/i.test(heading));
+  if (!isGeneric || !meanings.has("ignore")) return false;
+  if ((["address", "port", "key", "jump", "protocol"] as const).some((one) => meanings.has(one))) return false;
+  if (has(/^url$/i) || (areWords && has(/mail|phone|邮箱|电话/i))) return true;
+  return !meanings.has("user") && !has(machineHeading) && !hosts.every(({ login }) => /\w\.\w|:/.test(login.host));
 }

@@ -5,13 +5,20 @@ import { decodePercentEscapes, openSection, parseSections } from "./sections";
 const isOn = (value: string): boolean => value !== "" && value !== "0";
 const puttyJumpMethod = "6";
 
-/** Also reads KiTTY, and the one file per session that PuTTY keeps on Unix. */
+/** A portable KiTTY writes `HostName\192.0.2.7\`, with percent escapes in the value. */
+function convertPortableSession(file: ClientFile): ClientFile {
+  const toAssignment = (_line: string, key: string, value: string): string =>
+    `${key}=${decodePercentEscapes(value).replace(/[\r\n]/g, " ")}`;
+  return { ...file, text: file.text.replace(/^(\w+)\\(.*)\\$/gm, toAssignment) };
+}
+
+/** Also reads KiTTY, and the one file per session that PuTTY keeps on Unix and a portable KiTTY on Windows. */
 export const putty: ClientReader = {
   entry: /^"HostName"="[^"]/gm,
-  signature: /^\[HKEY_.{1,200}\\(?:Pu|Ki)TTY\\Sessions|^TerminalSpeed=/im,
+  signature: /^\[HKEY_.{1,200}\\(?:Pu|Ki)TTY\\Sessions|^TerminalSpeed[=\\]/im,
   read: (files) => {
     const sessions = files.flatMap((file) =>
-      parseSections(file).flatMap((section) => {
+      parseSections(convertPortableSession(file)).flatMap((section) => {
         const name = section.name === "" ? file.name : /^HKEY_.*TTY\\Sessions\\([^\\]+)$/i.exec(section.name)?.[1];
         const get = openSection(section);
         return name === undefined || get("HostName") === ""
@@ -148,10 +155,12 @@ export const remmina: ClientReader = {
     files.map((file) => {
       const get = openSection(parseSections(file).find(({ name }) => name === "remmina"));
       const tunnel = { host: get("ssh_tunnel_server"), port: "", user: get("ssh_tunnel_username") };
+      // With this option, the tunnel ends on the jump host itself, and only the port of the server counts.
+      const isLoopback = isOn(get("ssh_tunnel_enabled")) && isOn(get("ssh_tunnel_loopback"));
       return {
         ...{ at: file.at, name: get("name"), folder: get("group").split("/"), protocol: get("protocol") },
         ...{
-          host: get("server"),
+          host: isLoopback ? `127.0.0.1${/:\d+$/.exec(get("server"))?.[0] ?? ""}` : get("server"),
           port: "",
           user: get("username") || get("ssh_username"),
           keyPath: get("ssh_privatekey"),

@@ -55,6 +55,7 @@ export const windTerm: ClientReader = {
         ...{ at, name: toText(one["session.label"]), folder: toText(one["session.group"]).split(">") },
         ...toEndpoint(one["session.target"], one["session.port"], ""),
         protocol: toText(one["session.protocol"]),
+        keyPath: toText(one["ssh.identityFilePath"]),
         // WindTerm does not document how it stores a route, so any such setting counts as one.
         hasProxy: Object.entries(one).some(
           ([key, value]) =>
@@ -101,7 +102,7 @@ export const electerm: ClientReader = {
 
 export const tabby: ClientReader = {
   entry: /\btype: ssh\b/g,
-  signature: /^profiles:[ \r]*\n *- /m,
+  signature: /^profiles:[ \r]*\n(?: *#.*\r?\n)* *- |^(?:enableWelcomeTab|configSync):/m,
   read: (files) =>
     files.flatMap(({ at, text }) => {
       const config = parseYaml(text);

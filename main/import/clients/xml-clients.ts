@@ -91,6 +91,7 @@ export const superPutty: ClientReader = {
           protocol: toText(session.Proto),
         },
         ...{ host: toText(session.Host), port: toText(session.Port), user: toText(session.Username) },
+        hasProxy: /(?:^|\s)-proxycmd\s/.test(toText(session.ExtraArgs)),
       })),
     ),
 };

@@ -214,7 +214,7 @@ describe("a malicious import file", () => {
       put("names.yml", `all: {hosts: {"${name}": {ansible_host: a}, "a\\nb": {ansible_host: b}, db1: }}`),
     );
     expect([found.hosts.map((host) => host.name), codes(found)]).toEqual([["db1"], ["import/name-wrong"]]);
-    const table = await read(put("table.csv", "name,constructor,__proto__\ndb1,x,y\n"));
+    const table = await read(put("table.csv", "host,constructor,__proto__\ndb1,x,y\n"));
     expect(table.hosts.map(({ login }) => login)).toEqual([{ host: "db1" }]);
     expect(table.notTaken.map(({ what }) => what.facts.column)).toEqual(["constructor", "__proto__"]);
   });

@@ -38,6 +38,22 @@ describe("the connections of an SSH client", () => {
         ),
       },
     ],
+    [
+      "putty",
+      [`${login}[R D]`],
+      {
+        "x/pg1":
+          "HostName\\192.0.2.7\\\r\nPortNumber\\2200\\\r\nTerminalSpeed\\1,1\\\r\nUserName\\dba\\\r\nPassword\\s3cret\\\r\nFolder\\R%20D\\\r\n",
+      },
+    ],
+    [
+      "remmina",
+      ["pg1=127.0.0.1:2200 via gate.test"],
+      {
+        x: "[remmina]\nname=pg1\nserver=192.0.2.7:2200\nssh_tunnel_enabled=1\nssh_tunnel_server=gate.test\nssh_tunnel_loopback=1",
+      },
+    ],
+    ["host-list", ["pg1=dba@pg1:2200", "pg2=pg2"], { x: "ssh dba@pg1 -p 2200\nssh pg2\n" }],
     ["xshell", [direct], { "x/生产/db/pg1.xsh": toXsh("") }],
     [
       "xshell",
@@ -159,6 +175,11 @@ describe("the connections of an SSH client", () => {
   it.each([
     ["route-unknown", toXsh("office")],
     ["route-unknown", 'S:"Hostname"=loop.test\nS:"Firewall Name"=Session:x'],
+    [
+      "route-unknown",
+      '<ArrayOfSessionData><SessionData SessionId="a" Host="a" ExtraArgs="-proxycmd b"/></ArrayOfSessionData>',
+    ],
+    ["no-connections", "version: 7\nprofiles: []\nenableWelcomeTab: false\n"],
     ["client-file-broken", '{"conection_type":100,"password":s3cret'],
     ["client-file-broken", '<!DOCTYPE a [<!ENTITY b "c">]><VanDyke/>'],
     ["no-connections", '<Connections FullFileEncryption="true">s3cret</Connections>'],
@@ -177,8 +198,21 @@ it.each([
   "Notes\nrestart the second server first\n",
   "theme: dark\nfont: mono\n",
   "Name,Age\nAlice,31\nBob,45\n",
+  "Name,Price\nWidget2,3\n",
+  "Name,Username,Email\nAnn,ann,ann@mail.test\n",
+  "Name,Address\nAnn,1 Main Street\nBob,Berlin\n",
+  "name,url,username,password\nshop.test,https://shop.test,ann,s3cret\n",
+  "NAME   SIZE   TYPE\nsda1   20G    part\n",
+  "services:\n  db:\n    image: postgres\n",
+  "明天开会\n记得备份\n",
+  createWorkbook({
+    A: [
+      ["Name", "Cost"],
+      ["Rent", 1],
+    ],
+  }),
   "ssh-ed25519 AAAAC3Nza dba@pg1\n",
-])("refuses %j as unrecognised", async (x) => {
+])("refuses file %# as unrecognised", async (x) => {
   expect(await read({ x })).toMatchObject({ hosts: [], errors: ["unrecognised"] });
 });
 
@@ -355,4 +389,14 @@ describe("what a workbook displays", () => {
     const x = createWorkbook({ Changes, Hosts: A.map((cells) => cells.toSpliced(1, 1)) });
     expect((await read({ x })).hosts).toEqual(["pg1=192.0.2.7"]);
   });
+});
+
+it.each(["Name,Rack\npg1,r4", "Name,Login,Owner\npg1,,ann"])("takes the names of %j for hosts", async (x) => {
+  expect((await read({ x })).hosts).toEqual(["pg1=pg1"]);
+});
+
+it("does not quote an ssh command that it cannot read", async () => {
+  const result = await read({ x: "ssh dba@pg1\nsshpass -p s3cret ssh dba@pg2\n" });
+  expect(result).toMatchObject({ hosts: ["pg1=dba@pg1"], errors: ["ssh-command"] });
+  expect(JSON.stringify(result)).not.toContain("s3cret");
 });
