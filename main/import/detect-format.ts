@@ -25,7 +25,7 @@ export function detectHostFileFormat(path: string, text: string): Exclude<Import
   const { separator, headingCount } = detectSeparator(sample);
   if (isYamlStart(first) && !isSheet && !isClushGroups(lines)) return "ansible-yaml";
   if (headingCount >= 2 || /^sep=.$/i.test(first)) return "csv";
-  if (lines.some((line) => /^(?:Host|Match|Include)\s+\S/i.test(line)) && !isSheet) return "ssh-config";
+  if (lines.some((line) => /^(?:Host(?! name[,;\t])|Match|Include)\s+\S/i.test(line)) && !isSheet) return "ssh-config";
   if (isSheet || (headingCount === 1 && (extension === ".txt" || (separator !== " " && first.includes(separator)))))
     return "csv";
   // Detect ClusterShell's groups.yaml. It starts with a line such as `name:` and contains host ranges or `@group`

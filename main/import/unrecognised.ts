@@ -52,6 +52,10 @@ export function isUnrecognisedTable({ hosts, unreadable, columns = [] }: ParsedH
   const isGeneric = named.some(({ heading, meaning }) => meaning === "name" && /^(?:name|名称|名字)$/i.test(heading));
   if (!isGeneric || !meanings.has("ignore")) return false;
   if ((["address", "port", "key", "jump", "protocol"] as const).some((one) => meanings.has(one))) return false;
-  if (has(/^url$/i) || (areWords && has(/mail|phone|邮箱|电话/i))) return true;
+  if (
+    has(/^url$/i) ||
+    (areWords && hosts.every(({ name }) => !/^[a-z]/.test(name)) && has(/mail|phone|team|department|邮箱|电话|部门/i))
+  )
+    return true;
   return !meanings.has("user") && !has(machineHeading) && !hosts.every(({ login }) => /\w\.\w|:/.test(login.host));
 }

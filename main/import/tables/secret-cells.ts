@@ -4,6 +4,8 @@ import { holdsIp } from "../address";
 
 const secretHeadingPattern =
   /pass|pwd|\bpw\b|psw|secret|token|credential|kennwort|enable|community|密[码碼]|口令|凭[据证]|憑證/i;
+/** As in a connection string or a remark. */
+const labelledSecretPattern = /(?:pass(?:word|wd)?|pwd|密[码碼]|口令) ?[=:：]/i;
 const keyHeadingPattern = /key|[密私][钥鑰]/i;
 
 /**
@@ -33,7 +35,7 @@ export function maskPasswordInAddress(address: string): string {
 
 /** Returns what the preview may show of a cell. Nothing tells whether an unused column without a heading holds passwords. */
 export function maskExample(cell: string, heading: string, meaning: HostImportColumnType, index: number): string {
-  if (cell === "" || secretHeadingPattern.test(heading)) return "";
+  if (cell === "" || secretHeadingPattern.test(heading) || labelledSecretPattern.test(cell)) return "";
   if (meaning === "key" || keyHeadingPattern.test(heading)) return isKeyPath(cell) ? cell : "";
   if (meaning === "user" || /user|login|用户|[账帐][号户]/i.test(heading)) return removePasswordFromUser(cell);
   const isUnknown = meaning === "ignore" && heading === "" && index > 0;

@@ -100,7 +100,7 @@ export function findIpColumns(headings: readonly string[], rows: readonly (reado
   return headings.flatMap((heading, index) => {
     const isCandidate =
       headings.length === 1 ||
-      (/ip|adress|address|地址|位址|^networks?$/i.test(heading) && !otherDevicePattern.test(heading));
+      (/ip|adress|address|地址|位址|^(?:networks?|interface)$/i.test(heading) && !otherDevicePattern.test(heading));
     if (!isCandidate) return [];
     const filled = rows.map((cells) => cells[index]?.trim() ?? "").filter((cell) => !isBlankCell(cell));
     return filled.filter((cell) => holdsIp(cell.split(",", 1)[0] ?? "")).length > filled.length / 2 ? [index] : [];
@@ -162,7 +162,7 @@ export function namesSsh(heading: string): boolean {
 
 /** The default ports of data services and their agents. */
 const servicePorts = new Set(
-  "1433 1521 2181 2379 2380 3306 5432 6379 6432 7077 8008 8020 8301 9042 9092 9200 26379 27017".split(" "),
+  "1433 1521 2181 2379 2380 3306 5432 6379 6432 7077 8008 8020 8301 9042 9092 9200 10050 26379 27017".split(" "),
 );
 
 /** Returns true for the ports of a service, as `patronictl list` prints them. Its other instances use nearby numbers. */

@@ -243,7 +243,7 @@ function readRow(
     normalizeCell(read("port")).replace(/[.,]0+$/, "") || /ssh\/(\d+)/i.exec(read("protocol"))?.[1] || address.port;
   if (port !== null && !(/^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535))
     return refuse("import/port-invalid", { port });
-  const user = removePasswordFromUser(read("user")) || address.user;
+  const user = removePasswordFromUser(normalizeCell(read("user"))) || address.user;
   if (Number(address.port ?? port) !== Number(port) || (address.user ?? user) !== user)
     return refuse("import/address-conflict", { address: written });
   const login = buildValidatedSshLogin({

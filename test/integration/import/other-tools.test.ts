@@ -198,6 +198,7 @@ it.each([
   "Notes\nrestart the second server first\n",
   "theme: dark\nfont: mono\n",
   "Name,Age\nAlice,31\nBob,45\n",
+  "Name,Role,Team\nAnn,Manager,Ops\n",
   "Name,Price\nWidget2,3\n",
   "Name,Username,Email\nAnn,ann,ann@mail.test\n",
   "Name,Address\nAnn,1 Main Street\nBob,Berlin\n",
@@ -297,6 +298,18 @@ it.each([
   ],
   ["in the key column", "Name,IP,密钥\npg1,192.0.2.7,s3cret", ["pg1=192.0.2.7"], ["key-elsewhere"]],
   ["under another heading", "Name,IP,PW\npg1,192.0.2.7,s3cret", ["pg1=192.0.2.7"], ["csv-column"]],
+  [
+    "in a connection string",
+    "Name,IP,Conninfo\npg1,192.0.2.7,user=a password=s3cret",
+    ["pg1=192.0.2.7"],
+    ["csv-column"],
+  ],
+  [
+    "after full-width letters",
+    "Name,IP,User\npg1,192.0.2.7,ｄｂａ／s3cret",
+    ["pg1=dba@192.0.2.7"],
+    ["user-with-password"],
+  ],
   ["in an address", "Name,IP\npg1,dba/s3cret@192.0.2.7", [], []],
   ["in a jump host", "Name,IP,Jump\npg1,192.0.2.7,hop:s3cret@gate.test", [], []],
   ["without headings", "192.0.2.7,22,dba,s3cret\n", [], []],
@@ -337,6 +350,7 @@ it.each([
   ["a hypervisor", "VM,DNS Name,Primary IP Address,Host\npg1,pg1.test,192.0.2.7,esx1.test"],
   ["a service's port in the address", "| Member | Host |\n| pg1 | 192.0.2.7:5432 |"],
   ["a service's port in a column", "Name,IP,Port\npg1,192.0.2.7,3306"],
+  ["Zabbix's interface", "Host name,Interface\npg1,192.0.2.7:10050"],
   ["a protocol version", "Node  Address         Protocol\npg1   192.0.2.7:8301  2"],
 ])("reads another tool's table with %s", async (_what, x) => {
   expect(await read({ x })).toMatchObject({ hosts: ["pg1=192.0.2.7"], errors: [] });
