@@ -1,12 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { once } from "node:events";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import type { Cluster } from "../../contract/model/inventory";
 import { launchApp, type LaunchedApp } from "../../test/app/launch";
 import { findFreePort } from "../lab/free-port";
 import { ensureDisplay } from "../setup/display";
+import { electronProgram } from "../setup/electron-runtime.mjs";
 import { computeMedian } from "./measure";
 import { readProcessUsage } from "./real-app";
 import { measureScrolling } from "./scrolled";
@@ -42,14 +45,34 @@ export async function benchStart(times: number): Promise<void> {
     });
     await once(unresponsiveServer.listen(port, "127.0.0.1"), "listening");
     const shownMs: number[] = [];
-    while (shownMs.length < times)
+    const emptyMs: number[] = [];
+    while (shownMs.length < times) {
       await withApp(directory, config, async (app) => void shownMs.push(await reportFirstPaint(app)));
-    console.log(`  median: ${computeMedian(shownMs)} ms`);
+      emptyMs.push(await timeEmptyApp(join(directory, "empty")));
+    }
+    console.log(`  median: ${computeMedian(shownMs)} ms; an empty Electron window: ${computeMedian(emptyMs)} ms`);
   } finally {
     unresponsiveServer.close();
     endDisplay?.();
     rmSync(directory, { recursive: true, force: true });
   }
+}
+
+const emptyAppSource = `const { app, BrowserWindow } = require("electron");
+app.setPath("userData", __dirname);
+app.whenReady().then(() => {
+  const window = new BrowserWindow({ show: false });
+  window.once("ready-to-show", () => (console.log(Math.round(process.uptime() * 1000)), app.exit()));
+  window.loadURL("data:text/html,Empty");
+});`;
+
+/** The peer: the time that Electron takes to paint one word. */
+async function timeEmptyApp(directory: string): Promise<number> {
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, "main.cjs"), emptyAppSource);
+  const sandbox = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
+  const { stdout } = await promisify(execFile)(electronProgram(), [...sandbox, join(directory, "main.cjs")]);
+  return Number(stdout);
 }
 
 async function withApp(
