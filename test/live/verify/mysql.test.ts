@@ -68,17 +68,18 @@ it(
     await sql(
       "ma1",
       `CREATE DATABASE more; USE more; CREATE TABLE keyless SELECT 1 n; CREATE TABLE old (n INT PRIMARY KEY) ENGINE = MyISAM SELECT 1 n;
-    CREATE TABLE altered (n INT); CREATE TABLE lost (n INT)`,
+    CREATE TABLE altered (n INT); CREATE TABLE lost (n INT); CREATE SEQUENCE ids; DO NEXTVAL(ids)`,
     );
     expect.soft(listExceptions(await verifyData(console, { only: ["more.*"] }))).toEqual([]);
     await sql(
       "ma3",
-      "SET sql_log_bin = 0; USE more; INSERT INTO keyless VALUES (1); DELETE FROM old; ALTER TABLE altered MODIFY n BIGINT; DROP TABLE lost",
+      "SET sql_log_bin = 0; USE more; INSERT INTO keyless VALUES (1); DELETE FROM old; ALTER TABLE altered MODIFY n BIGINT; DROP TABLE lost; DO SETVAL(ids, 5000)",
     );
     expect
       .soft(listExceptions(await verifyData(console, { only: ["more.*"] })))
       .toEqual([
         "more.altered ma3 different verify/mysql.definition-differs",
+        "more.ids ma3 different 1",
         "more.keyless ma3 different 1",
         "more.lost ma3 different verify/mysql.definition-differs",
         "more.old ma3 different 1",
@@ -95,7 +96,7 @@ it(
     const resumed = await runCli(lab, console, "verify", "--unthrottled", "--json");
     expect
       .soft([resumed.code, JSON.parse(resumed.text)])
-      .toMatchObject([2, { startedAt: begun.current?.startedAt, counts: { different: 7 } }]);
+      .toMatchObject([2, { startedAt: begun.current?.startedAt, counts: { different: 8 } }]);
 
     expect.soft(await console.ask("verify:grants", { clusterId })).toEqual([]);
 

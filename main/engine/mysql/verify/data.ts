@@ -19,8 +19,9 @@ import { createMysqlFence } from "./positions";
 import { createSessions, type Sessions } from "./session";
 import { createChunkOpener, type Table } from "./table-chunks";
 
-const tablesStatement = `SELECT TABLE_SCHEMA, TABLE_NAME, ENGINE, TABLE_ROWS, DATA_LENGTH FROM information_schema.TABLES
-WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED') AND TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`;
+/** A MariaDB sequence reads as a table of one row, which no row lock protects. */
+const tablesStatement = `SELECT TABLE_SCHEMA, TABLE_NAME, IF(TABLE_TYPE = 'SEQUENCE', TABLE_TYPE, ENGINE) AS ENGINE, TABLE_ROWS, DATA_LENGTH FROM information_schema.TABLES
+WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED', 'SEQUENCE') AND TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`;
 
 const foreignEnginePattern = /^(BLACKHOLE|FEDERATED|CONNECT|SPIDER|SPHINX|MRG_MyISAM|S3)$/i;
 
@@ -55,6 +56,8 @@ export async function planMysqlData(snapshot: MysqlSnapshot, io: DataIo): Promis
   const context = { ...sessions, io, servers, leader, otherWriters: writers.filter((one) => one !== leader) };
   const replication = createMysqlFence(sessions, servers, leader);
   const units = [...tables.values()]
+    // Each Galera member reserves values of its own.
+    .filter(({ engine }) => engine !== "SEQUENCE" || leader.clustering === null)
     .map((table): DataUnit => ({
       name: `${table.database}.${table.name}`,
       sizeBytes: table.sizeBytes,
