@@ -11,7 +11,7 @@ import type { KafkaRequestName, KafkaFieldSelection } from "./wire/kafka/codec";
 export type ProbeQuery =
   /** A fixed script of shell builtins. It runs in the persistent shell and starts no process. */
   | { readonly kind: "read"; readonly script: string; readonly runAs?: string }
-  /** A command that starts a process. A poll runs it at most once a minute. */
+  /** A command that starts a process. Polls run one only at long intervals (`everyMs`). */
   | { readonly kind: "run"; readonly command: Command }
   | ConnectionTest
   | SshForwardedCall;

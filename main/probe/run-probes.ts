@@ -43,8 +43,6 @@ const unreadableResponseCode = "probe/unreadable";
 const emptyReadingTtlMs = 60_000;
 
 const defaultDeadlineMs = 5_000;
-/** A command that is given more time than this is expected to be slow. */
-const maxRepeatedDeadlineMs = 10_000;
 const defaultMaxBytes = 4 << 20;
 /** The maximum size of the raw response kept for display. */
 const defaultMaxRawBytes = 64 << 10;
@@ -303,8 +301,7 @@ export async function sendProbeQuery(
       return requireCompleteOutput(output.stdout, output.droppedBytes, access.node);
     }
     case "run": {
-      const isRepeated = (probe.everyMs ?? 0) > 0 && limits.deadlineMs <= maxRepeatedDeadlineMs;
-      const output = await access.run(query.command, { ...limits, isRepeated });
+      const output = await access.run(query.command, { ...limits, isRepeated: (probe.everyMs ?? 0) > 0 });
       if (output.ending.kind !== "exited" && output.ending.kind !== "start-failed")
         throw createIncompleteOutputError(output.ending, limits.deadlineMs, access.node);
       return requireCompleteOutput(output.stdout, output.droppedBytes, access.node);

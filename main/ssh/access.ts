@@ -28,7 +28,7 @@ export interface CommandLimits {
 }
 
 export interface RunOptions extends CommandLimits {
-  /** Set for a short command that polls repeat. It may be run twice, and its standard error may be discarded. */
+  /** Set for a command that polls repeat. It may be run twice, lose its standard error, and reject when it times out. */
   readonly isRepeated?: boolean;
 }
 

@@ -232,14 +232,14 @@ const metricNames = {
   activePeers: "etcd_network_active_peers",
 };
 
-/** Of the 700 counters of calls, it skips those at zero, except one that shows that the metric exists. */
+/** Of the hundreds of counters of calls, it skips those at zero, except one that shows that the metric exists. */
 const usedMetricLinePattern = new RegExp(
   `\\n(?!grpc_\\w+\\{(?!grpc_code="OK",grpc_method="Range").*\\} 0\\n)(?:${Object.values(metricNames).join("|")}).*`,
   "g",
 );
 
-/** Keeps the lines that are read, which are 4 KiB of 130. Every poll would otherwise parse the rest and keep it. */
-export function condenseMetrics(text: string): string {
+/** Keeps the few lines that are read. Every poll would otherwise parse the rest and keep it. */
+function condenseMetrics(text: string): string {
   if (!text.startsWith("HTTP/1.1 200 ") || !text.includes(`\n${metricNames.started} `)) return text;
   return [text.slice(0, text.indexOf("\n") + 1), ...(text.match(usedMetricLinePattern) ?? []), "\n"].join("");
 }

@@ -1,4 +1,5 @@
 import type { Clock } from "../../clock";
+import { createConcurrencyLimiter } from "../../limiter";
 import type { CommandLimits, CommandOutput } from "../access";
 import { SshError } from "../ssh-error";
 import type { SshConnection } from "../transport";
@@ -11,22 +12,25 @@ import { createPersistentRemoteShell, RequestNotSentError, type PersistentRemote
  * the host a login shell, and both sides a dozen packets. The first shell cannot run them, because `df` hangs on a dead mount.
  */
 export interface CommandShell {
-  /** Resolves to null if the command needs a session of its own. Its standard error is discarded. */
-  run(line: string, limits: CommandLimits): Promise<CommandOutput | null>;
+  /**
+   * Resolves to null if the command needs a session of its own, and rejects with SshError if it times out. Its standard
+   * error is discarded.
+   */
+  readonly run: (line: string, limits: CommandLimits) => Promise<CommandOutput | null>;
   /** Frees the shell's session for the rest of the connection. Returns false if it held none. */
   release(): boolean;
 }
 
-/** A command that takes longer holds up those behind it, so they are all repeated in sessions of their own. */
-const maxWaitMs = 2_000;
-const retryAfterMs = 600_000;
+/** A command waits this long for the one before it, which may hang. */
+const maxWaitMs = 500;
 
 export function createCommandShell(
   connection: SshConnection,
   deps: { readonly node: string; readonly clock: Clock; readonly newNonce: () => string },
 ): CommandShell {
+  const turns = createConcurrencyLimiter(1);
   let opening: Promise<PersistentRemoteShell> | null = null;
-  let unusedUntilMs = connection.startsLocalProcesses === true ? Infinity : 0;
+  let isReleased = connection.startsLocalProcesses === true;
 
   async function open(): Promise<PersistentRemoteShell> {
     // A shell that hangs exits by itself when its command returns, as a session of that command would.
@@ -34,11 +38,10 @@ export function createCommandShell(
     return createPersistentRemoteShell(await connection.openShell(), { ...deps, onIdle: ignore, onAbandoned: ignore });
   }
 
-  function close(forMs: number): boolean {
+  function close(): boolean {
     const closed = opening;
     opening = null;
-    unusedUntilMs = Math.max(unusedUntilMs, deps.clock.monotonicMs() + forMs);
-    // The commands that waited for a shell that failed to open have handled that.
+    // The command that waited for a shell that failed to open has handled that.
     closed?.then(
       (shell) => shell.close(),
       () => undefined,
@@ -46,23 +49,37 @@ export function createCommandShell(
     return closed !== null;
   }
 
+  function waitForTurn(): Promise<(() => void) | null> {
+    const late = turns.activeCount === 0 ? undefined : AbortSignal.timeout(maxWaitMs);
+    // Only the signal can make this fail.
+    return turns.acquire(late).catch(() => null);
+  }
+
+  async function runInShell(line: string, limits: CommandLimits, leftMs: number): Promise<CommandOutput | null> {
+    if (isReleased) return null;
+    const shell = (opening ??= open());
+    const read = async (): Promise<CommandOutput> => (await shell).read(`(cd /; ${line})`, limits);
+    try {
+      const output = await runWithDeadline(deps.node, limits.deadlineMs, read, undefined, leftMs);
+      return output.ending.kind === "exited" ? { ...output, ending: parseExitStatus(output.ending.code) } : output;
+    } catch (error) {
+      close();
+      if (error instanceof RequestNotSentError) return null;
+      if (!(error instanceof SshError) || error.kind === "deadline") throw error;
+      isReleased ||= error.kind === "channel-refused";
+      return null;
+    }
+  }
+
   return {
-    run: async (line, { deadlineMs, maxBytes }) => {
-      if (deps.clock.monotonicMs() < unusedUntilMs) return null;
-      const limits = { deadlineMs: Math.min(maxWaitMs, deadlineMs / 2), maxBytes };
-      const shell = (opening ??= open());
-      try {
-        const output = await runWithDeadline(deps.node, limits.deadlineMs, async () =>
-          (await shell).read(`(cd /; ${line})`, limits),
-        );
-        return output.ending.kind === "exited" ? { ...output, ending: parseExitStatus(output.ending.code) } : output;
-      } catch (error) {
-        if (!(error instanceof SshError || error instanceof RequestNotSentError)) throw error;
-        const isRefused = error instanceof SshError && error.kind === "channel-refused";
-        if (opening === shell) close(isRefused ? Infinity : retryAfterMs);
-        return null;
-      }
+    run: async (line, limits) => {
+      const endsAtMs = deps.clock.monotonicMs() + limits.deadlineMs;
+      const leave = isReleased ? null : await waitForTurn();
+      return leave && runInShell(line, limits, endsAtMs - deps.clock.monotonicMs()).finally(leave);
     },
-    release: () => close(Infinity),
+    release: () => {
+      isReleased = true;
+      return close();
+    },
   };
 }

@@ -22,7 +22,10 @@ export class RequestNotSentError extends Error {}
  */
 const startupOutputTailLength = 1_000;
 
-/** A shell that stays open on a remote host and runs scripts one at a time, without starting a new process for each. Scripts that are requested together are sent together. */
+/**
+ * A shell that stays open on a remote host and runs scripts one at a time, without starting a new process for each.
+ * Scripts that are requested together are sent together.
+ */
 export interface PersistentRemoteShell {
   /**
    * Runs a script in the persistent shell. The deadline includes time spent in the queue. Rejects with SshError or

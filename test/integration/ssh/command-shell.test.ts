@@ -63,7 +63,7 @@ describe.skipIf(isSshdMissing)("requests that share a shell", () => {
     const { node, sshd } = await connect();
     const run = (...argv: string[]) => node.run({ argv }, repeated);
     expect(await run("printf", "%s", "it's $HOME; `x`\n")).toMatchObject({ stdout: "it's $HOME; `x`\n" });
-    const endings = await Promise.all([run("sh", "-c", "exit 3"), run("no-such-program"), run("sh", "-c", "kill $$")]);
+    const endings = [await run("sh", "-c", "exit 3"), await run("no-such-program"), await run("sh", "-c", "kill $$")];
     expect(endings.map(({ ending }) => ending.kind)).toEqual(["exited", "start-failed", "killed"]);
     expect((await run("pwd")).stdout).toBe("/\n");
     expect(countSessions(sshd.log())).toBe(2);
@@ -73,11 +73,12 @@ describe.skipIf(isSshdMissing)("requests that share a shell", () => {
     const { node } = await connect();
     const pipe = join(ssh.directory, "mount");
     execFileSync("mkfifo", [pipe]);
-    const hung = node.run({ argv: ["cat", pipe] }, { ...repeated, deadlineMs: 4_000 });
+    const hung = node.run({ argv: ["cat", pipe] }, { ...repeated, deadlineMs: 6_000 });
     const behind = node.run({ argv: ["echo", "behind"] }, repeated);
-    expect((await node.read("echo script", { ...limits, deadlineMs: 1_500 })).stdout).toBe("script\n");
+    expect((await node.read("echo script", { ...limits, deadlineMs: 3_000 })).stdout).toBe("script\n");
     expect((await behind).stdout).toBe("behind\n");
-    expect((await hung).ending.kind).toBe("timed-out");
+    expect(await getErrorKind(hung)).toBe("deadline");
+    expect((await node.run({ argv: ["echo", "next"] }, repeated)).stdout).toBe("next\n");
     writeFileSync(pipe, "");
   });
 
