@@ -11,6 +11,7 @@ import { etcd } from "../../../main/engine/etcd";
 import { postgresql } from "../../../main/engine/postgresql";
 import type { SshForwardedCall } from "../../../main/probe/probe";
 import { describeProbeError } from "../../../main/probe/run-probes";
+import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
 import type { ServiceClient } from "../../../main/probe/wire/wire";
 import type { HostSshClient } from "../../../main/ssh/access";
 import { createCertificateAuthority, type CertificateFiles } from "../../../tools/lab/certificates";
@@ -124,7 +125,7 @@ describe.skipIf(isSshdMissing)("databases that require TLS, behind a real sshd",
     const read = (statement: string, deadlineMs = 10_000) =>
       wire
         .call(node, { ...version, statement, reads: true }, deadlineMs, 100_000)
-        .catch((error) => (error.problem ?? error).kind);
+        .catch((error: unknown) => (error instanceof OutcomeUnknownError ? error.problem : error).kind);
     expect(
       await Promise.all([
         read("SELECT 1 AS n"),

@@ -104,9 +104,9 @@ function createHost(real: Client): (connection: Connection) => void {
       const defined = called.map((name, at) => `ek${at}${bodies.get(name)}\n`).join("");
       void runScript(channel, `${setup}\n${defined}ek ${nonce} ${called.map((_, at) => `ek${at}`).join(" ")}\n`, nonce);
     });
-    channel.on("end", async () => {
-      if (input !== "" && setup === "") await runScript(channel, input, noncePattern.exec(input)?.[0] ?? recordedNonce);
-      channel.close();
+    channel.on("end", () => {
+      if (input === "" || setup !== "") return channel.close();
+      void runScript(channel, input, noncePattern.exec(input)?.[0] ?? recordedNonce).then(() => channel.close());
     });
   }
 
