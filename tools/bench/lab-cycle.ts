@@ -8,10 +8,10 @@ import { discoverCluster, startBuiltWatch, type BuiltWatch } from "./built-watch
 import { printTable } from "./measure";
 
 /**
- * Lists each shell started by sshd with the page fault count of its finished children. Every new process causes page
+ * Prints the first shell that sshd started (the second runs `df`), with the page fault count of its finished children. Every new process causes page
  * faults, so an unchanged count means that the shell started none.
  */
-const listShellsScript = "for p in $(pgrep -x sh -P $(pgrep -d, -x sshd)); do cut -d' ' -f1,11 /proc/$p/stat; done";
+const listShellsScript = "for p in $(pgrep -o -x sh -P $(pgrep -d, -x sshd)); do cut -d' ' -f1,11 /proc/$p/stat; done";
 
 /** Ten minutes of monitoring. Before that, much of the time is spent in the JIT compiler. */
 const warmUpPolls = 120;

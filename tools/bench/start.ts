@@ -70,8 +70,9 @@ app.whenReady().then(() => {
 async function timeEmptyApp(directory: string): Promise<number> {
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, "main.cjs"), emptyAppSource);
+  writeFileSync(join(directory, "package.json"), JSON.stringify({ name: "empty", version: "1.0.0", main: "main.cjs" }));
   const sandbox = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-  const { stdout } = await promisify(execFile)(electronProgram(), [...sandbox, join(directory, "main.cjs")]);
+  const { stdout } = await promisify(execFile)(electronProgram(), [...sandbox, directory], { timeout: 30_000 });
   return Number(stdout);
 }
 
