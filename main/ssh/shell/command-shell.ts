@@ -33,7 +33,7 @@ export function createCommandShell(
   let isReleased = connection.startsLocalProcesses === true;
 
   async function open(): Promise<PersistentRemoteShell> {
-    // A shell that hangs exits by itself when its command returns, as a session of that command would.
+    // A hung shell is not killed. It exits when its command returns.
     const ignore = (): void => undefined;
     return createPersistentRemoteShell(await connection.openShell(), { ...deps, onIdle: ignore, onAbandoned: ignore });
   }
