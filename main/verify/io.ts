@@ -54,11 +54,18 @@ export function createDataIo(deps: IoDeps, signal: AbortSignal): DataIo {
   };
 }
 
-const loadScript = `read -r load _ </proc/loadavg; count=0
+const loadScript = `read -r load _ </proc/loadavg; echo "$load"`;
+const processorCountScript = `count=0
 while read -r name _; do case $name in cpu) ;; cpu*) count=$((count + 1)) ;; *) break ;; esac; done </proc/stat
-echo "$load $count"`;
+echo "$count"`;
 
-export async function readHostLoad(send: SendQuery, node: string): Promise<HostLoad> {
-  const [load, processorCount] = (await send(node, { kind: "read", script: loadScript })).split(" ");
-  return { load: Number(load), processorCount: Number(processorCount) };
+/** Counts each host's processors once, because a shell reads the long `/proc/stat` one byte per system call. */
+export function createHostLoadReader(send: SendQuery): (node: string) => Promise<HostLoad> {
+  const processorCounts = new Map<string, number>();
+  return async (node) => {
+    const readNumber = async (script: string): Promise<number> => Number(await send(node, { kind: "read", script }));
+    const processorCount = processorCounts.get(node) ?? (await readNumber(processorCountScript));
+    processorCounts.set(node, processorCount);
+    return { load: await readNumber(loadScript), processorCount };
+  };
 }

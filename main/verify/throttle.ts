@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../contract/i18n/message";
-import type { DataIo, DataUnit } from "../engine/shared/verify/api";
+import type { DataIo, DataUnit, HashedChunk } from "../engine/shared/verify/api";
 import { readCopies } from "../engine/shared/verify/units";
 import { createConcurrencyLimiter } from "../limiter";
 import type { WorkMeter } from "./work-meter";
@@ -25,6 +25,8 @@ export interface Throttle {
   readonly rest: () => Promise<void>;
   /** Reads a whole chunk from every member. */
   readonly readCopies: typeof readCopies;
+  /** Returns every member's hash of a chunk. */
+  hashCopies(members: readonly string[], hash: NonNullable<HashedChunk["hash"]>): Promise<readonly string[]>;
   /** Measures lag and load if that is due. Throws `LeaderChangedError`. */
   checkPressure(unit: DataUnit, members: readonly string[]): Promise<void>;
   findSlowdown(): Message | null;
@@ -35,10 +37,18 @@ export interface Throttle {
 const chunkTargetMs = { throttled: 100, unthrottled: 500 };
 /** The share of its time for which a server works. A statement takes a whole processor, which a small host cannot spare. */
 const busyShare = { perProcessor: 0.025, max: 0.2 };
+/**
+ * A client that wakes up on a busy processor waits for the scheduler's time slice to end, which takes milliseconds. A
+ * statement that sleeps after a fraction of one delays it less. More processors make it likelier that one is idle.
+ */
+const burstBytesPerProcessor = 8 << 10;
+/** PostgreSQL cannot sleep for less. */
+const sleepMs = 1;
 const pressureRestFactor = 4;
 const slowChunkMs = 1_000;
 const maxRestMs = 60_000;
-const pressureIntervalMs = 2_000;
+/** Linux updates the load average at this interval. */
+const pressureIntervalMs = 5_000;
 const toleratedLagMs = 1_000;
 
 export function createThrottle({
@@ -52,6 +62,18 @@ export function createThrottle({
   let checkedAtMs = -Infinity;
   let slowdown: Message | null = null;
   let processorCount = Infinity;
+  let sleptMs = 0;
+
+  function resetWork(): void {
+    meter.reset();
+    sleptMs = 0;
+  }
+
+  // Members may share a machine, so they take turns. Otherwise they read at once, so that few writes fall in between.
+  const readInTurn: typeof readCopies = (members, read) => {
+    const turns = createConcurrencyLimiter(isThrottled ? 1 : Infinity);
+    return readCopies(members, (member) => turns.run(() => read(member)));
+  };
 
   async function measurePressure(
     { replication, leader }: DataUnit,
@@ -76,19 +98,21 @@ export function createThrottle({
     rest: async () => {
       const share = Math.min(busyShare.max, busyShare.perProcessor * processorCount);
       const factor = (1 / share - 1) * (slowdown === null ? 1 : pressureRestFactor);
-      if (isThrottled) await pause(Math.min(maxRestMs, meter.readWorkMs() * factor));
-      meter.reset();
+      if (isThrottled) await pause(Math.min(maxRestMs, Math.max(0, meter.readWorkMs() - sleptMs) * factor));
+      resetWork();
     },
-    // Members may share a machine, so they take turns. Otherwise they read at once, so that few writes fall in between.
-    readCopies: (members, read) => {
-      const turns = createConcurrencyLimiter(isThrottled ? 1 : Infinity);
-      return readCopies(members, (member) => turns.run(() => read(member)));
+    readCopies: readInTurn,
+    hashCopies: async (members, hash) => {
+      const pace = isThrottled ? { burstBytes: burstBytesPerProcessor * processorCount, sleepMs } : null;
+      const hashes = [...(await readInTurn(members, (member) => hash(member, pace))).values()];
+      sleptMs += sleepMs * Math.min(...hashes.map(({ sleepCount }) => sleepCount));
+      return hashes.map(({ value }) => value);
     },
     checkPressure: async (unit, members) => {
       if (monotonicMs() - checkedAtMs < pressureIntervalMs) return;
       slowdown = await measurePressure(unit, members);
       checkedAtMs = monotonicMs();
-      meter.reset();
+      resetWork();
     },
     findSlowdown: () => slowdown,
     chooseChunkSize: ({ chunkSizes }, size) => {

@@ -65,8 +65,8 @@ async function verifyChunk(
   if ("outcomes" in chunk) addValidation(state, chunk);
   else {
     if (leader === null) throw new Error(`${unit.name} has hashes and no leader`);
-    const hashes = chunk.hash && (await throttle.readCopies(state.members, chunk.hash.bind(chunk)));
-    isEqual = hashes === undefined || new Set(hashes.values()).size === 1;
+    const hashes = chunk.hash && (await throttle.hashCopies(state.members, chunk.hash));
+    isEqual = hashes === undefined || new Set(hashes).size === 1;
     if (!isEqual && chunkSizes !== undefined && size > chunkSizes.listed)
       return Math.max(chunkSizes.listed, Math.ceil(size / shrinkFactor));
     if (!isEqual || hashes === undefined) {

@@ -6,7 +6,7 @@ import { LeaderChangedError, type DataIo, type DataPlan } from "../../engine/sha
 import { getFailureReason, getMember } from "../../engine/shared/verify/units";
 import { ValueUnavailableError } from "../../probe/probe";
 import { createServiceClient } from "../../probe/wire/wire";
-import { createDataIo, describeWithoutData, readHostLoad } from "../../verify/io";
+import { createDataIo, createHostLoadReader, describeWithoutData } from "../../verify/io";
 import { resumeUnits, selectUnits, type VerificationRun } from "../../verify/run-state";
 import { createThrottle } from "../../verify/throttle";
 import { verifyUnit } from "../../verify/verify-unit";
@@ -104,11 +104,12 @@ export function continueVerification(
         return pause(ms, undefined, { signal });
       },
     };
+    const readHostLoad = createHostLoadReader(io.send);
     const throttle = createThrottle({
       ...timing,
       meter,
       isThrottled: run.isThrottled,
-      readLoad: (member) => readHostLoad(io.send, getMember(cluster.members, member).node),
+      readLoad: (member) => readHostLoad(getMember(cluster.members, member).node),
     });
     const lostMembers = new Map<string, Message>();
     for (const [unit, state] of pairs.filter(([, { members }]) => members.length > 0)) {

@@ -37,11 +37,13 @@ async function expectPlantedRowsFound(recipe: string, locally: string) {
   for (let pass = 0; pass < 3; pass += 1) expect.soft(listExceptions(await verifyData(console))).toEqual([]);
   await sql(second, `${locally}; ${plantRows}`);
   await sql(first, `${locally}; DELETE FROM lab.\`o'dd\``);
-  const status = await verifyData(console);
-  expect
-    .soft(listExceptions(status))
-    .toEqual([`lab.mixed ${second} different 2`, `lab.o'dd ${first} different 1`, `lab.t ${second} different 4`]);
-  expect.soft(JSON.stringify(status)).not.toMatch(/canary|63616E617279/i);
+  for (const isThrottled of [false, true]) {
+    const status = await verifyData(console, { isThrottled });
+    expect
+      .soft(listExceptions(status))
+      .toEqual([`lab.mixed ${second} different 2`, `lab.o'dd ${first} different 1`, `lab.t ${second} different 4`]);
+    expect.soft(JSON.stringify(status)).not.toMatch(/canary|63616E617279/i);
+  }
   for (const stop of writers) await stop();
   return { lab, console, sql };
 }

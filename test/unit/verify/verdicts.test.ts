@@ -176,6 +176,29 @@ it.each([
   expect(mostCount).toBe(expected);
 });
 
+it.each([
+  [true, [70, 60], { burstBytes: 16_384, sleepMs: 1 }, [760, 1_900]],
+  [true, [0, 60], { burstBytes: 16_384, sleepMs: 1 }, [1_900, 1_900]],
+  [true, [200, 200], { burstBytes: 16_384, sleepMs: 1 }, [0, 1_900]],
+  [false, [0, 0], null, []],
+])("throttled: %s; the servers' %j sleeps in 100 ms are not work", async (isThrottled, sleepCounts, pace, restsMs) => {
+  const [pausesMs, paces] = [[], []];
+  const throttle = createThrottle({
+    ...timing,
+    isThrottled,
+    meter: { ...timing.meter, readWorkMs: () => 100 },
+    readLoad: () => Promise.resolve({ load: 0, processorCount: 2 }),
+    pause: (ms) => Promise.resolve(void pausesMs.push(Math.round(ms))),
+  });
+  await throttle.checkPressure(createUnit({}), ["a", "b"]);
+  const hashes = await throttle.hashCopies(["a", "b"], (member, given) =>
+    Promise.resolve({ value: member, sleepCount: sleepCounts[paces.push(given) - 1] }),
+  );
+  await throttle.rest();
+  await throttle.rest();
+  expect([hashes, paces, pausesMs]).toEqual([["a", "b"], [pace, pace], restsMs]);
+});
+
 it("counts no round trip as work, so chunks grow on a distant cluster, and counts a long first query whole", async () => {
   let nowMs = 0;
   const send = (_node, tookMs) => Promise.resolve(String((nowMs += tookMs)));

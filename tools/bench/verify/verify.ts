@@ -4,8 +4,9 @@ import { totalmem } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { openLabConsole, type LabConsole } from "../../lab/console";
 import { startLab, type Lab } from "../../lab/start-lab";
-import { getClusterId, listExceptions, verifyData } from "../../lab/verification";
+import { listExceptions, verifyData } from "../../lab/verification";
 import { computeMedian, measure, measureHeapMiB } from "../measure";
+import { measureWriteLatency } from "./latency";
 import type { VerifySubject } from "./subjects";
 
 /** The lab keeps three copies of the data in memory, with their page caches. */
@@ -42,7 +43,7 @@ export async function benchVerification(subject: VerifySubject, sizeMb: number, 
           `\nVerification of ${subject.engine}, ${count} rows or keys on each of three servers, under writes`,
         );
         await measurePasses(subject, lab, client, isFull ? passes : Math.min(3, passes));
-        if (isFull) await measureLatency(client, takeLatencies);
+        if (isFull) await measureWriteLatency(client, takeLatencies);
       } finally {
         writer.disconnect();
       }
@@ -80,29 +81,4 @@ async function measurePasses(subject: VerifySubject, lab: Lab, client: LabConsol
   do heapMiB = Math.max(heapMiB, await measureHeapMiB());
   while (!(await Promise.race([ended, pause(1_000, false)])));
   console.log(`  largest live heap during a pass: ${heapMiB.toFixed(0)} MiB`);
-}
-
-const latencyWindowMs = 8_000;
-const latencyWindowCount = 8;
-/** Chunks start small, and would flatter the first seconds. */
-const rampUpMs = 3_000;
-
-/** Alternates between windows without and with a throttled verification, so that both see the same machine. */
-async function measureLatency(client: LabConsole, takeLatencies: () => Promise<number[]>): Promise<void> {
-  const clusterId = await getClusterId(client);
-  const [alone, beside]: [number[], number[]] = [[], []];
-  for (let window = 0; window < latencyWindowCount; window += 1) {
-    await takeLatencies();
-    alone.push(...(await pause(latencyWindowMs).then(takeLatencies)));
-    await client.ask("verify:start", { clusterId, isThrottled: true });
-    await pause(rampUpMs).then(takeLatencies);
-    beside.push(...(await pause(latencyWindowMs).then(takeLatencies)));
-    await client.ask("verify:pause", { clusterId });
-  }
-  const [before = 0, during = 0] = [alone, beside].map(
-    (values) => values.sort((one, other) => one - other)[Math.floor(0.99 * values.length)],
-  );
-  console.log(
-    `  writer's 99th percentile: ${before.toFixed(2)} ms alone, ${during.toFixed(2)} ms while throttled (${(100 * (during / before - 1)).toFixed(0)}%)`,
-  );
 }

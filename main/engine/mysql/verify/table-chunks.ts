@@ -1,7 +1,14 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { quoteMysqlIdentifier, quoteMysqlString } from "../../../probe/parse/mysql-quote";
-import { ValueUnavailableError } from "../../../probe/probe";
-import { CopyError, type DataIo, type DataUnit, type Guard, type HashedChunk } from "../../shared/verify/api";
+import { ParseError, ValueUnavailableError } from "../../../probe/probe";
+import {
+  CopyError,
+  type DataIo,
+  type DataUnit,
+  type Guard,
+  type HashedChunk,
+  type Pace,
+} from "../../shared/verify/api";
 import { getFailureReason, readCopies } from "../../shared/verify/units";
 import type { RunningServer } from "../snapshot";
 import { markPosition } from "./positions";
@@ -120,7 +127,8 @@ async function openRowChunk(
   const { io, query, queryValue, send, leader, table } = context;
   const from = quoteTable(table);
   const rowHash = buildRowHash(columns, io.salt);
-  const sumRows = `SELECT CONCAT_WS(' ', COUNT(*), SUM(${rowHash})) AS Value FROM ${from}`;
+  const selectSum = `SELECT CONCAT_WS(' ', COUNT(*), SUM(${rowHash})) AS Value`;
+  const sumRows = `${selectSum} FROM ${from}`;
   const hasRowLocks = table.engine === "InnoDB";
   const lock = (where: string) =>
     send(leader.member, hasRowLocks ? `${sumRows} WHERE ${where} LOCK IN SHARE MODE` : `LOCK TABLES ${from} READ`);
@@ -145,7 +153,13 @@ async function openRowChunk(
   return {
     next: lastId === undefined ? null : JSON.stringify([doneCount, key, lastId]),
     progress: doneCount / Math.max(1, table.rowCount),
-    hash: async (member) => String(await queryValue(member, `${sumRows} WHERE ${range}`)),
+    hash: async (member, pace) => {
+      // Other storage engines lock the table against writers for as long as it is read.
+      const sleeps = pace === null || !hasRowLocks ? "0" : buildSleepCount(table, pace);
+      const [row] = await query(member, `${selectSum}, ${sleeps} AS sleeps FROM ${from} WHERE ${range}`);
+      if (row === undefined) throw new ParseError("a hash query returned no row", "");
+      return { value: row.text("Value"), sleepCount: row.numberOrNull("sleeps") ?? 0 };
+    },
     list: async (member, ids) => {
       // The limit matters only if a replica has thousands of extra rows in the range, and those listed then prove it.
       const rows = await query(
@@ -156,6 +170,15 @@ async function openRowChunk(
     },
     proof: createLockGuard(context, !hasRowLocks, (ids) => lock(matchRows(ids))),
   };
+}
+
+/** The statistics of a table that was just loaded can be far off, and must not cause a sleep after every small row. */
+const maxAssumedRowBytes = 1_024;
+
+/** Returns an aggregate that sleeps after random rows, because MySQL 8 deprecates counting them in a variable. */
+function buildSleepCount({ sizeBytes, rowCount }: Table, { burstBytes, sleepMs }: Pace): string {
+  const rowBytes = Math.min(maxAssumedRowBytes, sizeBytes / Math.max(1, rowCount));
+  return `SUM(IF(RAND() < ${(rowBytes / burstBytes).toExponential(2)}, 1 + SLEEP(${sleepMs / 1_000}), 0))`;
 }
 
 /** The server ends a session that is silent for this long while it holds a lock, as when a laptop goes to sleep. */

@@ -74,9 +74,21 @@ interface ChunkPosition {
   readonly progress: number;
 }
 
+/** Asks a server to sleep within a statement, after each burst of reading. */
+export interface Pace {
+  readonly burstBytes: number;
+  readonly sleepMs: number;
+}
+
+export interface ChunkHash {
+  readonly value: string;
+  /** How often the server slept. It is 0 where a server cannot sleep, or would hold up writers meanwhile. */
+  readonly sleepCount: number;
+}
+
 export interface HashedChunk extends ChunkPosition {
   /** Returns one hash of all items. Omit it if that is no cheaper than listing them. */
-  hash?(member: string): Promise<string>;
+  readonly hash?: (member: string, pace: Pace | null) => Promise<ChunkHash>;
   /** May return more items than `ids` names. */
   list(member: string, ids?: readonly string[]): Promise<ItemHashes>;
   /**

@@ -1,6 +1,6 @@
 // A physical standby has each row version at the same `ctid` with the same `xmin`, so a table needs no key and no row lock.
 import { createMessage } from "../../../../../contract/i18n/message";
-import { CopyError, type DataIo, type Guard, type HashedChunk } from "../../verify/api";
+import { CopyError, type DataIo, type Guard, type HashedChunk, type Pace } from "../../verify/api";
 import { readCopies } from "../../verify/units";
 import type { RowQuery } from "./session";
 
@@ -20,15 +20,20 @@ export async function openPageChunk(
   members: readonly string[],
 ): Promise<HashedChunk> {
   const { io, query, primary, versionNumber, oid } = context;
-  const file = await query(primary, `SELECT pg_relation_filenode(${oid}) AS node, ${oid}::oid::regclass AS name`);
+  const file = await query(
+    primary,
+    `SELECT pg_relation_filenode(${oid}) AS node, ${oid}::oid::regclass AS name, current_setting('block_size')::int AS page_bytes,
+    has_function_privilege('pg_sleep(float8)', 'EXECUTE')::int AS may_sleep`,
+  );
   const fileNode = file.numberOrNull("node");
   if (fileNode === null) throw new CopyError("dropped", primary, createMessage("verify/skip.dropped"));
   const [savedNode, savedPage = 0, savedEnd = 0] = cursor?.split(" ").map(Number) ?? [];
   // VACUUM FULL and its kin move every row into a new file.
   const [from, end] = savedNode === fileNode ? [savedPage, savedEnd] : [0, await countPages(context, members)];
   const until = Math.min(end, from + pageCount);
-  const select = (columns: string, ids?: readonly string[]): string =>
-    `SELECT ${columns} FROM ONLY ${file.text("name")} t WHERE ${ids === undefined ? matchPages(from, until, versionNumber) : matchRows(ids)}`;
+  const wholeChunk = matchPages(String(from), String(until), versionNumber);
+  const select = (columns: string, condition: string): string =>
+    `SELECT ${columns} FROM ONLY ${file.text("name")} t WHERE ${condition}`;
   // `concat` calls the row's output function. A cast to text could run a function that the table's owner wrote.
   const text = "concat(t.ctid, t.xmin, t.*)";
   const rowHash =
@@ -36,7 +41,13 @@ export async function openPageChunk(
       ? `hashtextextended(${text}, ${io.salt})`
       : `('x' || left(md5('${io.salt}' || ${text}), 16))::bit(64)::bigint`;
   const listRows = async (member: string, value: string, ids?: readonly string[]): Promise<Map<string, string>> => {
-    const row = await query(member, select(`string_agg(concat(t.ctid, t.xmin, '=', ${value}), ' ') AS items`, ids));
+    const row = await query(
+      member,
+      select(
+        `string_agg(concat(t.ctid, t.xmin, '=', ${value}), ' ') AS items`,
+        ids === undefined ? wholeChunk : matchRows(ids),
+      ),
+    );
     return new Map(
       [...(row.textOrNull("items") ?? "").matchAll(/(\(\d+,\d+\)\d+)=(\S+)/g)].map(([, id = "", hash = ""]) => [
         id,
@@ -44,11 +55,23 @@ export async function openPageChunk(
       ]),
     );
   };
+  const selectHash = (pace: Pace | null): string => {
+    const burstPages = pace === null ? Infinity : Math.ceil(pace.burstBytes / file.number("page_bytes"));
+    if (pace === null || until - from <= burstPages || file.number("may_sleep") === 0)
+      return select(`concat(count(*), ' ', sum(${rowHash})) AS hash, 0 AS sleeps`, wholeChunk);
+    const burst = matchPages("s.start", `least(s.start + ${burstPages}, ${until})`, versionNumber);
+    // The server rounds up to whole milliseconds, and a rounding error makes it sleep two for 0.001.
+    const sleepSeconds = (pace.sleepMs - 0.5) / 1_000;
+    return `SELECT concat(sum(n), ' ', sum(h)) AS hash, count(pg_sleep(${sleepSeconds})) AS sleeps
+      FROM generate_series(${from}, ${until - 1}, ${burstPages}) s (start), LATERAL (${select(`count(*) AS n, sum(${rowHash}) AS h`, burst)}) burst`;
+  };
   return {
     next: until >= end ? null : `${fileNode} ${until} ${end}`,
     progress: until / Math.max(1, end),
-    hash: async (member) =>
-      (await query(member, select(`concat(count(*), ' ', sum(${rowHash})) AS hash`))).text("hash"),
+    hash: async (member, pace) => {
+      const row = await query(member, selectHash(pace));
+      return { value: row.text("hash"), sleepCount: row.number("sleeps") };
+    },
     list: (member, ids) => listRows(member, rowHash, ids),
     proof: createCommitGuard(context, (ids) => listRows(primary, "t.xmax", ids)),
   };
@@ -61,12 +84,15 @@ async function countPages({ query, oid }: TableContext, members: readonly string
   );
 }
 
-/** Before version 14 a range of `ctid` scans the whole table, so every possible one is named. A row takes at least 28 bytes. */
-function matchPages(from: number, until: number, versionNumber: number): string {
+/**
+ * `from` and `until` are SQL expressions. Before version 14 a range of `ctid` scans the whole table, so every possible
+ * one is named. A row takes at least 28 bytes.
+ */
+function matchPages(from: string, until: string, versionNumber: number): string {
   return versionNumber >= 140_000
-    ? `t.ctid >= '(${from},0)' AND t.ctid < '(${until},0)'`
-    : `t.ctid = ANY (ARRAY(SELECT concat('(', p, ',', n, ')')::tid
-       FROM generate_series(${from}, ${until - 1}) p, generate_series(1, current_setting('block_size')::int / 28) n))`;
+    ? `t.ctid >= concat('(', ${from}, ',0)')::tid AND t.ctid < concat('(', ${until}, ',0)')::tid`
+    : `t.ctid = ANY (ARRAY(SELECT concat('(', p.n, ',', line.n, ')')::tid
+       FROM generate_series(${from}, ${until} - 1) p (n), generate_series(1, current_setting('block_size')::int / 28) line (n)))`;
 }
 
 /** An ID is a `ctid` followed by an `xmin`, such as `(12,3)7041`. */
