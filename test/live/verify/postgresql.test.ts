@@ -18,6 +18,7 @@ const createTables = `CREATE EXTENSION amcheck;
 CREATE TABLE cold WITH (autovacuum_enabled = off) AS SELECT n, 'note-' || n || '-end' AS t, now() AS at FROM generate_series(1, 20000) n;
 CREATE TABLE "lo'st" WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 10) n;
 CREATE TABLE hot (n int PRIMARY KEY, v int); INSERT INTO hot SELECT generate_series(1, 3000), 0;
+CREATE TABLE toasted AS SELECT string_agg(md5(n::text), '') FROM generate_series(1, 30000) n;
 CREATE UNLOGGED TABLE scratch (n int); CREATE TABLE empty (); VACUUM FREEZE cold, "lo'st";`;
 const writes = buildPsqlScript(`SET synchronous_commit = off; DO $$ BEGIN FOR i IN 1..500 LOOP
   UPDATE hot SET v = 1 - v WHERE n IN (1, 2, i * 5); INSERT INTO hot VALUES (-i, 0); COMMIT; PERFORM pg_sleep(0.005); DELETE FROM hot WHERE n < 0; COMMIT;
@@ -37,6 +38,7 @@ it(
     expect
       .soft(await listOpenDrift(console))
       .toEqual(["between-servers TimeZone", "at-restart shared_buffers", "between-servers logging_collector"]);
+    expect.soft((await verifyData(console, { only: ["*.toasted"] })).units[0]?.sizeBytes).toBeGreaterThan(900_000);
     const stopWriter = await startWriter(lab, "p1", writes);
     for (let pass = 0; pass < 3; pass += 1) expect.soft(listExceptions(await verifyData(console))).toEqual([]);
 

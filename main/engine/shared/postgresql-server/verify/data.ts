@@ -11,17 +11,19 @@ const databasesStatement = `SELECT datname AS name, current_setting('server_vers
 FROM pg_database WHERE datallowconn AND NOT datistemplate ORDER BY 1`;
 
 /** A relation that a migration has locked would make `pg_relation_size` wait. */
-const sizeColumn = `coalesce(CASE WHEN c.oid NOT IN (SELECT relation FROM pg_locks WHERE mode = 'AccessExclusiveLock' AND relation IS NOT NULL)
-  THEN pg_relation_size(c.oid) END, c.relpages * 8192::bigint)`;
+const selectSize = (relation: string): string =>
+  `coalesce(CASE WHEN ${relation}.oid NOT IN (SELECT relation FROM pg_locks WHERE mode = 'AccessExclusiveLock' AND relation IS NOT NULL)
+  THEN pg_relation_size(${relation}.oid) END, ${relation}.relpages * 8192::bigint)`;
 
 /** The system catalogs are left out, because some are updated in place, without a new row version. */
-const tablesStatement = `SELECT c.oid::bigint, concat(nspname, '.', relname) AS name, quote_ident(nspname) AS schema, relpersistence = 'u' AS unlogged, ${sizeColumn} AS bytes,
+const tablesStatement = `SELECT c.oid::bigint, concat(nspname, '.', relname) AS name, quote_ident(nspname) AS schema, relpersistence = 'u' AS unlogged,
+  ${selectSize("c")} + coalesce((SELECT ${selectSize("toast")} FROM pg_class toast WHERE toast.oid = c.reltoastrelid), 0) AS bytes,
   has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') AS readable, row_security_active(c.oid) AS filtered
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 WHERE relkind IN ('r', 'm') AND relispopulated AND relpersistence <> 't' AND nspname <> 'information_schema'
   AND (nspname <> 'pg_catalog' OR (relname = 'pg_largeobject' AND EXISTS (SELECT FROM pg_largeobject_metadata))) ORDER BY 2`;
 
-const indexesStatement = `SELECT c.oid::bigint, concat(nspname, '.', relname) AS name, ${sizeColumn} AS bytes, extnamespace::regnamespace::text AS schema,
+const indexesStatement = `SELECT c.oid::bigint, concat(nspname, '.', relname) AS name, ${selectSize("c")} AS bytes, extnamespace::regnamespace::text AS schema,
   EXISTS (SELECT FROM pg_proc p WHERE proname = 'bt_index_check' AND pronamespace = extnamespace AND pronargs = 1 AND has_function_privilege(p.oid, 'EXECUTE')) AS readable
 FROM pg_extension, pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_am a ON a.oid = relam
 WHERE extname = 'amcheck' AND amname = 'btree' AND relkind = 'i' AND relpersistence = 'p' AND indisvalid AND indisready AND nspname !~ '^pg_' ORDER BY 2`;
