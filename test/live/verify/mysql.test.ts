@@ -23,7 +23,8 @@ const writes = (row: number): string =>
     `USE lab; ${`UPDATE t SET note = IF(note = 'a', 'b', 'a') WHERE n = ${row}; REPLACE t VALUES (-${row}, ''); DO SLEEP(0.01); DELETE FROM t WHERE n = -${row};`.repeat(100)}`,
   );
 const plantRows = `USE lab; UPDATE t SET note = CONCAT('canary', 4001 - n) WHERE n IN (2000, 2001); DELETE FROM t WHERE n = 3000; INSERT INTO t VALUES (99999, '');
-UPDATE mixed SET f = 1.0000002 WHERE n = 4000; UPDATE mixed SET x = NULL, y = 'a' WHERE n = 4001;`;
+UPDATE mixed SET f = 1.0000002 WHERE n = 4000; UPDATE mixed SET x = NULL, y = 'a' WHERE n = 4001;
+UPDATE mixed SET x = 'a ' WHERE n = 4002; UPDATE mixed SET x = 'A' WHERE n = 4003; UPDATE mixed SET y = '' WHERE n = 4004;`;
 
 async function expectPlantedRowsFound(recipe: string, locally: string) {
   const { lab, console } = await startDedicatedCluster("mysql", { recipe });
@@ -41,7 +42,7 @@ async function expectPlantedRowsFound(recipe: string, locally: string) {
     const status = await verifyData(console, { isThrottled });
     expect
       .soft(listExceptions(status))
-      .toEqual([`lab.mixed ${second} different 2`, `lab.o'dd ${first} different 1`, `lab.t ${second} different 4`]);
+      .toEqual([`lab.mixed ${second} different 5`, `lab.o'dd ${first} different 1`, `lab.t ${second} different 4`]);
     expect.soft(JSON.stringify(status)).not.toMatch(/canary|63616E617279/i);
   }
   for (const stop of writers) await stop();

@@ -23,16 +23,15 @@ function selectExactly({ name, type }: Column): string {
   );
 }
 
-function listHashedParts(column: Column): readonly string[] {
+function buildColumnHash(column: Column): string {
   const { type } = column;
   const value = selectExactly(column);
   // The text of a TIMESTAMP depends on the session's time zone.
-  if (type.startsWith("timestamp")) return [`UNIX_TIMESTAMP(${value})`];
-  if ([numberTypePattern, timeTypePattern, ordinalTypePattern].some((pattern) => pattern.test(type))) return [value];
-  if (/^(var)?char\b/.test(type)) return [`LENGTH(${value})`, `CAST(${value} AS BINARY)`];
+  if (type.startsWith("timestamp")) return `UNIX_TIMESTAMP(${value})`;
+  if ([numberTypePattern, timeTypePattern, ordinalTypePattern].some((pattern) => pattern.test(type))) return value;
   // Binary formats such as PNG embed CRC-32 values, and then all contents of one length have the same CRC-32.
-  // A large value is hashed on its own, because a concatenation above max_allowed_packet is NULL.
-  return [/binary|blob/.test(type) ? `SHA2(${value}, 256)` : `CRC32(${value})`];
+  // A string is hashed on its own, which is faster than copying it, and a concatenation above max_allowed_packet is NULL.
+  return /binary|blob/.test(type) ? `SHA2(${value}, 256)` : `CRC32(${value})`;
 }
 
 /**
@@ -43,10 +42,7 @@ export function buildRowHash(columns: readonly Column[], salt: number): string {
   const parts = columns
     .filter(({ isVirtual }) => !isVirtual)
     // CONCAT_WS leaves out a NULL.
-    .flatMap((column) => [
-      ...(column.isNullable ? [`ISNULL(${selectExactly(column)})`] : []),
-      ...listHashedParts(column),
-    ]);
+    .flatMap((column) => [...(column.isNullable ? [`ISNULL(${selectExactly(column)})`] : []), buildColumnHash(column)]);
   return `CRC32(CRC32(CONCAT_WS(',', '${salt}', ${parts.join(", ")})))`;
 }
 
