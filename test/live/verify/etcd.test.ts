@@ -27,7 +27,7 @@ it("live: etcd / verify-data: a busy cluster is compared, and a damaged value is
   await console.until(({ members }) =>
     members.every(({ role }) => role.state === "known" && /(leader|follower)$/.test(String(role.value))),
   );
-  expect.soft(listExceptions(await verifyData(console))).toEqual(["keys e2 different 1"]);
+  expect.soft(listExceptions(await verifyData(console, { isThrottled: true }))).toEqual(["keys e2 different 1"]);
   expect.soft(await listOpenDrift(console)).toEqual(["between-servers max-request-bytes"]);
   await stopWriter();
 });

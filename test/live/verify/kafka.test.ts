@@ -29,7 +29,7 @@ it(
     for (const [host, topic] of Object.entries({ m3: "first", m1: "second" }))
       await lab.run(host, `file=$(ls /var/lib/kafka/*/${topic}-0/*.log); ${buildDamageScript("canary-6")}`);
     expect
-      .soft(listExceptions(await verifyData(console)))
+      .soft(listExceptions(await verifyData(console, { isThrottled: true })))
       .toEqual(["first-0 m3 different 1", "second-0 m1 different 1"]);
     stop.abort();
     await writing;

@@ -48,7 +48,7 @@ for (const engine of ["redis-replication", "redis-sentinel"])
       for (let pass = 0; pass < 3; pass += 1) expect.soft(listExceptions(await verifyData(console))).toEqual([]);
       await lab.run(replica, send(`CONFIG SET replica-read-only no\n${plant}\nSELECT 3\nDEL only`));
       expect
-        .soft(listExceptions(await verifyData(console)))
+        .soft(listExceptions(await verifyData(console, { isThrottled: engine === "redis-sentinel" })))
         .toEqual([
           expect.stringMatching(`^db0 ${replica}\\S* different 11$`),
           expect.stringMatching(`^db3 ${replica}\\S* different 1$`),

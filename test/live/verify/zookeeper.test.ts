@@ -30,7 +30,7 @@ it(
     await console.until(({ members }) =>
       members.every(({ role }) => role.state === "known" && /(leader|follower)$/.test(String(role.value))),
     );
-    expect.soft(listExceptions(await verifyData(console))).toEqual(["znodes z1 different 1"]);
+    expect.soft(listExceptions(await verifyData(console, { isThrottled: true }))).toEqual(["znodes z1 different 1"]);
     await lab.run("z3", "echo syncLimit=9 >>/etc/zookeeper/conf/zoo.cfg");
     expect.soft(await listOpenDrift(console)).toEqual(["at-restart syncLimit", "between-servers maxClientCnxns"]);
     await stopWriter();
