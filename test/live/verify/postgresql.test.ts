@@ -136,7 +136,8 @@ it(
         await psql(`CREATE TABLE s AS SELECT n, n AS start, n AS h, n AS line, n AS p, n AS s FROM generate_series(1, 20000) n;
         DELETE FROM s WHERE n BETWEEN 2000 AND 4000; SELECT 's'::regclass::oid`);
       const context = { io: { salt: 7 }, query, primary: "a1", versionNumber: version * 10_000, oid: Number(oid) };
-      let [cursor, rowCount] = [null, 0];
+      let cursor: string | null = null;
+      let rowCount = 0;
       do {
         const chunk = await openPageChunk(context, cursor, 50, ["a1"]);
         const whole = await chunk.hash("a1", null);
