@@ -3,6 +3,7 @@ import react from "@vitejs/plugin-react";
 import { defineConfig } from "electron-vite";
 import type { Plugin } from "vite";
 import { completeLicences, license } from "./packaging/complete-licences";
+import { inlineScripts } from "./packaging/inline-scripts";
 import { packModules } from "./packaging/modules/pack-modules";
 
 /**
@@ -43,7 +44,7 @@ function bundle(inputs: Readonly<Record<string, string>>, directory: string): ob
 
 export default defineConfig({
   main: {
-    plugins: [withoutNativeHelpers, packModules, completeLicences],
+    plugins: [withoutNativeHelpers, inlineScripts, packModules, completeLicences],
     build: bundle(
       {
         index: resolve("main/electron/index.ts"),
