@@ -30,6 +30,11 @@ export const loginSchema = z.object({
   transport: sshClientTypeSchema.optional(),
   /** Jump hosts in ProxyJump syntax, such as `ops@bastion:2222,inner`. */
   jump: z.string().min(1).max(1024).optional(),
+  /**
+   * If true, services are reached through a relay process on the host instead of SSH forwarding. A ban on forwarding is
+   * somebody's policy, so only the user sets this.
+   */
+  relay: z.boolean().optional(),
 });
 export type Login = z.infer<typeof loginSchema>;
 
@@ -40,6 +45,7 @@ export const sshLoginUpdateSchema = z.object({
   user: loginSchema.shape.user.unwrap().nullable().optional(),
   port: loginSchema.shape.port.unwrap().nullable().optional(),
   transport: sshClientTypeSchema.optional(),
+  relay: loginSchema.shape.relay,
 });
 export type SshLoginUpdate = z.infer<typeof sshLoginUpdateSchema>;
 

@@ -136,7 +136,8 @@ export function chooseDiscoveryTarget(deps: DiscoveryDeps, seed: Login, names: r
     const host = choices.at(-1) ?? seed.host;
     return { node: { node: host, login: { ...seed, host } } };
   }
-  const own: Login = { host: alias, ...(seed.transport && { transport: seed.transport }) };
+  const { transport, relay } = seed;
+  const own: Login = { host: alias, ...(transport && { transport }), ...(relay && { relay }) };
   return seed.user === undefined
     ? { node: { node: alias, login: own } }
     : { node: { node: alias, login: { ...own, user: seed.user } }, fallback: own };

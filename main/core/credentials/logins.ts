@@ -4,6 +4,8 @@ import type { ClusterChangeAuditEntry } from "../../../contract/model/settings";
 import type { JsonDocument } from "../../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
 
+const changeableFields = ["user", "port", "transport", "relay"] as const;
+
 /**
  * Returns the login of every saved host. Each host name has a single connection, so if several clusters share a host,
  * the login from the earliest cluster is used.
@@ -15,14 +17,13 @@ export function getSavedLogins(clusters: readonly Cluster[]): ReadonlyMap<string
 }
 
 /**
- * Throws RequestError if the entered SSH user, port or transport differs from the host's saved login. Changing the
- * login would replace a connection that a recovery may be using.
+ * Throws RequestError if the entered SSH user, port, transport or relay differs from the host's saved login. Changing
+ * the login would replace a connection that a recovery may be using.
  */
 export function rejectConflictingLogin(saved: Login | undefined, typed: Login): void {
-  const differs = (["user", "port", "transport"] as const).some(
-    (key) => typed[key] !== undefined && typed[key] !== saved?.[key],
-  );
-  if (saved !== undefined && differs)
+  if (saved === undefined) return;
+  const kept = { relay: false, ...saved };
+  if (changeableFields.some((key) => typed[key] !== undefined && typed[key] !== kept[key]))
     throw new RequestError("refused", createMessage("request/login-kept", { node: typed.host }));
 }
 
@@ -58,19 +59,19 @@ export async function updateSshLoginSettings(
 /** Lists the fields that a login change modifies, in the format of the audit log. */
 export function diffSshLoginSettings(login: Login, change: SshLoginUpdate): ClusterChangeAuditEntry["changes"] {
   const next = applyLoginChange(login, change);
-  return (["user", "port", "transport"] as const)
+  return changeableFields
     .filter((name) => login[name] !== next[name])
     .map((name) => ({ name, before: toNullableString(login[name]), after: toNullableString(next[name]) }));
 }
 
-function toNullableString(value: string | number | undefined): string | null {
+function toNullableString(value: string | number | boolean | undefined): string | null {
   return value === undefined ? null : String(value);
 }
 
 /**
  * Applies a change to a login. A null field reverts to the ssh_config value or default; an omitted field is unchanged.
  */
-function applyLoginChange(login: Login, { user, port, transport }: SshLoginUpdate): Login {
+function applyLoginChange(login: Login, { user, port, transport, relay }: SshLoginUpdate): Login {
   const next = { ...login };
   if (user === null) delete next.user;
   else if (user !== undefined) next.user = user;
@@ -78,5 +79,7 @@ function applyLoginChange(login: Login, { user, port, transport }: SshLoginUpdat
   else if (port !== undefined) next.port = port;
   if (transport === "auto") delete next.transport;
   else if (transport !== undefined) next.transport = transport;
+  if (relay === false) delete next.relay;
+  else if (relay !== undefined) next.relay = relay;
   return next;
 }

@@ -101,8 +101,9 @@ export async function runDiscovery(
     const alias = findSshAlias(login.host);
     // A host listed in ssh_config uses its own connection settings. Any other host is reached in the same way as the
     // rest of the cluster.
-    const { user, transport } = seed;
-    const inherited = alias === null ? seed : { ...(user && { user }), ...(transport && { transport }) };
+    const { user, transport, relay } = seed;
+    const inherited =
+      alias === null ? seed : { ...(user && { user }), ...(transport && { transport }), ...(relay && { relay }) };
     return { node: alias ?? login.host, login: { ...inherited, ...login, host: alias ?? login.host } };
   });
   const rightsProblems = new Map<string, readonly Message[]>();

@@ -148,6 +148,7 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
     hashKnownHosts: isOn(one("hashknownhosts")),
     mayUseTicket: isOn(one("gssapiauthentication")),
     connectTimeoutMs: parseConnectTimeoutMs(one("connecttimeout")),
+    ...(login.relay === true && { usesRelay: true }),
     jumps,
     needsSystemSsh: pickMainReasonForSystemSsh([
       hasCommand ? buildSystemSshNeed("ProxyCommand", found) : undecided,

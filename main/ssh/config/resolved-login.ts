@@ -65,6 +65,8 @@ export interface ResolvedLogin {
   /** True if OpenSSH would try Kerberos authentication (`GSSAPIAuthentication yes`). */
   readonly mayUseTicket: boolean;
   readonly connectTimeoutMs: number;
+  /** Set if the user chose the relay instead of SSH forwarding. */
+  readonly usesRelay?: true;
   /** The jump hosts, starting with the one nearest to this computer. */
   readonly jumps: readonly ResolvedLogin[];
   /**
