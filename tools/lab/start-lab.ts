@@ -14,6 +14,7 @@ import { createNetworkFaults, type NetworkFaults } from "./faults/network-faults
 import { createProcessFaults, type ProcessFaults } from "./faults/process-faults";
 import { makeCgroups, chooseCgroupPaths } from "./hosts/cgroups";
 import { runOnHost, writeHostSeedFiles, powerOnHost, waitForPort, type ScriptResult } from "./hosts/host";
+import { buildSystemScript } from "./hosts/host-system";
 import { stopLab, connectToLabNetwork, startLabSupervisor } from "./hosts/lab-supervisor";
 import { claimLab, checkoutDirectory, writeLabRecord, type LabHostRecord, type LabRecord } from "./hosts/labs";
 import { buildClusterLayers } from "./hosts/layers";
@@ -184,7 +185,7 @@ async function bootHosts(
   const key = makeClientKey(join(lab.directory, "client"));
   const prepare = new Map(
     addressedClusters.flatMap(({ recipe, hosts }) =>
-      hosts.map((host) => [host.name, recipe.prepare(host, hosts)] as const),
+      hosts.map((host, at) => [host.name, `${buildSystemScript(at)}\n${recipe.prepare(host, hosts)}`] as const),
     ),
   );
   await Promise.all(
