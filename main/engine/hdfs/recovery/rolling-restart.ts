@@ -1,10 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
 import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import {
   planLeaderHandoverAndRestart,
   createRollingRestartAction,
-  tagStepsWithMember,
+  planTurn,
   planRollingRestartPerMember,
   type MemberRollingRestartPlan,
 } from "../../shared/plans/rolling-restart";
@@ -21,57 +20,36 @@ import { hdfsStartStopStepBuilders, restartDaemon, listNameNodeRestartWarnings }
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import { assessDirectories } from "../safety/start";
 
-/** The target name that stands for all DataNodes in the "restart all DataNodes" recovery. */
-const allDataNodesTarget = "all";
-
 /**
  * Restarts the DataNodes one at a time, for example after a configuration change. The next one is stopped only after
  * the previous one has sent its block reports and every block is fully replicated.
  */
-export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
+export const restartDataNodes = createRollingRestartAction<HdfsSnapshot>({
   action: "hdfs/restart-datanodes",
-  baseEffect: "interruption",
-  answers: [],
-  verifyWithinMs: 120_000,
-
-  blockers: (snapshot) => {
-    const { dataNodes } = snapshot;
-    if (findActiveNameNode(snapshot) === null) return [createMessage("hdfs/no-one-active")];
-    const reasons = [
-      checks.blocksWhole(snapshot),
-      ...dataNodes.map(({ member }) => checks.runs(snapshot, { member }) ?? checks.reported(snapshot, { member })),
-    ];
-    return [
-      ...reasons.filter((one) => one !== null),
-      ...dataNodes.flatMap((one) => listMemberStopStartBlockers("hdfs", one)),
-    ];
+  between: {
+    holds: conditions.blocksWhole,
+    check: (snapshot) => (findActiveNameNode(snapshot) === null ? createMessage("hdfs/no-one-active") : null),
   },
-  targets: () => [{ target: allDataNodesTarget, blockers: [] }],
-
-  plan: (snapshot, _target, _options, lookUp) => {
-    const steps = snapshot.dataNodes.flatMap((one) =>
-      tagStepsWithMember(
-        one.member,
-        hdfsStartStopStepBuilders.restart(
-          one,
-          [conditions.blocksWhole()],
-          [
-            conditions.runs(one.member),
-            conditions.heard(one.member),
-            conditions.reported(one.member),
-            conditions.blocksWhole(),
-          ],
-        ),
-      ),
-    );
-    return mergePartialRecoveryPlans(...snapshot.dataNodes.map((one) => assessDirectories(one, lookUp)), {
-      steps,
+  blockers: (snapshot) => [
+    checks.blocksWhole(snapshot),
+    ...snapshot.dataNodes.map(
+      ({ member }) => checks.runs(snapshot, { member }) ?? checks.reported(snapshot, { member }),
+    ),
+  ],
+  turns: ({ dataNodes }) =>
+    dataNodes.map((one) =>
+      planTurn(one, listMemberStopStartBlockers("hdfs", one), () => {
+        const recovered = [conditions.runs(one.member), conditions.heard(one.member), conditions.reported(one.member)];
+        return hdfsStartStopStepBuilders.restart(one, [], recovered);
+      }),
+    ),
+  describeWhole: ({ dataNodes, nameNodes }, _target, lookUp) =>
+    mergePartialRecoveryPlans(...dataNodes.map((one) => assessDirectories(one, lookUp)), {
       warnings: [createMessage("hdfs/warning.one-replica")],
-      assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
-      goal: [conditions.blocksWhole(), ...snapshot.dataNodes.map(({ member }) => conditions.reported(member))],
-    });
-  },
-};
+      assumptions: buildRolesUnchangedConditions("hdfs", nameNodes),
+      goal: dataNodes.map(({ member }) => conditions.reported(member)),
+    }),
+});
 
 /**
  * Restarts every daemon. The active NameNode fails over and is restarted last, together with its failover controller.

@@ -1,12 +1,16 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
+import type { Condition, Step } from "../../api/recovery";
 import {
   listMemberStopStartBlockers,
   isMemberStateUnknown,
   buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
 } from "../../shared/process/member-process";
-import { groupMembersByRack, formatRackMemberNames, tagStepsWithMember } from "../../shared/plans/rolling-restart";
+import { createRackRestartAction, formatRackMemberNames, groupMembersByRack } from "../../shared/plans/rack-restart";
+import {
+  createRollingRestartAction,
+  planTurn,
+  type RollingRestartDefinition,
+} from "../../shared/plans/rolling-restart";
 import {
   listControllers,
   findBrokerForAdminRequests,
@@ -18,72 +22,44 @@ import {
 import { formatTruncatedList } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildPreferredElectionStep, rollingRestartStepBuilders } from "./steps";
-import { mergePartialRecoveryPlans } from "../../api/plan-parts";
+import type { PartialRecoveryPlan } from "../../api/plan-parts";
 
-/** The target name of the rolling restart, which always covers all brokers and controllers. */
-const allServersTarget = "all";
+const serial = {
+  action: "kafka/rolling-restart",
+  between: { holds: conditions.noneLacking },
+  blockers: (snapshot) =>
+    snapshot.layout === null
+      ? [createMessage("kafka/partitions-untold")]
+      : [checks.noneLacking(snapshot), ...snapshot.servers.flatMap((server) => listStopBlockers(snapshot, server))],
+  turns: (snapshot) =>
+    sortActiveControllerLast(snapshot).map((server) =>
+      planTurn(server, [], () =>
+        buildSteps(server, listStopConditions([server], server), [conditions.serves(server.member)]),
+      ),
+    ),
+  describeWhole,
+} satisfies RollingRestartDefinition<KafkaSnapshot>;
 
 /**
  * Restarts the servers one at a time, with the active controller last. A server is stopped only if no partition is
  * under-replicated.
  */
-export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
-  action: "kafka/rolling-restart",
-  baseEffect: "interruption",
-  answers: [],
-  verifyWithinMs: 120_000,
+export const rollingRestart = createRollingRestartAction<KafkaSnapshot>(serial);
 
-  blockers: (snapshot) => {
-    if (snapshot.layout === null) return [createMessage("kafka/partitions-untold")];
-    const lacking = checks.noneLacking(snapshot);
-    return [
-      ...(lacking === null ? [] : [lacking]),
-      ...snapshot.servers.flatMap((server) => [
-        ...listMemberStopStartBlockers("kafka", server),
-        ...(isMemberStateUnknown(server.memberState)
-          ? [createMessage("kafka/not-read", { member: server.member })]
-          : []),
-        ...listStopBlockers(snapshot, server.member),
-      ]),
-    ];
-  },
-  targets: () => [{ target: allServersTarget, blockers: [] }],
+/** Controllers are still restarted one at a time, to keep their majority. */
+export const rollingRestartByRack = createRackRestartAction<KafkaSnapshot, KafkaServer>({
+  engine: "kafka",
+  serial,
+  conditions,
+  listRacks: groupServersByRack,
+  checkRack: (snapshot, rack) => (rack.length > 1 ? checks.rackSpared(snapshot, formatRackMemberNames(rack)) : null),
+  listStopConditions,
+  buildSteps,
+});
 
-  plan: (snapshot) =>
-    buildPlan(
-      snapshot,
-      sortActiveControllerLast(snapshot).map((server) => [server]),
-    ),
-};
-
-/**
- * A rolling restart that handles one rack at a time and lets that rack's brokers catch up concurrently. Controllers are
- * still restarted one at a time to keep their majority.
- */
-export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
-  ...rollingRestart,
-  action: "kafka/rolling-restart-by-rack",
-  blockers: (snapshot) =>
-    groupServersByRack(snapshot).some(({ length }) => length > 1)
-      ? rollingRestart.blockers(snapshot)
-      : [createMessage("kafka/no-shared-rack")],
-  plan: (snapshot) => {
-    const racks = groupServersByRack(snapshot);
-    // For each rack, check that all partitions would stay writable while that rack is down. The check scans every
-    // partition once per rack, so it runs only when the plan is built.
-    const blockers = racks.flatMap((rack) =>
-      rack.length > 1 ? (checks.rackSpared(snapshot, formatRackMemberNames(rack)) ?? []) : [],
-    );
-    return mergePartialRecoveryPlans(
-      { blockers, warnings: [createMessage("kafka/warning.whole-rack")] },
-      buildPlan(snapshot, racks),
-    );
-  },
-};
-
-function buildPlan(snapshot: KafkaSnapshot, batches: readonly (readonly KafkaServer[])[]): PlannedSteps {
+function describeWhole(snapshot: KafkaSnapshot): PartialRecoveryPlan {
   const adminBroker = findBrokerForAdminRequests(snapshot);
-  if (adminBroker === null) return emptyRecoveryPlan;
+  if (adminBroker === null) return { blockers: [createMessage("kafka/partitions-untold")] };
   const unwatched = listUnmonitoredServerNames(snapshot);
   const leftOut =
     unwatched.length === 0
@@ -93,36 +69,27 @@ function buildPlan(snapshot: KafkaSnapshot, batches: readonly (readonly KafkaSer
   // which is unknown until the restarts finish.
   const elects = !usesZooKeeper(snapshot);
   return {
-    steps: [...batches.flatMap(buildBatchSteps), ...(elects ? [buildPreferredElectionStep(adminBroker, null)] : [])],
+    steps: elects ? [buildPreferredElectionStep(adminBroker, null)] : [],
     warnings: [...leftOut, createMessage(elects ? "kafka/warning.each-moves" : "kafka/warning.elect-afterwards")],
     assumptions: buildRolesUnchangedConditions("kafka", snapshot.servers),
     goal: [
-      conditions.noneLacking(),
       ...snapshot.servers.map(({ member }) => conditions.serves(member)),
       ...(elects ? [conditions.preferredLead()] : []),
     ],
   };
 }
 
-function buildBatchSteps(batch: readonly KafkaServer[], batchAt: number): readonly Step[] {
-  const allBack = [...batch.map(({ member }) => conditions.serves(member)), conditions.noneLacking()];
-  return batch.flatMap((server, at) => {
-    const { member } = server;
-    const isSafe =
-      batch.length > 1
-        ? [
-            conditions.rackSpared(formatRackMemberNames(batch)),
-            ...batch.slice(0, at).map((one) => conditions.runs(one.member)),
-          ]
-        : [conditions.noneLacking(), conditions.majorityWithout(member), conditions.writesWithout(member)];
-    // After starting a server, normally wait only for its process to run. After the last server of a batch, wait for
-    // full recovery (`allBack`). Do the same after the very first server, to catch startup problems early.
-    const postconditions = server === batch.at(-1) || batchAt + at === 0 ? allBack : [conditions.runs(member)];
-    return tagStepsWithMember(member, [
-      rollingRestartStepBuilders.stop(server, isSafe),
-      rollingRestartStepBuilders.start(server, postconditions),
-    ]);
-  });
+function listStopConditions(rack: readonly KafkaServer[], { member }: KafkaServer): readonly Condition[] {
+  if (rack.length > 1) return [conditions.rackSpared(formatRackMemberNames(rack))];
+  return [conditions.noneLacking(), conditions.majorityWithout(member), conditions.writesWithout(member)];
+}
+
+function buildSteps(
+  server: KafkaServer,
+  safeToStop: readonly Condition[],
+  recovered: readonly Condition[],
+): readonly Step[] {
+  return [rollingRestartStepBuilders.stop(server, safeToStop), rollingRestartStepBuilders.start(server, recovered)];
 }
 
 function groupServersByRack(snapshot: KafkaSnapshot): readonly (readonly KafkaServer[])[] {
@@ -133,10 +100,14 @@ function groupServersByRack(snapshot: KafkaSnapshot): readonly (readonly KafkaSe
   );
 }
 
-function listStopBlockers(snapshot: KafkaSnapshot, member: string): readonly Message[] {
-  return [checks.writesWithout(snapshot, { member }), checks.majorityWithout(snapshot, { member })].filter(
-    (one) => one !== null,
-  );
+function listStopBlockers(snapshot: KafkaSnapshot, server: KafkaServer): readonly (Message | null)[] {
+  const { member, memberState } = server;
+  return [
+    ...listMemberStopStartBlockers("kafka", server),
+    isMemberStateUnknown(memberState) ? createMessage("kafka/not-read", { member }) : null,
+    checks.writesWithout(snapshot, { member }),
+    checks.majorityWithout(snapshot, { member }),
+  ];
 }
 
 /** Puts the active controller last, so that there is only one controller failover and its brief interruption. */

@@ -1,13 +1,15 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
 import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/plans/rolling-restart";
 import { getSyncStandbyCommitRequirement } from "../commits";
 import { findSolePrimary, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { restartServerAction } from "./restart";
-import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 
-const baseRollingRestart = createRollingRestartAction<PostgresClusterSnapshot>({
+/**
+ * Restarts every server in turn. The primary goes last and keeps its role, because this plan does not redirect clients
+ * to another server.
+ */
+export const rollingRestart = createRollingRestartAction<PostgresClusterSnapshot>({
   action: "postgresql/rolling-restart",
   between: { holds: conditions.allStream, check: checks.allStream },
   turns: (snapshot) => {
@@ -16,17 +18,9 @@ const baseRollingRestart = createRollingRestartAction<PostgresClusterSnapshot>({
       ? []
       : planRollingRestartPerMember(restartServerAction, snapshot, [...listStandbys(snapshot), primary]);
   },
-});
-
-/**
- * Restarts every server in turn. The primary goes last and keeps its role, because this plan does not redirect clients
- * to another server.
- */
-export const rollingRestart: RecoveryAction<PostgresClusterSnapshot> = {
-  ...baseRollingRestart,
-  plan: (snapshot, target, options, lookUp) => {
-    const [plan, primary] = [baseRollingRestart.plan(snapshot, target, options, lookUp), findSolePrimary(snapshot)];
-    if (primary === null || getSyncStandbyCommitRequirement(primary.memberState.state) === null) return plan;
-    return mergePartialRecoveryPlans({ warnings: [createMessage("postgresql/warning.commits-may-wait")] }, plan);
+  describeWhole: (snapshot) => {
+    const primary = findSolePrimary(snapshot);
+    if (primary === null || getSyncStandbyCommitRequirement(primary.memberState.state) === null) return {};
+    return { warnings: [createMessage("postgresql/warning.commits-may-wait")] };
   },
-};
+});

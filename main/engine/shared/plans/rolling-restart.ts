@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlanLookup, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../process/member-process";
-import { mergePartialRecoveryPlans, removeDuplicates } from "../../api/plan-parts";
+import { mergePartialRecoveryPlans, removeDuplicates, type PartialRecoveryPlan } from "../../api/plan-parts";
 
 /**
  * The target name for a rolling operation, such as a rolling restart. The operation covers the whole cluster, so it has
@@ -19,23 +19,42 @@ export interface MemberRollingRestartPlan {
   plan(lookUp?: PlanLookup): PlannedSteps;
 }
 
-interface RollingRecoveryOptions<S> {
+export interface RollingRestartDefinition<S> extends Partial<
+  Pick<RecoveryAction<S>, "answers" | "verifyWithinMs" | "targets">
+> {
   readonly action: string;
   /** Returns each member's part of the rolling operation, in order, with the leader last. */
-  readonly turns: (snapshot: S) => readonly MemberRollingRestartPlan[];
+  readonly turns: (snapshot: S, target: string) => readonly MemberRollingRestartPlan[];
   /**
    * The condition for a healthy cluster, which is checked before and after each member is processed. If omitted, the
    * success conditions (`goal`) of all members' plans are checked instead. It is required if the operation changes any
-   * member's role.
+   * member's role. If `check` fails, its message is the only blocker.
    */
-  readonly between?: { readonly holds: () => Condition; readonly check: (snapshot: S) => Message | null };
+  readonly between?: { readonly holds: () => Condition; readonly check?: (snapshot: S) => Message | null };
+  /** Lists the blockers that belong to no single turn. */
+  readonly blockers?: (snapshot: S) => readonly (Message | null)[];
+  /** Returns the parts of the plan that belong to no single turn. Its steps come last. */
+  readonly describeWhole?: (snapshot: S, target: string, lookUp?: PlanLookup) => PartialRecoveryPlan;
+}
+
+/** Builds a member's turn from its steps, for an engine whose recovery for a single member checks less. */
+export function planTurn(
+  { member }: { readonly member: string },
+  blockers: readonly (Message | null)[],
+  buildSteps: () => readonly Step[],
+): MemberRollingRestartPlan {
+  return {
+    member,
+    blockers: blockers.filter((blocker) => blocker !== null),
+    plan: () => ({ ...emptyRecoveryPlan, steps: buildSteps() }),
+  };
 }
 
 /**
  * Tags the steps of a rolling operation with the member that they act on. The tags let the operation be stopped between
  * members and resumed later with the remaining members.
  */
-export function tagStepsWithMember(member: string, steps: readonly Step[]): readonly Step[] {
+function tagStepsWithMember(member: string, steps: readonly Step[]): readonly Step[] {
   return steps.map((step) => ({ ...step, rollingMember: member }));
 }
 
@@ -80,24 +99,26 @@ export function planLeaderHandoverAndRestart(
  * processed, so the run stops if a member fails to come back.
  */
 export function createRollingRestartAction<S>({
-  action,
   turns,
   between,
-}: RollingRecoveryOptions<S>): RecoveryAction<S> {
+  blockers,
+  describeWhole,
+  ...action
+}: RollingRestartDefinition<S>): RecoveryAction<S> {
   return {
-    action,
     baseEffect: "interruption",
     answers: [],
     verifyWithinMs: 120_000,
-    blockers: (snapshot) => {
-      const healthBlocker = between?.check(snapshot) ?? null;
-      return healthBlocker === null
-        ? removeDuplicates(turns(snapshot).flatMap(({ blockers }) => blockers))
-        : [healthBlocker];
-    },
     targets: () => [{ target: allMembersTarget, blockers: [] }],
-    plan: (snapshot, _target, _options, lookUp) => {
-      const plans = turns(snapshot).map(({ member, plan }) => ({ member, ...plan(lookUp) }));
+    ...action,
+    blockers: (snapshot) => {
+      const healthBlocker = between?.check?.(snapshot) ?? null;
+      if (healthBlocker !== null) return [healthBlocker];
+      const general = (blockers?.(snapshot) ?? []).filter((blocker) => blocker !== null);
+      return [...general, ...removeDuplicates(turns(snapshot, allMembersTarget).flatMap((turn) => turn.blockers))];
+    },
+    plan: (snapshot, target, _options, lookUp) => {
+      const plans = turns(snapshot, target).map(({ member, plan }) => ({ member, ...plan(lookUp) }));
       const goal = between === undefined ? removeDuplicates(plans.flatMap((plan) => plan.goal)) : [between.holds()];
       return mergePartialRecoveryPlans(
         // A member's own goal may not hold at the end, after the leader has changed.
@@ -107,6 +128,7 @@ export function createRollingRestartAction<S>({
           goal: [],
         })),
         { assumptions: goal, goal },
+        describeWhole?.(snapshot, target, lookUp) ?? {},
       );
     },
   };
@@ -118,27 +140,4 @@ function addHealthGates(steps: readonly Step[], healthy: readonly Condition[]): 
     ...(at === 0 && { preconditions: removeDuplicates([...healthy, ...step.preconditions]) }),
     ...(at === steps.length - 1 && { postconditions: removeDuplicates([...step.postconditions, ...healthy]) }),
   }));
-}
-
-/**
- * Groups servers by rack. The groups are ordered by where each rack's last server appears in the input. A server
- * without a rack forms its own group.
- */
-export function groupMembersByRack<M>(
-  members: readonly M[],
-  getRack: (one: M) => string | null,
-): readonly (readonly M[])[] {
-  const racks = new Map<string | M, readonly M[]>();
-  for (const one of members) {
-    const rack = getRack(one) ?? one;
-    const own = [...(racks.get(rack) ?? []), one];
-    racks.delete(rack);
-    racks.set(rack, own);
-  }
-  return [...racks.values()];
-}
-
-/** Joins the names of a rack's members with commas, for use as the `members` parameter of a recovery condition. */
-export function formatRackMemberNames(rack: readonly { readonly member: string }[]): { readonly members: string } {
-  return { members: rack.map(({ member }) => member).join(", ") };
 }
