@@ -48,7 +48,7 @@ export default defineConfig({
     build: bundle(
       {
         index: resolve("main/electron/index.ts"),
-        "core-process": resolve("main/core/ipc/process.ts"),
+        "core-process": resolve("main/core/process.ts"),
         cli: resolve("main/cli/index.ts"),
       },
       "main",

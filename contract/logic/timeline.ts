@@ -1,6 +1,6 @@
 import { listRootCauseFindings } from "./findings";
 import type { Finding, HealthLevel } from "../model/health";
-import { isRunSideEffect } from "./incidents/run-effects";
+import { isRunSideEffect } from "./run-effects";
 import { compareSeverity } from "./level";
 import type { EventActivePeriod, EventHistory, TimeInterval, HistoryEvent } from "../model/history/event-history";
 import type { RunRecord } from "../model/recovery";

@@ -2,10 +2,10 @@ import { statSync } from "node:fs";
 import type { UserPrompt } from "../../contract/model/inventory";
 import type { RunRecord } from "../../contract/model/recovery";
 import { languages, createMessage } from "../../contract/i18n/message";
-import { getUserFacingMessage } from "../core/ipc/dispatch";
+import { getUserFacingMessage } from "../ipc/dispatch";
 import { createCore } from "../core/core";
-import type { BackendApi, CoreDeps } from "../core/ipc/port";
-import { findCaller } from "../core/team/caller";
+import type { BackendApi, CoreDeps } from "../ipc/port";
+import { findCaller } from "../ipc/caller";
 import { findNewerFormatFile } from "../store/newer-data";
 import { unavailableKeyStorage } from "../store/secrets";
 import {

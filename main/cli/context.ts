@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
 import { createMessage, type Language, type Message } from "../../contract/i18n/message";
-import type { BackendApi, DesktopServices } from "../core/ipc/port";
+import type { BackendApi, DesktopServices } from "../ipc/port";
 import { suggestCorrections } from "./suggest";
 
 export interface CommandDeps {

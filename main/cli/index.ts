@@ -1,8 +1,8 @@
 #!/usr/bin/env node
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { createMainProcessClient } from "../core/ipc/electron-client";
-import type { MessageToCore } from "../core/ipc/process-protocol";
+import { createMainProcessClient } from "../ipc/electron-client";
+import type { MessageToCore } from "../ipc/process-protocol";
 import { findDataDirectory } from "../store/data-directory";
 import { openStreamsToParentProcess, watchStreamErrors } from "./output-relay";
 import { allowsColour, openStandardError, openPromptInput, trapSignals } from "./terminal";

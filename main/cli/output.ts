@@ -2,7 +2,7 @@ import type { HealthLevel } from "../../contract/model/health";
 import { formatMessage } from "../../contract/i18n/format-message";
 import type { Language, Message } from "../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
-import { loadCatalogue } from "../core/catalogue";
+import { loadCatalogue } from "../catalogue";
 import type { CommandDeps, CommandOutput } from "./context";
 
 /**

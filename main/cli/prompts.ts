@@ -1,7 +1,7 @@
 import type { PromptResponse, UserPrompt } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { listSecretNamesForPrompt } from "../core/credentials/saved-secrets";
-import type { BackendApi } from "../core/ipc/port";
+import { listSecretNamesForPrompt } from "../credentials/saved-secrets";
+import type { BackendApi } from "../ipc/port";
 import type { PromptInput, CommandOutput } from "./context";
 import { toOneLine } from "./output";
 

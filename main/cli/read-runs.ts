@@ -1,6 +1,6 @@
 import type { RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { isJournalInUse } from "../core/ipc/control-client";
+import { isJournalInUse } from "../ipc/control-client";
 import { getManualRollbackCommands, findNewRunBlocker, findUndoBlocker } from "../recovery/plan/guards";
 import { isRunUnresolved } from "../recovery/journal/run-state";
 import { closeInterruptedRuns } from "../recovery/execute/resolve-run";

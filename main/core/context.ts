@@ -1,41 +1,23 @@
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import type { EventName, EventPayload } from "../../contract/ipc/channels";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../clock";
-import type { CoreDeps } from "./ipc/port";
-import type { AnyEngine } from "../engine/api/engine";
-import { addComparisonResults, openComparisonStore, type ComparisonStore } from "./verify/store";
-import { openLastLeaderStore, addLastLeaderToSnapshots, type LastLeaderStore } from "./automatic/leader-memory";
+import type { CoreDeps } from "../ipc/port";
+import { addComparisonResults, openComparisonStore, type ComparisonStore } from "../verify/store";
+import { openLastLeaderStore, addLastLeaderToSnapshots, type LastLeaderStore } from "../leaders/store";
 import { addMemoryToSnapshots, openEngineMemoryStore, type EngineMemoryStore } from "./engine-memory";
-import { findEngine } from "./find-engine";
-import { openPlatformStore, type PlatformStore } from "./platform/store";
+import { findEngine } from "../engine/find-engine";
+import { openPlatformStore, type PlatformStore } from "../platform/store";
 import { findDataDirectoryBlocker, openDataDirectory, openStores } from "./stores";
-import type { Clock } from "../clock";
+import type { EventPublisher, LocalServices } from "../services";
 
-export type EventPublisher = <N extends EventName>(name: N, payload: EventPayload<N>) => void;
-
-/**
- * The state shared by all core modules: startup options, the clock, the data stores and the function that publishes
- * events.
- */
-export type CoreContext = ReturnType<typeof openStores> &
-  ReturnType<typeof openDataDirectory> & {
-    readonly core: CoreDeps;
-    readonly clock: Clock;
-    /** The name of the local account, which the audit logs record. */
-    readonly operator: string;
-    readonly announce: EventPublisher;
-    readonly getDataPath: (file: string) => string;
-    readonly findDataBlocker: () => ReturnType<typeof findDataDirectoryBlocker>;
-    /** Looks up a saved cluster by ID. Returns null if there is none. */
-    readonly findCluster: (clusterId: string) => Cluster | null;
-    readonly leaders: LastLeaderStore;
-    readonly engineMemory: EngineMemoryStore;
-    readonly comparisons: ComparisonStore;
-    readonly platforms: PlatformStore;
-    readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
-  };
+/** The local services, with the features' stores that take part in every poll. */
+export interface CoreContext extends LocalServices {
+  readonly leaders: LastLeaderStore;
+  readonly engineMemory: EngineMemoryStore;
+  readonly comparisons: ComparisonStore;
+  readonly platforms: PlatformStore;
+}
 
 /** Opens the data directory and its stores. Throws if the directory is unusable. */
 export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreContext {

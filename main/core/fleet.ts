@@ -1,10 +1,9 @@
 import { downgradeStaleHealthLevel } from "../../contract/logic/level";
 import type { ClusterSummary } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
-import { applyImportedLogin } from "./handlers/imports";
-import { findActiveMute } from "./handlers/mutes";
-import { getSavedLogins } from "./credentials/logins";
-import { createSummaryCache } from "./summary";
+import { findActiveMute } from "../alerts/mutes";
+import { applyImportedLogin, getSavedLogins } from "../inventory/logins";
+import { createSummaryCache } from "../inventory/summary";
 import type { EventName, EventPayload } from "../../contract/ipc/channels";
 import type { ImportedHost } from "../../contract/model/hosts";
 import type { Mute } from "../../contract/model/mutes";
@@ -13,36 +12,7 @@ import type { Monitor } from "../monitor/monitor";
 import type { RecoveryRunner } from "../recovery/runner";
 import type { SshConnectionPool } from "../ssh/access";
 import type { JsonDocument } from "../store/durable-file";
-
-/**
- * Manages the set of monitored clusters. It starts and stops polling, and builds the summary row that the UI shows for
- * each cluster.
- */
-export interface FleetManager {
-  /** Registers a cluster's hosts and starts polling the cluster. */
-  readonly startPolling: (cluster: Cluster) => void;
-  readonly stopPolling: (clusterId: string) => void;
-  readonly isPolled: (clusterId: string) => boolean;
-  /** Returns a cluster that has a recovery in progress, or null if there is none. */
-  readonly findRecovering: () => Cluster | null;
-  /**
-   * Updates each host's connection to its current login, which another process may have imported or changed. Does
-   * nothing while a recovery is in progress.
-   */
-  readonly syncLogins: () => void;
-  /**
-   * Applies inventory changes made by another process, such as the CLI. Changes to a cluster with a recovery in
-   * progress are deferred.
-   */
-  readonly syncInventory: () => void;
-  /** Returns a summary row for each saved cluster, based on its latest assessment. Has no side effects. */
-  readonly listRows: () => ClusterSummary[];
-  readonly listHosts: () => Pick<ClusterSummary, "clusterId" | "nodes">[];
-  /** Sends the summary rows of all clusters to the UI. */
-  readonly publish: () => void;
-  /** Sends one cluster's summary row to the UI after a poll. */
-  readonly publishCluster: (clusterId: string) => void;
-}
+import type { FleetManager } from "../services";
 
 interface FleetDeps {
   readonly inventory: JsonDocument<Cluster[]>;

@@ -3,13 +3,13 @@ import { hostMonitoringEngine } from "../engine/registry";
 import { createMetricHistoryCache } from "../monitor/metric-history-cache";
 import { createMonitor } from "../monitor/monitor";
 import { createProbeRunner } from "../probe/run-probes";
-import { getMaxPollIntervalMs } from "../recovery/automatic/failover-readiness";
-import { addPlatformFindings } from "./platform/explain-poll";
-import type { BackupTracking } from "./start-backups";
+import { getMaxPollIntervalMs } from "../leaders/failover-readiness";
+import { addPlatformFindings } from "../platform/explain-poll";
+import type { BackupTracking } from "../backups/start";
 import type { CoreContext } from "./context";
-import type { ConnectionsAndCredentials } from "./connections";
+import type { ConnectionsAndCredentials } from "../credentials/connections";
 import type { Monitor, MonitorDeps } from "../monitor/monitor";
-import type { SharedFacts } from "./team/shared-facts";
+import type { SharedFacts } from "../team/shared-facts";
 
 /**
  * Starts the monitor that polls the clusters. Each health assessment is saved to the history stores and then passed to

@@ -3,18 +3,18 @@ import { hostname } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { createMessage } from "../../contract/i18n/message";
 import type { openJournalWithLock } from "../recovery/journal/open-journal";
-import { RequestError } from "./ipc/dispatch";
+import { RequestError } from "../ipc/dispatch";
 import { createLeaseManager } from "../recovery/lease/lease";
 import { createSshLeaseClient } from "../recovery/execute/perform-lease";
 import { createRecoveryRunner } from "../recovery/runner";
 import { getNodeRoute } from "../ssh/config/route";
 import type { CoreContext } from "./context";
-import type { ConnectionsAndCredentials } from "./connections";
+import type { ConnectionsAndCredentials } from "../credentials/connections";
 import type { RecoveryRunner } from "../recovery/runner";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { SharedFactsPort } from "../recovery/ports";
-import { findSignOfLife } from "./automatic/sign-of-life";
-import { getOperatorName } from "./team/caller";
+import { findSignOfLife } from "../automatic/sign-of-life";
+import { getOperatorName } from "../ipc/caller";
 
 interface RunnerStartOptions extends Pick<
   Parameters<typeof createRecoveryRunner>[0],

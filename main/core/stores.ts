@@ -13,9 +13,9 @@ import { createDebugLog } from "../store/debug-log";
 import { createMetricHistoryStore } from "../store/metrics";
 import { createClusterStatusHistoryStore } from "../store/assessments";
 import { createEventHistoryStore } from "../store/events";
-import { openJsonDocument, type JsonDocumentOptions } from "../store/durable-file";
+import { openJsonDocument } from "../store/durable-file";
 import type { Clock } from "../clock";
-import type { HandlerDeps } from "./handlers/handler-deps";
+import type { CorruptionHandling, Stores } from "../services";
 
 /**
  * The size limit of the metric history database. It holds about 3,000 series at full retention; more series shorten the
@@ -31,23 +31,6 @@ const eventHistoryMaxBytes = 256 * 2 ** 20;
 const assessmentHistoryMaxBytes = 512 * 2 ** 20;
 
 const debugLogMaxBytes = 5 * 2 ** 20;
-
-type CorruptionHandling = Omit<JsonDocumentOptions<never>, "fallback">;
-
-type Stores = Pick<
-  HandlerDeps,
-  | "inventory"
-  | "preferences"
-  | "debugLog"
-  | "history"
-  | "past"
-  | "statusHistory"
-  | "hosts"
-  | "reported"
-  | "incidents"
-  | "mutes"
-  | "maintenance"
->;
 
 /** Opens the data directory. Throws NewerFormatError, before anything is written, if a newer version has used it. */
 export function openDataDirectory(

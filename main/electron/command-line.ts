@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { isatty } from "node:tty";
 import { app, utilityProcess, type UtilityProcess } from "electron";
 import { watchStreamErrors, type OutputRelayRequest, type OutputFlushResponse } from "../cli/output-relay";
-import type { MessageToCore, MessageToElectron } from "../core/ipc/process-protocol";
+import type { MessageToCore, MessageToElectron } from "../ipc/process-protocol";
 import { printPdf } from "./print";
 
 /**

@@ -1,8 +1,8 @@
 import { utilityProcess, ipcMain, type BrowserWindow, type IpcMainInvokeEvent, type UtilityProcess } from "electron";
 import { ipcRequestChannelName } from "../../contract/ipc/channel-names";
 import type { RequestFailure, RequestReply, RequestName } from "../../contract/ipc/channels";
-import type { ElectronResponse, MessageToCore, MessageToElectron } from "../core/ipc/process-protocol";
-import type { CoreDeps } from "../core/ipc/port";
+import type { ElectronResponse, MessageToCore, MessageToElectron } from "../ipc/process-protocol";
+import type { CoreDeps } from "../ipc/port";
 import type { NativeUiController } from "./desktop";
 import { createIpcFailure, validateIpcRequest, type IpcSender } from "./validate-request";
 

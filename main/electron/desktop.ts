@@ -6,7 +6,7 @@ import type { TrayAndAutostartStatus, NotificationResult } from "../../contract/
 import { defaultPreferences } from "../../contract/model/preferences";
 import type { RunState } from "../../contract/model/recovery";
 import { version } from "../../package.json";
-import type { ElectronHandlers } from "../core/ipc/process-protocol";
+import type { ElectronHandlers } from "../ipc/process-protocol";
 import { createFileDialogs } from "./file-dialogs";
 import { keyStorageHandlers } from "./key-storage";
 import { createLabelTranslator } from "./labels";

@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
 import { app, dialog, type BrowserWindow } from "electron";
-import type { ElectronHandlers } from "../core/ipc/process-protocol";
+import type { ElectronHandlers } from "../ipc/process-protocol";
 
 /**
  * Creates the Save and Open file dialogs. Each remembers its last directory, because Electron 43 and later always start

@@ -1,7 +1,7 @@
 /* oxlint-disable typescript/no-deprecated -- the Electron version that the tests run has no asynchronous calls */
 import { safeStorage } from "electron";
 import type { KeyStorageState } from "../../contract/model/ssh/secrets";
-import type { ElectronHandlers } from "../core/ipc/process-protocol";
+import type { ElectronHandlers } from "../ipc/process-protocol";
 
 const backendByPlatform: Readonly<Record<string, string>> = { darwin: "Keychain", win32: "DPAPI" };
 

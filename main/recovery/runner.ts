@@ -25,8 +25,8 @@ import { openRunStore } from "./journal/run-store";
 import { createOperatorAuditEntry, createRunRecord, appendUndoSteps, type RunApproval } from "./journal/run-record";
 import type { RecoveryRunnerDeps } from "./runner-deps";
 import { createRunExecutor } from "./execute/run-executor";
-import { isRiskAccepted, type AcceptedRisk } from "./automatic/accepted-risk";
-import type { OldLeaderAwaitingFencing } from "./automatic/deferred-fences";
+import { isRiskAccepted, type AcceptedRisk } from "./plan/accepted-risk";
+import type { OldLeaderAwaitingFencing } from "./journal/deferred-fences";
 import { draftResumePlan } from "./plan/resume";
 
 export interface RecoveryRunner {

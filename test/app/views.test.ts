@@ -2,7 +2,7 @@ import type { Page } from "@playwright/test";
 import { expect as expectPage } from "@playwright/test";
 import { expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { buildClusterSummary } from "../../main/core/summary";
+import { buildClusterSummary } from "../../main/inventory/summary";
 import type { ClusterTab as Tab } from "../../renderer/state/route";
 import { getGalleryTimeMs } from "../../tools/gallery/clock";
 import { buildFrameUrl, withGallery } from "../../tools/gallery/open-gallery";

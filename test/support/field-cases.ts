@@ -1,7 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import { formatMessage } from "../../contract/i18n/format-message";
 import { createMessage } from "../../contract/i18n/message";
-import { catalogues } from "../../main/core/catalogue";
+import { catalogues } from "../../main/catalogue";
 import type { AnyEngine } from "../../main/engine/api/engine";
 import { parseProbeResponse } from "../../main/probe/run-probes";
 import { replayCase, type ResponseModifier } from "../../tools/record/case";

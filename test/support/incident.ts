@@ -1,7 +1,7 @@
 import { formatMessage } from "../../contract/i18n/format-message";
 import { getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Assessment } from "../../contract/model/assessment";
-import { catalogues } from "../../main/core/catalogue";
+import { catalogues } from "../../main/catalogue";
 import type { AnyEngine } from "../../main/engine/api/engine";
 import { listOfferedActions } from "./altered";
 import { explainLogLine } from "./field-cases";

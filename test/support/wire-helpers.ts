@@ -7,8 +7,8 @@ import {
 } from "../../contract/model/certificates";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
-import { createCertificateStore, type CertificateStore } from "../../main/core/credentials/certificates";
-import { createPasswordCache, type PasswordCache } from "../../main/core/credentials/passwords";
+import { createCertificateStore, type CertificateStore } from "../../main/credentials/certificates";
+import { createPasswordCache, type PasswordCache } from "../../main/credentials/passwords";
 import type { ServicePasswordProvider, ServiceLogin } from "../../main/probe/wire/service-login";
 import type { PinnedCertificateStore } from "../../main/probe/wire/tls";
 import { createServiceClient, type ServiceClient } from "../../main/probe/wire/wire";

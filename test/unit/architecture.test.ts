@@ -2,6 +2,37 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, posix, relative, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 
+/** What the files that connect a feature to the running core may import. `features` narrows it. */
+const wiring = ["contract/", "main/", "zod", "node:"];
+const wire = (folder, files) => Object.fromEntries(files.map((file) => [`main/${folder}/${file}.ts`, wiring]));
+
+/**
+ * The feature folders under `main`, lowest first, each with the files that other folders may import. A feature may use
+ * only those above it in this list.
+ */
+const features = {
+  inventory: ["dependencies", "edit-cluster", "find-by-address", "logins", "request-helpers", "summary"],
+  credentials: ["certificate-handlers", "connections", "handlers", "password-file", "saved-secrets"],
+  attach: ["control-server", "open-stream", "roles", "server-session", "tickets"],
+  discover: ["find-cluster", "rediscover"],
+  import: ["handlers"],
+  preflight: ["preflight"],
+  load: ["server-load"],
+  verify: ["start", "store"],
+  backups: ["handlers", "start"],
+  platform: ["explain-poll", "handlers", "planned-stops", "store"],
+  leaders: ["failover-readiness", "last-leader", "store"],
+  team: ["after-run", "fact-rules", "references", "shared-facts"],
+  maintenance: ["handlers"],
+  report: ["export-metrics", "export-report", "formatter", "html-page", "markdown", "scheduled/"],
+  alerts: ["alerting", "concerns", "mutes", "notifier", "prometheus", "reminders", "secrets", "services/http", "track"],
+  automatic: ["handlers", "scheduler", "sign-of-life", "start"],
+  incidents: ["export", "handlers", "read-pasts", "service-report"],
+};
+
+/** The folders that put the features together, lowest first. */
+const entryFolders = ["core", "cli"];
+
 /**
  * The imports that each path prefix may use. The longest matching prefix applies; `self` means the file's own folder
  * under that prefix.
@@ -206,8 +237,31 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "main/ssh/access",
     "main/ssh/ssh-error",
   ],
+  "main/incidents/": ["contract/", "main/incidents/", "main/report/", "node:crypto"],
+  "main/ipc/": ["contract/", "main/files/", "main/ipc/", "main/store/lock", "main/store/secrets", "zod", "node:"],
+  "main/attach/": wiring,
+  "main/automatic/": wiring,
+  "main/credentials/": wiring,
+  "main/inventory/": wiring,
+  "main/leaders/": wiring,
+  "main/load/": wiring,
+  "main/maintenance/": wiring,
+  "main/platform/": wiring,
+  "main/preflight/": wiring,
+  "main/team/": wiring,
+  ...wire("alerts", ["alerting", "concerns", "notifier", "report-schedule"]),
+  ...wire("backups", ["handlers", "start"]),
+  ...wire("discover", ["find-cluster", "rediscover"]),
+  ...wire("import", ["handlers", "service"]),
+  ...wire("incidents", ["handlers", "inspect", "read-pasts", "service-report"]),
+  ...wire("report", ["export-metrics", "export-report"]),
+  ...wire("verify", ["deps", "drift-reader", "run-verification", "start", "store", "verifier"]),
+  "main/services.ts": ["contract/", "main/"],
+  "main/catalogue.ts": ["contract/", "main/engine/registry"],
+  "main/message-codes.d.ts": ["main/engine/shared/"],
+  "main/engine/find-engine": ["contract/", "main/engine/api/", "main/engine/registry", "main/engine/unknown-engine"],
   "main/cli/": ["contract/", "main/", "commander", "zod", "package.json", "node:"],
-  "main/core/": ["contract/", "main/", "zod", "node:"],
+  "main/core/": wiring,
   "main/clock": [],
   "main/cork": ["node:stream"],
   "main/limiter": [],
@@ -215,8 +269,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "contract/",
     "main/cli/commands",
     "main/cli/output-relay",
-    "main/core/ipc/port",
-    "main/core/ipc/process-protocol",
+    "main/ipc/port",
+    "main/ipc/process-protocol",
     "main/files/format-version",
     "main/store/data-directory",
     "main/store/newer-data",
@@ -260,6 +314,19 @@ function findForbiddenImports(file: string, text: string): readonly string[] {
     .map((to) => `${file} must not import ${to}`);
 }
 
+/** Returns why a file may not import another across the feature folders, or null if it may. */
+function findLayerViolation(file, imported) {
+  const layers = [...Object.keys(features), ...entryFolders];
+  const [, ownFolder] = file.split("/");
+  const [top, folder, ...rest] = imported.replace(/\.tsx?$/, "").split("/");
+  if (top !== "main" || folder === ownFolder || !layers.includes(folder)) return null;
+  if (layers.indexOf(ownFolder) < layers.indexOf(folder)) return `${file} is below ${imported}`;
+  if (entryFolders.includes(folder)) return null;
+  const path = rest.join("/");
+  const isExposed = features[folder].some((one) => path === one || (one.endsWith("/") && path.startsWith(one)));
+  return isExposed ? null : `${file} imports ${imported}, which is private to its feature`;
+}
+
 /** Returns the project files that a file imports, including type-only imports. */
 function listProjectImports(file: string, files: readonly string[]): readonly string[] {
   return [...readFileSync(join(root, file), "utf8").matchAll(/from\s+"(\.[^"]+)"/g)]
@@ -283,6 +350,23 @@ describe("import rules", () => {
       .flatMap((top) => sources(join(root, top)))
       .flatMap((file) => findForbiddenImports(file, readFileSync(join(root, file), "utf8")));
     expect(found).toEqual([]);
+  });
+
+  it("a feature uses only the interfaces of lower features, and never the core", () => {
+    const files = sources(join(root, "main"));
+    const violations = files
+      // The Electron main process shares only the command list and the output relay with the CLI; see `mayImport`.
+      .filter((file) => !file.startsWith("main/electron/"))
+      .flatMap((file) => listProjectImports(file, files).map((imported) => findLayerViolation(file, imported)));
+    expect(violations.filter((one) => one !== null)).toEqual([]);
+  });
+
+  it("the check detects an import against the layers", () => {
+    expect(findLayerViolation("main/alerts/track.ts", "main/automatic/start.ts")).toContain("is below");
+    expect(findLayerViolation("main/verify/start.ts", "main/core/context.ts")).toContain("is below");
+    expect(findLayerViolation("main/services.ts", "main/verify/store.ts")).toContain("is below");
+    expect(findLayerViolation("main/core/core.ts", "main/verify/throttle.ts")).toContain("private");
+    expect(findLayerViolation("main/automatic/start.ts", "main/alerts/notifier.ts")).toBeNull();
   });
 
   it("every library that the app imports is listed in dependencies", () => {

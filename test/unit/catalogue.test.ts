@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../contract/i18n/format-message";
 import type { Catalogue, Language } from "../../contract/i18n/message";
-import { catalogues } from "../../main/core/catalogue";
+import { catalogues } from "../../main/catalogue";
 import { engines, hostMonitoringEngine } from "../../main/engine/registry";
 import { wireProtocolErrorKinds } from "../../main/probe/wire-error";
 import { sshErrorKinds } from "../../main/ssh/ssh-error";

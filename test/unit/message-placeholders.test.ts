@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
-import { catalogues } from "../../main/core/catalogue";
+import { catalogues } from "../../main/catalogue";
 import en from "../../renderer/i18n/en.json";
 
 const root = resolve(import.meta.dirname, "../..");

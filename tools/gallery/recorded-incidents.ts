@@ -4,18 +4,18 @@ import type { EventActivePeriod, EventHistory } from "../../contract/model/histo
 import type { IncidentDetails, IncidentSummary } from "../../contract/model/history/incident";
 import type { MetricHistory } from "../../contract/model/history/metric-history";
 import type { RunRecord } from "../../contract/model/recovery";
-import { catalogues } from "../../main/core/catalogue";
-import { readIncidentCharts } from "../../main/report/incident/charts";
-import { buildIncidentDetails } from "../../main/report/incident/details";
+import { catalogues } from "../../main/catalogue";
+import { readIncidentCharts } from "../../main/incidents/charts";
+import { buildIncidentDetails } from "../../main/incidents/details";
 import {
   type ClusterPast,
   type GroupedIncident,
   findIncidentRecord,
   groupIncidents,
   parseIncidentId,
-} from "../../main/report/incident/group";
-import { listReplacedLeaders } from "../../main/report/incident/losses";
-import { type IncidentContext, summarizeIncident } from "../../main/report/incident/summary";
+} from "../../main/incidents/group";
+import { listReplacedLeaders } from "../../main/incidents/losses";
+import { type IncidentContext, summarizeIncident } from "../../main/incidents/summary";
 import { getGalleryTimeMs } from "./clock";
 
 interface IncidentSources {

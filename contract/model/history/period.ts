@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { messageSchema } from "../../i18n/message";
 import { listConsequentFindingsChronologically, listRootCauseFindings } from "../../logic/findings";
-import { isRunSideEffect } from "../../logic/incidents/run-effects";
+import { isRunSideEffect } from "../../logic/run-effects";
 import { findingSchema, healthLevelSchema, type HealthLevel } from "../health";
 import {
   eventActivePeriodSchema,

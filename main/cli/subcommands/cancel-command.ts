@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { getActionAndTargetLabels } from "../../core/automatic/tracker";
+import { getActionAndTargetLabels } from "../../recovery/describe-run";
 import { resolveClusterId, sendCoreRequest } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 

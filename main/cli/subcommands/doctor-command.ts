@@ -5,7 +5,7 @@ import {
   type RecoveryActionPreflightResult,
 } from "../../../contract/model/preflight";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { readPasswordFile } from "../../core/credentials/password-file";
+import { readPasswordFile } from "../../credentials/password-file";
 import { fetchFreshAssessment, sendCoreRequest, resolveClusterId, type CommandContext } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { addTranslatedText } from "../output";

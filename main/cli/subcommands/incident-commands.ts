@@ -3,9 +3,9 @@ import { dirname, resolve } from "node:path";
 import { createMessage } from "../../../contract/i18n/message";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { incidentFormats } from "../../../contract/model/history/incident";
-import { catalogues } from "../../core/catalogue";
+import { catalogues } from "../../catalogue";
 import { createReportFormatter } from "../../report/formatter";
-import { type IncidentDocument, buildIncidentDocument } from "../../report/incident/export";
+import { type IncidentDocument, buildIncidentDocument } from "../../incidents/export";
 import {
   type CommandContext,
   failCommand,

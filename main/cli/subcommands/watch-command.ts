@@ -8,7 +8,7 @@ import { getFindingMessage } from "../../../contract/logic/findings";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
-import { readPasswordFile } from "../../core/credentials/password-file";
+import { readPasswordFile } from "../../credentials/password-file";
 import { describeChannelFailure } from "./alert-commands";
 import { publishMetrics } from "../publish-metrics";
 import { requireWritableJournal } from "../approve-plan";

@@ -4,8 +4,8 @@ import type { Message } from "../../../contract/i18n/message";
 import { type AlertChannel, alertChannelDefaults } from "../../../contract/model/alerts";
 import { resolveSecrets } from "../../alerts/secrets";
 import { postJson } from "../../alerts/services/http";
-import { arePollsFinishing } from "../../core/alerts/concerns";
-import { describeAttachError } from "../../core/attach/server-session";
+import { arePollsFinishing } from "../../alerts/concerns";
+import { describeAttachError } from "../../attach/server-session";
 import { type CommandContext, failCommand } from "../context";
 
 const urlIntervalMs = 60_000;

@@ -1,8 +1,8 @@
 import type { EngineDescription } from "../../../contract/model/inventory";
-import { catalogues } from "../catalogue";
+import { catalogues } from "../../catalogue";
 import { engines } from "../../engine/registry";
 import { writeFileAtomically } from "../../store/durable-file";
-import type { IpcRequestHandlers } from "../ipc/dispatch";
+import type { IpcRequestHandlers } from "../../ipc/dispatch";
 import { buildDiagnostics } from "./diagnostics";
 import type { HandlerDeps } from "./handler-deps";
 

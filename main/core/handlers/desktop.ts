@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
-import type { TrayAndAutostartControl } from "../ipc/port";
+import { RequestError, type IpcRequestHandlers } from "../../ipc/dispatch";
+import type { TrayAndAutostartControl } from "../../ipc/port";
 
 export function createDesktopHandlers(
   desktop: TrayAndAutostartControl | undefined,

@@ -9,7 +9,7 @@ import type { RecoveryRunner } from "../../recovery/runner";
 import type { CorruptFileTracker } from "../../store/corruption-log";
 import type { DebugLog } from "../../store/debug-log";
 import type { JsonDocument } from "../../store/durable-file";
-import type { CoreDeps } from "../ipc/port";
+import type { CoreDeps } from "../../ipc/port";
 
 interface DiagnosticsDeps {
   readonly core: CoreDeps;

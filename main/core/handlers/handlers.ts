@@ -1,28 +1,29 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { createMessage } from "../../../contract/i18n/message";
-import { createIncidentHandlers } from "../incidents/handlers";
-import { readServerLoad } from "../incidents/server-load";
-import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
-import { createPlatformHandlers } from "../platform/handlers";
-import { createBackupHandlers } from "./backups";
-import { createClusterHandlers, type ClusterHandlerDeps } from "./cluster";
-import { createMaintenanceHandlers } from "./maintenance";
-import { createRediscoveryHandlers } from "./rediscover";
+import { createIncidentHandlers } from "../../incidents/handlers";
+import { readServerLoad } from "../../load/server-load";
+import { RequestError, type IpcRequestHandlers } from "../../ipc/dispatch";
+import { createPlatformHandlers } from "../../platform/handlers";
+import { createBackupHandlers } from "../../backups/handlers";
+import { createClusterHandlers } from "../../inventory/edit-cluster";
+import { createMaintenanceHandlers } from "../../maintenance/handlers";
+import { createRediscoveryHandlers } from "../../discover/rediscover";
 import type { HandlerDeps } from "./handler-deps";
 import { createApplicationHandlers } from "./application";
-import { createCredentialHandlers } from "./credentials";
+import { createCredentialHandlers } from "../../credentials/handlers";
 import { createDesktopHandlers } from "./desktop";
-import { createHostHandlers } from "./hosts";
+import { createHostHandlers } from "../../import/handlers";
 import { createInventoryHandlers } from "./inventory";
 import { createClusterDataHandlers } from "./readings";
 import { createRecoveryHandlers } from "./recovery";
-import { createSharedHandlerFunctions } from "./request-helpers";
+import { createSharedHandlerFunctions } from "../../inventory/request-helpers";
+import { createAutomaticRecoveryHandlers } from "../../automatic/handlers";
+import { createCertificateHandlers } from "../../credentials/certificate-handlers";
 
 /** Creates the handler for each request that the core accepts. */
 export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
   const helpers = createSharedHandlerFunctions(deps);
-  const editing: ClusterHandlerDeps = { ...deps, ...helpers };
   const readings = createClusterDataHandlers(deps, helpers);
   const recoveries = createRecoveryHandlers(deps, helpers);
   return {
@@ -37,10 +38,12 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
     ...createIncidentHandlers(deps, { ...readings, ...recoveries }),
     "load:read": ({ clusterId, member }) => readServerLoad(deps, helpers.getCluster(clusterId), member),
     ...createPlatformHandlers(deps, helpers),
-    ...createClusterHandlers(editing),
+    ...createClusterHandlers({ ...deps, ...helpers, dismissShared: deps.facts.dismiss }),
+    ...createCertificateHandlers(deps, helpers),
+    ...createAutomaticRecoveryHandlers(deps, helpers),
     ...deps.alerting.requests,
     ...deps.comparing.requests,
-    ...createRediscoveryHandlers(deps, editing),
+    ...createRediscoveryHandlers(deps, helpers),
     ...createMaintenanceHandlers({
       ...deps,
       document: deps.maintenance,

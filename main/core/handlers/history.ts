@@ -6,8 +6,8 @@ import type { Mute } from "../../../contract/model/mutes";
 import type { JsonDocument } from "../../store/durable-file";
 import type { ClusterStatusHistoryStore } from "../../store/assessments";
 import type { EventHistoryStore } from "../../store/events";
-import { findActiveMute } from "./mutes";
-import { buildClusterSummary } from "../summary";
+import { findActiveMute } from "../../alerts/mutes";
+import { buildClusterSummary } from "../../inventory/summary";
 
 interface HistoricalStateDeps {
   readonly inventory: Pick<JsonDocument<Cluster[]>, "read">;

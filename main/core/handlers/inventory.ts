@@ -1,13 +1,13 @@
 import { randomUUID } from "node:crypto";
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
-import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
-import { replaceMute } from "./mutes";
-import { getSavedLogins } from "../credentials/logins";
-import { getOperatorName } from "../team/caller";
-import { handleDiscoveryRequest } from "./find-cluster";
+import { RequestError, type IpcRequestHandlers } from "../../ipc/dispatch";
+import { replaceMute } from "../../alerts/mutes";
+import { getSavedLogins } from "../../inventory/logins";
+import { getOperatorName } from "../../ipc/caller";
+import { handleDiscoveryRequest } from "../../discover/find-cluster";
 import type { HandlerDeps } from "./handler-deps";
-import type { SharedHandlerFunctions } from "./request-helpers";
+import type { SharedHandlerFunctions } from "../../inventory/request-helpers";
 
 type RequestName = "cluster:forget" | "cluster:set-environment" | "cluster:mute" | "discovery:start" | "discovery:keep";
 

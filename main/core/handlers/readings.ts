@@ -5,13 +5,14 @@ import { findEngineById } from "../../engine/registry";
 import { readProcessExit } from "../../engine/shared/process/read-exit";
 import { readLogs } from "../../logs/read-logs";
 import { buildMemberConfig } from "../../monitor/gather";
-import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
-import { readStatus } from "../status/read-status";
+import { RequestError, type IpcRequestHandlers } from "../../ipc/dispatch";
+import { readStatus } from "./read-status";
 import { readHistoricalFleet, readHistoricalAssessment } from "./history";
-import { exportMetrics } from "./export-metrics";
-import { exportReport } from "./export-report";
+import { exportMetrics } from "../../report/export-metrics";
+import { exportReport } from "../../report/export-report";
 import type { HandlerDeps } from "./handler-deps";
-import type { SharedHandlerFunctions } from "./request-helpers";
+import type { SharedHandlerFunctions } from "../../inventory/request-helpers";
+import { explainReportIncidents } from "../../incidents/read-pasts";
 
 type RequestName =
   | "fleet:read"
@@ -75,7 +76,12 @@ export function createClusterDataHandlers(
     "fleet:then": ({ atMs }) => readHistoricalFleet(deps, atMs),
     "report:export": (argument) => {
       const { clusterId } = argument;
-      return exportReport(deps, clusterId === null ? deps.inventory.read() : [getCluster(clusterId)], argument);
+      const clusters = clusterId === null ? deps.inventory.read() : [getCluster(clusterId)];
+      return exportReport(
+        { ...deps, explainIncidents: (report) => explainReportIncidents(deps, report) },
+        clusters,
+        argument,
+      );
     },
     "metrics:export": ({ rows }) => exportMetrics(deps.core, rows),
   };

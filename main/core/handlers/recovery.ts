@@ -1,10 +1,10 @@
-import type { IpcRequestHandlers } from "../ipc/dispatch";
-import { runPreflight } from "./preflight";
-import { addDependencyWarning } from "../platform/handlers";
-import { buildResumeOptions, resumeJobsAction } from "../platform/planned-stops";
-import { addBackupsToPlan } from "./backups";
+import type { IpcRequestHandlers } from "../../ipc/dispatch";
+import { runPreflight } from "../../preflight/preflight";
+import { addDependencyWarning } from "../../platform/handlers";
+import { buildResumeOptions, resumeJobsAction } from "../../platform/planned-stops";
+import { addBackupsToPlan } from "../../backups/handlers";
 import type { HandlerDeps } from "./handler-deps";
-import type { SharedHandlerFunctions } from "./request-helpers";
+import type { SharedHandlerFunctions } from "../../inventory/request-helpers";
 
 type RequestName = Extract<keyof IpcRequestHandlers, `recovery:${string}`> | "preflight:run";
 

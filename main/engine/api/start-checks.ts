@@ -5,7 +5,7 @@ import type { Command } from "../../ssh/access";
 /** A result of checking a plan on a host. It blocks the plan unless it is a warning. */
 export type HostCheckResult = Message & { readonly isWarning?: true };
 
-/** Built by the functions in `shared/next-start/checks.ts`. */
+/** Built by the functions in `shared/start/next-start/checks.ts`. */
 export type StartCheck = ValidatorCheck | RoleCheck;
 
 export interface ValidatorCheck {

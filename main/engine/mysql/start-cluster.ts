@@ -1,6 +1,6 @@
 import type { PlanLookup } from "../api/recovery";
 import type { MemberData } from "../api/safety";
-import { createStartClusterAction, planSingleStart, type StartStage } from "../shared/cold-start/start-cluster";
+import { createStartClusterAction, planSingleStart, type StartStage } from "../shared/start/cold-start/start-cluster";
 import { describeBootstrap, listUnfencedMembers } from "./clustered/outage";
 import { isOutsideGroup, startMember } from "./clustered/restart";
 import { getMembership, hasQuorum } from "./groups";

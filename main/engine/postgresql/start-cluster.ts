@@ -1,4 +1,4 @@
-import { createStartClusterAction, planSingleStart } from "../shared/cold-start/start-cluster";
+import { createStartClusterAction, planSingleStart } from "../shared/start/cold-start/start-cluster";
 import { formatWalPosition, readStoredData } from "../shared/postgresql-server/stored-position";
 import { listLastPrimaryCandidates, startPrimary } from "./recovery/start-primary";
 import { startStandby } from "./recovery/start-standby";

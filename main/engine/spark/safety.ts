@@ -6,7 +6,7 @@ import { buildHostOrContainerCommand } from "../shared/control/container";
 import { parseServiceControl } from "../shared/control/service-control";
 import { classifyNonStandby, findActiveMaster } from "../shared/daemons/masters";
 import { splitCommaList } from "../shared/hadoop/configuration";
-import { createValidatorCheck, listEditedFileChecks } from "../shared/next-start/checks";
+import { createValidatorCheck, listEditedFileChecks } from "../shared/start/next-start/checks";
 import { toShortfalls } from "../shared/safety/takeover";
 import { startupMs } from "./application-state";
 import { getValue } from "./probes";

@@ -1,7 +1,7 @@
 import { Button, Alert } from "@mantine/core";
 import { IconArrowRight, IconChevronDown } from "@tabler/icons-react";
 import { Fragment, memo, type ReactElement } from "react";
-import { findRunningCause } from "../../../contract/logic/incidents/run-effects";
+import { findRunningCause } from "../../../contract/logic/run-effects";
 import {
   listSuggestedActions,
   selectTopSuggestedActions,

@@ -2,7 +2,7 @@ import { useEffect, useEffectEvent, useState, useMemo } from "react";
 import type { Message } from "../../../contract/i18n/message";
 import type { RequestReply } from "../../../contract/ipc/channels";
 import { listDownMembers } from "../../../contract/logic/findings";
-import { maxAftermathMs } from "../../../contract/logic/incidents/outages";
+import { maxAftermathMs } from "../../../contract/logic/outages";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { IncidentDetails, IncidentTask } from "../../../contract/model/history/incident";
 import { request } from "../../api";

@@ -10,7 +10,7 @@ import {
   IconUser,
 } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { maxAftermathMs } from "../../../contract/logic/incidents/outages";
+import { maxAftermathMs } from "../../../contract/logic/outages";
 import { findClientRedirect, hasChangedLeader } from "../../../contract/logic/statements/client-redirect";
 import type { Assessment } from "../../../contract/model/assessment";
 import { formatValueWithUnit } from "../../../contract/i18n/format";

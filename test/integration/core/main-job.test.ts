@@ -10,7 +10,7 @@ import type { PlanResponse, RunRecord } from "../../../contract/model/recovery";
 import type { Report } from "../../../contract/model/history/report";
 import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
-import type { BackendApi } from "../../../main/core/ipc/port";
+import type { BackendApi } from "../../../main/ipc/port";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
 import {
   describeMissingPrerequisite,

@@ -9,7 +9,7 @@ import {
   readCryptoCapabilities,
 } from "../../../main/ssh/built-in/algorithms";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdOptions } from "../../../tools/lab/sshd";
 import { connectWithLogin, buildLoopbackLogin, getConnectError } from "./fake-user";

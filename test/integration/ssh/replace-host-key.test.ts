@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { hostKeyAuditEntrySchema, type HostKeyAuditEntry } from "../../../contract/model/ssh/host-keys";
 import { systemClock } from "../../../main/clock";
-import { RequestError } from "../../../main/core/ipc/dispatch";
+import { RequestError } from "../../../main/ipc/dispatch";
 import {
   createHostKeyService,
   type HostKeyService,
   type HostKeyReplacement,
-} from "../../../main/core/credentials/host-keys";
+} from "../../../main/credentials/host-keys";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
 import { openAuditLog, type AuditLog } from "../../../main/store/audit-log";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { getMessageTemplate } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { getErrorText } from "../../../main/ssh/ssh-error";
 import { openMuxProxy } from "../../../main/ssh/system/system-ssh-channel";
 import {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
 import { requireSystemSshForFido } from "../../../main/ssh/keys/security-keys";
 import { readSshConfig } from "../../../main/ssh/config/ssh-config";

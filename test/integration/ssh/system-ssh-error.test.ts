@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
 import { createSshErrorFromPattern, sshErrorPatterns } from "../../../main/ssh/system/system-ssh-error";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { runCommand } from "../../../main/cli/command";
 import type { ReasonToUseSystemSsh } from "../../../main/ssh/config/resolved-login";
 import { describeSshClientChoice } from "../../../main/ssh/transport";

@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import type { RecoveryOptionValues, RunRecord } from "../../../contract/model/recovery";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import type { Message } from "../../../contract/i18n/message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import type { FlinkClient } from "../../../tools/lab/clusters/flink-job";
 import { listAvailableTargets, summarizeRun, type LabConsole } from "../../../tools/lab/console";
 

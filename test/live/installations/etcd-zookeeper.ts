@@ -1,6 +1,6 @@
 // Steps that the installation scenarios of etcd and ZooKeeper share.
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { summarizeFindings, type LabConsole } from "../../../tools/lab/console";
 
 /**

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { explainExit } from "../../../contract/logic/exit-cause";
-import { buildMountCheckScript, parseUnmountedData } from "../../../main/engine/shared/next-start/mounts";
+import { buildMountCheckScript, parseUnmountedData } from "../../../main/engine/shared/start/next-start/mounts";
 import { quoteShellArgs } from "../../../main/ssh/quote";
 import { summarizeRun, type LabConsole } from "../../../tools/lab/console";
 import { addCluster, expectNoTrace, recover, waitForNoPrimary } from "./postgresql-checks";

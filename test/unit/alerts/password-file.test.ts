@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { createPasswordFilePrompter } from "../../../main/core/credentials/password-file";
+import { createPasswordFilePrompter } from "../../../main/credentials/password-file";
 
 async function ask(text, question, mode = 0o600) {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-passwords-"));

@@ -19,7 +19,7 @@ import {
   type ClusterMetricsWithEvidence,
   type RecentMetricSamples,
 } from "../../../main/assess/watched-metrics";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { fakeCluster, createFakeEngine } from "../../support/fake-service";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];

@@ -5,7 +5,7 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { listCapacityMetrics, forecastCapacity, capacityRules } from "../../../main/assess/capacity-forecast";
 import type { ClusterMetrics } from "../../../main/assess/watched-metrics";
 
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { etcd } from "../../../main/engine/etcd";
 import { hostMonitoringEngine } from "../../../main/engine/registry";
 import { replayCase } from "../../../tools/record/case";

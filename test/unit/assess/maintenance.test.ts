@@ -3,7 +3,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { listMemberRoleChanges, type Maintenance } from "../../../contract/model/maintenance";
 import { getActiveMaintenance } from "../../../main/assess/maintenance";
 import { engines } from "../../../main/engine/registry";
-import { findAutoRecoveryBlocker } from "../../../main/recovery/automatic/policy";
+import { findAutoRecoveryBlocker } from "../../../main/automatic/policy";
 import { replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/evaluate-case";
 

@@ -8,7 +8,7 @@ import {
   type ClusterMetricsWithEvidence,
   type RecentMetricSamples,
 } from "../../../main/assess/watched-metrics";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 
 const brokers = ["k1", "k2"];
 type Rates = (second: number, broker: string) => number | null;

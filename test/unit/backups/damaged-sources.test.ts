@@ -4,7 +4,7 @@ import { clusterBackupsSchema } from "../../../contract/model/backups";
 import { formatPrometheusMetrics } from "../../../main/alerts/prometheus";
 import type { SourceRecord } from "../../../main/backups/read-source";
 import { createBackupTracker } from "../../../main/backups/tracker";
-import { buildClusterSummary } from "../../../main/core/summary";
+import { buildClusterSummary } from "../../../main/inventory/summary";
 import { buildCaseAssessment, buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
 // Read on the lab after a failed pgBackRest run, a truncated dump, and the loss of a Barman backup's files.
 import recorded from "./damaged-sources.json";

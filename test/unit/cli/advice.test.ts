@@ -5,7 +5,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { doctorCommand } from "../../../main/cli/subcommands/doctor-command";
 import { actionsCommand } from "../../../main/cli/subcommands/recover-commands";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { assessAltered } from "../../support/altered";
 import { autoRecoveryCommand } from "../../../main/cli/subcommands/cluster-commands";
 

@@ -7,7 +7,7 @@ import { clusterChangeAuditEntrySchema } from "../../../contract/model/settings"
 import { runCommand } from "../../../main/cli/command";
 import { chooseUnusedName } from "../../../main/cli/subcommands/host-commands";
 import { systemClock } from "../../../main/clock";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { openAuditLog } from "../../../main/store/audit-log";

@@ -2,10 +2,10 @@ import { expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { dismissCommand } from "../../../main/cli/subcommands/dismiss-command";
 import { checkCommand } from "../../../main/cli/subcommands/status-commands";
-import { catalogues } from "../../../main/core/catalogue";
-import { findEngine } from "../../../main/core/find-engine";
-import { applyDismissals } from "../../../main/core/handlers/member-settings";
-import { buildClusterSummary } from "../../../main/core/summary";
+import { catalogues } from "../../../main/catalogue";
+import { findEngine } from "../../../main/engine/find-engine";
+import { applyDismissals } from "../../../main/inventory/member-settings";
+import { buildClusterSummary } from "../../../main/inventory/summary";
 import { buildCaseAssessment, buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
 
 /** Runs a command on a recorded case, and returns its output and the codes that it asked the core to dismiss. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { assessHostShutdownImpact } from "../../../contract/logic/host-stop";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { assessCase } from "../../../tools/record/evaluate-case";
 

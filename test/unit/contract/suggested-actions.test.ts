@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { listSuggestedActions, selectTopSuggestedActions } from "../../../contract/logic/suggested-actions";
 import { listRootCauseFindings } from "../../../contract/logic/findings";
 import { engines } from "../../../main/engine/registry";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { assessCase } from "../../../tools/record/evaluate-case";
 
 function listActionLabels(engine: string, name: string, of = listSuggestedActions): readonly string[] {

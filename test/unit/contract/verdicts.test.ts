@@ -10,7 +10,7 @@ import {
   evaluateConsistency,
   getVerdictHeadline,
 } from "../../../contract/logic/verdicts";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { extractMetricSamples } from "../../../main/store/metric-samples";
 import { listRecordedClusterIds, buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";

@@ -7,11 +7,11 @@ import {
   buildAlarmNotification,
   createClusterAlarmEvaluator,
   areNotificationsSilenced,
-} from "../../../main/core/alerts/alarms";
-import { buildTrayStatusSummary } from "../../../main/core/alerts/attention";
-import { catalogues } from "../../../main/core/catalogue";
-import { findActiveMute, replaceMute } from "../../../main/core/handlers/mutes";
-import { buildClusterSummary } from "../../../main/core/summary";
+} from "../../../main/alerts/alarms";
+import { buildTrayStatusSummary } from "../../../main/alerts/attention";
+import { catalogues } from "../../../main/catalogue";
+import { findActiveMute, replaceMute } from "../../../main/alerts/mutes";
+import { buildClusterSummary } from "../../../main/inventory/summary";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 import { buildFindingAssessment } from "../store/sample-assessments";
 

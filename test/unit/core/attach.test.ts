@@ -9,13 +9,13 @@ import { requestNames } from "../../../contract/ipc/channel-names";
 import { isStale } from "../../../contract/logic/level";
 import { alertChannelDefaults } from "../../../contract/model/alerts";
 import { teamRoles } from "../../../contract/model/ssh/server";
-import { createRowBatcher } from "../../../main/core/attach/row-batches";
-import { checkHello, shiftDeadlines, startServerSession } from "../../../main/core/attach/server-session";
-import { createSessionServer } from "../../../main/core/attach/sessions";
-import { getTicketPath, redeemTicket } from "../../../main/core/attach/tickets";
+import { createRowBatcher } from "../../../main/attach/row-batches";
+import { checkHello, shiftDeadlines, startServerSession } from "../../../main/attach/server-session";
+import { createSessionServer } from "../../../main/attach/sessions";
+import { getTicketPath, redeemTicket } from "../../../main/attach/tickets";
 import { createCore } from "../../../main/core/core";
-import { protocolVersion } from "../../../main/core/ipc/control-protocol";
-import { getOperatorName, runAsCaller } from "../../../main/core/team/caller";
+import { protocolVersion } from "../../../main/ipc/control-protocol";
+import { getOperatorName, runAsCaller } from "../../../main/ipc/caller";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
 
 function makeDirectory() {

@@ -7,7 +7,7 @@ import type { RunRecord } from "../../../contract/model/recovery";
 import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
 import { createCore } from "../../../main/core/core";
-import type { BackendApi } from "../../../main/core/ipc/port";
+import type { BackendApi } from "../../../main/ipc/port";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
 

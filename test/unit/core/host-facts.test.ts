@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseFactListing } from "../../../main/core/team/fact-files";
-import { hostFactSchema, mergeFacts } from "../../../main/core/team/fact-model";
+import { parseFactListing } from "../../../main/team/fact-files";
+import { hostFactSchema, mergeFacts } from "../../../main/team/fact-model";
 import {
   closeFact,
   draftRunFacts,
@@ -8,8 +8,8 @@ import {
   listAllPendingFences,
   listFactFindings,
   listSharedMaintenance,
-} from "../../../main/core/team/fact-rules";
-import { referToHost, resolveHostReference } from "../../../main/core/team/references";
+} from "../../../main/team/fact-rules";
+import { referToHost, resolveHostReference } from "../../../main/team/references";
 
 const nowMs = 1_800_000_000_000;
 const makeCluster = (...names) => ({

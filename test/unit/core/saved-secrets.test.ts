@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { PromptResponse } from "../../../contract/model/inventory";
 import type { Message } from "../../../contract/i18n/message";
-import { createSavedSecretPrompter, type SavedSecretPrompter } from "../../../main/core/credentials/saved-secrets";
+import { createSavedSecretPrompter, type SavedSecretPrompter } from "../../../main/credentials/saved-secrets";
 import type { PrompterResult } from "../../../main/ssh/prompter";
 import { createSecretVault, type KeyStorage, type SecretVault } from "../../../main/store/secrets";
 import { createFakeKeyStorage } from "../../support/fake-key-storage";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { createPasswordCache } from "../../../main/core/credentials/passwords";
-import { createPromptQueue } from "../../../main/core/credentials/prompts";
+import { createPasswordCache } from "../../../main/credentials/passwords";
+import { createPromptQueue } from "../../../main/credentials/prompts";
 import { startDeadlineCountdown } from "../../../main/probe/wire/call-timer";
 
 beforeEach(() => void vi.useFakeTimers());

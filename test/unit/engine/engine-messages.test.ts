@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
 import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import type { Message } from "../../../contract/i18n/message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import type { Engine } from "../../../main/engine/api/engine";
 import type { SettingFields } from "../../../main/engine/api/member";
 import { engines, hostMonitoringEngine } from "../../../main/engine/registry";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { getMostSevereLevel } from "../../../contract/logic/level";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import type { AnyEngine } from "../../../main/engine/api/engine";
 import { engines } from "../../../main/engine/registry";
 import { assessAltered } from "../../support/altered";

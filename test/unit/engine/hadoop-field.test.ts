@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { hdfs } from "../../../main/engine/hdfs";
 import { yarn } from "../../../main/engine/yarn";
 import { listOfferedActions } from "../../support/altered";

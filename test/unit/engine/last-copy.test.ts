@@ -1,6 +1,6 @@
 // Following every remedy literally must never destroy the last copy of the data.
 import { expect, it } from "vitest";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { zookeeper } from "../../../main/engine/zookeeper";
 import { editCase, readAdvice } from "../../support/field-cases";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 
 it.each(["en", "zh-CN"] as const)("advises a Unix socket for PostgreSQL only, in %s", (language) => {
   const advise = (service: string) =>

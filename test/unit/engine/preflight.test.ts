@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { chooseRecoveryDryRunScenarios } from "../../../main/core/handlers/preflight-checks";
+import { chooseRecoveryDryRunScenarios } from "../../../main/preflight/checks";
 import type { AnyEngine } from "../../../main/engine/api/engine";
 import { engines } from "../../../main/engine/registry";
 import { parseProbeResponse } from "../../../main/probe/run-probes";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { chooseRecoveryDryRunScenarios } from "../../../main/core/handlers/preflight-checks";
+import { chooseRecoveryDryRunScenarios } from "../../../main/preflight/checks";
 import { replayCase } from "../../../tools/record/case";
 import { observe } from "../safety/rules";
 import { addKeys, answerLookups, combine, findRecovery, openEngine, replaceIn, setMinReplicas } from "./redis-support";

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { redact } from "../../../contract/logic/redact";
-import { buildCheckScript } from "../../../main/engine/shared/start-check/script";
+import { buildCheckScript } from "../../../main/engine/shared/start/peer-check/script";
 import { replayCase } from "../../../tools/record/case";
 import { openEngine } from "./redis-support";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { listExitedMembers, selectExitCauseLines } from "../../../contract/logic/exit-cause";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { kafka } from "../../../main/engine/kafka";
 import { engines } from "../../../main/engine/registry";
 import { parseLogLines } from "../../../main/logs/explain-lines";

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Member } from "../../../contract/model/inventory";
 import type { LogCursor, Logs } from "../../../contract/model/logs";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { zookeeper } from "../../../main/engine/zookeeper";
 import { parseLogTimestamp, parseHostTimeZone, buildTimeZoneCommand } from "../../../main/logs/host-zone";
 import { readLogs } from "../../../main/logs/read-logs";

@@ -4,7 +4,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { defineEngine, type AnyEngine } from "../../../main/engine/api/engine";
 import { createMonitor, type Monitor } from "../../../main/monitor/monitor";
-import { getMaxPollIntervalMs } from "../../../main/recovery/automatic/failover-readiness";
+import { getMaxPollIntervalMs } from "../../../main/leaders/failover-readiness";
 import type { SshConnectionPool } from "../../../main/ssh/access";
 import { createFakeClock } from "../../support/fake-clock";
 import { fakeCluster, createFakeEngine } from "../../support/fake-service";

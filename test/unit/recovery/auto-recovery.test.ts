@@ -3,11 +3,11 @@ import type { Assessment, ClusterSummary } from "../../../contract/model/assessm
 import type { AutoRecoveryPolicy, AutoRecoveryRecord } from "../../../contract/model/automatic";
 import { engines } from "../../../main/engine/registry";
 import type { ExitReason } from "../../../main/engine/shared/process/exit-reason";
-import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "../../../main/core/automatic/scheduler";
+import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "../../../main/automatic/scheduler";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { buildClusterSummary } from "../../../main/core/summary";
-import { findAutoRecoveryBlocker, chooseAutoRecovery } from "../../../main/recovery/automatic/policy";
-import { updateFailoverReadiness, type FailoverReadiness } from "../../../main/recovery/automatic/failover-readiness";
+import { buildClusterSummary } from "../../../main/inventory/summary";
+import { findAutoRecoveryBlocker, chooseAutoRecovery } from "../../../main/automatic/policy";
+import { updateFailoverReadiness, type FailoverReadiness } from "../../../main/leaders/failover-readiness";
 import { assessCase } from "../../../tools/record/evaluate-case";
 import type { ResponseModifier } from "../../../tools/record/case";
 import { fakeCluster } from "../../support/fake-service";

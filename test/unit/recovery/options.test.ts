@@ -3,7 +3,7 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { listBlockersForChosenOptions } from "../../../contract/logic/recovery-options";
 import { UsageError } from "../../../main/cli/context";
 import { parseRecoveryOptions } from "../../../main/cli/subcommands/recover-commands";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { hdfs } from "../../../main/engine/hdfs";
 import { recordedHandlers } from "../../../tools/gallery/recorded-core";
 import { assessCase } from "../../../tools/record/evaluate-case";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { findSuccessCaveat } from "../../../contract/logic/run-caveat";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { describeSuccessfulRun } from "../../../main/recovery/execute/success-verdict";
 import { replayCase } from "../../../tools/record/case";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { renderHtmlReport } from "../../../main/report/html";
 import { formatJsonReport } from "../../../main/report/json";

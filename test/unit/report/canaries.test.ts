@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { redactAll } from "../../../contract/logic/redact";
 import { createMessage } from "../../../contract/i18n/message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
 import { renderHtmlReport } from "../../../main/report/html";
 import { formatJsonReport } from "../../../main/report/json";

@@ -6,7 +6,7 @@ import type { PlanStep, RunRecord } from "../../../contract/model/recovery";
 import type { Report } from "../../../contract/model/history/report";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { createMessage } from "../../../contract/i18n/message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
 import { redisClusterEngine } from "../../../main/engine/redis-cluster";
 import { formatMetricsCsv, formatEventsCsv } from "../../../main/report/csv";

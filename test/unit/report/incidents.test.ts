@@ -3,15 +3,10 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { IncidentRecord } from "../../../contract/model/history/incident";
 import { summarizePeriod } from "../../../contract/model/history/period";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { catalogues } from "../../../main/core/catalogue";
-import { buildIncidentDetails } from "../../../main/report/incident/details";
-import { formatIncidentMarkdown } from "../../../main/report/incident/export";
-import {
-  type ClusterPast,
-  findIncident,
-  findIncidentRecord,
-  groupIncidents,
-} from "../../../main/report/incident/group";
+import { catalogues } from "../../../main/catalogue";
+import { buildIncidentDetails } from "../../../main/incidents/details";
+import { formatIncidentMarkdown } from "../../../main/incidents/export";
+import { type ClusterPast, findIncident, findIncidentRecord, groupIncidents } from "../../../main/incidents/group";
 import {
   updateMonitoringPeriod,
   type EventIntervalRow,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { convertReportToSchema } from "../../../main/core/handlers/report-compatibility";
+import { convertReportToSchema } from "../../../main/report/compatibility";
 import { createRunnerHarness } from "../recovery/runner-harness";
 
 it.each([1, 2])("schema %i gives a run the same keys wherever it appears", async (version) => {

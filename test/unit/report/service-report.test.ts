@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { formatReportText } from "../../../main/alerts/report-text";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { type Availability, measureAvailability } from "../../../main/report/scheduled/availability";
 import { findLastDueMs, getPeriodEndingAt } from "../../../main/report/scheduled/schedule";
 import { buildServiceReport } from "../../../main/report/scheduled/service-report";

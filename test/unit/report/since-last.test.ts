@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { ReportComparisonBaseline } from "../../../contract/model/history/report";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { getReportStartMs } from "../../../main/core/handlers/export-report";
-import { catalogues } from "../../../main/core/catalogue";
+import { getReportStartMs } from "../../../main/report/export-report";
+import { catalogues } from "../../../main/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
 import {
   compareReports,

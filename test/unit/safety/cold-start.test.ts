@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
 import { describeGaleraPosition, parseRecoveredPosition } from "../../../main/engine/mysql/clustered/galera";
 import { compareGtidSets } from "../../../main/engine/mysql/clustered/group";
-import { chooseFounder } from "../../../main/engine/shared/cold-start/bootstrap";
-import { judgeReturnedMember } from "../../../main/engine/shared/cold-start/fence-lost";
-import { orderStarts, type StartCandidate } from "../../../main/engine/shared/cold-start/order";
-import type { StageRule } from "../../../main/engine/shared/cold-start/stage";
+import { chooseFounder } from "../../../main/engine/shared/start/cold-start/bootstrap";
+import { judgeReturnedMember } from "../../../main/engine/shared/start/cold-start/fence-lost";
+import { orderStarts, type StartCandidate } from "../../../main/engine/shared/start/cold-start/order";
+import type { StageRule } from "../../../main/engine/shared/start/cold-start/stage";
 import type { MemberData, StartPeer } from "../../../main/engine/api/safety";
 
 const names = ["a", "b", "c", "d", "e"];

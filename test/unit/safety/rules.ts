@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
 import { evaluateConsistency } from "../../../contract/logic/verdicts";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/evaluate-case";
 

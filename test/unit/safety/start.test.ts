@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { assessStart } from "../../../main/engine/shared/safety/start";
+import { assessStart } from "../../../main/engine/shared/start/rules";
 
 const empty = { kind: "empty" };
 const unmounted = { kind: "unmounted", path: "/data" };

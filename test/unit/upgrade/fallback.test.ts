@@ -1,12 +1,12 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, vi } from "vitest";
-import { createAutoRecoveryScheduler } from "../../../main/core/automatic/scheduler";
+import { createAutoRecoveryScheduler } from "../../../main/automatic/scheduler";
 import { openFixture } from "./fixture";
 
 // The spy only exposes the on/off switch that the core passes to its scheduler. test/recovery/auto-recovery.test.ts
 // shows that the scheduler obeys the switch.
-vi.mock("../../../main/core/automatic/scheduler", { spy: true });
+vi.mock("../../../main/automatic/scheduler", { spy: true });
 const isAutomaticOff = () => vi.mocked(createAutoRecoveryScheduler).mock.lastCall![0].isOff();
 
 describe("after a fallback to older data", () => {

@@ -10,7 +10,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import type { RequestOutput, RequestReply, RequestName, RequestInput } from "../../../contract/ipc/channels";
 import type { RunRecord } from "../../../contract/model/recovery";
-import type { MessageToElectron } from "../../../main/core/ipc/process-protocol";
+import type { MessageToElectron } from "../../../main/ipc/process-protocol";
 import { startEmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
 import { listKeys } from "./json-keys";
 import { recordFlags, recordScript } from "./record-script";

@@ -5,7 +5,7 @@ import { inflateRawSync } from "node:zlib";
 import { DatabaseSync } from "@photostructure/sqlite";
 import { describe, expect, it } from "vitest";
 import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { currentFormatVersion } from "../../../main/files/format-version";
 import { openFixture, readReleased, readReleasedCodes, releasedFormats } from "./fixture";
 import { listKeys } from "./json-keys";

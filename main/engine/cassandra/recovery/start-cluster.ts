@@ -1,4 +1,4 @@
-import { createStartClusterAction, planSingleStart } from "../../shared/cold-start/start-cluster";
+import { createStartClusterAction, planSingleStart } from "../../shared/start/cold-start/start-cluster";
 import { cassandraSafety } from "../safety";
 import type { CassandraNode, CassandraSnapshot } from "../snapshot";
 import { restartNode } from "./restart";

@@ -9,8 +9,8 @@ import {
   requireDataInPlace,
   requireFiles,
   requireSameSetting,
-} from "../../shared/server-files/configuration";
-import { filterFile, hasEntry, listDirectory } from "../../shared/server-files/read";
+} from "../../shared/start/server-files/configuration";
+import { filterFile, hasEntry, listDirectory } from "../../shared/start/server-files/read";
 import { findRingMember, type CassandraNode, type CassandraSnapshot } from "../snapshot";
 import { integerSettings, listIdentityProperties, locateBesideConfigFile, readLaunchSettings } from "./launch-settings";
 import { joinedRingMarker, readNodeData } from "./start";

@@ -1,5 +1,5 @@
 import type { EngineSafetyFacts } from "../../api/safety";
-import { createStartFacts } from "../../shared/server-files/start-facts";
+import { createStartFacts } from "../../shared/start/server-files/start-facts";
 import { findNode, type CassandraSnapshot } from "../snapshot";
 import { inspectCassandraConfiguration } from "./configuration";
 import { listOptionFiles } from "./launch-settings";

@@ -1,8 +1,8 @@
 import type { PlanLookup } from "../../api/recovery";
 import { parseFilteredYaml, type YamlSettings } from "../../shared/config-files/yaml";
 import { buildYamlFilter } from "../../shared/config-files/yaml-filter";
-import { findLaunchOptions } from "../../shared/server-files/launch-options";
-import { filterFile, isInContainer, locateOnHost, type FilteredFile } from "../../shared/server-files/read";
+import { findLaunchOptions } from "../../shared/start/server-files/launch-options";
+import { filterFile, isInContainer, locateOnHost, type FilteredFile } from "../../shared/start/server-files/read";
 import type { CassandraNode } from "../snapshot";
 
 export const integerSettings = [

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlanLookup } from "../../api/recovery";
-import { filterFile } from "../../shared/server-files/read";
+import { filterFile } from "../../shared/start/server-files/read";
 import { parseJsonRows } from "../readings/parsers";
 import { buildCqlRequest } from "../settings";
 import { isServingClients, type CassandraNode } from "../snapshot";

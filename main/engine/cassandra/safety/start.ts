@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { PlanLookup } from "../../api/recovery";
 import type { MemberData, StartFacts } from "../../api/safety";
-import { hasEntry, listDirectory } from "../../shared/server-files/read";
+import { hasEntry, listDirectory } from "../../shared/start/server-files/read";
 import type { CassandraNode, CassandraSnapshot } from "../snapshot";
 import { listIdentityProperties, readLaunchSettings } from "./launch-settings";
 

@@ -4,7 +4,7 @@ import * as memberProcess from "../../shared/process/member-process";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { createQuorumChecks } from "../../shared/quorum/voting";
 import { listDivergentMembers } from "../consistency";
-import { joinMembers } from "../../shared/cold-start/positions";
+import { joinMembers } from "../../shared/start/cold-start/positions";
 import type { DataDirectory } from "../directory";
 import {
   listAlarms,

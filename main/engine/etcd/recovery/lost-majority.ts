@@ -1,13 +1,13 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { Step } from "../../api/recovery";
-import { createLostMemberFence, hasLockNotice, lockNotice } from "../../shared/cold-start/fence-lost";
-import { createContinueAction } from "../../shared/cold-start/lost-majority";
-import { buildFileStep } from "../../shared/cold-start/steps";
+import { createLostMemberFence, hasLockNotice, lockNotice } from "../../shared/start/cold-start/fence-lost";
+import { createContinueAction } from "../../shared/start/cold-start/lost-majority";
+import { buildFileStep } from "../../shared/start/cold-start/steps";
 import { createServiceControlStepCommand, createStartStepCommand } from "../../shared/control/service";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { countMajority } from "../../shared/quorum/voter-start";
-import { getFileOwner, locateOnHost } from "../../shared/server-files/read";
+import { getFileOwner, locateOnHost } from "../../shared/start/server-files/read";
 import { readWal } from "../safety/wal";
 import { findExternalWalDirectory, getEtcdDataDirectory } from "../settings";
 import { getQuorumSize, listVotingMembers, type EtcdMember, type EtcdSnapshot } from "../snapshot";

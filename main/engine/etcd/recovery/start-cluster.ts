@@ -1,5 +1,5 @@
 import type { LogPosition } from "../../api/safety";
-import { createStartClusterAction, type StartStage } from "../../shared/cold-start/start-cluster";
+import { createStartClusterAction, type StartStage } from "../../shared/start/cold-start/start-cluster";
 import { countMajority } from "../../shared/quorum/voter-start";
 import { etcdSafety } from "../safety";
 import { listIdentityBlockers } from "../safety/start";

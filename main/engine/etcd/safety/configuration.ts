@@ -6,8 +6,8 @@ import {
   refuseInvalidSettings,
   requireDataInPlace,
   requireFiles,
-} from "../../shared/server-files/configuration";
-import { hasEntry, listDirectory, locateOnHost } from "../../shared/server-files/read";
+} from "../../shared/start/server-files/configuration";
+import { hasEntry, listDirectory, locateOnHost } from "../../shared/start/server-files/read";
 import type { EtcdMember, EtcdSnapshot } from "../snapshot";
 import {
   certificateSettings,

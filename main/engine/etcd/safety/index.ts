@@ -1,5 +1,5 @@
 import type { EngineSafetyFacts } from "../../api/safety";
-import { createStartFacts } from "../../shared/server-files/start-facts";
+import { createStartFacts } from "../../shared/start/server-files/start-facts";
 import { findEtcdMember, type EtcdSnapshot } from "../snapshot";
 import { inspectEtcdConfiguration } from "./configuration";
 import { describeEtcdStart } from "./start";

@@ -1,7 +1,13 @@
 import type { PlanLookup } from "../../api/recovery";
 import type { RaftLog } from "../../shared/quorum/voter-start";
-import { buildBinaryScanFilter } from "../../shared/server-files/binary-scan";
-import { filterFile, findLabelledNumbers, hasEntry, listDirectory, locateOnHost } from "../../shared/server-files/read";
+import { buildBinaryScanFilter } from "../../shared/start/server-files/binary-scan";
+import {
+  filterFile,
+  findLabelledNumbers,
+  hasEntry,
+  listDirectory,
+  locateOnHost,
+} from "../../shared/start/server-files/read";
 import type { EtcdMember } from "../snapshot";
 import { findWalDirectories, readLaunchSettings } from "./launch-settings";
 

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, type Probe, type Reading } from "../../../probe/probe";
 import type { EngineComparison, SendQuery, SettingValues } from "../../shared/verify/api";
-import { getFileOwner } from "../../shared/server-files/read";
+import { getFileOwner } from "../../shared/start/server-files/read";
 import { parseYamlLines, locateFile, readSettingLines, filterSettings } from "../../shared/verify/setting-values";
 import { getFailureReason } from "../../shared/verify/units";
 import { integerSettings, readLaunchSettings } from "../safety/launch-settings";

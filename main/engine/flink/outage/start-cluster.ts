@@ -1,5 +1,5 @@
 import type { Condition } from "../../api/recovery";
-import { createStartClusterAction, planSingleStart } from "../../shared/cold-start/start-cluster";
+import { createStartClusterAction, planSingleStart } from "../../shared/start/cold-start/start-cluster";
 import type { FlinkSnapshot, JobManager, TaskManager } from "../model";
 import { conditions } from "../recovery/conditions";
 import { toJobParams } from "../recovery/job-targets";

@@ -4,7 +4,7 @@ import { stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { HostPrerequisite } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
 import { parseServiceControl } from "../../shared/control/service-control";
-import { createValidatorCheck, listEditedFileChecks } from "../../shared/next-start/checks";
+import { createValidatorCheck, listEditedFileChecks } from "../../shared/start/next-start/checks";
 import { buildReadConfigurationScript, parseConfigurationOutput } from "../discovery/configuration";
 import type { FlinkSnapshot, JobManager } from "../model";
 import { getOption, readHighAvailability } from "../options";

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup, RecoveryAction, Step } from "../../api/recovery";
-import { createStartClusterAction, type StartStage } from "../../shared/cold-start/start-cluster";
-import { buildWaitStep } from "../../shared/cold-start/steps";
+import { createStartClusterAction, type StartStage } from "../../shared/start/cold-start/start-cluster";
+import { buildWaitStep } from "../../shared/start/cold-start/steps";
 import { putLast } from "../../shared/plans/stop-cluster";
 import { assessDirectories, describeHdfsStart } from "../safety/start";
 import {

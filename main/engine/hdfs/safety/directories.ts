@@ -8,7 +8,7 @@ import { parseServiceControl } from "../../shared/control/service-control";
 import { getDaemonAccount } from "../../shared/hadoop/account";
 import { splitCommaList } from "../../shared/hadoop/configuration";
 import { absenceCheckScript } from "../../shared/hadoop/site-syntax";
-import { buildMountCheckScript, parseUnmountedData } from "../../shared/next-start/mounts";
+import { buildMountCheckScript, parseUnmountedData } from "../../shared/start/next-start/mounts";
 import { getJournalId } from "../settings";
 import type { HdfsDaemon } from "../snapshot";
 import { parseDirectoryList } from "../storage";

@@ -1,5 +1,5 @@
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
-import { createStartClusterAction } from "../../shared/cold-start/start-cluster";
+import { createStartClusterAction } from "../../shared/start/cold-start/start-cluster";
 import { countMajority } from "../../shared/quorum/voter-start";
 import { kafkaSafety } from "../safety";
 import { assessEmptiedBroker } from "../safety/broker-start";

@@ -4,7 +4,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup } from "../../api/recovery";
 import type { StartFacts } from "../../api/safety";
-import { hasEntry, listDirectory, type DirectoryListing } from "../../shared/server-files/read";
+import { hasEntry, listDirectory, type DirectoryListing } from "../../shared/start/server-files/read";
 import { summarizePartitionCountAndNames } from "../name-lists";
 import type { Partition } from "../readings/parsers";
 import { getServerName, type KafkaServer, type KafkaSnapshot } from "../snapshot";

@@ -7,8 +7,8 @@ import {
   requireDataInPlace,
   requireFiles,
   requireSameSetting,
-} from "../../shared/server-files/configuration";
-import { hasEntry, listDirectory } from "../../shared/server-files/read";
+} from "../../shared/start/server-files/configuration";
+import { hasEntry, listDirectory } from "../../shared/start/server-files/read";
 import { listFailedLogDirectories } from "../directories";
 import { parseListeners } from "../discovery";
 import { getLogDirectoryPaths } from "../settings";

@@ -1,5 +1,5 @@
 import type { EngineSafetyFacts } from "../../api/safety";
-import { createStartFacts } from "../../shared/server-files/start-facts";
+import { createStartFacts } from "../../shared/start/server-files/start-facts";
 import { findServer, type KafkaSnapshot } from "../snapshot";
 import { inspectKafkaConfiguration } from "./configuration";
 import { locateConfigFile } from "./launch-settings";

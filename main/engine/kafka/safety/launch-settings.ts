@@ -2,8 +2,8 @@ import type { PlanLookup } from "../../api/recovery";
 import { buildPropertyAllowlistCommand, parseFilteredProperties } from "../../shared/config-files/properties";
 import { findContainer } from "../../shared/control/container";
 import { getUnderlyingProcessControl, parseServiceControl } from "../../shared/control/service-control";
-import { findLaunchOptions } from "../../shared/server-files/launch-options";
-import { filterFile, isInContainer, type FilteredFile } from "../../shared/server-files/read";
+import { findLaunchOptions } from "../../shared/start/server-files/launch-options";
+import { filterFile, isInContainer, type FilteredFile } from "../../shared/start/server-files/read";
 import { getLogDirectoryPaths } from "../settings";
 import type { KafkaServer } from "../snapshot";
 

@@ -2,7 +2,7 @@ import { quoteShellArgs } from "../../../ssh/quote";
 import type { PlanLookup } from "../../api/recovery";
 import { buildPropertyAllowlistCommand, parseFilteredProperties } from "../../shared/config-files/properties";
 import type { RaftLog } from "../../shared/quorum/voter-start";
-import { filterFile, findLabelledNumbers, listDirectory } from "../../shared/server-files/read";
+import { filterFile, findLabelledNumbers, listDirectory } from "../../shared/start/server-files/read";
 import type { KafkaServer } from "../snapshot";
 import { readLaunchSettings } from "./launch-settings";
 

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { ParseError } from "../../../probe/probe";
 import { uniqueIdPlaceholder, type PlanLookup, type Step } from "../../api/recovery";
 import type { MemberData } from "../../api/safety";
-import type { BootstrapGroup, BootstrapPosition } from "../../shared/cold-start/bootstrap";
+import type { BootstrapGroup, BootstrapPosition } from "../../shared/start/cold-start/bootstrap";
 import { getMembership } from "../groups";
 import { countTransactions, hasReachedGtids, type Gtids } from "../gtid";
 import { findDataFiles } from "../recovery/history";

@@ -2,10 +2,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import type { PlanLookup } from "../../api/recovery";
-import { planBootstrap, type BootstrapGroup } from "../../shared/cold-start/bootstrap";
-import { createLostMemberFence } from "../../shared/cold-start/fence-lost";
-import { createContinueAction } from "../../shared/cold-start/lost-majority";
-import { hasEntry, listDirectory, locateOnHost } from "../../shared/server-files/read";
+import { planBootstrap, type BootstrapGroup } from "../../shared/start/cold-start/bootstrap";
+import { createLostMemberFence } from "../../shared/start/cold-start/fence-lost";
+import { createContinueAction } from "../../shared/start/cold-start/lost-majority";
+import { hasEntry, listDirectory, locateOnHost } from "../../shared/start/server-files/read";
 import { findGroupMemberServer, getGaleraStatus, getGroupView, hasQuorum, listClusteredServers } from "../groups";
 import { buildFenceStep, canWriteFence } from "../recovery/fence";
 import { findDataFiles, isFenced } from "../recovery/history";

@@ -11,7 +11,7 @@ import {
 import { quoteShellArgs } from "../../../ssh/quote";
 import { type HaManager, createHaManagersProbe } from "../../shared/safety/other-managers";
 import type { MemberData } from "../../api/safety";
-import { buildMountCheckScript, parseUnmountedData } from "../../shared/next-start/mounts";
+import { buildMountCheckScript, parseUnmountedData } from "../../shared/start/next-start/mounts";
 import { normalizeGtids, type Gtids } from "../gtid";
 import {
   buildDataDirectoryCommand,

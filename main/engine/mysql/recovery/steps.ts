@@ -3,8 +3,8 @@ import type { Condition, SecretLookupQuery, Step, StepRollback } from "../../api
 import { addPrerequisites } from "../../shared/control/prerequisites";
 import { createStopStartStepBuilders } from "../../shared/process/member-process";
 import type { IntendedRole } from "../../api/start-checks";
-import { buildWrongRoleStop } from "../../shared/next-start/wrong-role";
-import { createRoleCheck } from "../../shared/next-start/checks";
+import { buildWrongRoleStop } from "../../shared/start/next-start/wrong-role";
+import { createRoleCheck } from "../../shared/start/next-start/checks";
 import type { ReplicationChannel } from "../readings/channels";
 import { type MysqlServer, type RunningServer, listClusterChannels } from "../snapshot";
 import { describeBackupLock } from "../locks";

@@ -7,8 +7,8 @@ import {
   requireDataInPlace,
   requireFiles,
   requireSameSetting,
-} from "../../shared/server-files/configuration";
-import { hasEntry, listDirectory, locateOnHost, readOnHost } from "../../shared/server-files/read";
+} from "../../shared/start/server-files/configuration";
+import { hasEntry, listDirectory, locateOnHost, readOnHost } from "../../shared/start/server-files/read";
 import { normalizeSettingValue } from "../../shared/verify/setting-values";
 import { type BootOptions, createBootOptionsProbe, isOptionOn } from "../readings/option-files";
 import { type NamedValues, buildShowStatement, parseNamedValues } from "../readings/server-state";

@@ -1,5 +1,5 @@
 import { quoteShellArgs } from "../../../ssh/quote";
-import { defineStartCheckActions } from "../../shared/start-check/actions";
+import { defineStartCheckActions } from "../../shared/start/peer-check/actions";
 import { programPreamble } from "../recovery/host-files";
 import { findLoginFor, listClientArguments } from "../recovery/logins";
 import { willStartReadOnly } from "../recovery/saved-role";

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { HostPrerequisite } from "../../api/recovery";
-import { createValidatorCheck } from "../../shared/next-start/checks";
+import { createValidatorCheck } from "../../shared/start/next-start/checks";
 import { type MysqlSnapshot, findServer, isRunning } from "../snapshot";
 import { buildProgramArgv } from "../recovery/host-files";
 

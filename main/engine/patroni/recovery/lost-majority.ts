@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { createContinueRefusal } from "../../shared/cold-start/lost-majority";
+import { createContinueRefusal } from "../../shared/start/cold-start/lost-majority";
 import { countMajority } from "../../shared/quorum/voter-start";
 import { listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 

@@ -4,7 +4,7 @@ import type { HostPrerequisite } from "../../api/recovery";
 import type { MemberData, StartFacts, StartPeer } from "../../api/safety";
 import { findContainer } from "../../shared/control/container";
 import { parseServiceControl } from "../../shared/control/service-control";
-import { createValidatorCheck } from "../../shared/next-start/checks";
+import { createValidatorCheck } from "../../shared/start/next-start/checks";
 import { createConfigurationCheck } from "../../shared/postgresql-server/configuration";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
 import {

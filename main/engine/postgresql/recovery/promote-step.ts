@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Command } from "../../../ssh/access";
 import type { Condition, Step } from "../../api/recovery";
-import { createRoleCheck } from "../../shared/next-start/checks";
+import { createRoleCheck } from "../../shared/start/next-start/checks";
 import { findTimeline } from "../history/timelines";
 import type { PostgresServerSnapshot } from "../snapshot";
 import { buildCommandAsPostgresUser } from "../tools";

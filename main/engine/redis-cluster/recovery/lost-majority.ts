@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
-import { createContinueAction } from "../../shared/cold-start/lost-majority";
+import { createContinueAction } from "../../shared/start/cold-start/lost-majority";
 import { countMajority } from "../../shared/quorum/voter-start";
 import { enforceSafetyRules } from "../../shared/safety/enforce";
 import { clusterSafety } from "../safety";

@@ -1,6 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { PlanLookup } from "../../api/recovery";
-import { createStartClusterAction, planSingleStart, type StartStage } from "../../shared/cold-start/start-cluster";
+import {
+  createStartClusterAction,
+  planSingleStart,
+  type StartStage,
+} from "../../shared/start/cold-start/start-cluster";
 import { readServerFiles } from "../../shared/redis-server/next-start/server-files";
 import { describeRedisStage } from "../../shared/redis-server/next-start/start-stage";
 import { clusterSafety } from "../safety";

@@ -8,7 +8,7 @@ import { getRedisLogin } from "../../shared/redis-server/settings";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { checkReplicaLogin } from "../../shared/redis-server/takeover/demotion";
 import { findRewriteObstacle } from "../../shared/redis-server/next-start/saved-role";
-import { createRoleCheck } from "../../shared/next-start/checks";
+import { createRoleCheck } from "../../shared/start/next-start/checks";
 import { unreachableMasterAddressForFencing, type ReplicationServer } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildReplicaofFileEdit, getConfiguredMasterAddress } from "./saved-role";

@@ -1,4 +1,4 @@
-import { createStartClusterAction, planSingleStart } from "../../shared/cold-start/start-cluster";
+import { createStartClusterAction, planSingleStart } from "../../shared/start/cold-start/start-cluster";
 import {
   describeRedisStage,
   listSavedMasters,

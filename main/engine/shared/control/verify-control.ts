@@ -3,7 +3,7 @@ import { redact } from "../../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, CommandLimits, HostSshClient, CommandOutput } from "../../../ssh/access";
-import { buildContainerDefinitionCommand } from "../next-start/definitions";
+import { buildContainerDefinitionCommand } from "../start/next-start/definitions";
 import { chooseAccountForCustomCommands } from "./service";
 import type { Container, ServiceControl, SystemdUnit } from "./service-control";
 import { describeMissingSudoRules, hasZeroExitCode, runElevated, runIfSudoAllows } from "./host-access";

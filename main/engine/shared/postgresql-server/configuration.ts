@@ -2,7 +2,7 @@
 import { type Message, createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { StartCheck } from "../../api/start-checks";
-import { type StartedMember, createValidatorCheck } from "../next-start/checks";
+import { type StartedMember, createValidatorCheck } from "../start/next-start/checks";
 import type { PostgresqlEngineId } from "./messages";
 
 /**

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ParseError, ValueUnavailableError } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
-import { buildMountCheckScript, parseUnmountedData } from "../next-start/mounts";
+import { buildMountCheckScript, parseUnmountedData } from "../start/next-start/mounts";
 import type { PostgresqlEngineId } from "./messages";
 
 /** What a server would find in its data directory at a start. */

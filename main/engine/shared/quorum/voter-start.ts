@@ -1,6 +1,6 @@
 import type { MemberData, StartPeer } from "../../api/safety";
 import type { MemberWithProcess } from "../process/member-process";
-import type { DirectoryListing } from "../server-files/read";
+import type { DirectoryListing } from "../start/server-files/read";
 
 export function countMajority(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;

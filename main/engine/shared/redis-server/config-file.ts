@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 import { labelPasswordDigest } from "../../../probe/parse/redis-secrets";
-import { buildMountCheckScript } from "../next-start/mounts";
+import { buildMountCheckScript } from "../start/next-start/mounts";
 import { type RedisDataFiles, dataFilesScript, parseDataFiles } from "./next-start/data-files";
 
 /**

@@ -5,7 +5,7 @@ import type { FailureImpact, FaultTolerance } from "../../../../contract/model/t
 import { mergePartialRecoveryPlans, removeDuplicates, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup, PlannedSteps, RecoveryAction, RoleChange, Step } from "../../api/recovery";
 import type { EngineSafetyFacts, TakeoverGroup } from "../../api/safety";
-import { assessStart } from "./start";
+import { assessStart } from "../start/rules";
 import { assessElection, assessPromotion, listSuccessors, listTakeoverObstacles, mayMissSuccessor } from "./takeover";
 
 /** Applies the rules to the role changes that a recovery's targets and steps declare. Applying them twice changes nothing. */

@@ -2,7 +2,7 @@ import { type Message, createMessage } from "../../../../contract/i18n/message";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import type { Condition, PlanLookup, Step, RecoveryAction } from "../../api/recovery";
 import { checkMastersRead, listActiveMasters } from "../../shared/daemons/masters";
-import { buildWrongRoleStop } from "../../shared/next-start/wrong-role";
+import { buildWrongRoleStop } from "../../shared/start/next-start/wrong-role";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { type RestartDetails, createRestartAction } from "../../shared/plans/restart-action";
 import {

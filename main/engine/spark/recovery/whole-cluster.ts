@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { type PartialRecoveryPlan, stateEffect } from "../../api/plan-parts";
-import { createStartClusterAction } from "../../shared/cold-start/start-cluster";
+import { createStartClusterAction } from "../../shared/start/cold-start/start-cluster";
 import { createStopClusterAction, putLast } from "../../shared/plans/stop-cluster";
 import { listElectionConflicts, sparkSafetyFacts } from "../safety";
 import type { SparkMember, SparkSnapshot } from "../snapshot";

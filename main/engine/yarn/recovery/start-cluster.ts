@@ -1,5 +1,5 @@
 import type { PartialRecoveryPlan } from "../../api/plan-parts";
-import { createStartClusterAction } from "../../shared/cold-start/start-cluster";
+import { createStartClusterAction } from "../../shared/start/cold-start/start-cluster";
 import type { YarnDaemon, YarnSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 import { daemonSteps } from "./restart";

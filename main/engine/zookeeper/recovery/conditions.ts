@@ -3,7 +3,7 @@ import { defineRecoveryConditions, type MemberConditionParams } from "../../shar
 import { mapPathToHost } from "../../shared/control/container";
 import { parseServiceControl } from "../../shared/control/service-control";
 import * as memberProcess from "../../shared/process/member-process";
-import { joinMembers } from "../../shared/cold-start/positions";
+import { joinMembers } from "../../shared/start/cold-start/positions";
 import { createQuorumChecks } from "../../shared/quorum/voting";
 import {
   getConfiguredServerList,

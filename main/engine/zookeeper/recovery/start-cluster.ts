@@ -1,5 +1,5 @@
 import type { LogPosition } from "../../api/safety";
-import { createStartClusterAction, type StartStage } from "../../shared/cold-start/start-cluster";
+import { createStartClusterAction, type StartStage } from "../../shared/start/cold-start/start-cluster";
 import { zookeeperSafety } from "../safety";
 import { readServerHistory } from "../safety/history";
 import { findVotingServers } from "../safety/start";

@@ -5,7 +5,7 @@ import { createStopStartStepBuilders } from "../../shared/process/member-process
 import { parseServiceControl } from "../../shared/control/service-control";
 import type { ZookeeperServer } from "../snapshot";
 import { conditions } from "./conditions";
-import { buildWrongRoleStop } from "../../shared/next-start/wrong-role";
+import { buildWrongRoleStop } from "../../shared/start/next-start/wrong-role";
 import { buildProcessMatcher } from "../probes";
 
 export const zookeeperServerStepBuilders = createStopStartStepBuilders("zookeeper", conditions);

@@ -7,7 +7,7 @@ import {
   requireDataInPlace,
   requireFiles,
   requireSameSetting,
-} from "../../shared/server-files/configuration";
+} from "../../shared/start/server-files/configuration";
 import {
   filterFile,
   findLabelledNumbers,
@@ -17,7 +17,7 @@ import {
   locateOnHost,
   type DirectoryListing,
   type Unread,
-} from "../../shared/server-files/read";
+} from "../../shared/start/server-files/read";
 import { parseServerLines } from "../server-lines";
 import type { ZookeeperServer } from "../snapshot";
 

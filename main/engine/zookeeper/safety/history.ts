@@ -1,8 +1,13 @@
 // ZooKeeper has no cluster ID, so only the transactions themselves show whether two servers share a history.
 import type { PlanLookup } from "../../api/recovery";
 import type { LogPosition, MemberData } from "../../api/safety";
-import { comparePositions } from "../../shared/safety/start";
-import { filterFile, findLabelledNumbers, type DirectoryListing, type Unread } from "../../shared/server-files/read";
+import { comparePositions } from "../../shared/start/rules";
+import {
+  filterFile,
+  findLabelledNumbers,
+  type DirectoryListing,
+  type Unread,
+} from "../../shared/start/server-files/read";
 import { parseZxid } from "../probes";
 import type { ZookeeperServer } from "../snapshot";
 import { listDataFiles, readDataDirectories } from "./configuration";

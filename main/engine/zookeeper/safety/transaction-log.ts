@@ -1,7 +1,7 @@
 import type { PlanLookup } from "../../api/recovery";
 import type { LogPosition } from "../../api/safety";
-import { buildBinaryScanFilter } from "../../shared/server-files/binary-scan";
-import { filterFile, findLabelledNumbers, type ServerOnHost } from "../../shared/server-files/read";
+import { buildBinaryScanFilter } from "../../shared/start/server-files/binary-scan";
+import { filterFile, findLabelledNumbers, type ServerOnHost } from "../../shared/start/server-files/read";
 
 /** A leader without a quorum steps down after `syncLimit` ticks, which is 10 seconds in the sample configuration. */
 const maxUnconfirmedMs = 120_000;

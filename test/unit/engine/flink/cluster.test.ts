@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { selectExitCauseLines } from "../../../../contract/logic/exit-cause";
 import { getDismissalCode, getFindingCause } from "../../../../contract/logic/findings";
-import { catalogues } from "../../../../main/core/catalogue";
+import { catalogues } from "../../../../main/catalogue";
 import { flink } from "../../../../main/engine/flink";
 import { isOwnJobManager } from "../../../../main/engine/flink/identity";
-import { listClusterDependencies, listHostAliases } from "../../../../main/core/dependencies";
+import { listClusterDependencies, listHostAliases } from "../../../../main/inventory/dependencies";
 import { replayCase } from "../../../../tools/record/case";
 import { assessMembers, assessCase } from "../../../../tools/record/evaluate-case";
 import { assessAltered, listOfferedActions } from "../../../support/altered";

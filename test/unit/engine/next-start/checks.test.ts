@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { verifyPrerequisite } from "../../../../main/engine/shared/control/prerequisites";
-import { createValidatorCheck, listEditedFileChecks } from "../../../../main/engine/shared/next-start/checks";
-import { buildWrongRoleStop } from "../../../../main/engine/shared/next-start/wrong-role";
+import { createValidatorCheck, listEditedFileChecks } from "../../../../main/engine/shared/start/next-start/checks";
+import { buildWrongRoleStop } from "../../../../main/engine/shared/start/next-start/wrong-role";
 
 /** Runs commands on this computer. */
 const access = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { assessStartTrace, type StartSituation } from "../../../../main/engine/shared/next-start/assess-trace";
-import { parseContainerDefinition, type StartFile } from "../../../../main/engine/shared/next-start/definitions";
-import { traceStart } from "../../../../main/engine/shared/next-start/trace-start";
+import { assessStartTrace, type StartSituation } from "../../../../main/engine/shared/start/next-start/assess-trace";
+import { parseContainerDefinition, type StartFile } from "../../../../main/engine/shared/start/next-start/definitions";
+import { traceStart } from "../../../../main/engine/shared/start/next-start/trace-start";
 
 interface Setup extends Partial<StartSituation> {
   readonly env?: readonly string[];

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { assessUnitGraph, parseUnitGraph } from "../../../../main/engine/shared/next-start/unit-graph";
+import { assessUnitGraph, parseUnitGraph } from "../../../../main/engine/shared/start/next-start/unit-graph";
 
 /** Units are running unless their properties, separated by commas, say otherwise. Blockers are marked with `!`. */
 function check(own: string, others: Readonly<Record<string, string>>, isOnlyFenced = false): string {

@@ -25,7 +25,7 @@ import {
 } from "../../../../main/engine/postgresql/snapshot";
 import { formatMessage } from "../../../../contract/i18n/format-message";
 import { createMessage } from "../../../../contract/i18n/message";
-import { catalogues } from "../../../../main/core/catalogue";
+import { catalogues } from "../../../../main/catalogue";
 import { replayCase } from "../../../../tools/record/case";
 import { postgresqlSafety } from "../../../../main/engine/postgresql/safety";
 import { enforceSafetyRules } from "../../../../main/engine/shared/safety/enforce";

@@ -1,5 +1,5 @@
 import { quoteShellArgs } from "../../../../ssh/quote";
-import { defineStartCheckActions } from "../../../shared/start-check/actions";
+import { defineStartCheckActions } from "../../../shared/start/peer-check/actions";
 import { conninfoSecretsSql } from "../../conninfo";
 import { buildPostgresLogin } from "../../settings";
 import {

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { HostPrerequisite, PlanLookup, RecoveryAction } from "../../../api/recovery";
 import type { DetectedProblem, HealthRule } from "../../../api/rules";
-import { createValidatorCheck, listEditedFileChecks } from "../../next-start/checks";
+import { createValidatorCheck, listEditedFileChecks } from "../../start/next-start/checks";
 import type { HadoopCliConfig } from "../command-line";
 import type { DaemonStatus } from "../daemon-state";
 import type { HadoopEngine } from "../messages";

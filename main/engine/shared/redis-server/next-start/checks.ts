@@ -1,5 +1,5 @@
 import type { HostPrerequisite } from "../../../api/recovery";
-import { createValidatorCheck } from "../../next-start/checks";
+import { createValidatorCheck } from "../../start/next-start/checks";
 import { findContainer } from "../../control/container";
 import { type RedisServer, getServerInfo } from "../server";
 import { getRedisServiceControl } from "../settings";

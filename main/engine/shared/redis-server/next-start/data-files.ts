@@ -1,4 +1,4 @@
-import { parseUnmountedData } from "../../next-start/mounts";
+import { parseUnmountedData } from "../../start/next-start/mounts";
 
 export interface RedisDataFile {
   readonly ageSeconds: number | null;

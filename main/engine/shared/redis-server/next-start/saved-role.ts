@@ -2,8 +2,8 @@
 import { type Message, createMessage } from "../../../../../contract/i18n/message";
 import type { Condition, PlanLookup, Step, HostPrerequisite } from "../../../api/recovery";
 import { buildHostOrContainerCommand } from "../../control/container";
-import { buildWrongRoleStop } from "../../next-start/wrong-role";
-import { createRoleCheck } from "../../next-start/checks";
+import { buildWrongRoleStop } from "../../start/next-start/wrong-role";
+import { createRoleCheck } from "../../start/next-start/checks";
 import type { RedisConfigFile } from "../config-file";
 import { type RedisEngine, type RedisServer, getServerInfo } from "../server";
 import { buildTerminateCommand } from "../liveness";

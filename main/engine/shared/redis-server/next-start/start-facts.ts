@@ -3,7 +3,7 @@ import { type Message, type MessageCode, createMessage } from "../../../../../co
 import type { MemberData, StartFacts, StartPeer } from "../../../api/safety";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 import type { PlanLookup } from "../../../api/recovery";
-import { assessStart } from "../../safety/start";
+import { assessStart } from "../../start/rules";
 import {
   type RedisEngine,
   type RedisServer,

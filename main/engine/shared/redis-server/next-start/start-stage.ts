@@ -3,7 +3,7 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { PlanLookup } from "../../../api/recovery";
 import type { MemberData } from "../../../api/safety";
-import type { StartStage } from "../../cold-start/stage";
+import type { StartStage } from "../../start/cold-start/stage";
 import { getReplicationInfo, joinMemberNames, type RedisEngine, type RedisServer } from "../server";
 import type { RedisDataFile } from "./data-files";
 import { findSavedRole } from "./saved-role";

@@ -1,0 +1,146 @@
+import { readFile, stat } from "node:fs/promises";
+import { basename } from "node:path";
+import { type Message, createMessage } from "../../contract/i18n/message";
+import { type RequestName, eventNames } from "../../contract/ipc/channel-names";
+import { type RequestFailure, type RequestInput, type RequestReply, ipcRequests } from "../../contract/ipc/channels";
+import { writeFileAtomically } from "../store/durable-file";
+import { createControlClient } from "../ipc/control-client";
+import {
+  type ControlAnswer,
+  type ServerHello,
+  type TransferredFile,
+  createFailure,
+  helloSchema,
+  protocolVersion,
+} from "../ipc/control-protocol";
+import { RequestError, getUserFacingMessage } from "../ipc/dispatch";
+import type { BackendApi, CoreDeps, CoreListener, DesktopServices } from "../ipc/port";
+import type { ServerStream } from "./open-stream";
+
+/** One connection to a `watch`. It emits `core:state` when it ends. */
+export interface ServerSession extends Pick<BackendApi, "handle" | "close"> {
+  readonly hello: ServerHello;
+}
+
+const pingEveryMs = 5_000;
+const maxSilentPings = 4;
+const maxUploadBytes = 32 << 20;
+/** A smaller difference between the clocks cannot be told from the network's delay. */
+const minClockOffsetMs = 1_000;
+
+export async function startServerSession(
+  { version, shell }: Pick<CoreDeps, "version" | "shell">,
+  server: string,
+  { stream, token }: ServerStream,
+  emit: CoreListener,
+): Promise<ServerSession> {
+  const client = createControlClient(stream, token, createMessage("attach/link-lost", { server }));
+  let [silentPings, clockOffsetMs] = [0, 0];
+  async function sendTimed(name: "hello" | "ping"): Promise<ControlAnswer["reply"]> {
+    const sentAt = Date.now();
+    const { reply } = await client.send(name);
+    const serverMs = reply.ok && (helloSchema.safeParse(reply.value).data?.nowMs ?? reply.value);
+    if (typeof serverMs === "number") {
+      const offsetMs = Math.min(Math.max(serverMs, sentAt), Date.now()) - serverMs;
+      clockOffsetMs = Math.abs(offsetMs) < minClockOffsetMs ? 0 : offsetMs;
+    }
+    return reply;
+  }
+  stream.on("data", () => (silentPings = 0));
+  const timer = setInterval(
+    () => void ((silentPings += 1) > maxSilentPings ? client.close() : sendTimed("ping")),
+    pingEveryMs,
+  );
+  client.onEvent((name, payload) => {
+    if (name === "core:state") clearInterval(timer);
+    if (eventNames.includes(name)) emit(name, shiftDeadlines(payload, clockOffsetMs));
+  });
+  const hello = checkHello(server, await sendTimed("hello"));
+  if ("code" in hello) {
+    await client.close();
+    throw new RequestError("refused", hello);
+  }
+  const { requests } = hello;
+  const isServerNewer = hello.version.localeCompare(version, "en", { numeric: true }) > 0;
+  const upgrade = (side: "client" | "server"): RequestFailure =>
+    createFailure("refused", createMessage(`attach/upgrade-${side}`, { server }));
+
+  async function exchange(name: RequestName, argument: unknown): Promise<ControlAnswer["reply"]> {
+    if (!requests.includes(name)) return upgrade(isServerNewer ? "client" : "server");
+    const needsFile = name === "hosts:preview-import" && (argument as RequestInput<typeof name>).isSameFile !== true;
+    const { reply, file } = await client.send(name, argument, needsFile ? await chooseUpload(shell) : undefined);
+    if (!reply.ok)
+      return reply.kind === "argument-refused" && ipcRequests[name].takes.safeParse(argument).success
+        ? upgrade(isServerNewer ? "client" : "server")
+        : reply;
+    if (file !== undefined) return { ok: true, value: await saveDownload(shell, file) };
+    if (isServerNewer && name.includes(":plan") && !isFullyUnderstood(name, reply.value)) return upgrade("client");
+    return { ok: true, value: shiftDeadlines(reply.value, name.endsWith(":then") ? 0 : clockOffsetMs) };
+  }
+
+  return {
+    hello,
+    close: () => client.close(),
+    handle: async <N extends RequestName>(name: N, argument: RequestInput<N>) =>
+      (await exchange(name, argument).catch((error: unknown) =>
+        createFailure("refused", describeAttachError(error)),
+      )) as RequestReply<N>,
+  };
+}
+
+export function describeAttachError(error: unknown): Message {
+  return (
+    getUserFacingMessage(error) ??
+    createMessage("attach/failed", { problem: error instanceof Error ? error.message : String(error) })
+  );
+}
+
+export function checkHello(server: string, reply: ControlAnswer["reply"]): ServerHello | Message {
+  // That is how a release without `hello` answers any request that it does not know.
+  if (!reply.ok)
+    return reply.sentence.code === "cli/other-command-running"
+      ? createMessage("attach/upgrade-server", { server })
+      : reply.sentence;
+  const { data } = helloSchema.safeParse(reply.value);
+  if (data?.protocol === protocolVersion) return data;
+  return createMessage(
+    data !== undefined && data.protocol < protocolVersion ? "attach/upgrade-server" : "attach/upgrade-client",
+    { server },
+  );
+}
+
+/** Nobody may approve a plan of which this version would show only a part. Parsing drops the keys that it does not know. */
+function isFullyUnderstood(name: RequestName, value: unknown): boolean {
+  const { success, data } = ipcRequests[name].gives.safeParse(value);
+  return success && JSON.stringify(data).length >= JSON.stringify(value).length;
+}
+
+/** Converts to this computer's clock the times that decide whether data is stale and when a countdown ends. */
+export function shiftDeadlines<T>(value: T, offsetMs: number): T {
+  if (offsetMs === 0 || value === undefined) return value;
+  const shift = (key: string, part: unknown): unknown =>
+    typeof part === "number" && ["takenAt", "startsAt", "expiresAt"].includes(key) ? part + offsetMs : part;
+  return JSON.parse(JSON.stringify(value), shift) as T;
+}
+
+async function chooseUpload(shell: DesktopServices): Promise<TransferredFile | undefined> {
+  const path = await shell.chooseOpenPath(false);
+  if (path === null) return undefined;
+  const found = await stat(path);
+  if (!found.isFile() || found.size > maxUploadBytes)
+    throw new RequestError("refused", createMessage("attach/not-one-file", { path, bytes: maxUploadBytes }));
+  return { name: basename(path), base64: await readFile(path, "base64") };
+}
+
+async function saveDownload(
+  shell: DesktopServices,
+  { name, base64, needsPrinting }: TransferredFile,
+): Promise<{ readonly path: string } | null> {
+  const bytes = Buffer.from(base64, "base64");
+  const content = needsPrinting === true ? await shell.printPdf?.(bytes.toString()) : bytes;
+  if (content === undefined) throw new RequestError("unavailable", createMessage("request/no-pdf"));
+  const path = await shell.chooseSavePath(basename(name));
+  if (path === null) return null;
+  writeFileAtomically(path, content);
+  return { path };
+}

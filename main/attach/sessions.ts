@@ -1,0 +1,187 @@
+import type { Socket } from "node:net";
+import { hostname } from "node:os";
+import { type Message, createMessage } from "../../contract/i18n/message";
+import { type EventName, type RequestName, requestNames } from "../../contract/ipc/channel-names";
+import type { AlertChannelStatus } from "../../contract/model/alerts";
+import type { ClusterSummary } from "../../contract/model/assessment";
+import type { UserPrompt } from "../../contract/model/inventory";
+import {
+  type ClientIdentity,
+  type ControlAnswer,
+  type ControlRequest,
+  type ServerHello,
+  controlRequestSchema,
+  createFailure,
+  protocolVersion,
+  receiveJsonLines,
+  sendJsonLine,
+} from "../ipc/control-protocol";
+import type { BackendApi, CoreListener } from "../ipc/port";
+import { findCaller } from "../ipc/caller";
+import { findRoleRefusal, hideChannelSecrets } from "./roles";
+import { createRowBatcher } from "./row-batches";
+import { serveRequest } from "./serve-request";
+
+export interface SessionDeps {
+  readonly directory: string;
+  readonly version: string;
+  readonly core: Pick<BackendApi, "handle" | "onEvent">;
+  readonly isWatching: boolean;
+  /** Called if a socket cannot be opened or a session breaks. Monitoring and recoveries continue. */
+  readonly failed: (error: unknown) => void;
+}
+
+/** Checks a connection's first token. Returns a function that looks up the client's current role, or null to hang up. */
+export type Authenticator = (token: string) => (() => Promise<ClientIdentity | Message>) | null;
+
+interface Session {
+  readonly socket: Socket;
+  readonly prompts: Map<string, UserPrompt>;
+  identity: ClientIdentity | null;
+  /** A command of an earlier release sends no `hello`, and expects only the events of runs. */
+  isAttached: boolean;
+}
+
+/** A one-shot command serves only these, because it could exit in the middle of a run that it started for another. */
+const servedByCommands: readonly RequestName[] = [
+  ...(["damage:read", "preferences:read", "fleet:read", "cluster:refresh", "cluster:read"] as const),
+  ...(["recovery:runs", "recovery:journal", "recovery:stop", "recovery:acknowledge"] as const),
+  "platform:read",
+];
+const callerEvents: readonly EventName[] = ["question:raised", "discovery:progress", "secret:not-kept"];
+const roleCheckEveryMs = 60_000;
+/** A client that falls this far behind is dropped, and loads everything again when it reconnects. */
+const maxBufferedBytes = 64 << 20;
+const maxAnonymousBytes = 16 << 10;
+const loginTimeoutMs = 30_000;
+
+function formatEvent(event: EventName, payload: unknown): string {
+  return `${JSON.stringify({ event, payload })}\n`;
+}
+
+/** Serves the clients of all of a core's sockets. */
+export function createSessionServer(deps: SessionDeps) {
+  const sessions = new Set<Session>();
+  let lastAttention: object | null = null;
+
+  function broadcast(lines: string, isFor: (session: Session) => boolean): void {
+    const bytes = Buffer.from(lines);
+    for (const { socket } of [...sessions].filter((one) => one.identity !== null && one.socket.writable && isFor(one)))
+      if (socket.writableLength > maxBufferedBytes) socket.destroy();
+      else socket.write(bytes);
+  }
+
+  const rows = createRowBatcher((batch) =>
+    broadcast(batch.map((row) => formatEvent("cluster:changed", row)).join(""), ({ isAttached }) => isAttached),
+  );
+
+  const stopForwarding = deps.core.onEvent((event, payload) => {
+    if (event === "attention:changed") lastAttention = { event, payload };
+    if (sessions.size === 0) return;
+    if (callerEvents.includes(event)) return findCaller()?.notify?.(event, payload);
+    if (event === "cluster:changed") return rows.add(payload as ClusterSummary);
+    const line = formatEvent(
+      event,
+      event === "alerts:changed" ? hideChannelSecrets(payload as AlertChannelStatus) : payload,
+    );
+    rows.flush();
+    broadcast(line, ({ isAttached, prompts }) =>
+      event === "question:settled"
+        ? prompts.delete((payload as UserPrompt).questionId)
+        : isAttached || event === "run:changed",
+    );
+  });
+
+  async function answer(session: Session, identity: ClientIdentity, request: ControlRequest): Promise<ControlAnswer> {
+    const succeed = (value: unknown): ControlAnswer => ({ reply: { ok: true, value } });
+    if (request.name === "ping") return succeed(Date.now());
+    if (request.name === "hello" && deps.isWatching) {
+      session.isAttached = true;
+      if (lastAttention !== null) sendJsonLine(session.socket, lastAttention);
+      return succeed({
+        ...identity,
+        protocol: protocolVersion,
+        version: deps.version,
+        requests: [...requestNames],
+        nowMs: Date.now(),
+      } satisfies ServerHello);
+    }
+    const name = (deps.isWatching ? requestNames : servedByCommands).find((one) => one === request.name);
+    if (name === undefined) {
+      const busy = createMessage("cli/other-command-running", { pid: String(process.pid), host: hostname() });
+      return {
+        reply: createFailure(
+          "refused",
+          deps.isWatching ? createMessage("attach/upgrade-server", { server: hostname() }) : busy,
+        ),
+      };
+    }
+    const refusal = findRoleRefusal(identity, name, request.argument);
+    if (refusal !== null) return { reply: createFailure("refused", refusal) };
+    if (name === "question:list") return succeed([...session.prompts.values()]);
+    const isAdmin = identity.role === "admin";
+    const notify: CoreListener = (event, payload) => {
+      if (event === "question:raised") session.prompts.set((payload as UserPrompt).questionId, payload as UserPrompt);
+      sendJsonLine(session.socket, { event, payload });
+    };
+    const served = await serveRequest(
+      deps,
+      { ...identity, notify: isAdmin && session.isAttached ? notify : null },
+      name,
+      request,
+    );
+    return name === "alerts:list" && !isAdmin && served.reply.ok
+      ? succeed((served.reply.value as AlertChannelStatus[]).map(hideChannelSecrets))
+      : served;
+  }
+
+  function accept(socket: Socket, authenticate: Authenticator): void {
+    const session: Session = { socket: socket.unref(), prompts: new Map(), identity: null, isAttached: false };
+    let identify: ReturnType<Authenticator> = null;
+    let identified: Promise<ClientIdentity | Message> | undefined;
+    let lineBytes = 0;
+    const breakOff = (error: unknown): void => {
+      deps.failed(error);
+      socket.destroy();
+    };
+    /** Someone whose groups have changed must attach again. */
+    async function checkRole(): Promise<void> {
+      if (JSON.stringify(await identify?.()) !== JSON.stringify(session.identity)) socket.destroy();
+    }
+    async function receive(request: ControlRequest): Promise<void> {
+      identify ??= authenticate(request.token);
+      if (identify === null) return void socket.destroy();
+      const identity = await (identified ??= identify());
+      if ("code" in identity) {
+        sendJsonLine(socket, { id: request.id, reply: createFailure("refused", identity) });
+        return socket.destroySoon();
+      }
+      session.identity = identity;
+      const answered = await answer(session, identity, request);
+      if (request.name !== "ping") rows.flush();
+      sendJsonLine(socket, { id: request.id, ...answered });
+    }
+    const timers = [
+      setTimeout(() => session.identity ?? socket.destroy(), loginTimeoutMs).unref(),
+      setInterval(() => void checkRole().catch(breakOff), roleCheckEveryMs).unref(),
+    ];
+    sessions.add(session);
+    socket.once("close", () => {
+      sessions.delete(session);
+      timers.forEach(clearTimeout);
+    });
+    socket.on("data", (chunk: Buffer) => {
+      lineBytes = chunk.includes("\n") ? 0 : lineBytes + chunk.length;
+      if (lineBytes > (session.identity === null ? maxAnonymousBytes : maxBufferedBytes)) socket.destroy();
+    });
+    receiveJsonLines(socket, controlRequestSchema, (request) => void receive(request).catch(breakOff));
+  }
+
+  return {
+    accept,
+    close: (): void => {
+      stopForwarding();
+      for (const { socket } of sessions) socket.destroySoon();
+    },
+  };
+}

@@ -1,0 +1,55 @@
+import { setTimeout as pause } from "node:timers/promises";
+import { type Message, createMessage } from "../../contract/i18n/message";
+import type { Cluster } from "../../contract/model/inventory";
+import type { PoweredOffHost } from "../engine/api/recovery";
+import { listHostAddressesScript, parseAddresses } from "../engine/shared/network/host-addresses";
+import { isLocalOnlyAddress, isLoopback } from "../engine/shared/network/loopback";
+import { dialFromPeer } from "../probe/dial-from-peer";
+import type { SshConnectionPool } from "../ssh/access";
+import { findMemberPort } from "../team/references";
+import { tryConnectToHost } from "../ssh/connect-attempt";
+
+const answerWithinMs = 2_000;
+const maxAskedPeers = 2;
+const limits = { deadlineMs: 10_000, maxBytes: 256 << 10 };
+
+/** Returns how a host that should be off still answers, to this computer or to its peers, or null if it does not. */
+export async function findSignOfLife(
+  access: SshConnectionPool,
+  cluster: Cluster,
+  { node, address }: PoweredOffHost,
+): Promise<Message | null> {
+  const peers = cluster.nodes
+    .filter((one) => one.node !== node)
+    .map((one) => access.node(one.node))
+    .filter((peer) => peer.state().state === "ready");
+  const port = cluster.members.filter((one) => one.node === node).map(findMemberPort)[0] ?? 22;
+
+  async function askPeers(): Promise<string | undefined> {
+    if (isLocalOnlyAddress(address)) return undefined;
+    const results = await Promise.all(
+      peers
+        .slice(0, maxAskedPeers)
+        .map((peer) =>
+          dialFromPeer(peer, { kind: "tcp", host: address, port }, cluster.engine === "mysql" ? "mysql" : undefined),
+        ),
+    );
+    if (!results.includes("reached")) return undefined;
+    // A virtual address may have moved to one of the peers.
+    const held = await Promise.all(
+      peers.map(async (peer) => parseAddresses((await peer.read(listHostAddressesScript, limits)).stdout)),
+    );
+    return held.flat().includes(address) ? undefined : peers[results.indexOf("reached")]?.node;
+  }
+
+  const [ssh, peer] = await Promise.all([
+    Promise.race([tryConnectToHost(access, node), pause(answerWithinMs, null)]),
+    askPeers(),
+  ]);
+  if (peer !== undefined) return createMessage("team/still-on.peer", { node, peer });
+  // Where SSH goes through a local tunnel, a refusal comes from this computer.
+  const isTunnelled = peers.some((one) => isLoopback(one.login()?.hostName ?? ""));
+  return ssh?.kind === "ready" || (ssh?.kind === "booting" && !isTunnelled)
+    ? createMessage("team/still-on.ssh", { node })
+    : null;
+}

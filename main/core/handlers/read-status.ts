@@ -1,0 +1,45 @@
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import type { RequestInput, RequestOutput } from "../../../contract/ipc/channels";
+import { createConcurrencyLimiter } from "../../limiter";
+import { canReuseAssessment } from "../../monitor/sampling";
+import type { HandlerDeps } from "./handler-deps";
+
+/** A poll from before a change to one of these files would not show a script the effect of its previous command. */
+const settingsFiles = ["inventory.json", "hosts.json", "maintenance.json"];
+const maxConcurrentSamples = 32;
+const maxSlotHoldMs = 2_000;
+
+/** Returns the state of one cluster or of all. Unlike `cluster:read`, this does not make a cluster count as being viewed. */
+export async function readStatus(
+  { core, fleet, monitor, runner, access, clock }: HandlerDeps,
+  { cluster, polls }: RequestInput<"status:read">,
+): Promise<RequestOutput<"status:read">> {
+  fleet.syncInventory();
+  const all = fleet.listRows();
+  const rows =
+    cluster === undefined
+      ? all
+      : all.filter(({ name, clusterId }) => cluster === name || cluster === clusterId).slice(0, 1);
+  // Polling a whole fleet on request would add to the backlog.
+  const isOverloaded = rows.length > 1 && rows.some(({ pollDelayMs }) => pollDelayMs !== undefined);
+  const editTimesMs = settingsFiles.map(
+    (file) => statSync(join(core.userDataDirectory, file), { throwIfNoEntry: false })?.mtimeMs ?? 0,
+  );
+  const due = rows.filter(({ clusterId }) => {
+    if (polls !== "if-outdated") return polls === "always";
+    const assessment = monitor.latest(clusterId);
+    if (!core.watch || assessment === null) return true;
+    const changedAtMs = Math.max(...editTimesMs, ...runner.runs(clusterId).map(({ endedAt }) => endedAt ?? 0));
+    return !isOverloaded && !canReuseAssessment(assessment, changedAtMs, clock.nowMs());
+  });
+  const limiter = createConcurrencyLimiter(core.watch ? maxConcurrentSamples : Infinity);
+  access.retryNow(due.flatMap(({ nodes }) => nodes));
+  await Promise.all(due.map(({ clusterId }) => limiter.run(() => monitor.sample(clusterId, "status"), maxSlotHoldMs)));
+  const ids = new Set(rows.map(({ clusterId }) => clusterId));
+  const clusters = fleet
+    .listRows()
+    .filter(({ clusterId }) => ids.has(clusterId))
+    .map((summary) => ({ summary, assessment: monitor.latest(summary.clusterId) }));
+  return { isWatching: core.watch, takenAt: clock.nowMs(), clusters };
+}

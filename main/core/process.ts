@@ -1,0 +1,68 @@
+import { createWindowBackend } from "./window-backend";
+import { createMainProcessClient } from "../ipc/electron-client";
+import type { MessageToCore, MessageToElectron } from "../ipc/process-protocol";
+import type { BackendApi } from "../ipc/port";
+
+/**
+ * The core runs in its own process, so that the window stays responsive while the core is busy and survives if the core
+ * crashes.
+ */
+const port = process.parentPort;
+const sendToElectron = (message: MessageToElectron): void => port.postMessage(message);
+
+// Log unhandled promise rejections instead of crashing, which would stop the monitoring of all clusters.
+process.on("unhandledRejection", (error) => console.error(error));
+
+let core: Omit<BackendApi, "onEvent"> | null = null;
+const shell = createMainProcessClient(sendToElectron);
+
+port.on("message", ({ data }: { data: MessageToCore }) => {
+  switch (data.kind) {
+    case "start":
+      startCore(data.parts);
+      return;
+    case "request":
+      void core
+        ?.handle(data.name, data.argument as never)
+        .then((reply) => sendToElectron({ kind: "reply", id: data.id, reply }));
+      return;
+    case "power":
+      core?.power(data.state);
+      return;
+    case "close":
+      void (core?.close() ?? Promise.resolve()).finally(() => process.exit(0));
+      return;
+    case "shell-answer":
+      shell.onResponse(data.id, data.answer);
+      return;
+  }
+});
+
+function startCore(deps: Extract<MessageToCore, { kind: "start" }>["parts"]): void {
+  try {
+    core = createWindowBackend(
+      {
+        ...deps,
+        shell: {
+          keyStorage: {
+            state: () => shell.ask("key-storage", null),
+            protect: async (plain) => Buffer.from(await shell.ask("protect", plain)),
+            unprotect: async (sealed) => Buffer.from(await shell.ask("unprotect", sealed)),
+          },
+          chooseSavePath: (suggestedName) => shell.ask("choose-save-path", suggestedName),
+          chooseOpenPath: (isFolder) => shell.ask("choose-open-path", { isFolder }),
+          printPdf: (html) => shell.ask("print-pdf", html),
+          desktop: {
+            readState: () => shell.ask("read-desktop", null),
+            setStartAtLogin: (isOn) => shell.ask("start-at-login", isOn),
+            sendTestNotification: () => shell.ask("test-notification", null),
+          },
+        },
+      },
+      (name, payload) => sendToElectron({ kind: "event", name, payload }),
+    );
+    sendToElectron({ kind: "started" });
+  } catch (error) {
+    sendToElectron({ kind: "failed", problem: error instanceof Error ? error.message : String(error) });
+  }
+}

@@ -1,0 +1,107 @@
+// Reads the password file, which supplies passwords to an unattended process such as `evenkeel watch` under systemd.
+import { join } from "node:path";
+import type { Cluster } from "../../contract/model/inventory";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { readRegularFile } from "../files/regular-file";
+import type { Prompter } from "../ssh/prompter";
+import { findClusterByAddress } from "../inventory/find-by-address";
+
+export interface PasswordEntry {
+  readonly cluster: string;
+  readonly service: string;
+  readonly user: string;
+  readonly password: string;
+}
+
+type PasswordFile = { readonly entries: readonly PasswordEntry[] } | { readonly problem: Message };
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const credentialName = "evenkeel-passwords";
+const linePattern = /^((?:[^:\\]|\\.)+):([^:]+):((?:[^:\\]|\\.)*):(.+)$/;
+
+/** Parses lines of `CLUSTER:SERVICE:USER:PASSWORD`. The password is the rest of the line, taken literally. */
+function parsePasswordFile(path: string, text: string): PasswordFile {
+  const unescape = (field: string): string => field.replace(/\\(.)/g, "$1");
+  const entries: PasswordEntry[] = [];
+  for (const [index, line] of text
+    .replace(/^\uFEFF/, "")
+    .split(/\r?\n/)
+    .entries()) {
+    if (/^\s*(#|$)/.test(line)) continue;
+    const [, cluster = "", service = "", user = "", password] = linePattern.exec(line) ?? [];
+    if (password === undefined)
+      return { problem: createMessage("alerts/password-line-invalid", { path, line: index + 1 }) };
+    entries.push({ cluster: unescape(cluster), service: service.toLowerCase(), user: unescape(user), password });
+  }
+  return { entries };
+}
+
+/** Reads the file named by EVENKEEL_PASSWORD_FILE, else the systemd credential `evenkeel-passwords` if there is one. */
+export async function readPasswordFile(environment: Environment): Promise<PasswordFile> {
+  const named = environment["EVENKEEL_PASSWORD_FILE"] || undefined;
+  const credentials = environment["CREDENTIALS_DIRECTORY"];
+  const path = named ?? (credentials === undefined ? undefined : join(credentials, credentialName));
+  if (path === undefined) return { entries: [] };
+  try {
+    const file = await readRegularFile(path, 1 << 20);
+    if (file.kind !== "read")
+      return { problem: createMessage("alerts/password-file-unreadable", { path, code: file.kind }) };
+    // Reject a password file that the group or other users can access. Windows is exempt because it has no mode bits.
+    // Systemd credentials are exempt because their ACL shows up as group permissions.
+    const isExposed = named !== undefined && process.platform !== "win32" && (file.about.mode & 0o077) !== 0;
+    if (isExposed) return { problem: createMessage("alerts/password-file-exposed", { path }) };
+    return parsePasswordFile(path, file.bytes.toString("utf8"));
+  } catch (error) {
+    const code = error instanceof Error && "code" in error ? String(error.code) : "unknown";
+    if (code === "ENOENT" && named === undefined) return { entries: [] };
+    return { problem: createMessage("alerts/password-file-unreadable", { path, code }) };
+  }
+}
+
+/**
+ * Returns the name of the cluster whose service listens at `target`. If `target` is null, returns the names of all
+ * clusters on the host.
+ */
+export function listClusterNamesByAddress(
+  clusters: readonly Cluster[],
+  node: string,
+  target: string | null,
+): readonly string[] {
+  const owner = target === null ? null : findClusterByAddress(clusters, { node, target });
+  const onHost = clusters.filter(({ nodes }) => nodes.some((one) => one.node === node));
+  return onHost.filter((cluster) => target === null || cluster === owner).map(({ name }) => name);
+}
+
+/**
+ * Wraps a prompter so that the first attempt at a service or sudo password comes from the password file. All other
+ * prompts go to `next`.
+ */
+export function createPasswordFilePrompter(
+  next: Prompter,
+  environment: Environment,
+  findClusters: (node: string, target: string | null) => readonly string[],
+  reportProblem: (problem: Message) => void,
+): Prompter {
+  return {
+    ask: async (prompt, signal) => {
+      const isService = prompt.kind === "engine-password";
+      if ((!isService && prompt.kind !== "sudo-password") || prompt.attempt > 1) return next.ask(prompt, signal);
+      const file = await readPasswordFile(environment);
+      if ("problem" in file) {
+        reportProblem(file.problem);
+        return next.ask(prompt, signal);
+      }
+      const clusters = findClusters(prompt.node, isService ? prompt.target : null);
+      const service = isService ? prompt.engine.toLowerCase() : "sudo";
+      const entry = file.entries.find(
+        (one) =>
+          (one.cluster === "*" || clusters.includes(one.cluster)) &&
+          // The service wildcard `*` matches only database services, so a database password is never sent to sudo by
+          // accident.
+          (one.service === service || (one.service === "*" && isService)) &&
+          (one.user === "*" || (one.user || "default") === (prompt.user || "default")),
+      );
+      return entry === undefined ? next.ask(prompt, signal) : { kind: "secret", secret: entry.password, keep: false };
+    },
+  };
+}

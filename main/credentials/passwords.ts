@@ -1,0 +1,175 @@
+import {
+  formatDialTarget,
+  type ServicePasswordProvider,
+  type ServicePasswordAttempt,
+  type ServiceLogin,
+} from "../probe/wire/service-login";
+import type { PasswordResultCallback, Prompter } from "../ssh/prompter";
+
+/**
+ * The number of rejected passwords after which prompting stops until the user re-enables it. Further failed logins
+ * could lock the account.
+ */
+const maxRejections = 2;
+
+export interface PasswordCache extends ServicePasswordProvider {
+  /** Re-enables all password prompts. Called only at the user's request. */
+  askAgain(): void;
+}
+
+interface CachedPassword {
+  readonly text: string;
+  readonly reportResult: PasswordResultCallback | undefined;
+  /** The servers that accepted this password. The next field, `wrongAt`, lists the servers that rejected it. */
+  readonly rightAt: Set<string>;
+  readonly wrongAt: Set<string>;
+}
+
+/** The cached passwords and failed-login count of one database user in one cluster. */
+interface ServiceAccount {
+  /** The account's passwords, newest first. There is more than one only if the servers use different passwords. */
+  secrets: readonly CachedPassword[];
+  refusals: number;
+  isDeclined: boolean;
+  /**
+   * Resolves when the login attempt that is testing a new password has finished. Other servers wait for it, so that a
+   * wrong password causes only one failed login.
+   */
+  last: Promise<void>;
+}
+
+/**
+ * Manages database passwords. The user is prompted once per cluster, and the password stays in memory only, until the
+ * app exits. An unverified password is tried on one server while the others wait, so a wrong password causes one failed
+ * login instead of one per server.
+ */
+export function createPasswordCache(
+  prompter: Prompter,
+  /** Returns a key that identifies the group of servers that share passwords, normally their cluster. */
+  getRealm: (node: string, target: string) => string,
+): PasswordCache {
+  const accounts = new Map<string, ServiceAccount>();
+  const waitEndedAt = new Map<string, number>();
+
+  function getAccount(node: string, { service, user, target }: ServiceLogin): ServiceAccount {
+    const key = JSON.stringify([service, user, getRealm(node, formatDialTarget(target))]);
+    const known = accounts.get(key);
+    if (known !== undefined) return known;
+    const created: ServiceAccount = { secrets: [], refusals: 0, isDeclined: false, last: Promise.resolve() };
+    accounts.set(key, created);
+    return created;
+  }
+
+  /**
+   * Finds the cached password to try on a server, preferring a password that this server has accepted before. The
+   * search covers all cached accounts, so that a password entered during discovery is still found after the cluster is
+   * saved.
+   */
+  function findPassword(account: ServiceAccount, serverKey: string): CachedPassword | null {
+    const own = [account, ...accounts.values()]
+      .flatMap(({ secrets }) => secrets)
+      .find(({ rightAt }) => rightAt.has(serverKey));
+    if (own !== undefined && !account.secrets.includes(own)) account.secrets = [own, ...account.secrets];
+    return own ?? account.secrets.find(({ wrongAt }) => !wrongAt.has(serverKey)) ?? null;
+  }
+
+  async function promptForPassword(
+    account: ServiceAccount,
+    serverKey: string,
+    node: string,
+    login: ServiceLogin,
+  ): Promise<CachedPassword | null> {
+    const isRefused = (text: string): boolean =>
+      account.secrets.some((one) => one.text === text && one.wrongAt.has(serverKey));
+    const { service: engine, user } = login;
+    const target = formatDialTarget(login.target);
+    for (let attempt = account.refusals + 1; attempt <= maxRejections; attempt += 1) {
+      const response = await prompter.ask({ kind: "engine-password", node, engine, user, target, attempt });
+      if (response.kind !== "secret") break;
+      // Prompt again if this server has already rejected the password just received. That can happen if the answer is a
+      // password saved for another server.
+      if (isRefused(response.secret)) continue;
+      const password = {
+        text: response.secret,
+        reportResult: response.reportResult,
+        rightAt: new Set<string>(),
+        wrongAt: new Set<string>(),
+      };
+      account.secrets = [password, ...account.secrets];
+      return password;
+    }
+    account.isDeclined = true;
+    return null;
+  }
+
+  function recordAttempt(account: ServiceAccount, serverKey: string, secret: CachedPassword, isRight: boolean): void {
+    if (isRight) {
+      secret.rightAt.add(serverKey);
+      secret.wrongAt.delete(serverKey);
+      account.refusals = 0;
+      secret.reportResult?.(true);
+      return;
+    }
+    // If the rejected password works on other servers and has never worked on this one, the servers use different
+    // passwords. Mark it as wrong for this server only, and keep it for the others.
+    if (secret.rightAt.size > 0 && !secret.rightAt.has(serverKey)) return void secret.wrongAt.add(serverKey);
+    if (secret.rightAt.size === 0) account.refusals += 1;
+    for (const one of accounts.values()) one.secrets = one.secrets.filter((other) => other !== secret);
+    secret.reportResult?.(false);
+  }
+
+  function createAttempt(
+    account: ServiceAccount,
+    serverKey: string,
+    secret: CachedPassword | null,
+    done: () => void,
+  ): ServicePasswordAttempt {
+    return {
+      secret: secret?.text ?? null,
+      settle: (isRight) => {
+        if (secret !== null && isRight !== null) recordAttempt(account, serverKey, secret, isRight);
+        done();
+      },
+    };
+  }
+
+  return {
+    take: async (node, login) => {
+      const account = getAccount(node, login);
+      const serverKey = JSON.stringify([node, login.service, login.user, formatDialTarget(login.target)]);
+      const isVerified = (secret: CachedPassword | null): secret is CachedPassword =>
+        secret !== null && secret.rightAt.size > 0;
+      const known = findPassword(account, serverKey);
+      if (isVerified(known)) return createAttempt(account, serverKey, known, () => undefined);
+      const before = account.last;
+      let done: () => void = () => undefined;
+      account.last = new Promise((resolve) => (done = resolve));
+      await before;
+      waitEndedAt.set(node, performance.now());
+      const now = findPassword(account, serverKey);
+      if (isVerified(now)) done();
+      if (now !== null) return createAttempt(account, serverKey, now, done);
+      const canPrompt = !account.isDeclined && account.refusals < maxRejections;
+      try {
+        return createAttempt(
+          account,
+          serverKey,
+          canPrompt ? await promptForPassword(account, serverKey, node, login) : null,
+          done,
+        );
+      } catch (error) {
+        done();
+        throw error;
+      } finally {
+        waitEndedAt.set(node, performance.now());
+      }
+    },
+    lastWaitEndedAt: (node) => waitEndedAt.get(node),
+    askAgain: () => {
+      for (const account of accounts.values()) {
+        account.refusals = 0;
+        account.isDeclined = false;
+      }
+    },
+  };
+}

@@ -1,0 +1,111 @@
+import { type Message, createMessage } from "../../../../../contract/i18n/message";
+import type { Command } from "../../../../ssh/access";
+import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../../api/plan-parts";
+import type {
+  HostPrerequisite,
+  RecoveryAction,
+  RecoveryStepCommand,
+  SecretLookupQuery,
+  Step,
+} from "../../../api/recovery";
+import { findContainer } from "../../control/container";
+import { parseServiceControl } from "../../control/service-control";
+import { defineMemberAction } from "../../plans/member-action";
+import { allMembersTarget } from "../../plans/rolling-restart";
+import {
+  type StartCheckProgram,
+  buildCheckScript,
+  buildTrialScript,
+  installCheckScript,
+  peerWaitSeconds,
+  removeCheckScript,
+  startCheckDirectory,
+} from "./script";
+
+export interface StartCheckMember {
+  readonly member: string;
+  readonly node: string;
+  readonly memberConfig: { readonly settings: { readonly control: string; readonly account: string } };
+}
+
+export interface StartCheckEngine<S, M extends StartCheckMember> {
+  readonly engine: "postgresql" | "mysql";
+  listMembers(snapshot: S): readonly M[];
+  /** Returns null unless the member runs in a cluster with one leader and a replica, whose login the check uses. */
+  describe(
+    snapshot: S,
+    member: M,
+  ): (StartCheckProgram & { readonly isLeader: boolean; readonly secret: SecretLookupQuery | null }) | null;
+}
+
+function findSystemUnit({ memberConfig }: StartCheckMember): string | null {
+  const control = parseServiceControl(memberConfig.settings.control);
+  if (control?.kind !== "systemd" || control.user !== undefined || findContainer(control) !== null) return null;
+  return /^[\w@.:-]+$/.test(control.unit) ? control.unit.replace(/(\.service)?$/, ".service") : null;
+}
+
+/** Defines the recoveries that install and remove the check with which a primary asks its peers before it starts. */
+export function defineStartCheckActions<S, M extends StartCheckMember>(
+  adapter: StartCheckEngine<S, M>,
+): readonly RecoveryAction<S>[] {
+  const common = { baseEffect: "change", answers: [], isSetup: true, verifyWithinMs: 30_000 } as const;
+  const listUnitBlockers = (one: M): readonly Message[] =>
+    findSystemUnit(one) === null ? [createMessage("team/start-check.needs-systemd", { member: one.member })] : [];
+  const buildStep = ({ member, node }: M, kind: "install" | "remove", effect: RecoveryStepCommand): Step => ({
+    ...{ node, effect, deadlineMs: 60_000, preconditions: [], postconditions: [] },
+    title: createMessage(`team/start-check.${kind}`, { member }),
+    // No poll shows the result, so the command asks systemd itself, and its exit code decides.
+    changes: false,
+    undo: { kind: "needless", reason: createMessage("team/start-check.no-undo") },
+  });
+
+  function planInstall(snapshot: S, one: M): PartialRecoveryPlan {
+    const [program, { member, node }, { account }] = [adapter.describe(snapshot, one), one, one.memberConfig.settings];
+    if (program === null) return { blockers: [createMessage("team/start-check.needs-all", { member })] };
+    const secretInput: SecretLookupQuery = program.secret ?? {
+      node,
+      call: { kind: "run", command: { argv: ["echo"] } },
+    };
+    const trial: HostPrerequisite = {
+      kind: "logs-in",
+      secretInput,
+      command: { argv: ["/bin/sh", "-c", buildTrialScript(program, program.isLeader)], runAs: account },
+      blocker: createMessage("team/start-check.trial-failed", { member, problem: "" }),
+      withoutSecret: createMessage("probe/secret-missing", { node: secretInput.node }),
+    };
+    const command: Command = {
+      argv: ["/bin/sh", "-c", installCheckScript, "sh", findSystemUnit(one) ?? "", account],
+      stdin: `${buildCheckScript(program, account)}\n`,
+      runAs: "root",
+    };
+    return { steps: [buildStep(one, "install", { kind: "run", command, secretInput, prerequisites: [trial] })] };
+  }
+
+  return [
+    {
+      ...common,
+      action: `${adapter.engine}/install-start-check`,
+      blockers: (snapshot) => adapter.listMembers(snapshot).flatMap(listUnitBlockers).slice(0, 1),
+      targets: () => [{ target: allMembersTarget, blockers: [] }],
+      plan: (snapshot) =>
+        mergePartialRecoveryPlans(...adapter.listMembers(snapshot).map((one) => planInstall(snapshot, one)), {
+          warnings: [createMessage("team/start-check.warning", { ...peerWaitSeconds, directory: startCheckDirectory })],
+        }),
+    },
+    // One member at a time, so that the check can be removed while other hosts are down.
+    defineMemberAction<S, M>({
+      ...common,
+      action: `${adapter.engine}/remove-start-check`,
+      listMembers: (snapshot) => adapter.listMembers(snapshot),
+      listMemberBlockers: (_snapshot, one) => listUnitBlockers(one),
+      plan: (_snapshot, one) => ({
+        steps: [
+          buildStep(one, "remove", {
+            kind: "run",
+            command: { argv: ["/bin/sh", "-c", removeCheckScript, "sh", findSystemUnit(one) ?? ""], runAs: "root" },
+          }),
+        ],
+      }),
+    }),
+  ];
+}

@@ -1,0 +1,96 @@
+import type { RequestInput } from "../../contract/ipc/channels";
+import type {
+  ImportColumnMapping,
+  ImportedHost,
+  ImportFormat,
+  ImportOutcome,
+  ImportPreview,
+} from "../../contract/model/hosts";
+import type { Cluster } from "../../contract/model/inventory";
+import { createMessage } from "../../contract/i18n/message";
+import { applyHostImportDiff, diffImportedHosts, type HostImportDiff } from "./compare-hosts";
+import type { ParsedHosts } from "./parse-result";
+import type { HostFileImportResult } from "./read-hosts";
+import type { JsonDocument } from "../store/durable-file";
+import { RequestError } from "../ipc/dispatch";
+
+export interface HostImportService {
+  /**
+   * Prompts the user for a file and returns the changes that importing it would make. Returns null if no file was
+   * chosen.
+   */
+  preview(request: RequestInput<"hosts:preview-import">): Promise<ImportPreview | null>;
+  /**
+   * Saves the host changes that were shown in the import preview with this ID. Throws RequestError if a recovery is in
+   * progress or the saved hosts have changed since the preview.
+   */
+  accept(importId: string): Promise<ImportOutcome>;
+}
+
+export interface HostImportDeps {
+  readonly hosts: JsonDocument<ImportedHost[]>;
+  readonly clusters: () => readonly Cluster[];
+  readonly choosePath: (isFolder: boolean) => Promise<string | null>;
+  readonly read: (
+    path: string,
+    format: ImportFormat | null,
+    columns: readonly ImportColumnMapping[],
+    sheets: readonly string[],
+  ) => Promise<HostFileImportResult>;
+  readonly newId: () => string;
+  /** Throws RequestError if any cluster has a recovery that is running or unresolved. */
+  readonly refuseWhileRecovering: () => void;
+  /** Called after an import, because the connection settings of hosts may have changed. */
+  readonly changed: () => void;
+}
+
+export function createHostImportService(deps: HostImportDeps): HostImportService {
+  let shown: { readonly preview: ImportPreview; readonly found: ParsedHosts } | null = null;
+  const listClustersUsingHost = (name: string): readonly string[] =>
+    deps
+      .clusters()
+      .filter(({ nodes }) => nodes.some(({ login }) => login.host === name))
+      .map((cluster) => cluster.name);
+  const diffHosts = (now: readonly ImportedHost[], found: ParsedHosts, path: string): HostImportDiff =>
+    diffImportedHosts(now, found, path, listClustersUsingHost);
+
+  return {
+    preview: async ({ format: requestedFormat, columns = [], sheets = [], isFolder = false, isSameFile }) => {
+      const path = isSameFile === true && shown !== null ? shown.preview.path : await deps.choosePath(isFolder);
+      if (path === null) return null;
+      const { format, encoding = null, found } = await deps.read(path, requestedFormat, columns, sheets);
+      const preview: ImportPreview = {
+        importId: deps.newId(),
+        path,
+        format,
+        encoding,
+        columns: [...(found.columns ?? [])],
+        sheets: [...(found.sheets ?? [])],
+        ...diffHosts(deps.hosts.read(), found, path),
+        unreadable: [...found.unreadable],
+        notTaken: [...found.notTaken],
+      };
+      shown = { preview, found };
+      return preview;
+    },
+    accept: async (importId) => {
+      if (shown?.preview.importId !== importId)
+        throw new RequestError("not-found", createMessage("request/import-gone"));
+      const { preview, found } = shown;
+      const { added, changed, gone, unchangedCount } = preview;
+      await deps.hosts.update((now) => {
+        // Check for a running recovery while holding the file lock, because one may have started during the wait for
+        // the lock.
+        deps.refuseWhileRecovering();
+        const difference = diffHosts(now, found, preview.path);
+        if (JSON.stringify(difference) !== JSON.stringify({ added, changed, gone, unchangedCount }))
+          throw new RequestError("refused", createMessage("request/import-overtaken"));
+        return applyHostImportDiff(now, difference);
+      });
+      shown = null;
+      deps.changed();
+      const removed = gone.filter(({ kept }) => kept === null).length;
+      return { added: added.length, changed: changed.length, removed };
+    },
+  };
+}

@@ -1,0 +1,125 @@
+import type { Catalogue, Language, MessageCode } from "../../contract/i18n/message";
+import { formatNameList } from "../../contract/logic/verdicts";
+import type { IncidentDetails, IncidentEntry, IncidentStatement } from "../../contract/model/history/incident";
+import { createReportFormatter } from "../report/formatter";
+import { escapeHtml, renderHtmlDocument } from "../report/html-page";
+import { escapeMarkdown } from "../report/markdown";
+import { drawIncidentCharts } from "./charts";
+
+interface DocumentRow {
+  readonly label: string;
+  readonly text: string;
+  /** A log line, shown as it was written. */
+  readonly quoted?: string;
+}
+
+/** An incident as plain text, from which HTML, Markdown and the CLI's output are laid out. */
+export interface IncidentDocument {
+  readonly title: string;
+  readonly subtitle: string;
+  readonly headline: string;
+  readonly sections: readonly { readonly heading: string; readonly rows: readonly DocumentRow[] }[];
+}
+
+interface ReaderLocale {
+  readonly language: Language;
+  readonly timeZone: string;
+}
+
+export function buildIncidentDocument(
+  details: IncidentDetails,
+  catalogue: Catalogue,
+  locale: ReaderLocale,
+): IncidentDocument {
+  const { translate, translateMessage, at, act } = createReportFormatter(locale, catalogue);
+  const join = ({ messages }: IncidentStatement): string => messages.map(translateMessage).join(" ");
+  const toRow = (one: IncidentStatement): DocumentRow => ({ label: "", text: join(one) });
+  const toTimedRow = (one: IncidentEntry): DocumentRow => ({
+    label: at(one.atMs),
+    text: details.clusters.length > 1 ? `${one.cluster}: ${join(one)}` : join(one),
+  });
+  const name = (code: string): string => translateMessage({ code, facts: {} });
+  const sections: readonly (readonly [heading: MessageCode, rows: readonly DocumentRow[], empty?: MessageCode])[] = [
+    [
+      "incident/times",
+      details.milestones.map(({ label, atMs, note }) => ({
+        label: name(label),
+        text: [...(atMs === null ? [] : [at(atMs)]), translateMessage(note)].join(" · "),
+      })),
+    ],
+    [
+      "incident/tasks",
+      details.tasks.map((one) => ({
+        label: "",
+        text: [join(one), ...one.acts.map((action) => translate("report/decide-act", { act: act(action) }))].join(" "),
+      })),
+      "incident/tasks.none",
+    ],
+    ["incident/losses", details.losses.map(toRow)],
+    ["incident/cause", details.causes.map(toRow)],
+    [
+      "incident/logs",
+      details.logLines.map(({ atMs, member, text, code }) => ({
+        label: at(atMs),
+        text: code === null ? member : `${member}: ${name(code)}`,
+        quoted: text,
+      })),
+      "incident/logs.none",
+    ],
+    ["incident/changes", details.changes.map(toTimedRow), "incident/changes.none"],
+    ["incident/timeline", details.timeline.map(toTimedRow)],
+    [
+      "incident/notes",
+      details.notes.map(({ atMs, operator, text, confirmsRedirect }) => ({
+        label: at(atMs),
+        text: `${operator}: ${[confirmsRedirect ? translate("incident/redirected") : "", text].join(" ").trim()}`,
+      })),
+    ],
+    ["incident/problems", [...new Set(details.problems.map(translateMessage))].map((text) => ({ label: "", text }))],
+  ];
+  return {
+    title: translate("incident/title", { names: formatNameList(details.clusters.map((one) => one.name)) }),
+    subtitle: translate("incident/subtitle", { id: details.incidentId, zone: locale.timeZone }),
+    headline: translate(`incident/headline.${details.state}`, { what: translateMessage(details.title) }),
+    sections: sections
+      .map(([heading, rows, empty]) => ({
+        heading: translate(heading),
+        rows: rows.length === 0 && empty !== undefined ? [{ label: "", text: translate(empty) }] : rows,
+      }))
+      .filter(({ rows }) => rows.length > 0),
+  };
+}
+
+export function renderIncidentHtml(details: IncidentDetails, catalogue: Catalogue, locale: ReaderLocale): string {
+  const { title, subtitle, headline, sections } = buildIncidentDocument(details, catalogue, locale);
+  const formatter = createReportFormatter(locale, catalogue);
+  const renderRow = ({ label, text, quoted }: DocumentRow): string =>
+    `<tr>${label === "" ? "" : `<th>${escapeHtml(label)}</th>`}<td>${escapeHtml(text)}${quoted === undefined ? "" : `<pre>${escapeHtml(quoted)}</pre>`}</td></tr>`;
+  return renderHtmlDocument(
+    locale.language,
+    title,
+    [
+      `<h1>${escapeHtml(title)}</h1><p class="small">${escapeHtml(subtitle)}</p>`,
+      `<p class="answer ${details.state === "ongoing" ? "critical" : details.state}">${escapeHtml(headline)}</p>`,
+      ...sections.map(
+        ({ heading, rows }) =>
+          `<h2>${escapeHtml(heading)}</h2><table class="entries"><tbody>${rows.map(renderRow).join("")}</tbody></table>`,
+      ),
+      `<h2>${formatter.translate("incident/charts")}</h2>${drawIncidentCharts(details, formatter, locale.language)}`,
+      `<p class="small">${formatter.translate(details.charts === null ? "incident/charts.none" : "incident/charts.shaded")}</p>`,
+    ].join("\n"),
+  );
+}
+
+export function formatIncidentMarkdown(details: IncidentDetails, catalogue: Catalogue, locale: ReaderLocale): string {
+  const { title, subtitle, headline, sections } = buildIncidentDocument(details, catalogue, locale);
+  const formatRow = ({ label, text, quoted }: DocumentRow): string =>
+    `- ${label === "" ? "" : `**${escapeMarkdown(label)}** `}${escapeMarkdown(text)}${quoted === undefined ? "" : `\n  > ${escapeMarkdown(quoted)}`}`;
+  const blocks = [
+    `# ${escapeMarkdown(title)}`,
+    escapeMarkdown(subtitle),
+    `**${escapeMarkdown(headline)}**`,
+    ...sections.flatMap(({ heading, rows }) => [`## ${escapeMarkdown(heading)}`, rows.map(formatRow).join("\n")]),
+  ];
+  return `${blocks.join("\n\n")}\n`;
+}

@@ -1,0 +1,144 @@
+import { createHash } from "node:crypto";
+import { type ClusterOutage, isServerFailure, listClusterOutages } from "../../contract/logic/outages";
+import { type ClusterHostsAndDependencies, findRelatedClusters } from "../../contract/logic/platform";
+import type { Assessment } from "../../contract/model/assessment";
+import { type EventHistory, type TimeInterval, intervalsOverlap } from "../../contract/model/history/event-history";
+import type { IncidentRecord } from "../../contract/model/history/incident";
+import type { RunRecord } from "../../contract/model/recovery";
+
+/** What is known of one cluster's past and present. */
+export interface ClusterPast {
+  readonly cluster: ClusterHostsAndDependencies & { readonly name: string };
+  readonly history: EventHistory;
+  readonly runs: readonly RunRecord[];
+  /** Null if there is no fresh poll. */
+  readonly current: Assessment | null;
+}
+
+export interface IncidentPart extends ClusterPast {
+  readonly outage: ClusterOutage;
+}
+
+export interface GroupedIncident extends TimeInterval {
+  readonly incidentId: string;
+  /** The part on which the others depend comes first. */
+  readonly parts: readonly [IncidentPart, ...IncidentPart[]];
+  /** The dependent clusters that became degraded meanwhile, without an outage of their own. */
+  readonly affected: readonly ClusterPast[];
+}
+
+/** Clusters are polled at different times, and a dependent one fails only when its own timeouts expire. */
+export const incidentSpreadMs = 2 * 60_000;
+
+export function digestClusterId(clusterId: string): string {
+  return createHash("sha256").update(clusterId).digest("hex").slice(0, 4);
+}
+
+function formatIncidentId({ cluster, outage }: IncidentPart): string {
+  const time = new Date(outage.fromMs).toISOString().slice(0, 19).replace(/[-:]/g, "").replace("T", "-");
+  return `${time}-${digestClusterId(cluster.clusterId)}`;
+}
+
+export function parseIncidentId(id: string): { readonly atMs: number; readonly clusterDigest: string } | null {
+  const pattern = /^(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)-[\da-f]{4}$/;
+  const atMs = pattern.test(id) ? Date.parse(id.replace(pattern, "$1-$2-$3T$4:$5:$6Z")) : NaN;
+  return Number.isNaN(atMs) ? null : { atMs, clusterDigest: id.slice(-4) };
+}
+
+/** Finds an incident by its ID, or by the ID that one of its parts would have alone. */
+export function findIncident(incidents: readonly GroupedIncident[], id: string): GroupedIncident | undefined {
+  const { atMs = NaN, clusterDigest } = parseIncidentId(id) ?? {};
+  return incidents.find(({ parts }) =>
+    parts.some(
+      ({ cluster, outage }) =>
+        digestClusterId(cluster.clusterId) === clusterDigest &&
+        intervalsOverlap(outage, { fromMs: atMs, untilMs: atMs + 1_000 }),
+    ),
+  );
+}
+
+export function dependsOn(one: ClusterPast, other: ClusterPast): boolean {
+  return findRelatedClusters(one.cluster, [other.cluster])[0]?.relation === "dependency";
+}
+
+function listLostHosts({ history, outage }: IncidentPart): readonly string[] {
+  return history.episodes.flatMap(({ told, fromMs }) =>
+    told.kind === "finding" &&
+    told.finding.subject.kind === "node" &&
+    isServerFailure(told.finding) &&
+    Math.abs(fromMs - outage.fromMs) <= incidentSpreadMs
+      ? [told.finding.subject.node]
+      : [],
+  );
+}
+
+/** An outage that began well before that of its dependency has another cause. */
+function followsFrom(one: IncidentPart, other: IncidentPart): boolean {
+  return one.outage.fromMs >= other.outage.fromMs - incidentSpreadMs && dependsOn(one, other);
+}
+
+function belongTogether(one: IncidentPart, other: IncidentPart): boolean {
+  if (!intervalsOverlap(one.outage, other.outage, incidentSpreadMs)) return false;
+  return (
+    followsFrom(one, other) ||
+    followsFrom(other, one) ||
+    listLostHosts(one).some((node) => listLostHosts(other).includes(node))
+  );
+}
+
+/** Groups the outages that overlap in time and are linked by a dependency or a lost host. The newest incident comes first. */
+export function groupIncidents(pasts: readonly ClusterPast[]): readonly GroupedIncident[] {
+  const ungrouped = new Set(
+    pasts
+      .flatMap((past) =>
+        listClusterOutages(past.history, past.runs).map((outage): IncidentPart => ({ ...past, outage })),
+      )
+      .sort((one, other) => one.outage.fromMs - other.outage.fromMs),
+  );
+  const incidents: GroupedIncident[] = [];
+  for (const first of ungrouped) {
+    ungrouped.delete(first);
+    const parts = [first];
+    for (const part of parts)
+      for (const other of ungrouped) {
+        if (other.outage.fromMs > part.outage.untilMs + incidentSpreadMs) break;
+        if (!belongTogether(part, other)) continue;
+        ungrouped.delete(other);
+        parts.push(other);
+      }
+    const root = parts.find((one) => !parts.some((other) => dependsOn(one, other))) ?? first;
+    const [fromMs, untilMs] = [first.outage.fromMs, Math.max(...parts.map(({ outage }) => outage.untilMs))];
+    const affected = pasts.filter(
+      (past) =>
+        !parts.some(({ cluster }) => cluster === past.cluster) &&
+        parts.some((part) => dependsOn(past, part)) &&
+        past.history.episodes.some(
+          (one) =>
+            one.told.kind === "level" &&
+            one.told.level === "degraded" &&
+            one.fromMs >= fromMs - incidentSpreadMs &&
+            one.fromMs <= untilMs,
+        ),
+    );
+    incidents.push({
+      incidentId: formatIncidentId(first),
+      fromMs,
+      untilMs,
+      parts: [root, ...parts.filter((one) => one !== root)],
+      affected,
+    });
+  }
+  return incidents.reverse();
+}
+
+/** Merges what is stored of an incident. It can have several records, because two incidents may turn out to be one. */
+export function findIncidentRecord(records: readonly IncidentRecord[], incident: GroupedIncident): IncidentRecord {
+  const own = records.filter(({ incidentId }) => findIncident([incident], incidentId) !== undefined);
+  return {
+    incidentId: incident.incidentId,
+    notes: own.flatMap(({ notes }) => notes),
+    losses: own.flatMap(({ losses }) => losses),
+    logLines: own.flatMap(({ logLines }) => logLines),
+    exits: own.flatMap(({ exits }) => exits),
+  };
+}

@@ -1,0 +1,127 @@
+import { type Message, createMessage } from "../../contract/i18n/message";
+import { exitLogLineCount, listExitedMembers } from "../../contract/logic/exit-cause";
+import { listFindingSpans } from "../../contract/logic/timeline";
+import type { LossMeasurement } from "../../contract/model/history/incident";
+import type { Cluster } from "../../contract/model/inventory";
+import { planWithLookups } from "../recovery/plan/lookups";
+import { selectIncidentLogLines } from "./details";
+import { type GroupedIncident, findIncidentRecord, incidentSpreadMs } from "./group";
+import {
+  findMeasurement,
+  isStillComparable,
+  listReplacedLeaders,
+  wayBackPatterns,
+  type ReplacedLeader,
+} from "./losses";
+import type { Services } from "../services";
+import type { IpcRequestHandlers } from "../ipc/dispatch";
+import { updateIncidentRecord } from "./read-pasts";
+import { createOnDemandReader } from "../load/server-load";
+
+/** Reads the logs around the start of an incident and keeps the lines that explain it. Returns what could not be read. */
+export async function collectIncidentLogs(
+  deps: Services,
+  readServerLogs: IpcRequestHandlers["logs:read"],
+  incident: GroupedIncident,
+): Promise<readonly Message[]> {
+  const [part] = incident.parts;
+  const {
+    cluster: { clusterId },
+    outage,
+    current,
+  } = part;
+  // A service manager remembers only the last exit, which is this incident's only while the server has stayed down.
+  const stillDown = listExitedMembers(
+    listFindingSpans(part.history)
+      .filter(({ fromMs, end }) => end === "lasts" && Math.abs(fromMs - outage.fromMs) <= incidentSpreadMs)
+      .map(({ finding }) => finding),
+  );
+  const logs = await readServerLogs({
+    clusterId,
+    mostLines: exitLogLineCount,
+    atMs: outage.fromMs,
+    withExit: current !== null && stillDown.length > 0,
+  });
+  const logLines = selectIncidentLogLines(logs.lines, part);
+  const exits = logs.sources.flatMap(({ member, exit }) =>
+    exit === undefined || exit === "restarted" || !stillDown.includes(member)
+      ? []
+      : [{ member, message: createMessage(`logs/exit.${exit}`) }],
+  );
+  if (logLines.length + exits.length > 0)
+    await updateIncidentRecord(deps, incident, (record) => ({
+      logLines: [
+        ...record.logLines.filter((old) => !logLines.some(({ member }) => member === old.member)),
+        ...logLines,
+      ].sort((one, other) => one.atMs - other.atMs),
+      exits: [...record.exits, ...exits.filter(({ member }) => !record.exits.some((old) => old.member === member))],
+    }));
+  return logs.sources.flatMap(({ reason }) => reason ?? []);
+}
+
+/** Compares each replaced leader with its successor and keeps the result. Returns why a comparison was not possible. */
+export async function measureIncidentLosses(
+  deps: Services,
+  incident: GroupedIncident,
+  { findsWayBack }: { readonly findsWayBack: boolean },
+): Promise<readonly Message[]> {
+  const problems: Message[] = [];
+  for (const part of incident.parts) {
+    const cluster = deps.inventory.read().find(({ clusterId }) => clusterId === part.cluster.clusterId);
+    if (cluster === undefined || deps.runner.isRecoveryActive(cluster.clusterId)) continue;
+    if (deps.getEngineForCluster(cluster).open((engine) => engine.safety?.describeStrandedWrites === undefined))
+      continue;
+    for (const leader of listReplacedLeaders(part).filter((one) => isStillComparable(part, one))) {
+      const { member } = leader;
+      const known = findMeasurement(findIncidentRecord(deps.incidents.read(), incident), part, member);
+      if (known?.isLowerBound === false && !findsWayBack) continue;
+      const measured = await measureReplacedLeader(deps, cluster, leader, findsWayBack);
+      if (measured === null) {
+        if (known === undefined) problems.push(createMessage("incident/loss.unreadable", { member }));
+        continue;
+      }
+      // A loss does not shrink when somebody repairs the old leader by hand.
+      const kept =
+        known !== undefined && known.transactionCount > measured.transactionCount
+          ? { ...known, wayBack: measured.wayBack }
+          : measured;
+      await updateIncidentRecord(deps, incident, (record) => ({
+        losses: [...record.losses.filter((one) => one !== findMeasurement(record, part, member)), kept],
+      }));
+    }
+  }
+  return problems;
+}
+
+function measureReplacedLeader(
+  deps: Services,
+  cluster: Cluster,
+  { member, successor }: ReplacedLeader,
+  findsWayBack: boolean,
+): Promise<LossMeasurement | null> {
+  return deps.getEngineForCluster(cluster).open(async (engine) => {
+    const { snapshot, takenAt } = await deps.monitor.observe(engine, cluster);
+    const loss = await planWithLookups(
+      { read: createOnDemandReader(deps) },
+      (lookUp) => engine.safety?.describeStrandedWrites?.(snapshot, member, lookUp) ?? null,
+    );
+    if (loss === null || loss === "unread" || loss.successor !== successor) return null;
+    const measured = {
+      transactionCount: loss.lostCount,
+      isLowerBound: loss.isExact !== true,
+      clusterId: cluster.clusterId,
+      member,
+      measuredMs: takenAt,
+    };
+    if (!findsWayBack) return measured;
+    // A plain rejoin cannot work after a loss, even where its own checks cannot read the log.
+    const ways = wayBackPatterns
+      .slice(loss.lostCount > 0 ? 1 : 0)
+      .flatMap((pattern) => engine.recoveries.filter(({ action }) => pattern.test(action)));
+    for (const { action } of ways) {
+      const trial = await deps.runner.rehearse(cluster, action, member, snapshot);
+      if (trial.state === "planned") return { ...measured, wayBack: action };
+    }
+    return { ...measured, wayBack: null };
+  });
+}

@@ -1,0 +1,66 @@
+import type { AlertChannel, ReportSchedule, ServiceReport } from "../../contract/model/alerts";
+import { type TimeInterval, intervalsOverlap } from "../../contract/model/history/event-history";
+import { summarizePeriod } from "../../contract/model/history/period";
+import { isClusterInChannelScope } from "../alerts/track";
+import { listHistoryProblems } from "./details";
+import { groupIncidents } from "./group";
+import { summarizeIncident } from "./summary";
+import { type Availability, measureAvailability } from "../report/scheduled/availability";
+import { getPeriodEndingAt } from "../report/scheduled/schedule";
+import { buildServiceReport } from "../report/scheduled/service-report";
+import { catalogues } from "../catalogue";
+import type { Services } from "../services";
+import { type IncidentSources, createIncidentContext, readClusterPasts } from "./read-pasts";
+
+/** Builds a channel's report for the day or week that ends at `untilMs`. */
+export async function readServiceReport(
+  deps: IncidentSources & Pick<Services, "preferences">,
+  channel: AlertChannel,
+  schedule: ReportSchedule,
+  untilMs: number,
+): Promise<ServiceReport> {
+  const period = getPeriodEndingAt(schedule, untilMs);
+  const before = getPeriodEndingAt(schedule, period.fromMs);
+  const addedAt = new Map(
+    deps.inventory
+      .read()
+      .filter((one) => isClusterInChannelScope(channel, one))
+      .map((one) => [one.clusterId, one.addedAt]),
+  );
+  const related = await readClusterPasts(deps, (clusterId) => addedAt.has(clusterId), {
+    fromMs: before.fromMs,
+    untilMs,
+  });
+  const pasts = related.filter(({ cluster }) => addedAt.has(cluster.clusterId));
+  const incidents = groupIncidents(pasts);
+  const clusters = pasts.map(({ cluster, history, runs, current }) => {
+    const measure = (window: TimeInterval): Availability => {
+      const fromMs = Math.min(window.untilMs, Math.max(window.fromMs, addedAt.get(cluster.clusterId) ?? 0));
+      // Time whose events were cut off counts as unmonitored, because its outages are missing.
+      const watched = history.watched.map((one) => ({
+        ...one,
+        fromMs: Math.max(one.fromMs, history.missingBeforeMs ?? 0),
+      }));
+      return measureAvailability(
+        summarizePeriod({ ...history, watched, fromMs, untilMs: window.untilMs }, runs),
+        schedule.targetPercent,
+      );
+    };
+    return { name: cluster.name, availability: measure(period), previous: measure(before), current };
+  });
+  const { language } = deps.preferences.read();
+  return buildServiceReport(
+    {
+      schedule,
+      period,
+      clusters,
+      incidents: incidents
+        .filter((one) => intervalsOverlap(one, period))
+        .map((one) => summarizeIncident(createIncidentContext(deps, one))),
+      previousIncidentCount: incidents.filter((one) => intervalsOverlap(one, before)).length,
+      problems: pasts.flatMap(({ history }) => listHistoryProblems(history)),
+    },
+    catalogues[language],
+    language,
+  );
+}

@@ -1,0 +1,69 @@
+import type { Cluster } from "../../contract/model/inventory";
+import { createMessage } from "../../contract/i18n/message";
+import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
+import { listMemberSettings, applyDismissals, applySettingsChange, type ChangedCluster } from "./member-settings";
+import type { Services } from "../services";
+import type { SharedHandlerFunctions } from "./request-helpers";
+
+interface ClusterHandlerDeps extends Pick<Services, "inventory" | "getEngineForCluster">, SharedHandlerFunctions {
+  /** Dismisses the findings that stand for records on the hosts, and returns the codes of the others. */
+  readonly dismissShared: (cluster: Cluster, codes: readonly string[]) => Promise<readonly string[]>;
+}
+
+type ClusterRequestName = "settings:read" | "settings:change" | "finding:dismiss" | "cluster:rename";
+
+/** Logs and saves a change to a cluster's member settings, and restarts the cluster's polls. */
+async function changeSettings(
+  deps: ClusterHandlerDeps,
+  clusterId: string,
+  apply: (cluster: Cluster) => ChangedCluster,
+): Promise<Cluster> {
+  const now = await deps.inventory.update((clusters) => {
+    // Check for a running recovery while holding the inventory lock, because one may have started during the wait for
+    // the lock.
+    deps.refuseWhileOpen(deps.getCluster(clusterId), "request/settings-recovering");
+    return clusters.map((one) => {
+      if (one.clusterId !== clusterId) return one;
+      const { cluster, changes } = apply(one);
+      for (const { subject, changes: of } of changes) deps.note(one.name, subject, of);
+      return cluster;
+    });
+  });
+  const cluster = now.find((one) => one.clusterId === clusterId) ?? deps.getCluster(clusterId);
+  deps.changed(cluster);
+  return cluster;
+}
+
+/** Creates the request handlers that edit a saved cluster's name and member settings. */
+export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<IpcRequestHandlers, ClusterRequestName> {
+  return {
+    "settings:read": ({ clusterId }) => {
+      const cluster = deps.getCluster(clusterId);
+      return Promise.resolve(listMemberSettings(deps.getEngineForCluster(cluster).settings, cluster));
+    },
+    "settings:change": async ({ clusterId, members, change }) => {
+      const { settings: fields } = deps.getEngineForCluster(deps.getCluster(clusterId));
+      const cluster = await changeSettings(deps, clusterId, (one) => applySettingsChange(fields, one, members, change));
+      return listMemberSettings(fields, cluster);
+    },
+    "finding:dismiss": async ({ clusterId, codes }) => {
+      const engine = deps.getEngineForCluster(deps.getCluster(clusterId));
+      const others = await deps.dismissShared(deps.getCluster(clusterId), codes);
+      if (others.length > 0) await changeSettings(deps, clusterId, (one) => applyDismissals(engine, one, others));
+    },
+    "cluster:rename": async ({ clusterId, name }) => {
+      const { name: before } = deps.getCluster(clusterId);
+      if (before === name) return;
+      await deps.inventory.update((clusters) => {
+        // Refuse to rename a cluster during a recovery, because the journal and the operator's confirmation refer to
+        // the cluster by name.
+        deps.refuseWhileOpen(deps.getCluster(clusterId), "request/settings-recovering");
+        if (clusters.some((one) => one.name === name))
+          throw new RequestError("refused", createMessage("request/cluster-name-taken", { name }));
+        deps.note(before, before, [{ name: "name", before, after: name }]);
+        return clusters.map((one) => (one.clusterId === clusterId ? { ...one, name } : one));
+      });
+      deps.changed(deps.getCluster(clusterId));
+    },
+  };
+}

@@ -1,0 +1,113 @@
+import type { Duplex } from "node:stream";
+import { createInterface } from "node:readline";
+import { z } from "zod";
+import type { Message } from "../../contract/i18n/message";
+import type { RequestFailure } from "../../contract/ipc/channels";
+import { teamRoleSchema } from "../../contract/model/ssh/server";
+import { isRecord } from "../files/format-version";
+
+/**
+ * The name of the file that holds the control socket's address and access token, readable only by its owner. The CLI
+ * uses the socket to run recoveries through the process that holds the journal lock. Each socket message is one line of
+ * JSON.
+ */
+export const controlSocketInfoFile = "control.json";
+
+/** What a client reads is checked by hand, because loading the schema library would add a fifth to the time of `check`. */
+interface Schema<T> {
+  safeParse(value: unknown): { readonly data?: T | undefined };
+}
+
+export interface ControlSocketInfo {
+  readonly address: string;
+  readonly token: string;
+  readonly isService: boolean;
+}
+
+export const controlSocketInfoSchema: Schema<ControlSocketInfo> = {
+  safeParse: (value) =>
+    isRecord(value) && typeof value.address === "string" && typeof value.token === "string"
+      ? { data: { address: value.address, token: value.token, isService: value.isService === true } }
+      : {},
+};
+
+/** Rises only if a client and a server of different versions can no longer work together. */
+export const protocolVersion = 1;
+
+/** The reply to `hello`, which also subscribes a client to all events. */
+export const helloSchema = z.object({
+  protocol: z.number(),
+  version: z.string(),
+  person: z.string(),
+  role: teamRoleSchema,
+  requests: z.array(z.string()),
+  nowMs: z.number(),
+});
+export type ServerHello = z.infer<typeof helloSchema>;
+export type ClientIdentity = Pick<ServerHello, "person" | "role">;
+
+/** A file that the user chose to import, or that a request produced. A server sends a PDF as the page to print. */
+const transferredFileSchema = z.object({ name: z.string(), base64: z.string(), needsPrinting: z.boolean().optional() });
+export type TransferredFile = z.infer<typeof transferredFileSchema>;
+
+export interface ControlAnswer {
+  readonly reply: { readonly ok: true; readonly value: unknown } | RequestFailure;
+  readonly file?: TransferredFile | undefined;
+}
+
+export function createFailure(kind: RequestFailure["kind"], sentence: Message): RequestFailure {
+  return { ok: false, kind, sentence };
+}
+
+export const controlRequestSchema = z.object({
+  token: z.string(),
+  id: z.number(),
+  name: z.string(),
+  argument: z.unknown().optional(),
+  file: transferredFileSchema.optional(),
+});
+export type ControlRequest = z.infer<typeof controlRequestSchema>;
+
+type ControlMessage =
+  | { readonly id: number; readonly reply: unknown; readonly file?: TransferredFile }
+  | { readonly event: string; readonly payload: unknown };
+
+export const controlMessageSchema: Schema<ControlMessage> = {
+  safeParse: (value) => {
+    if (!isRecord(value)) return {};
+    const { id, reply, event, payload } = value;
+    if (typeof id !== "number" || reply === undefined)
+      return typeof event === "string" ? { data: { event, payload } } : {};
+    if (value.file === undefined) return { data: { id, reply } };
+    const file = transferredFileSchema.safeParse(value.file).data;
+    return { data: file && { id, reply, file } };
+  },
+};
+
+export function sendJsonLine(socket: Duplex, message: object): void {
+  if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
+}
+
+/**
+ * Reads newline-delimited JSON from a socket and calls `receive` for each message. An invalid message or a socket error
+ * closes the connection.
+ */
+export function receiveJsonLines<T>(socket: Duplex, schema: Schema<T>, receive: (message: T) => void): void {
+  const lines = createInterface({ input: socket });
+  lines.on("error", () => socket.destroy());
+  socket.on("error", () => socket.destroy());
+  lines.on("line", (line) => {
+    const message = parseJson(line, schema);
+    if (message === null) socket.destroy();
+    else if (!socket.destroyed) receive(message);
+  });
+}
+
+export function parseJson<T>(text: string, schema: Schema<T>): T | null {
+  try {
+    return schema.safeParse(JSON.parse(text)).data ?? null;
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,73 @@
+import {
+  ipcRequests,
+  type RequestOutput,
+  type RequestReply,
+  type RequestName,
+  type RequestInput,
+} from "../../contract/ipc/channels";
+import { createMessage, type Message } from "../../contract/i18n/message";
+
+export type RequestErrorKind = "not-found" | "refused" | "unavailable";
+
+/** Thrown for a valid request that cannot be fulfilled. */
+export class RequestError extends Error {
+  readonly kind: RequestErrorKind;
+  readonly sentence: Message;
+  constructor(kind: RequestErrorKind, reason: Message) {
+    super(`${kind}: ${reason.code} ${JSON.stringify(reason.facts)}`);
+    this.name = "RequestError";
+    this.kind = kind;
+    this.sentence = reason;
+  }
+}
+
+/** Maps each request name to its handler. A missing handler is a compile error. */
+export type IpcRequestHandlers = {
+  readonly [N in RequestName]: (argument: RequestInput<N>) => Promise<RequestOutput<N>>;
+};
+
+/** An error, from any layer, that carries a user-facing message. */
+interface UserFacingError {
+  readonly sentence: Message;
+}
+
+/**
+ * Validates a request's argument, calls its handler and converts any thrown error into an error reply. The Electron
+ * main process also validates arguments, but CLI requests do not pass through it.
+ */
+export async function dispatchRequest<N extends RequestName>(
+  handlers: IpcRequestHandlers,
+  name: N,
+  argument: RequestInput<N>,
+): Promise<RequestReply<N>> {
+  const checked = ipcRequests[name].takes.safeParse(argument);
+  if (!checked.success) {
+    const problem = checked.error.issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`).join("; ");
+    return {
+      ok: false,
+      kind: "argument-refused",
+      sentence: createMessage("request/argument-refused", { request: name, problem }),
+    };
+  }
+  try {
+    const handler: (input: RequestInput<N>) => Promise<RequestOutput<N>> = handlers[name];
+    return { ok: true, value: await handler(checked.data as RequestInput<N>) };
+  } catch (error) {
+    if (error instanceof RequestError) return { ok: false, kind: error.kind, sentence: error.sentence };
+    const userMessage = getUserFacingMessage(error);
+    if (userMessage !== null) return { ok: false, kind: "refused", sentence: userMessage };
+    const problem = error instanceof Error ? error.message : String(error);
+    return { ok: false, kind: "internal", sentence: createMessage("request/internal", { request: name, problem }) };
+  }
+}
+
+/** Returns the user-facing message attached to an error, or null if the error has none. */
+export function getUserFacingMessage(error: unknown): Message | null {
+  return isUserFacingError(error) ? error.sentence : null;
+}
+
+function isUserFacingError(error: unknown): error is Error & UserFacingError {
+  if (!(error instanceof Error) || !("sentence" in error)) return false;
+  const userMessage = error.sentence;
+  return typeof userMessage === "object" && userMessage !== null && "code" in userMessage && "facts" in userMessage;
+}

@@ -1,0 +1,50 @@
+import { setTimeout as pause } from "node:timers/promises";
+import { createMessage } from "../../contract/i18n/message";
+import { redactAll } from "../../contract/logic/redact";
+import { formatNameList } from "../../contract/logic/verdicts";
+import type { ServerLoad } from "../../contract/model/balance";
+import type { Cluster } from "../../contract/model/inventory";
+import { buildMemberConfig } from "../monitor/gather";
+import type { Probe, Reading } from "../probe/probe";
+import { createProbeRunner } from "../probe/run-probes";
+import type { Services } from "../services";
+import { RequestError } from "../ipc/dispatch";
+
+/** PostgreSQL publishes a session's counters at most once a second. */
+const sampleIntervalMs = 2_000;
+
+export function createOnDemandReader(deps: Pick<Services, "access" | "wire" | "clock">) {
+  return async <T>(node: string, probe: Probe<T>): Promise<Reading<T>> => {
+    const { request } = await createProbeRunner(deps)(
+      deps.access.node(node),
+      "on-demand",
+      { request: probe },
+      new Map(),
+    );
+    if (request === undefined) throw new Error("the probe runner returned no reading");
+    // The cast is safe because the reading is that of this probe.
+    return request.reading as Reading<T>;
+  };
+}
+
+/** Reads what loads one server. A table that cannot be read carries its reason. */
+export function readServerLoad(deps: Services, cluster: Cluster, name: string): Promise<ServerLoad> {
+  const member = cluster.members.find((one) => one.member === name);
+  if (member === undefined)
+    throw new RequestError(
+      "not-found",
+      createMessage("load/member-unknown", {
+        member: name,
+        members: formatNameList(cluster.members.map((one) => one.member)),
+      }),
+    );
+  return deps.getEngineForCluster(cluster).open(async (engine) => {
+    if (engine.readLoad === undefined) throw new RequestError("unavailable", createMessage("load/unsupported"));
+    const read = createOnDemandReader(deps);
+    const tables = await engine.readLoad(buildMemberConfig(engine, member), {
+      read: (probe) => read(member.node, probe),
+      waitForNextSample: () => pause(sampleIntervalMs),
+    });
+    return { takenAt: deps.clock.nowMs(), tables: redactAll([...tables]) };
+  });
+}

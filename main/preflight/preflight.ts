@@ -1,0 +1,112 @@
+import type { Cluster } from "../../contract/model/inventory";
+import {
+  preflightStatusSchema,
+  type Preflight,
+  type PreflightCheck,
+  type RecoveryActionPreflightResult,
+  type PreflightStatus,
+} from "../../contract/model/preflight";
+import { redactAll } from "../../contract/logic/redact";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { createConcurrencyLimiter } from "../limiter";
+import { pollClusterMembers } from "../monitor/gather";
+import { createProbeRunner, describeProbeError } from "../probe/run-probes";
+import { getCommandRecordDirectory } from "../ssh/shell/durable-run";
+import { RequestError } from "../ipc/dispatch";
+import type { Services } from "../services";
+import type { ConnectionsAndCredentials } from "../credentials/connections";
+import { chooseRecoveryDryRunScenarios, type RecoveryDryRunScenario } from "./checks";
+
+type PreflightServices = Services & Pick<ConnectionsAndCredentials, "prompts">;
+
+const maxConcurrentPlans = 4;
+const maxPlanSlotMs = 10_000;
+
+/**
+ * Checks which of a cluster's recoveries would work, by planning each against freshly polled data and against simulated
+ * outages. Saves no plan and changes nothing on any host.
+ */
+export async function runPreflight(deps: PreflightServices, cluster: Cluster): Promise<Preflight> {
+  const { clusterId, name } = cluster;
+  if (deps.runner.isRecoveryActive(clusterId))
+    throw new RequestError("refused", createMessage("discover/preflight.recovering", { name }));
+  const releases = cluster.nodes.map(({ node }) => deps.prompts.hold(node));
+  try {
+    // Log in first, because a login may wait for the operator and that time must not count against the probe timeouts.
+    const logins = await Promise.all(cluster.nodes.map(({ node }) => checkLogin(deps, node)));
+    const checked = await planRecoveries(deps, cluster, new Map(logins));
+    const problems = [
+      ...(deps.preferences.read().readOnly ? [createMessage("recovery/read-only")] : []),
+      ...logins.flatMap(([, problem]) => problem ?? []),
+      ...checked.problems,
+    ];
+    return redactAll({ clusterId, name, takenAt: deps.clock.nowMs(), problems, recoveries: checked.recoveries });
+  } finally {
+    for (const release of releases) release();
+  }
+}
+
+function planRecoveries(
+  deps: PreflightServices,
+  cluster: Cluster,
+  loginProblems: ReadonlyMap<string, Message | null>,
+): Promise<Pick<Preflight, "problems" | "recoveries">> {
+  const limiter = createConcurrencyLimiter(maxConcurrentPlans);
+  const plan = async (
+    action: string,
+    { target, scenario, snapshot }: RecoveryDryRunScenario<unknown>,
+  ): Promise<PreflightCheck> => {
+    const result = await limiter.run(() => deps.runner.rehearse(cluster, action, target, snapshot), maxPlanSlotMs);
+    if (result.state === "refused") return { target, scenario, blockers: result.objections, warnings: [] };
+    const nodes = new Set(result.plan.steps.filter(({ isRemembered }) => isRemembered).map(({ node }) => node));
+    const blockers = [...nodes].flatMap((node) => loginProblems.get(node) ?? []);
+    return { target, scenario, blockers, warnings: result.plan.warnings };
+  };
+  return deps.getEngineForCluster(cluster).open(async (engine) => {
+    const reader = { access: deps.access, take: createProbeRunner(deps) };
+    // Poll twice, because some recovery conditions compare a value with its value in the previous poll.
+    const first = await pollClusterMembers(reader, engine, cluster.members, null);
+    const { members } = await pollClusterMembers(reader, engine, cluster.members, first, "recovery");
+    const recoveries = await Promise.all(
+      chooseRecoveryDryRunScenarios(engine, members).map(
+        async ({ action, trials, blockers, notes }): Promise<RecoveryActionPreflightResult> => {
+          const checks = await Promise.all(trials.map((trial) => plan(action, trial)));
+          return { action, status: decideStatus(checks, blockers), checks, reasons: [...blockers, ...notes] };
+        },
+      ),
+    );
+    const snapshot = engine.snapshot(members);
+    const problems = engine.health
+      .filter(({ findsUnmonitored }) => findsUnmonitored)
+      .flatMap((rule) => rule.find(snapshot).map(({ facts }): Message => ({ code: rule.code, facts: { ...facts } })));
+    const rank = ({ status }: RecoveryActionPreflightResult): number => preflightStatusSchema.options.indexOf(status);
+    return { problems, recoveries: recoveries.sort((one, other) => rank(one) - rank(other)) };
+  });
+}
+
+function decideStatus(checks: readonly PreflightCheck[], blockers: readonly Message[]): PreflightStatus {
+  const workingCount = checks.filter((check) => check.blockers.length === 0).length;
+  if (checks.length + blockers.length === 0) return "not-checked";
+  if (workingCount === 0) return "blocked";
+  return workingCount === checks.length && blockers.length === 0 ? "would-work" : "partly";
+}
+
+/**
+ * Checks that the SSH login to a host works and can write to the directory where recovery commands are recorded. If the
+ * directory does not exist, its nearest existing parent is tested, so nothing is created.
+ */
+async function checkLogin(deps: PreflightServices, node: string): Promise<readonly [string, Message | null]> {
+  try {
+    const access = deps.access.node(node);
+    deps.access.retryNow([node]);
+    await access.ready();
+    const state = access.state();
+    const script = `d=${getCommandRecordDirectory(state.state === "ready" && state.isRoot)}; p=$d
+while [ -n "$p" ] && [ ! -e "$p" ]; do case $p in */*) p=\${p%/*};; *) p=;; esac; done
+[ -d "\${p:-/}" ] && [ -w "\${p:-/}" ] || echo "$d"`;
+    const directory = (await access.read(script, { deadlineMs: 10_000, maxBytes: 8_192 })).stdout.trim();
+    return [node, directory === "" ? null : createMessage("discover/preflight.state-unwritable", { node, directory })];
+  } catch (error) {
+    return [node, describeProbeError(error, node)];
+  }
+}

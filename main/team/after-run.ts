@@ -1,0 +1,78 @@
+import { type Message, createMessage } from "../../contract/i18n/message";
+import type { Cluster } from "../../contract/model/inventory";
+import type { RunRecord } from "../../contract/model/recovery";
+import type { Monitor } from "../monitor/monitor";
+import { updateLastLeader } from "../leaders/last-leader";
+import { planWithLookups } from "../recovery/plan/lookups";
+import type { RecoveryStepExecutor } from "../recovery/ports";
+import type { LocalServices } from "../services";
+import { draftRunFacts } from "./fact-rules";
+import { buildFactKey, referToMember } from "./references";
+import { type SharedFacts, isFenceAction } from "./shared-facts";
+
+interface AfterRunDeps {
+  readonly facts: SharedFacts;
+  readonly monitor: Monitor;
+  readonly performer: Pick<RecoveryStepExecutor, "read">;
+}
+
+export type RunFactRecorder = ReturnType<typeof createRunFactRecorder>;
+
+/** Leaves on the hosts what a run has brought about: its summary, a new leader, and the writes on a fenced member. */
+export function createRunFactRecorder(context: LocalServices, { facts, monitor, performer }: AfterRunDeps) {
+  const { store } = facts;
+
+  /** Compares a fenced member with its successor. Returns null if the engine has nothing to compare. */
+  async function compareFenced(cluster: Cluster, member: string): Promise<Message | null> {
+    const found = await context.getEngineForCluster(cluster).open(async (engine) => {
+      if (engine.safety?.describeStrandedWrites === undefined) return null;
+      const { snapshot } = await monitor.observe(engine, cluster);
+      return planWithLookups(
+        performer,
+        (lookUp) => engine.safety?.describeStrandedWrites?.(snapshot, member, lookUp) ?? null,
+      );
+    });
+    if (found === null) return null;
+    if (found === "unread") return createMessage("team/stranded.unread", { member });
+    if (found.lostCount === 0) return createMessage("team/stranded.none", { member, successor: found.successor });
+    const reference = referToMember(cluster, store.machines, member);
+    const key = buildFactKey("stranded", reference.machine ?? member, String(reference.port));
+    await store.publish(cluster, [{ key, content: { kind: "stranded", member: reference, ...found } }]);
+    if (context.core.watch) monitor.refreshSoon(cluster.clusterId);
+    return createMessage("team/StrandedWrites", { member, ...found });
+  }
+
+  async function recordLeader(cluster: Cluster, { runId, operator }: RunRecord, member: string): Promise<void> {
+    const members = await context
+      .getEngineForCluster(cluster)
+      .open(async (engine) => engine.members((await monitor.observe(engine, cluster)).snapshot));
+    const leader = updateLastLeader(null, { members });
+    const timeline = leader?.member === member ? leader.timeline : null;
+    await store.publish(cluster, [
+      {
+        key: "leader",
+        operator,
+        content: { kind: "leader", runId, member: referToMember(cluster, store.machines, member), timeline },
+      },
+    ]);
+  }
+
+  async function record(cluster: Cluster, run: RunRecord): Promise<void> {
+    const isFirstEnd = run.acts.at(-1)?.kind !== "acknowledged" && run.acts.at(-1)?.kind !== "settle-asked";
+    if (!isFirstEnd) await facts.refresh(cluster);
+    await store.publish(cluster, draftRunFacts(facts.getView(cluster), run));
+    if (!isFirstEnd || run.fencesFor !== undefined) return;
+    const promoted = run.steps.findLast(({ state, promotes }) => state === "kept" && promotes !== undefined)?.promotes;
+    if (promoted !== undefined) await recordLeader(cluster, run, promoted);
+    if (run.state === "done" && isFenceAction(context.getEngineForCluster(cluster), run.action))
+      await compareFenced(cluster, run.target);
+  }
+
+  return {
+    compareFenced,
+    noteEnd: (run: RunRecord): void => {
+      const cluster = context.findCluster(run.clusterId);
+      if (cluster !== null && run.leaseId !== null) facts.track(record(cluster, run));
+    },
+  };
+}
