@@ -336,11 +336,11 @@ function listProjectImports(file: string, files: readonly string[]): readonly st
 
 /** Finds files in import cycles by repeatedly removing files that import none of the remaining files. */
 function findImportCycles(imports: ReadonlyMap<string, readonly string[]>): readonly string[] {
-  let left = [...imports.keys()];
+  let left = new Set(imports.keys());
   for (;;) {
-    const bound = left.filter((file) => imports.get(file)?.some((to) => left.includes(to)));
-    if (bound.length === left.length) return left;
-    left = bound;
+    const bound = [...left].filter((file) => imports.get(file)?.some((to) => left.has(to)));
+    if (bound.length === left.size) return bound;
+    left = new Set(bound);
   }
 }
 
