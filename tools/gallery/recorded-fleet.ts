@@ -42,6 +42,9 @@ const displayNames: Readonly<Record<string, string>> = {
   "hdfs/zookeeper-lost": "datalake",
   "zookeeper/quorum-lost": "coordination",
   "redis-replication/healthy": "counters",
+  "mysql/healthy": "accounts",
+  "flink/healthy": "enrichment",
+  "spark/healthy": "nightly-etl",
   "kafka/last-copy-killed": "clickstream",
   "kafka/consumer-lag": "billing-events",
 };
