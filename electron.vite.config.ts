@@ -4,7 +4,6 @@ import { defineConfig } from "electron-vite";
 import type { Plugin } from "vite";
 import { completeLicences, license } from "./packaging/complete-licences";
 import { inlineScripts } from "./packaging/inline-scripts";
-import { packModules } from "./packaging/modules/pack-modules";
 
 /**
  * Keeps ssh2's optional native modules out of the bundle. ssh2 works without them, and the bundler cannot include them
@@ -35,7 +34,9 @@ function bundle(inputs: Readonly<Record<string, string>>, directory: string): ob
       output: {
         format: "cjs",
         dynamicImportInCjs: false,
+        comments: { legal: true, annotation: false, jsdoc: false },
         entryFileNames: "[name].cjs",
+        // The hash keeps a process that starts during an upgrade from loading a chunk of the other version.
         chunkFileNames: "[name]-[hash].cjs",
       },
     },
@@ -44,7 +45,7 @@ function bundle(inputs: Readonly<Record<string, string>>, directory: string): ob
 
 export default defineConfig({
   main: {
-    plugins: [withoutNativeHelpers, inlineScripts, packModules, completeLicences],
+    plugins: [withoutNativeHelpers, inlineScripts, completeLicences],
     build: bundle(
       {
         index: resolve("main/electron/index.ts"),

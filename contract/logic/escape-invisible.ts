@@ -3,16 +3,14 @@
  * (soft hyphen, joiners, direction marks, tags), line and paragraph separators, lone surrogates, interlinear
  * annotations and the blank Braille pattern. Tabs, line feeds and the emoji variation selector are allowed.
  */
-const invisibleCharSource = String.raw`(?![\t\n])(?!(?<=\p{Extended_Pictographic})\uFE0F)[\p{Cc}\p{Default_Ignorable_Code_Point}\p{Zl}\p{Zp}\p{Cs}\uFFF9-\uFFFB\u2800]`;
-/** Built on first use, because even parsing these classes in a literal delays every command by milliseconds. */
-let invisibleCharPattern: RegExp | undefined;
+const invisibleCharPattern =
+  /(?![\t\n])(?!(?<=\p{Extended_Pictographic})\uFE0F)[\p{Cc}\p{Default_Ignorable_Code_Point}\p{Zl}\p{Zp}\p{Cs}\uFFF9-\uFFFB\u2800]/gu;
 
 /**
  * Makes text from a host safe to display by replacing invisible and direction-changing characters with their code
  * points.
  */
 export function escapeInvisibleChars(text: string): string {
-  if (/^[\t -~]*$/.test(text)) return text;
-  invisibleCharPattern ??= new RegExp(invisibleCharSource, "gu");
+  if (/^[ -~]*$/.test(text)) return text;
   return text.replace(invisibleCharPattern, (character) => `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`);
 }

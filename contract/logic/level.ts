@@ -49,3 +49,11 @@ export function downgradeStaleHealthLevel(
 ): HealthLevel {
   return isStale(seen, nowMs) ? getMostSevereLevel([seen, { level: "unknown" }]) : seen.level;
 }
+
+/** A poll finishes even if no host answers, so this is false only if Evenkeel itself is stuck. */
+export function arePollsFinishing(rows: readonly PollFreshness[], nowMs: number): boolean {
+  return (
+    rows.length === 0 ||
+    rows.some(({ takenAt, staleAfterMs }) => takenAt !== null && nowMs - takenAt < staleAfterMs + 60_000)
+  );
+}

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { alertLevels, reportFrequencies } from "./choices";
 import { environmentSchema } from "./inventory";
 import { messageSchema } from "../i18n/message";
 
@@ -15,8 +16,6 @@ export const alertChannelKinds = [
 const channelKindSchema = z.enum(alertChannelKinds);
 export type AlertChannelKind = z.infer<typeof channelKindSchema>;
 
-/** The health levels that an alert channel can use as its alerting threshold, most severe first. */
-export const alertLevels = ["critical", "degraded", "unknown", "watch"] as const;
 export const alertLevelSchema = z.enum(alertLevels);
 
 /** The alert channel fields that may contain secrets. `key` is the signing secret, or PagerDuty's routing key. */
@@ -49,8 +48,6 @@ export const channelNameSchema = z.string().regex(/^[\p{L}\p{N}][\p{L}\p{N} ._-]
  * itself, which is then moved to the OS key storage.
  */
 const secretSourceSchema = z.string().max(4096);
-
-export const reportFrequencies = ["daily", "weekly"] as const;
 
 /** A report covers the day or week up to `hour` in `timeZone`. A weekly report is sent on Monday. */
 export const reportScheduleSchema = z.object({

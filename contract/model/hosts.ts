@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { importFormats, type sshClientFormats } from "./choices";
 import { loginSchema } from "./inventory";
 import { messageSchema } from "../i18n/message";
 
@@ -12,34 +13,8 @@ export const importedHostSchema = z.object({
 });
 export type ImportedHost = z.infer<typeof importedHostSchema>;
 
-export const sshClientFormats = [
-  "putty",
-  "mobaxterm",
-  "xshell",
-  "securecrt",
-  "finalshell",
-  "winscp",
-  "mremoteng",
-  "superputty",
-  "tabby",
-  "windterm",
-  "electerm",
-  "remmina",
-] as const;
 export type SshClientFormat = (typeof sshClientFormats)[number];
 
-export const importFormats = [
-  "ansible-ini",
-  "ansible-yaml",
-  "ansible-toml",
-  "csv",
-  "xlsx",
-  "host-list",
-  "etc-hosts",
-  "clush-groups",
-  "ssh-config",
-  ...sshClientFormats,
-] as const;
 export const importFormatSchema = z.enum(importFormats);
 export type ImportFormat = z.infer<typeof importFormatSchema>;
 

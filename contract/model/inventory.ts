@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { environments } from "./choices";
 import { autoRecoveryPolicySchema, autoRecoveryDelaySecondsSchema, maxLagBytesSchema } from "./automatic";
 import { backupSourceSchema } from "./backups";
 import { findingCodeSchema } from "./health";
@@ -87,8 +88,6 @@ export const nodeSchema = z.object({
 });
 export type Node = z.infer<typeof nodeSchema>;
 
-/** The environments that a cluster can belong to. Production clusters are highlighted to prevent mistakes. */
-export const environments = ["production", "staging", "development"] as const;
 export const environmentSchema = z.enum(environments);
 export type Environment = z.infer<typeof environmentSchema>;
 

@@ -1,7 +1,6 @@
 import { getMessageTemplate } from "../../contract/i18n/format-message";
 import { type Message, createMessage } from "../../contract/i18n/message";
 import { getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
-import type { PollFreshness } from "../../contract/logic/level";
 import { listResumableSteps } from "../../contract/logic/resumable-steps";
 import type { Assessment } from "../../contract/model/assessment";
 import type { ScheduledRecovery } from "../../contract/model/automatic";
@@ -108,12 +107,4 @@ export function describeClusterState(assessment: Assessment | null): readonly Me
     createMessage(findings.length === 0 ? "team/state.healthy" : "team/state.findings"),
     ...findings.map((one) => getFindingMessage(one, has)),
   ];
-}
-
-/** A poll finishes even if no host answers, so this is false only if Evenkeel itself is stuck. */
-export function arePollsFinishing(rows: readonly PollFreshness[], nowMs: number): boolean {
-  return (
-    rows.length === 0 ||
-    rows.some(({ takenAt, staleAfterMs }) => takenAt !== null && nowMs - takenAt < staleAfterMs + 60_000)
-  );
 }

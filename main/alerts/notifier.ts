@@ -4,7 +4,7 @@ import { findCausingClusterId, isPlatformChanging } from "../../contract/logic/p
 import { formatMessage } from "../../contract/i18n/format-message";
 import { buildTrayStatusSummary } from "./attention";
 import { buildAlarmNotification, createClusterAlarmEvaluator, areNotificationsSilenced } from "./alarms";
-import { catalogues, loadCatalogue } from "../catalogue";
+import { catalogues } from "../catalogue";
 import { findActiveMute } from "./mutes";
 import type { LocalServices } from "../services";
 import type { Assessment } from "../../contract/model/assessment";
@@ -51,7 +51,7 @@ export function createNotifier(
     },
     noteFleet: (rows) => {
       const { language } = preferences.read();
-      const attention = buildTrayStatusSummary(rows, clock.nowMs(), loadCatalogue(language, []), language);
+      const attention = buildTrayStatusSummary(rows, clock.nowMs(), catalogues[language], language);
       const attentionJson = JSON.stringify(attention);
       if (attentionJson !== lastAttentionJson) announce("attention:changed", attention);
       lastAttentionJson = attentionJson;

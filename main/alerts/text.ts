@@ -1,5 +1,5 @@
 // Formats alerts as plain text for chat and e-mail.
-import { alertLevels } from "../../contract/model/alerts";
+import { alertLevels } from "../../contract/model/choices";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { AlertEvent } from "./state";
 

@@ -1,6 +1,7 @@
 // Compares successive assessments to decide when alerts fire and resolve.
 import { createMessage } from "../../contract/i18n/message";
-import { alertLevels, type AlertChannel } from "../../contract/model/alerts";
+import type { AlertChannel } from "../../contract/model/alerts";
+import { alertLevels } from "../../contract/model/choices";
 import type { Assessment } from "../../contract/model/assessment";
 import { isFindingSeenOnlyOnce, getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Finding, AffectedResource } from "../../contract/model/health";

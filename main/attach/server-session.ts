@@ -13,7 +13,8 @@ import {
   helloSchema,
   protocolVersion,
 } from "../ipc/control-protocol";
-import { RequestError, getUserFacingMessage } from "../ipc/dispatch";
+import { RequestError } from "../ipc/dispatch";
+import { getUserFacingMessage } from "../ipc/user-facing-error";
 import type { BackendApi, CoreDeps, CoreListener, DesktopServices } from "../ipc/port";
 import type { ServerStream } from "./open-stream";
 

@@ -4,7 +4,7 @@ import { getFindingMessage } from "../../contract/logic/findings";
 import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
 import { getActiveMaintenance } from "../assess/maintenance";
 import { buildExitReasonCommand, parseExitReason } from "../engine/shared/process/exit-reason";
-import { getUserFacingMessage } from "../ipc/dispatch";
+import { getUserFacingMessage } from "../ipc/user-facing-error";
 import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "./scheduler";
 import type { AutoRecoveryDeps } from "./deps";
 import { createPendingFencingWatcher, type PendingFencingWatcher } from "./fence-watcher";

@@ -1,7 +1,10 @@
-import { alertLevels, reportFrequencies } from "../../contract/model/alerts";
-import { environments } from "../../contract/model/inventory";
-import { importFormats } from "../../contract/model/hosts";
-import { reportFormats } from "../../contract/model/history/report";
+import {
+  alertLevels,
+  environments,
+  importFormats,
+  reportFormats,
+  reportFrequencies,
+} from "../../contract/model/choices";
 import { languages } from "../../contract/i18n/message";
 import type { CommandContext, CommandOutput } from "./context";
 

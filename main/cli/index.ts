@@ -1,9 +1,8 @@
 #!/usr/bin/env node
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { createMainProcessClient } from "../ipc/electron-client";
 import type { MessageToCore } from "../ipc/process-protocol";
 import { findDataDirectory } from "../store/data-directory";
+import { enableCompileCache } from "./compile-cache";
 import { openStreamsToParentProcess, watchStreamErrors } from "./output-relay";
 import { allowsColour, openStandardError, openPromptInput, trapSignals } from "./terminal";
 import { version } from "../../package.json";
@@ -40,22 +39,17 @@ for (const signal of port === undefined ? [] : ["SIGINT", "SIGTERM", "SIGHUP"])
     if (process.listenerCount(signal) === 1) process.exit(3);
   });
 
-/** Returns the output of a command line that needs no command loaded. The build writes help.txt. */
-function findPreparedOutput(flag: string | undefined): string | null {
-  if (flag === "--version") return `${version}\n`;
-  const isBuilt = typeof __dirname === "string";
-  return isBuilt && (flag === "--help" || flag === "-h") ? readFileSync(join(__dirname, "help.txt"), "utf8") : null;
-}
-
 async function main(): Promise<void> {
-  const prepared = process.argv.length === 3 ? findPreparedOutput(process.argv[2]) : null;
-  if (prepared !== null) {
-    stdout.write(prepared);
+  const argv = process.argv.slice(2);
+  if (argv.length === 1 && argv[0] === "--version") {
+    stdout.write(`${version}\n`);
     process.exit((await flush()) ? 0 : 3);
   }
+  // The installed app runs only code from its archive, whose integrity Electron checks.
+  if (port === undefined) enableCompileCache(process.env);
   // Import dynamically, so that an error during module loading also reaches the crash handler.
   const { runCommand } = await import("./command");
-  const exitCode = await runCommand(process.argv.slice(2), {
+  const exitCode = await runCommand(argv, {
     version,
     defaultDirectory: process.env.EVENKEEL_USER_DATA ?? findDataDirectory(),
     out: (line) => void stdout.write(`${line}\n`),

@@ -1,9 +1,20 @@
 import type { HealthLevel } from "../../contract/model/health";
 import { formatMessage } from "../../contract/i18n/format-message";
-import type { Language, Message } from "../../contract/i18n/message";
+import type { Catalogue, Language, Message } from "../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
-import { loadCatalogue } from "../catalogue";
+import { commonMessages } from "../common-messages";
 import type { CommandDeps, CommandOutput } from "./context";
+
+const knownMessages: Record<Language, Catalogue> = { ...commonMessages };
+
+/** Adds the messages of the core that answers a command. Until then, those of the engines are unknown. */
+export function addMessages(language: Language, messages: Catalogue): void {
+  knownMessages[language] = { ...messages, ...knownMessages[language] };
+}
+
+export function getKnownMessages(language: Language): Catalogue {
+  return knownMessages[language];
+}
 
 /**
  * Creates the output functions for a CLI command. The caller must call `finish` at the end. With `--json`, `finish`
@@ -36,8 +47,7 @@ export function createOutput(
         write(bytes);
       },
     },
-    translate: (one) =>
-      formatMessage(loadCatalogue(language, [one.code, ...Object.values(one.facts).map(String)]), language, one),
+    translate: (one) => formatMessage(knownMessages[language], language, one),
     language,
     isJson,
     data,
@@ -74,7 +84,7 @@ export function addTranslatedText({ translate }: CommandOutput, one: Message): M
 }
 
 export function isKnownMessageCode(code: string): boolean {
-  return Object.hasOwn(loadCatalogue("en", [code]), code);
+  return Object.values(knownMessages).some((messages) => Object.hasOwn(messages, code));
 }
 
 export type TableCell = string | { readonly text: string; readonly level: HealthLevel };

@@ -71,20 +71,13 @@ export function parseCommandLine(
 ): ParsedCommandLine {
   const isHelpCommand = words.positionals[0] === "help";
   const wantsHelp = isHelpCommand || words.options.some((one) => one === "--help" || one === "-h");
-  if (!wantsHelp && words.options.includes("--version")) return { kind: "version" };
   const positionals = words.positionals.slice(Number(isHelpCommand));
   const [first] = positionals;
   const definition = findCommand(all, positionals);
-  const path = definition?.name.split(" ") ?? [];
-  const args = positionals.slice(path.length);
-  // Loading commander would add a fifth to the time of `check`, so it sees only what needs help or an error message.
-  if (!wantsHelp && definition !== undefined && isPlainlyValid(definition, args, words.options))
-    return { kind: "run", command: definition, args, options: readOptions(definition, words.options) };
-  const family = definition === undefined ? all : all.filter(({ name }) => name.split(" ")[0] === first);
-  // Only help shows the descriptions, so a command that runs does not load them.
-  const { program, commands } = buildProgram(family, wantsHelp ? translate : () => "");
+  const { program, commands } = buildProgram(all, translate);
   const command = commands.get(definition?.name ?? "");
   if (wantsHelp) return { kind: "help", text: renderHelp(command ?? program) };
+  if (words.options.includes("--version")) return { kind: "version" };
   if (first === undefined) throw new UsageError([]);
   if (definition === undefined || command === undefined) {
     const names = all.map(({ name }) => name).filter((name) => !name.includes(" "));
@@ -92,43 +85,20 @@ export function parseCommandLine(
   }
   const withoutValue = words.options.find(takesValue);
   if (withoutValue !== undefined) throw new UsageError([createMessage("cli/missing-value", { name: withoutValue })]);
+  const path = definition.name.split(" ");
+  const args = positionals.slice(path.length);
   try {
     program.parse([...path, ...words.options, "--", ...args], { from: "user" });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     throw new UsageError(translateCommanderError(error, definition, command, args));
   }
-  return { kind: "run", command: definition, args, options: readOptions(definition, words.options) };
-}
-
-/** Returns the option of the command that a word sets, if the word has a value exactly when the option takes one. */
-function findOptionName({ options }: CommandDefinition, word: string): OptionName | undefined {
-  return [...globalOptions, ...options].find((name) =>
-    takesValue(`--${name}`) ? word.startsWith(`--${name}=`) : word === `--${name}`,
-  );
-}
-
-function isPlainlyValid(definition: CommandDefinition, args: readonly string[], words: readonly string[]): boolean {
-  const operands = definition.arguments.split(" ").filter((one) => one !== "");
-  return (
-    args.length >= operands.filter((one) => one.startsWith("<")).length &&
-    (args.length <= operands.length || definition.arguments.includes("...")) &&
-    words.every((word) => findOptionName(definition, word) !== undefined)
-  );
-}
-
-function readOptions(definition: CommandDefinition, words: readonly string[]): ParsedCliOptions {
-  const values = new Map<OptionName, readonly string[]>();
-  for (const word of words) {
-    const name = findOptionName(definition, word);
-    if (name !== undefined) values.set(name, [...(values.get(name) ?? []), word.slice(`--${name}=`.length)]);
-  }
-  return Object.fromEntries(
-    [...values].map(([name, given]) => {
-      const { value, isRepeatable }: OptionDefinition = optionDefinitions[name];
-      return [name, value === undefined || (isRepeatable ? given : given.at(-1))];
-    }),
-  );
+  const values = command.optsWithGlobals();
+  const providedOptions = [...program.options, ...command.options].flatMap((option) => {
+    const value: unknown = values[option.attributeName()];
+    return value === undefined || option.negate ? [] : [[option.name(), value] as const];
+  });
+  return { kind: "run", command: definition, args, options: Object.fromEntries(providedOptions) };
 }
 
 /**
@@ -191,8 +161,7 @@ function buildProgram(
     const [head = "", tail] = name.split(" ");
     const parent = (tail === undefined ? undefined : commands.get(head)) ?? program;
     const key = name.replace(" ", ".");
-    const describe = (): string =>
-      isKnownMessageCode(`cli/details.${key}`) ? `\n${text(`cli/details.${key}`)}\n` : "";
+    const details = isKnownMessageCode(`cli/details.${key}`) ? `\n${text(`cli/details.${key}`)}\n` : "";
     const operands = definition.arguments.toUpperCase().replaceAll(/[<>]/g, "");
     const switches = operands === "" && options.length === 1 ? `[--${options.join()}]` : "[OPTIONS]";
     const command = parent
@@ -201,7 +170,7 @@ function buildProgram(
       .usage(`${operands} ${switches}`.trim())
       .addHelpText(
         "after",
-        () => `${describe()}\n${text("cli/title.examples")}\n${examples.map((one) => `  evenkeel ${one}`).join("\n")}`,
+        `${details}\n${text("cli/title.examples")}\n${examples.map((one) => `  evenkeel ${one}`).join("\n")}`,
       )
       .action(() => undefined);
     addOptions(command, options);
@@ -211,9 +180,10 @@ function buildProgram(
 }
 
 function createOption(name: OptionName, description: string): Option {
-  const { value, choices }: OptionDefinition = optionDefinitions[name];
+  const { value, choices, isRepeatable }: OptionDefinition = optionDefinitions[name];
   const flags = value === undefined ? `--${name}` : `--${name} <${value}>`;
-  return new Option(flags, choices === undefined ? description : `${description} (${choices.join(", ")})`);
+  const option = new Option(flags, choices === undefined ? description : `${description} (${choices.join(", ")})`);
+  return isRepeatable ? option.argParser((next, before: string[] | undefined) => [...(before ?? []), next]) : option;
 }
 
 function renderHelp(command: Command): string {

@@ -71,9 +71,3 @@ export const commandRegistry: readonly CommandDefinition[] = [
   verifyAuditCommand,
   defineCompletionCommand(() => commandRegistry),
 ];
-
-/** Returns the commands that can match a first word. Those that scripts run every minute load no other command. */
-export function selectCommands(word: string | undefined): readonly CommandDefinition[] {
-  if (word === "list") return [listClustersCommand];
-  return word === "check" || word === "status" ? [checkCommand, statusCommand] : commandRegistry;
-}

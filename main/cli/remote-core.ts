@@ -2,14 +2,8 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { createMessage } from "../../contract/i18n/message";
-import { createAttachedCore, unwrapReply } from "../core/attached-core";
-import { parseServerAddress } from "../attach/open-stream";
-import { describeAttachError } from "../attach/server-session";
-import { catalogues } from "../catalogue";
 import { createControlClient, isJournalInUse, readControlInfo } from "../ipc/control-client";
-import { RequestError } from "../ipc/dispatch";
-import type { BackendApi, CoreDeps } from "../ipc/port";
-import type { CommandOutput } from "./context";
+import type { BackendApi } from "../ipc/port";
 import type { CliCommandUsingBackend, ParsedCliOptions } from "./definition";
 
 /**
@@ -52,24 +46,4 @@ export async function connectToRunningCore(directory: string): Promise<BackendAp
 /** Returns the server that a command is for, or an empty string. */
 export function findServerOption({ access }: CliCommandUsingBackend, { server, data }: ParsedCliOptions): string {
   return server ?? (access === "watch" || data !== undefined ? "" : (process.env.EVENKEEL_SERVER ?? ""));
-}
-
-export async function attachCommand(
-  { language }: CommandOutput,
-  deps: CoreDeps,
-  server: string,
-  answerPrompts: (core: BackendApi) => void,
-): Promise<BackendApi> {
-  const core = createAttachedCore(deps, parseServerAddress(server));
-  answerPrompts(core);
-  try {
-    const { version } = await core.connect();
-    // A newer server may use messages that this version has no text for.
-    if (version !== deps.version)
-      Object.assign(catalogues[language], unwrapReply(await core.handle("catalogue:read", { language })));
-    return core;
-  } catch (error) {
-    await core.close();
-    throw new RequestError("unavailable", describeAttachError(error));
-  }
 }

@@ -7,7 +7,6 @@ import type { RequestInput, RequestReply } from "../../contract/ipc/channels";
 import { isLockHeld } from "../store/lock";
 import {
   type ControlAnswer,
-  type ControlSocketInfo,
   type TransferredFile,
   controlMessageSchema,
   controlSocketInfoFile,
@@ -29,7 +28,7 @@ export function isJournalInUse(directory: string): boolean {
   return isLockHeld(join(directory, "journal.lock"));
 }
 
-export function readControlInfo(directory: string): ControlSocketInfo | null {
+export function readControlInfo(directory: string): ReturnType<typeof controlSocketInfoSchema.parse> | null {
   return parseJson(readFileSync(join(directory, controlSocketInfoFile), "utf8"), controlSocketInfoSchema);
 }
 

@@ -4,7 +4,6 @@ import { z } from "zod";
 import type { Message } from "../../contract/i18n/message";
 import type { RequestFailure } from "../../contract/ipc/channels";
 import { teamRoleSchema } from "../../contract/model/ssh/server";
-import { isRecord } from "../files/format-version";
 
 /**
  * The name of the file that holds the control socket's address and access token, readable only by its owner. The CLI
@@ -12,24 +11,11 @@ import { isRecord } from "../files/format-version";
  * JSON.
  */
 export const controlSocketInfoFile = "control.json";
-
-/** What a client reads is checked by hand, because loading the schema library would add a fifth to the time of `check`. */
-interface Schema<T> {
-  safeParse(value: unknown): { readonly data?: T | undefined };
-}
-
-export interface ControlSocketInfo {
-  readonly address: string;
-  readonly token: string;
-  readonly isService: boolean;
-}
-
-export const controlSocketInfoSchema: Schema<ControlSocketInfo> = {
-  safeParse: (value) =>
-    isRecord(value) && typeof value.address === "string" && typeof value.token === "string"
-      ? { data: { address: value.address, token: value.token, isService: value.isService === true } }
-      : {},
-};
+export const controlSocketInfoSchema = z.object({
+  address: z.string(),
+  token: z.string(),
+  isService: z.boolean().optional(),
+});
 
 /** Rises only if a client and a server of different versions can no longer work together. */
 export const protocolVersion = 1;
@@ -68,21 +54,10 @@ export const controlRequestSchema = z.object({
 });
 export type ControlRequest = z.infer<typeof controlRequestSchema>;
 
-type ControlMessage =
-  | { readonly id: number; readonly reply: unknown; readonly file?: TransferredFile }
-  | { readonly event: string; readonly payload: unknown };
-
-export const controlMessageSchema: Schema<ControlMessage> = {
-  safeParse: (value) => {
-    if (!isRecord(value)) return {};
-    const { id, reply, event, payload } = value;
-    if (typeof id !== "number" || reply === undefined)
-      return typeof event === "string" ? { data: { event, payload } } : {};
-    if (value.file === undefined) return { data: { id, reply } };
-    const file = transferredFileSchema.safeParse(value.file).data;
-    return { data: file && { id, reply, file } };
-  },
-};
+export const controlMessageSchema = z.union([
+  z.object({ id: z.number(), reply: z.unknown(), file: transferredFileSchema.optional() }),
+  z.object({ event: z.string(), payload: z.unknown() }),
+]);
 
 export function sendJsonLine(socket: Duplex, message: object): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
@@ -92,7 +67,7 @@ export function sendJsonLine(socket: Duplex, message: object): void {
  * Reads newline-delimited JSON from a socket and calls `receive` for each message. An invalid message or a socket error
  * closes the connection.
  */
-export function receiveJsonLines<T>(socket: Duplex, schema: Schema<T>, receive: (message: T) => void): void {
+export function receiveJsonLines<T>(socket: Duplex, schema: z.ZodType<T>, receive: (message: T) => void): void {
   const lines = createInterface({ input: socket });
   lines.on("error", () => socket.destroy());
   socket.on("error", () => socket.destroy());
@@ -103,7 +78,7 @@ export function receiveJsonLines<T>(socket: Duplex, schema: Schema<T>, receive: 
   });
 }
 
-export function parseJson<T>(text: string, schema: Schema<T>): T | null {
+export function parseJson<T>(text: string, schema: z.ZodType<T>): T | null {
   try {
     return schema.safeParse(JSON.parse(text)).data ?? null;
   } catch (error) {

@@ -6,6 +6,7 @@ import {
   type RequestInput,
 } from "../../contract/ipc/channels";
 import { createMessage, type Message } from "../../contract/i18n/message";
+import { getUserFacingMessage } from "./user-facing-error";
 
 export type RequestErrorKind = "not-found" | "refused" | "unavailable";
 
@@ -25,11 +26,6 @@ export class RequestError extends Error {
 export type IpcRequestHandlers = {
   readonly [N in RequestName]: (argument: RequestInput<N>) => Promise<RequestOutput<N>>;
 };
-
-/** An error, from any layer, that carries a user-facing message. */
-interface UserFacingError {
-  readonly sentence: Message;
-}
 
 /**
  * Validates a request's argument, calls its handler and converts any thrown error into an error reply. The Electron
@@ -59,15 +55,4 @@ export async function dispatchRequest<N extends RequestName>(
     const problem = error instanceof Error ? error.message : String(error);
     return { ok: false, kind: "internal", sentence: createMessage("request/internal", { request: name, problem }) };
   }
-}
-
-/** Returns the user-facing message attached to an error, or null if the error has none. */
-export function getUserFacingMessage(error: unknown): Message | null {
-  return isUserFacingError(error) ? error.sentence : null;
-}
-
-function isUserFacingError(error: unknown): error is Error & UserFacingError {
-  if (!(error instanceof Error) || !("sentence" in error)) return false;
-  const userMessage = error.sentence;
-  return typeof userMessage === "object" && userMessage !== null && "code" in userMessage && "facts" in userMessage;
 }

@@ -11,7 +11,7 @@ import { resumeUnits, selectUnits, type VerificationRun } from "./run-state";
 import { createThrottle } from "./throttle";
 import { verifyUnit } from "./verify-unit";
 import { createWorkMeter } from "./work-meter";
-import { getUserFacingMessage } from "../ipc/dispatch";
+import { getUserFacingMessage } from "../ipc/user-facing-error";
 import { createAbortController, openLastSnapshot, type ComparisonDeps } from "./deps";
 
 /** Polls the cluster, and lends out sessions of their own. Closing them releases whatever they have locked. */

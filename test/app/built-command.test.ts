@@ -1,15 +1,26 @@
-// Checks which modules the built command line loads, because that decides how fast it starts.
-import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+// Checks what the built command line loads, and when: that decides how fast it starts, and whether it survives an upgrade.
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { spawnSync } from "node:child_process";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, expect, it } from "vitest";
+import { alertChannelDefaults } from "../../contract/model/alerts";
 import { defaultPreferences } from "../../contract/model/preferences";
 import { startBuiltWatch } from "../../tools/bench/built-watch";
 import { startFleetSshd, writeFleetSshConfig } from "../../tools/bench/watched-fleet";
 import { findFreePort } from "../../tools/lab/free-port";
 import { getRedisServerPath, startRedis } from "../../tools/lab/redis-process";
+import { startMailServer } from "../unit/alerts/mail-server";
 
 const directory = mkdtempSync(join(tmpdir(), "evenkeel-built-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -17,38 +28,75 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const tracer = join(directory, "trace.cjs");
 writeFileSync(
   tracer,
-  `const { loaded } = require(${JSON.stringify(resolve("out/main/loader.cjs"))});
-process.on("exit", () => require("node:fs").writeFileSync(__filename + ".txt", [...loaded.keys()].join(" ")));`,
+  `process.on("exit", () => require("node:fs").writeFileSync(__filename + ".txt", Object.keys(require.cache).join("\\n")));`,
 );
+
+const listChunks = (build = "out/main") => readdirSync(build).filter((name) => name.endsWith(".cjs"));
+const readChunk = (name: string) => readFileSync(join("out/main", name), "utf8");
+
+/** The bundler names only chunks, so each part of the program is recognised by a text that it contains. */
+const markers = {
+  engines: "patroni/title",
+  ssh2: "Handshake failed",
+  core: "function createCore(",
+  "other commands": 'name: "install-service"',
+  "request schemas": "function defineRequest(",
+  "report schemas": "reportFormatSchema",
+};
 
 function run(...args: string[]) {
   const { stdout, status } = spawnSync(process.execPath, ["-r", tracer, "out/main/cli.cjs", ...args], {
     encoding: "utf8",
   });
-  const modules = readFileSync(`${tracer}.txt`, "utf8").split(" ");
-  const listNames = (pattern: RegExp) => [...new Set(modules.flatMap((name) => pattern.exec(name)?.[1] ?? []))].sort();
-  return {
-    stdout,
-    status,
-    modules,
-    libraries: listNames(/^libraries\/(.*)\.cjs/),
-    engines: listNames(/^main\/engine\/(?!api|shared)([^/]+)\//),
-  };
+  const loaded = readFileSync(`${tracer}.txt`, "utf8").split("\n");
+  const code = listChunks()
+    .filter((name) => loaded.includes(resolve("out/main", name)))
+    .map(readChunk)
+    .join("");
+  const parts = Object.entries(markers).flatMap(([part, marker]) => (code.includes(marker) ? part : []));
+  return { stdout, status, parts };
 }
 
-it.each([
-  ["--version", ["--version", "--no-color"]],
-  ["--help", ["help"]],
-])("%s loads no command", (flag, longWay) => {
-  const { stdout, modules } = run(flag);
-  expect(stdout).toBe(run(...longWay).stdout);
-  expect(modules.length).toBeLessThan(10);
+it("--version loads no command", () => {
+  expect(run("--version")).toEqual({ status: 0, stdout: run("--version", "--no-color").stdout, parts: [] });
 });
 
-it("list loads no engine, schema or message for an empty inventory", () => {
-  const result = run("list", "--data", directory);
-  expect(result).toMatchObject({ status: 0, libraries: ["commander"], engines: [] });
-  expect(result.modules.filter((name) => /messages|core\/core/.test(name))).toEqual([]);
+it.each([[["--help"]], [["list", "--data", directory]]])("%j loads the commands, but no core", (args) => {
+  expect(run(...args)).toMatchObject({ status: 0, parts: ["other commands", "request schemas", "report schemas"] });
+});
+
+it("only the command line's start loads a chunk on demand", () => {
+  // A dynamic import is built as: Promise.resolve().then(() => require("./registry-BiAm-goH.cjs"))
+  const onDemand = listChunks().flatMap((name) => [
+    ...readChunk(name).matchAll(/=> .*require\("\.\/(.*)-[\w-]{8}\.cjs"\)/g),
+  ]);
+  // Any other would be missing after an upgrade, in an app or `watch` that is still running.
+  expect(onDemand.map(([, name]) => name).toSorted()).toEqual(["command", "open-core", "registry", "status-commands"]);
+});
+
+it("has the text of every host script in place of the call that reads it", () => {
+  expect(listChunks().filter((name) => /\bloadScript\(|import\.meta|\{\}\.url/.test(readChunk(name)))).toEqual([]);
+});
+
+it("watch goes on as it was when an upgrade replaces its files", async ({ onTestFinished }) => {
+  const installed = mkdtempSync(join(directory, "installed-"));
+  cpSync("out/main", installed, { recursive: true });
+  symlinkSync(resolve("node_modules"), join(installed, "node_modules"));
+  const config = join(directory, "closed_port_config");
+  writeFileSync(config, "Host *\n  HostName 127.0.0.1\n  Port 9\n  IdentityAgent none\n", { mode: 0o600 });
+  const watch = await startBuiltWatch("test", config, [], join(installed, "cli.cjs"));
+  onTestFinished(() => watch.stop());
+  for (const name of listChunks(installed)) writeFileSync(join(installed, name), 'throw new Error("another version");');
+
+  const mail = await startMailServer();
+  const channel = { name: "mail", kind: "email", url: mail.url, from: "evenkeel@example.com", to: ["ops@example.com"] };
+  await watch.ask("alerts:save", { channel: { ...alertChannelDefaults, ...channel }, replace: false });
+  expect(await watch.ask("alerts:test", { name: "mail" })).toEqual({ problem: null });
+  expect(mail.accepted).toEqual(["ops@example.com"]);
+  expect(await watch.ask("catalogue:read", { language: "zh-CN" })).toHaveProperty(["mysql/title"]);
+  expect(await watch.ask("discovery:start", { discoveryId: "one", login: { host: "db-1" } })).toMatchObject({
+    problems: [{ code: "ssh/connection-refused" }],
+  });
 });
 
 it("names the limit for an ssh_config with too many hosts", () => {
@@ -84,12 +132,13 @@ it.skipIf(getRedisServerPath() === null)(
     const check = (...more: string[]) => run("check", "kv", "--data", watch.directory, "--ssh-config", config, ...more);
     const readCluster = () => JSON.parse(check("--json").stdout).clusters[0];
 
-    const own = check("--fresh");
-    expect(own.libraries).toContain("ssh2");
-    expect(own.engines).toEqual(["linux", "redis-replication"]);
+    expect(check("--fresh").parts).toEqual(Object.keys(markers).filter((part) => part !== "other commands"));
     const reused = check();
     expect(reused.stdout).toContain("come from the running Evenkeel");
-    expect(reused.modules.filter((name) => /ssh2|zod|core\/core|engine\/.*health/.test(name))).toEqual([]);
+    expect(reused.parts).toEqual([]);
+    // The engine's texts come from the running process.
+    const status = run("status", "kv", "--data", watch.directory, "--language", "zh-CN");
+    expect(status).toMatchObject({ parts: [], stdout: expect.stringContaining("主节点") });
 
     // A stopped process misses its poll, as an overloaded one does.
     await watch.ask("cluster:refresh", { clusterId: "kv" });

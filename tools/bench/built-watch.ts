@@ -53,6 +53,7 @@ export async function startBuiltWatch(
   name: string,
   sshConfigPath: string,
   clusters: readonly Cluster[],
+  cliPath = builtCli,
 ): Promise<BuiltWatch> {
   const directory = createDataDirectory(clusters);
   const profiling = process.argv.includes("--profile")
@@ -60,7 +61,7 @@ export async function startBuiltWatch(
     : [];
   const child = spawn(
     process.execPath,
-    [...profiling, builtCli, "watch", "--json", "--data", directory, "--ssh-config", sshConfigPath],
+    [...profiling, cliPath, "watch", "--json", "--data", directory, "--ssh-config", sshConfigPath],
     {
       env: plainEnvironment,
       stdio: ["ignore", "pipe", "inherit"],

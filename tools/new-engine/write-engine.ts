@@ -45,14 +45,8 @@ export function writeEngine(root: string, name: string): readonly string[] {
   };
   insertIntoFile(
     "main/engine/registry.ts",
-    [
-      /import type \{ AnyEngine \} from "\.\/api\/engine";\n/,
-      `import { ${variable}, messages as ${variable}Messages } from "./${name}";\n`,
-    ],
-    [
-      /const entries: readonly EngineEntry\[\] = \[/,
-      `{ id: "${name}", load: () => ${variable}, loadMessages: () => ${variable}Messages }, `,
-    ],
+    [/import type \{ AnyEngine \} from "\.\/api\/engine";\n/, `import { ${variable} } from "./${name}";\n`],
+    [/export const engines: readonly AnyEngine\[\] = \[/, `${variable}, `],
   );
   insertIntoFile(
     "main/core/message-codes.d.ts",

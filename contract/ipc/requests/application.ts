@@ -15,7 +15,11 @@ export const applicationRequests = {
     voidSchema,
     z.object({ version: z.string(), electron: z.string(), engines: z.array(engineDescriptionSchema) }),
   ]),
-  "catalogue:read": defineRequest(() => [z.object({ language: languageSchema }).strict(), catalogueSchema]),
+  /** With `prefixes`, returns only the messages whose codes begin with one of them and a slash. */
+  "catalogue:read": defineRequest(() => [
+    z.object({ language: languageSchema, prefixes: z.array(z.string()).optional() }).strict(),
+    catalogueSchema,
+  ]),
   "preferences:read": defineRequest(() => [voidSchema, preferencesSchema]),
   "preferences:write": defineRequest(() => [preferencesSchema.strict(), preferencesSchema]),
   /** Returns null if the window works on its own data. */

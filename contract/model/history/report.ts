@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { reportFormats } from "../choices";
 import { assessmentSchema } from "../assessment";
 import { clusterSchema } from "../inventory";
 import { muteSchema } from "../mutes";
@@ -9,7 +10,6 @@ import { healthLevelSchema } from "../health";
 import { languageSchema, messageSchema } from "../../i18n/message";
 import { clusterStatusSchema } from "../status";
 
-export const reportFormats = ["html", "pdf", "md", "csv", "figures.csv", "json"] as const;
 export const reportFormatSchema = z.enum(reportFormats);
 export type ReportFormat = z.infer<typeof reportFormatSchema>;
 

@@ -1,3 +1,4 @@
+import { createTransport } from "nodemailer";
 import { createMessage } from "../../../contract/i18n/message";
 import { formatReportText } from "../report-text";
 import { formatAlertHeadline, listNotifiableEvents, sortEventsByUrgency, truncateBytes } from "../text";
@@ -15,8 +16,6 @@ async function sendMail({ channel, secrets, events: all, translator }: OutgoingA
   const isSecure = url.protocol === "smtps:";
   const isLocal = ["localhost", "127.0.0.1", "::1"].includes(host);
   const hasLogin = url.username !== "";
-  // Nodemailer is loaded on first use, because most installations never send mail.
-  const { createTransport } = await import("nodemailer");
   const options = {
     host,
     port: Number(url.port) || (isSecure ? 465 : 25),

@@ -1,16 +1,15 @@
 import {
-  alertLevels,
   alertChannelDefaults,
   alertChannelKinds,
   channelNameSchema,
   type AlertChannel,
   type AlertChannelStatus,
   type ReportSchedule,
-  reportFrequencies,
   reportScheduleDefaults,
   reportScheduleSchema,
 } from "../../../contract/model/alerts";
-import { environments } from "../../../contract/model/inventory";
+import { alertLevels, reportFrequencies } from "../../../contract/model/choices";
+import { environments } from "../../../contract/model/choices";
 import { createMessage } from "../../../contract/i18n/message";
 import {
   sendCoreRequest,

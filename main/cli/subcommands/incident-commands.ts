@@ -3,7 +3,6 @@ import { dirname, resolve } from "node:path";
 import { createMessage } from "../../../contract/i18n/message";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { incidentFormats } from "../../../contract/model/history/incident";
-import { catalogues } from "../../catalogue";
 import { createReportFormatter } from "../../report/formatter";
 import { type IncidentDocument, buildIncidentDocument } from "../../incidents/export";
 import {
@@ -16,7 +15,7 @@ import {
 } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { parseDurationMs } from "../duration";
-import { addTranslatedText, printTable } from "../output";
+import { getKnownMessages, addTranslatedText, printTable } from "../output";
 import { inferReportFormat, parseTimeZone } from "./report-command";
 
 const listIncidentsCommand: CliCommandUsingBackend = {
@@ -29,7 +28,7 @@ const listIncidentsCommand: CliCommandUsingBackend = {
     const { language, deps } = context;
     const { translate, translateMessage, at, length } = createReportFormatter(
       { language, timeZone: parseTimeZone(options) },
-      catalogues[language],
+      getKnownMessages(language),
     );
     const fromMs = Date.now() - parseDurationMs("--since", options.since ?? "30d", 400, "cli/expected.incident-period");
     const clusterId = name === undefined ? null : await resolveClusterId(context, name);
@@ -111,7 +110,7 @@ export const incidentCommands: readonly CliCommandUsingBackend[] = [
       }
       const incident = await sendCoreRequest(context, "incident:read", { incidentId, inspects: ["logs", "loss"] });
       context.data({ incident });
-      printDocument(context, buildIncidentDocument(incident, catalogues[language], { language, timeZone }));
+      printDocument(context, buildIncidentDocument(incident, getKnownMessages(language), { language, timeZone }));
       return 0;
     },
   },

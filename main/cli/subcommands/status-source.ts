@@ -1,5 +1,5 @@
 // Where `status` and `check` get their readings: from a running Evenkeel, or from a poll of their own.
-import { createMessage, type Message } from "../../../contract/i18n/message";
+import { createMessage, type Catalogue, type Message } from "../../../contract/i18n/message";
 import type { RequestInput, RequestOutput } from "../../../contract/ipc/channels";
 import { compareSeverity, downgradeStaleHealthLevel, isStale } from "../../../contract/logic/level";
 import { getCurrentClusterStatus, getStatusAtLastPoll } from "../../../contract/logic/verdicts";
@@ -9,6 +9,7 @@ import type { ClusterStatus } from "../../../contract/model/status";
 import { findNewerFormatFile } from "../../store/newer-data";
 import { failCommand, resolveClusterId, sendCoreRequest, type CommandContext } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
+import { addMessages } from "../output";
 import { readRuns } from "../read-runs";
 import { connectToRunningCore } from "../remote-core";
 import { doesRunNeedAttention } from "../run-text";
@@ -54,6 +55,7 @@ export function withClusterStatus(
         const reply = await core.handle("status:read", buildRequest(name));
         if (!reply.ok || shouldPollHere(reply.value)) return null;
         const context = { ...output, core, directory };
+        addMessages(output.language, await fetchMessages(context, reply.value));
         for (const { sentence } of await sendCoreRequest(context, "damage:read", undefined))
           output.deps.err(output.translate(sentence));
         return await print(context, await describeClusters(context, reply.value), name);
@@ -66,6 +68,17 @@ export function withClusterStatus(
 
 function buildRequest(cluster: string | undefined, isFresh = false): RequestInput<"status:read"> {
   return { cluster, polls: isFresh ? "always" : "if-outdated" };
+}
+
+/** Asks the running Evenkeel for the messages of the engines in a status, which is much faster than loading the engines. */
+async function fetchMessages(context: CommandContext, { clusters }: Status): Promise<Catalogue> {
+  const { core, language } = context;
+  // A cluster's findings may also use the codes of another engine: "code":"linux/DiskFull"
+  const mentioned = JSON.stringify(clusters).match(/(?<=")[a-z][a-z0-9-]*(?=\/)/g) ?? [];
+  const prefixes = [...new Set([...clusters.map(({ summary }) => summary.engine), ...mentioned])];
+  const reply = await core.handle("catalogue:read", { language, prefixes });
+  // A process that was started before an upgrade may not know `prefixes`.
+  return reply.ok ? reply.value : sendCoreRequest(context, "catalogue:read", { language });
 }
 
 /** This command may have a password or an agent that the running Evenkeel lacks. */

@@ -4,7 +4,7 @@ import type { Message } from "../../../contract/i18n/message";
 import { type AlertChannel, alertChannelDefaults } from "../../../contract/model/alerts";
 import { resolveSecrets } from "../../alerts/secrets";
 import { postJson } from "../../alerts/services/http";
-import { arePollsFinishing } from "../../alerts/concerns";
+import { arePollsFinishing } from "../../../contract/logic/level";
 import { describeAttachError } from "../../attach/server-session";
 import { type CommandContext, failCommand } from "../context";
 

@@ -1,5 +1,5 @@
 import type { EngineDescription } from "../../../contract/model/inventory";
-import { catalogues } from "../../catalogue";
+import { selectMessages } from "../../catalogue";
 import { engines } from "../../engine/registry";
 import { writeFileAtomically } from "../../store/durable-file";
 import type { IpcRequestHandlers } from "../../ipc/dispatch";
@@ -24,7 +24,7 @@ export function createApplicationHandlers(deps: HandlerDeps): Pick<IpcRequestHan
         electron: deps.core.electron,
         engines: engines.map(describeEngine),
       }),
-    "catalogue:read": ({ language }) => Promise.resolve({ ...catalogues[language] }),
+    "catalogue:read": ({ language, prefixes }) => Promise.resolve(selectMessages(language, prefixes)),
     "preferences:read": () => Promise.resolve(deps.preferences.read()),
     "preferences:write": async (preferences) => {
       await deps.preferences.write(preferences);

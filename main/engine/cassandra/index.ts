@@ -33,7 +33,7 @@ import { assessCassandraTolerance } from "./tolerance";
 import { cassandraVersions } from "./versions";
 import { cassandraSafety } from "./safety";
 
-export const messages = mergeWithSharedMessages("cassandra", { en, "zh-CN": zhCN }, addressCheckMessages);
+const messages = mergeWithSharedMessages("cassandra", { en, "zh-CN": zhCN }, addressCheckMessages);
 
 /**
  * The engine for Cassandra 3.11 to 5.0. It reads each node's system and virtual tables, and uses JMX for values that

@@ -34,7 +34,7 @@ import { computeEtcdTolerance } from "./tolerance";
 import { etcdVersions } from "./versions";
 import { etcdSafety } from "./safety";
 
-export const messages = mergeWithSharedMessages("etcd", { en, "zh-CN": zhCN }, addressCheckMessages);
+const messages = mergeWithSharedMessages("etcd", { en, "zh-CN": zhCN }, addressCheckMessages);
 
 /** The engine for etcd 3.4 and later, which uses the JSON gateway. */
 export const etcd = defineEngine(

@@ -25,7 +25,7 @@ import { flinkSupportedVersions } from "./versions";
 import { getJobManagerGroup } from "./safety/candidates";
 import { listFlinkStartChecks } from "./safety/configuration";
 
-export const messages = mergeWithSharedMessages(
+const messages = mergeWithSharedMessages(
   "flink",
   { en: { ...en, ...recoveryEn }, "zh-CN": { ...zhCN, ...recoveryZhCN } },
   addressCheckMessages,

@@ -46,7 +46,7 @@ import { describeHdfsStart } from "./safety/start";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
-export const messages = mergeWithSharedMessages(
+const messages = mergeWithSharedMessages(
   "hdfs",
   { en, "zh-CN": zhCN },
   daemonMessages,

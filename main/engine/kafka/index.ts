@@ -37,7 +37,7 @@ import { kafkaVersions } from "./supported-versions";
 import { assessKafkaTolerance } from "./tolerance";
 import { kafkaSafety } from "./safety";
 
-export const messages = mergeWithSharedMessages("kafka", { en, "zh-CN": zhCN }, addressCheckMessages);
+const messages = mergeWithSharedMessages("kafka", { en, "zh-CN": zhCN }, addressCheckMessages);
 
 /** The engine for Kafka in KRaft or ZooKeeper mode. It uses the Kafka wire protocol. */
 export const kafka = defineEngine(

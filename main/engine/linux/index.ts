@@ -15,7 +15,7 @@ import zhCN from "./messages.zh-CN.json";
 import { linuxProbes, type FileSystem } from "./probes";
 import { getClockOffsetMs, buildHostsSnapshot, type HostSnapshot } from "./snapshot";
 
-export const messages = { en, "zh-CN": zhCN };
+const messages = { en, "zh-CN": zhCN };
 
 /** Monitors the Linux hosts of every cluster, in addition to the cluster's own engine. */
 export const linuxEngine = defineEngine({

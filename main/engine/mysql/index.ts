@@ -33,7 +33,7 @@ import zhCN from "./messages.zh-CN.json";
 import recoveryEn from "./recovery/messages.en.json";
 import recoveryZhCN from "./recovery/messages.zh-CN.json";
 
-export const messages = mergeWithSharedMessages(
+const messages = mergeWithSharedMessages(
   "mysql",
   {
     en: { ...en, ...recoveryEn, ...clusteredEn },

@@ -42,7 +42,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
 
-export const messages = mergeWithSharedMessages(
+const messages = mergeWithSharedMessages(
   "patroni",
   { en, "zh-CN": zhCN },
   postgresqlServerMessages,

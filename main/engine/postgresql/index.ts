@@ -41,7 +41,7 @@ import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
 import { startCheckActions } from "./recovery/fencing/start-check";
 
-export const messages = mergeWithSharedMessages(
+const messages = mergeWithSharedMessages(
   "postgresql",
   { en, "zh-CN": zhCN },
   postgresqlServerMessages,

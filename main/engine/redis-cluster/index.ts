@@ -40,7 +40,7 @@ import { clusterSafety } from "./safety";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
-export const messages = mergeWithSharedMessages(
+const messages = mergeWithSharedMessages(
   "redis-cluster",
   { en, "zh-CN": zhCN },
   redisServerMessages,

@@ -30,7 +30,7 @@ import { startServerAction } from "./recovery/start";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
-export const messages = mergeWithSharedMessages(
+const messages = mergeWithSharedMessages(
   "redis-replication",
   { en, "zh-CN": zhCN },
   redisServerMessages,

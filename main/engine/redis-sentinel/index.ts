@@ -35,7 +35,7 @@ import { sentinelSafety } from "./safety/facts";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
-export const messages = mergeWithSharedMessages(
+const messages = mergeWithSharedMessages(
   "redis-sentinel",
   { en, "zh-CN": zhCN },
   redisServerMessages,

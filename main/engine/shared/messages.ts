@@ -43,15 +43,6 @@ export function mergeWithSharedMessages(
         Object.entries(messages[language]).map(([name, text]) => [`${engine}/${name}`, text]),
       ),
     );
-  const merged: Partial<Record<Language, Catalogue>> = {};
-  const merge = (language: Language): Catalogue =>
-    (merged[language] ??= Object.assign(prefixWithEngine(language), own[language]));
-  return {
-    get en() {
-      return merge("en");
-    },
-    get "zh-CN"() {
-      return merge("zh-CN");
-    },
-  };
+  const merge = (language: Language): Catalogue => Object.assign(prefixWithEngine(language), own[language]);
+  return { en: merge("en"), "zh-CN": merge("zh-CN") };
 }

@@ -24,7 +24,7 @@ import { assessSparkConsistency } from "./views/consistency";
 import { listSparkMembers } from "./views/members";
 import { assessSparkFailureImpact, assessSparkTolerance } from "./views/redundancy";
 
-export const messages = mergeWithSharedMessages("spark", { en, "zh-CN": zhCN }, daemonMessages);
+const messages = mergeWithSharedMessages("spark", { en, "zh-CN": zhCN }, daemonMessages);
 
 /** The engine for Apache Spark: standalone clusters, applications on YARN and the history server. */
 export const spark = defineEngine({

@@ -33,7 +33,7 @@ import { yarnFileChecks } from "./safety/start-files";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
-export const messages = mergeWithSharedMessages(
+const messages = mergeWithSharedMessages(
   "yarn",
   { en, "zh-CN": zhCN },
   daemonMessages,

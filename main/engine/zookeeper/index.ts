@@ -29,7 +29,7 @@ import { assessZookeeperFaultTolerance } from "./tolerance";
 import { zookeeperSupportedVersions } from "./versions";
 import { zookeeperSafety } from "./safety";
 
-export const messages = mergeWithSharedMessages("zookeeper", { en, "zh-CN": zhCN }, addressCheckMessages);
+const messages = mergeWithSharedMessages("zookeeper", { en, "zh-CN": zhCN }, addressCheckMessages);
 
 /** The engine for ZooKeeper. It monitors servers through the four-letter commands and the AdminServer. */
 export const zookeeper = defineEngine(

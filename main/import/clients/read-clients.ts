@@ -1,4 +1,5 @@
-import { sshClientFormats, type SshClientFormat } from "../../../contract/model/hosts";
+import type { SshClientFormat } from "../../../contract/model/hosts";
+import { sshClientFormats } from "../../../contract/model/choices";
 import { ImportLimitError, limitMatches } from "../budget";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "../parse-result";
 import { maxHostRows } from "../tables/table-hosts";

@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream";
-import type { Connection } from "mysql2";
+import { createConnection, type Connection } from "mysql2";
 import { SshError } from "../../ssh/ssh-error";
 import { ServiceProtocolError, type WireProtocolErrorKind } from "../wire-error";
 import { withDeadline } from "./deadline";
@@ -51,7 +51,6 @@ export async function openMysqlConnection(
     link.stream.destroy();
     plain.destroy();
   };
-  const { createConnection } = (await import("mysql2")).default;
   if (plain.destroyed) throw new ServiceProtocolError("connection-lost", { ...about, problem: "it closed" });
   plain.once("data", (greeting: Buffer) => rejectForeignGreeting(greeting));
   const connection = createConnection({

@@ -13,7 +13,6 @@ import {
 } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import {
-  alertLevels,
   alertChannelKinds,
   channelNameSchema,
   requiredSecretsByChannelKind,
@@ -22,7 +21,8 @@ import {
   type AlertChannelStatus,
   canReceiveReports,
 } from "../../../contract/model/alerts";
-import { environments } from "../../../contract/model/inventory";
+import { alertLevels } from "../../../contract/model/choices";
+import { environments } from "../../../contract/model/choices";
 import type { MessageCode, Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";

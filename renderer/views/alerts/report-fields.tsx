@@ -1,7 +1,8 @@
 import { Group, NativeSelect } from "@mantine/core";
 import type { ReactElement } from "react";
 import { getLocalTimeZone } from "../../../contract/i18n/time-zone";
-import { type ReportSchedule, reportFrequencies, reportScheduleDefaults } from "../../../contract/model/alerts";
+import { type ReportSchedule, reportScheduleDefaults } from "../../../contract/model/alerts";
+import { reportFrequencies } from "../../../contract/model/choices";
 import { useTranslator } from "../../i18n/translator";
 
 interface ReportFieldsProps {

@@ -2,7 +2,7 @@ import { ActionIcon, Menu, Tabs } from "@mantine/core";
 import { IconChevronDown, IconRefresh } from "@tabler/icons-react";
 import { lazy, memo, Suspense, useEffect, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { environments } from "../../../contract/model/inventory";
+import { environments } from "../../../contract/model/choices";
 import { isStale } from "../../../contract/logic/level";
 import { markStaleStatusUnknown, clusterStatusCategories, unknownStatus } from "../../../contract/model/status";
 import { request } from "../../api";

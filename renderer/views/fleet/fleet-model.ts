@@ -1,6 +1,7 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { HealthLevel } from "../../../contract/model/health";
-import { environments, type Environment } from "../../../contract/model/inventory";
+import type { Environment } from "../../../contract/model/inventory";
+import { environments } from "../../../contract/model/choices";
 import { compareSeverity } from "../../../contract/logic/level";
 import type { RelatedClusterGroup } from "../../../contract/logic/platform";
 

@@ -14,15 +14,15 @@ import {
 } from "@mantine/core";
 import { useDidUpdate } from "@mantine/hooks";
 import { useRef, useState, type ReactElement, type ReactNode } from "react";
-import {
-  importFormats,
-  type ImportedHostChange,
-  type ImportedHost,
-  type ImportFormat,
-  type ImportOutcome,
-  type ImportPreview,
-  type ImportProblem,
+import type {
+  ImportedHostChange,
+  ImportedHost,
+  ImportFormat,
+  ImportOutcome,
+  ImportPreview,
+  ImportProblem,
 } from "../../../contract/model/hosts";
+import { importFormats } from "../../../contract/model/choices";
 import type { RequestInput } from "../../../contract/ipc/channels";
 import type { Message } from "../../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
-import { createOutput } from "../../../main/cli/output";
+import { catalogues } from "../../../main/catalogue";
+import { addMessages, createOutput } from "../../../main/cli/output";
 import { checkCommand, statusCommand } from "../../../main/cli/subcommands/status-commands";
 import { kafka } from "../../../main/engine/kafka";
 import { parseLogLines } from "../../../main/logs/explain-lines";
@@ -36,6 +37,7 @@ async function run(command, args, { dead = /^k1$/, log = replyWithLog(portInUse)
     logsRead.push(input.member);
     return Promise.resolve(log);
   };
+  addMessages("en", catalogues.en);
   const output = createOutput({ out: (line) => lines.push(line) }, "en", { isJson, isPlain: true });
   const code = await command.run({ ...output, core: { handle }, directory: "" }, args, {});
   return { code, lines, logsRead };

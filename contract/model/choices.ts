@@ -1,0 +1,39 @@
+// The values that command-line options accept. They are apart from their schemas, which `check` has no time to build.
+
+/** The health levels that an alert channel can use as its alerting threshold, most severe first. */
+export const alertLevels = ["critical", "degraded", "unknown", "watch"] as const;
+
+export const reportFrequencies = ["daily", "weekly"] as const;
+
+/** The environments that a cluster can belong to. Production clusters are highlighted to prevent mistakes. */
+export const environments = ["production", "staging", "development"] as const;
+
+export const reportFormats = ["html", "pdf", "md", "csv", "figures.csv", "json"] as const;
+
+export const sshClientFormats = [
+  "putty",
+  "mobaxterm",
+  "xshell",
+  "securecrt",
+  "finalshell",
+  "winscp",
+  "mremoteng",
+  "superputty",
+  "tabby",
+  "windterm",
+  "electerm",
+  "remmina",
+] as const;
+
+export const importFormats = [
+  "ansible-ini",
+  "ansible-yaml",
+  "ansible-toml",
+  "csv",
+  "xlsx",
+  "host-list",
+  "etc-hosts",
+  "clush-groups",
+  "ssh-config",
+  ...sshClientFormats,
+] as const;

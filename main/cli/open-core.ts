@@ -1,0 +1,112 @@
+import type { UserPrompt } from "../../contract/model/inventory";
+import type { RunRecord } from "../../contract/model/recovery";
+import { createAttachedCore, unwrapReply } from "../core/attached-core";
+import { parseServerAddress } from "../attach/open-stream";
+import { describeAttachError } from "../attach/server-session";
+import { catalogues } from "../catalogue";
+import { createCore } from "../core/core";
+import { RequestError } from "../ipc/dispatch";
+import type { BackendApi, CoreDeps } from "../ipc/port";
+import { findCaller } from "../ipc/caller";
+import { findNewerFormatFile } from "../store/newer-data";
+import { unavailableKeyStorage } from "../store/secrets";
+import type { CommandOutput } from "./context";
+import type { FileDialogPaths, CliCommandUsingBackend, ParsedCliOptions } from "./definition";
+import { addMessages } from "./output";
+import { createPromptHandler } from "./prompts";
+import { connectToRunningCore, findServerOption } from "./remote-core";
+import { formatRunHeadline } from "./run-text";
+
+/** Returns the core that answers a command: a server's, that of the running app or `watch`, or a new one. */
+export async function openCore(
+  output: CommandOutput,
+  command: CliCommandUsingBackend,
+  options: ParsedCliOptions,
+  directory: string,
+  files: FileDialogPaths,
+): Promise<BackendApi> {
+  const { deps } = output;
+  addMessages(output.language, catalogues[output.language]);
+  const access = command.access === "recover" && options["dry-run"] ? "plan" : command.access;
+  const coreDeps: CoreDeps = {
+    userDataDirectory: directory,
+    version: deps.version,
+    electron: "none",
+    shell: {
+      keyStorage: unavailableKeyStorage,
+      chooseSavePath: () => Promise.resolve(files.savePath),
+      chooseOpenPath: () => Promise.resolve(files.openPath),
+      printPdf: deps.printPdf ?? null,
+    },
+    sshConfigPath: options["ssh-config"] ?? process.env.EVENKEEL_SSH_CONFIG ?? null,
+    interactive: true,
+    watch: access === "watch",
+    isService: access === "watch",
+    attachDirectory: access === "watch" ? process.env.EVENKEEL_ATTACH_DIRECTORY : undefined,
+    mayRecover: access === "watch" || access === "recover",
+    plansOnly: access === "plan",
+  };
+  const answerPrompts = (core: BackendApi): void => {
+    const handlePrompt = createPromptHandler(
+      core,
+      output,
+      options["accept-host-key"] ?? [],
+      command.promptsForSecrets === true || options.server !== undefined,
+    );
+    core.onEvent((name, payload) => {
+      // An attached administrator answers the prompts that their own request causes.
+      if (name === "question:raised" && findCaller()?.notify == null) handlePrompt(payload as UserPrompt);
+    });
+  };
+  const server = findServerOption(command, options);
+  if (server !== "") return attachCommand(output, coreDeps, server, answerPrompts);
+  if (access === "recover" || access === "plan") {
+    // Refuse to use a data directory written by a newer Evenkeel version. Check this before connecting to a running
+    // Evenkeel process: if that process is the newer version, it would accept the directory and apply this older
+    // command's changes.
+    const newer = findNewerFormatFile(directory, { skipDatabases: true });
+    if (newer !== null) throw newer;
+    const running = await connectToRunningCore(directory);
+    if (running !== null) return running;
+  }
+  const core = createCore(coreDeps);
+  answerPrompts(core);
+  if (access === "recover") await waitForRollback(output, core);
+  return core;
+}
+
+/**
+ * Waits for the automatic rollback of an interrupted recovery and prints its progress. Such a rollback starts whenever
+ * this process locks the recovery journal, and the command must not exit halfway through it.
+ */
+async function waitForRollback({ deps, translate }: CommandOutput, core: ReturnType<typeof createCore>): Promise<void> {
+  let lastLine = "";
+  const stopListening = core.onEvent((name, payload) => {
+    const line = name === "run:changed" ? formatRunHeadline(translate, payload as RunRecord) : lastLine;
+    if (line !== lastLine) deps.err(line);
+    lastLine = line;
+  });
+  await core.resumed.finally(stopListening);
+}
+
+async function attachCommand(
+  { language }: CommandOutput,
+  deps: CoreDeps,
+  server: string,
+  answerPrompts: (core: BackendApi) => void,
+): Promise<BackendApi> {
+  const core = createAttachedCore(deps, parseServerAddress(server));
+  answerPrompts(core);
+  try {
+    const { version } = await core.connect();
+    // A newer server may use messages that this version has no text for.
+    if (version !== deps.version) {
+      Object.assign(catalogues[language], unwrapReply(await core.handle("catalogue:read", { language })));
+      addMessages(language, catalogues[language]);
+    }
+    return core;
+  } catch (error) {
+    await core.close();
+    throw new RequestError("unavailable", describeAttachError(error));
+  }
+}

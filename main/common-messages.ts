@@ -1,0 +1,108 @@
+import type { Catalogue, Language } from "../contract/i18n/message";
+import alertsEn from "./alerts/messages.en.json";
+import alertsZh from "./alerts/messages.zh-CN.json";
+import assessEn from "./assess/messages.en.json";
+import assessZh from "./assess/messages.zh-CN.json";
+import backupsEn from "./backups/messages.en.json";
+import backupsZh from "./backups/messages.zh-CN.json";
+import platformEn from "./platform/messages.en.json";
+import platformZh from "./platform/messages.zh-CN.json";
+import cliEn from "./cli/messages.en.json";
+import cliZh from "./cli/messages.zh-CN.json";
+import discoverEn from "./discover/messages.en.json";
+import discoverZh from "./discover/messages.zh-CN.json";
+import outageEn from "./engine/shared/start/cold-start/messages.en.json";
+import outageZh from "./engine/shared/start/cold-start/messages.zh-CN.json";
+import controlEn from "./engine/shared/control/messages.en.json";
+import controlZh from "./engine/shared/control/messages.zh-CN.json";
+import safetyEn from "./engine/shared/safety/messages.en.json";
+import safetyZh from "./engine/shared/safety/messages.zh-CN.json";
+import filesEn from "./files/messages.en.json";
+import filesZh from "./files/messages.zh-CN.json";
+import requestEn from "./core/messages.en.json";
+import requestZh from "./core/messages.zh-CN.json";
+import teamEn from "./team/messages.en.json";
+import teamZh from "./team/messages.zh-CN.json";
+import importEn from "./import/messages.en.json";
+import importZh from "./import/messages.zh-CN.json";
+import logsEn from "./logs/messages.en.json";
+import logsZh from "./logs/messages.zh-CN.json";
+import probeEn from "./probe/messages.en.json";
+import probeZh from "./probe/messages.zh-CN.json";
+import recoveryEn from "./recovery/messages.en.json";
+import recoveryZh from "./recovery/messages.zh-CN.json";
+import loadEn from "./engine/shared/load/messages.en.json";
+import loadZh from "./engine/shared/load/messages.zh-CN.json";
+import incidentEn from "./incidents/messages.en.json";
+import incidentZh from "./incidents/messages.zh-CN.json";
+import reportEn from "./report/messages.en.json";
+import reportZh from "./report/messages.zh-CN.json";
+import sshEn from "./ssh/messages.en.json";
+import sshZh from "./ssh/messages.zh-CN.json";
+import retiredEn from "./store/retired-messages.en.json";
+import retiredZh from "./store/retired-messages.zh-CN.json";
+import verifyEn from "./verify/messages.en.json";
+import verifyZh from "./verify/messages.zh-CN.json";
+import storeEn from "./store/messages.en.json";
+import storeZh from "./store/messages.zh-CN.json";
+
+/** The messages that belong to no engine. Each is defined in the folder of the code that uses it. */
+const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
+  en: [
+    // Retired messages are no longer produced, but are needed to display journals written by earlier releases.
+    retiredEn,
+    alertsEn,
+    sshEn,
+    outageEn,
+    controlEn,
+    safetyEn,
+    filesEn,
+    importEn,
+    logsEn,
+    assessEn,
+    platformEn,
+    backupsEn,
+    probeEn,
+    discoverEn,
+    recoveryEn,
+    storeEn,
+    teamEn,
+    verifyEn,
+    requestEn,
+    reportEn,
+    incidentEn,
+    loadEn,
+    cliEn,
+  ],
+  "zh-CN": [
+    retiredZh,
+    alertsZh,
+    sshZh,
+    outageZh,
+    controlZh,
+    safetyZh,
+    filesZh,
+    importZh,
+    logsZh,
+    assessZh,
+    platformZh,
+    backupsZh,
+    probeZh,
+    discoverZh,
+    recoveryZh,
+    storeZh,
+    teamZh,
+    verifyZh,
+    requestZh,
+    reportZh,
+    incidentZh,
+    loadZh,
+    cliZh,
+  ],
+};
+
+/** Kept apart from the engines' messages, so that the command line can print them without loading an engine. */
+export const commonMessages: Readonly<Record<Language, Catalogue>> = {
+  en: Object.assign({}, ...parts.en) as Catalogue,
+  "zh-CN": Object.assign({}, ...parts["zh-CN"]) as Catalogue,
+};
