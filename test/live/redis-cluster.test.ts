@@ -540,7 +540,7 @@ describe.skipIf(why !== null)(`Redis Cluster on the lab ${why ?? ""}`, () => {
     expect(summarizeRun(await console.recover("redis-cluster/start-node", replica))).toBe("done");
     await console.until(has("NodeForgotten"));
     expect(summarizeRun(await console.recover("redis-cluster/meet-node", replica))).toBe("done");
-    await console.until(isWell);
+    await console.until(isHealthy);
   });
 
   it("live: redis-cluster / rebalance-by-bytes: moves slots according to their data size", async () => {
