@@ -4,7 +4,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../clock";
 import type { CoreDeps } from "../ipc/port";
 import { addComparisonResults, openComparisonStore, type ComparisonStore } from "../verify/store";
-import { openLastLeaderStore, addLastLeaderToSnapshots, type LastLeaderStore } from "../leaders/store";
+import { openLastLeaderStore, type LastLeaderStore } from "../leaders/store";
 import { addMemoryToSnapshots, openEngineMemoryStore, type EngineMemoryStore } from "./engine-memory";
 import { findEngine } from "../engine/find-engine";
 import { openPlatformStore, type PlatformStore } from "../platform/store";
@@ -33,6 +33,7 @@ export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreC
     path: getDataPath("engine-memory.json"),
     corruptionHandling,
     listClusterIds,
+    findLegacy: leaders.findLegacyLeader,
   });
   const comparisons = openComparisonStore(getDataPath, corruptionHandling);
   return {
@@ -48,11 +49,8 @@ export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreC
     engineMemory,
     platforms: openPlatformStore(getDataPath("platform.json"), corruptionHandling),
     getEngineForCluster: (cluster) =>
-      addLastLeaderToSnapshots(
-        addMemoryToSnapshots(addComparisonResults(findEngine(cluster), cluster, comparisons), () =>
-          engineMemory.find(cluster.clusterId),
-        ),
-        () => leaders.findLeader(cluster.clusterId),
+      addMemoryToSnapshots(addComparisonResults(findEngine(cluster), cluster, comparisons), () =>
+        engineMemory.find(cluster.clusterId),
       ),
     operator: userInfo().username,
     findDataBlocker: () => findDataDirectoryBlocker(core.userDataDirectory, stores, corruptFiles),

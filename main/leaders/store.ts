@@ -1,12 +1,11 @@
 import { z } from "zod";
 import type { Assessment } from "../../contract/model/assessment";
-import type { AnyEngine } from "../engine/api/engine";
 import { updateFailoverReadiness, type FailoverReadiness } from "./failover-readiness";
-import { updateLastLeader, type LastLeader } from "./last-leader";
 import { openJsonDocument, type JsonDocumentOptions } from "../store/durable-file";
 
 const entrySchema = z.object({
   clusterId: z.string(),
+  /** Written by earlier versions. It serves until the first poll has moved it into the engine's memory. */
   leader: z.object({ member: z.string(), timeline: z.number().nullable() }).nullable(),
   readiness: z
     .object({ seenAt: z.number(), member: z.string(), role: z.string().nullable(), isDoubted: z.boolean() })
@@ -15,14 +14,14 @@ const entrySchema = z.object({
 type Entry = z.infer<typeof entrySchema>;
 
 /**
- * Stores each cluster's last known leader and whether a replica was ready for failover. The data is saved to disk,
- * because it cannot be read from the cluster again if Evenkeel restarts while the leader is down.
+ * Stores whether a replica of each cluster was ready for failover. The data is saved to disk, because it cannot be read
+ * from the cluster again if Evenkeel restarts while the leader is down.
  */
 export interface LastLeaderStore {
   note(assessment: Assessment, maxLagBytes?: number): void;
-  /** Takes over the leader that another installation promoted, if its timeline is later than any seen here. */
-  adopt(clusterId: string, leader: LastLeader): void;
-  findLeader(clusterId: string): LastLeader | null;
+  /** Forgets the readiness of a leader that another installation has replaced. */
+  dropReadiness(clusterId: string): void;
+  findLegacyLeader(clusterId: string): Entry["leader"];
   findReadiness(clusterId: string): FailoverReadiness | null;
   close(): Promise<void>;
 }
@@ -72,9 +71,8 @@ export function openLastLeaderStore({
     note: (assessment, maxLagBytes) => {
       const { clusterId } = assessment;
       const before = entries.get(clusterId) ?? { clusterId, leader: null, readiness: null };
-      const leader = updateLastLeader(before.leader, assessment);
       const readiness = updateFailoverReadiness(before.readiness, assessment, maxLagBytes);
-      const after = { clusterId, leader, readiness };
+      const after = { clusterId, leader: null, readiness };
       const hasChanged = describeEntry(before) !== describeEntry(after);
       if (!hasChanged && readiness?.seenAt === before.readiness?.seenAt) return;
       entries.set(clusterId, after);
@@ -82,40 +80,13 @@ export function openLastLeaderStore({
       if (hasChanged || Math.abs(corruptionHandling.nowMs() - savedAtMs) >= refreshMs)
         timer ??= setTimeout(() => void save(), batchMs);
     },
-    adopt: (clusterId, leader) => {
-      if ((leader.timeline ?? 0) > (entries.get(clusterId)?.leader?.timeline ?? 0))
-        entries.set(clusterId, { clusterId, leader, readiness: null });
-    },
-    findLeader: (clusterId) => entries.get(clusterId)?.leader ?? null,
+    dropReadiness: (clusterId) => void entries.delete(clusterId),
+    findLegacyLeader: (clusterId) => entries.get(clusterId)?.leader ?? null,
     findReadiness: (clusterId) => entries.get(clusterId)?.readiness ?? null,
     close: () => (isDirty ? save() : saving),
   };
 }
 
 function describeEntry({ leader, readiness }: Entry): string {
-  return JSON.stringify([leader?.member, leader?.timeline, readiness?.member, readiness?.isDoubted]);
-}
-
-/**
- * Wraps an engine so that it knows which server was last seen as the leader, even if that server is now down. The
- * wrapper adds the server's PostgreSQL timeline from that time (`ledTimeline`) to its poll results.
- */
-export function addLastLeaderToSnapshots(engine: AnyEngine, findLeader: () => LastLeader | null): AnyEngine {
-  return {
-    ...engine,
-    open: (use) =>
-      engine.open((opened) =>
-        use({
-          ...opened,
-          snapshot: (members) => {
-            const leader = findLeader();
-            if (leader === null || leader.timeline === null) return opened.snapshot(members);
-            const ledTimeline = leader.timeline;
-            return opened.snapshot(
-              members.map((one) => (one.memberConfig.member === leader.member ? { ...one, ledTimeline } : one)),
-            );
-          },
-        }),
-      ),
-  };
+  return JSON.stringify([leader?.member, readiness?.member, readiness?.isDoubted]);
 }

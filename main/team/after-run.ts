@@ -2,13 +2,13 @@ import { type Message, createMessage } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Monitor } from "../monitor/monitor";
-import { updateLastLeader } from "../leaders/last-leader";
 import { planWithLookups } from "../recovery/plan/lookups";
 import type { RecoveryStepExecutor } from "../recovery/ports";
 import type { LocalServices } from "../services";
 import { draftRunFacts } from "./fact-rules";
 import { buildFactKey, referToMember } from "./references";
 import { type SharedFacts, isFenceAction } from "./shared-facts";
+import { recallIfLedLast } from "../engine/shared/safety/last-leader";
 
 interface AfterRunDeps {
   readonly facts: SharedFacts;
@@ -43,11 +43,11 @@ export function createRunFactRecorder(context: LocalServices, { facts, monitor, 
   }
 
   async function recordLeader(cluster: Cluster, { runId, operator }: RunRecord, member: string): Promise<void> {
-    const members = await context
-      .getEngineForCluster(cluster)
-      .open(async (engine) => engine.members((await monitor.observe(engine, cluster)).snapshot));
-    const leader = updateLastLeader(null, { members });
-    const timeline = leader?.member === member ? leader.timeline : null;
+    const memory = await context.getEngineForCluster(cluster).open(async (engine) => {
+      const { snapshot } = await monitor.observe(engine, cluster);
+      return engine.remember?.(snapshot).value;
+    });
+    const timeline = recallIfLedLast(memory, member)?.timeline ?? null;
     await store.publish(cluster, [
       {
         key: "leader",

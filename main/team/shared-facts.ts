@@ -41,6 +41,7 @@ interface SharedFactsContext {
   readonly preferences: JsonDocument<Preferences>;
   readonly maintenance: JsonDocument<Maintenance[]>;
   readonly leaders: LastLeaderStore;
+  readonly engineMemory: { adoptLeader(clusterId: string, member: string, timeline: number | null): boolean };
   readonly findCluster: (clusterId: string) => Cluster | null;
   readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
 }
@@ -98,7 +99,8 @@ export function createSharedFacts(context: SharedFactsContext, { access, listRun
     if (summarize() === before) return isRead;
     for (const { content } of listOpenFacts(store.recall(clusterId).trusted, "leader")) {
       const member = resolveMemberReference(cluster, machines, content.member)?.member;
-      if (member !== undefined) context.leaders.adopt(clusterId, { member, timeline: content.timeline });
+      if (member !== undefined && context.engineMemory.adoptLeader(clusterId, member, content.timeline))
+        context.leaders.dropReadiness(clusterId);
     }
     changed(clusterId);
     return isRead;

@@ -103,7 +103,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   // What an engine remembers is validated when it is loaded.
   "main/engine/flink/memory": ["zod"],
-  "main/engine/mysql/recovery/memory": ["main/engine/api/", "main/engine/mysql/", "zod"],
+  "main/engine/shared/safety/last-leader": ["main/engine/api/", "zod"],
+  "main/engine/mysql/recovery/memory": ["main/engine/api/", "main/engine/shared/", "main/engine/mysql/", "zod"],
   "main/engine/shared/hadoop/configuration": ["fast-xml-parser"],
   // The process-control model also prints the sudoers lines that a login lacks.
   "main/engine/shared/control/host-access": [

@@ -8,12 +8,7 @@ import type { Probes } from "../../probe/probe";
 import { customStopStartCommandSettings } from "../shared/control/service-control";
 import type { EnginePreflightConfig } from "../shared/plans/preflight";
 import { createVersionRule, addVersionChecksToRecovery, type EngineVersionPolicy } from "../shared/versions";
-import {
-  addDataShortfalls,
-  dataDiffersRule,
-  heedDataDifferences,
-  hideAcceptedDifferences,
-} from "../shared/verify/known-differences";
+import { dataDiffersRule, heedDataDifferences, hideAcceptedDifferences } from "../shared/verify/known-differences";
 import type { EngineComparison } from "../shared/verify/api";
 import type { LoadReader } from "./load-reader";
 import type { SettingFields, MemberConfig, MemberProbeResults, EngineMember, ReplicationConnection } from "./member";
@@ -23,13 +18,9 @@ import type { HealthRule } from "./rules";
 import type { Condition, RecoveryAction } from "./recovery";
 import type { EngineDiscovery } from "./discovery";
 import type { EngineSafetyFacts } from "./safety";
-import {
-  cacheTakeoverGroups,
-  enforceSafetyRules,
-  enforceTakeoverRule,
-  listVerifiedTolerances,
-} from "../shared/safety/enforce";
+import { enforceSafetyRules, enforceTakeoverRule, addVerifiedTolerances } from "../shared/safety/enforce";
 import { createTakeoverRules } from "../shared/safety/takeover-findings";
+import { rankTakeoverGroups } from "../shared/safety/candidate-ranking";
 
 export { applyCustomStopStartCommands } from "../shared/control/service-control";
 
@@ -158,7 +149,11 @@ export function defineEngine<const F extends SettingFields, P extends Probes, S>
 
 function addSafetyRules<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>): Engine<F, P, S> {
   if (engine.safety === undefined) return engine;
-  const facts = cacheTakeoverGroups(addDataShortfalls(engine.safety));
+  const { safety } = engine;
+  const facts = {
+    ...safety,
+    listTakeoverGroups: rankTakeoverGroups((snapshot: S) => safety.listTakeoverGroups(snapshot)),
+  };
   return {
     ...engine,
     health: [
@@ -166,10 +161,7 @@ function addSafetyRules<F extends SettingFields, P extends Probes, S>(engine: En
       ...createTakeoverRules((snapshot: S) => facts.listTakeoverGroups(snapshot)).map(hideAcceptedDifferences),
       dataDiffersRule,
     ],
-    tolerance: (snapshot) => [
-      ...engine.tolerance(snapshot),
-      ...listVerifiedTolerances(facts.listTakeoverGroups(snapshot)),
-    ],
+    tolerance: (snapshot) => addVerifiedTolerances(facts.listTakeoverGroups(snapshot), engine.tolerance(snapshot)),
     failureImpact: (snapshot, ended) =>
       engine
         .failureImpact(snapshot, ended)

@@ -33,11 +33,6 @@ export interface MemberProbeResults<F extends SettingFields, P extends Probes> {
    * result was cached.
    */
   readonly previous?: Readings<P>;
-  /**
-   * The PostgreSQL timeline that this server was on when Evenkeel last saw it as the leader, possibly before a restart.
-   * Absent if the server was not the leader when last seen.
-   */
-  readonly ledTimeline?: number;
   /** The value that the engine's `remember` method last returned for this cluster, possibly before a restart. */
   readonly memory?: unknown;
   /** The certificates of the services that are queried over TLS. */

@@ -194,12 +194,23 @@ export interface CommandWithConditions {
   readonly postconditions: readonly Condition[];
 }
 
-/** Says which safety rules apply to a target or a step. Each value is a member's name. */
+/** Declares that a leader that does not serve is replaced, which needs proof of its death. */
+export interface Replacement {
+  /** Absent if the cluster has one leader, and whoever led last is meant. */
+  readonly member?: string;
+  /** True if the operator's approval attests that a host that does not respond is off. */
+  readonly isAttested: boolean;
+}
+
+/** Says which safety rules apply to a target or a step. Members are given by name. */
 export interface RoleChange {
   /** The member that becomes the leader. */
   readonly promotes?: string | undefined;
   /** The serving leader that gives way to a successor that the cluster chooses. */
   readonly replacesByElection?: string | undefined;
+  readonly replaces?: Replacement | undefined;
+  /** The one of several leaders that is made to stop accepting writes. */
+  readonly fences?: string | undefined;
   /** The member whose process is started. */
   readonly starts?: string | undefined;
 }
@@ -300,6 +311,8 @@ export interface RecoveryAction<S> {
   readonly isSetup?: true;
   /** Set by `shared/cold-start`, which applies the rules for a start to the cluster as it will be at each member's turn. */
   readonly ordersStarts?: true;
+  /** Set if every plan replaces the cluster's last leader. */
+  readonly replaces?: Replacement;
   readonly answers: readonly FindingCode[];
   /** Returns false if the recovery is possible now, but is no answer to its findings. */
   isSuggested?(snapshot: S): boolean;

@@ -3,11 +3,21 @@ import type { Message } from "../../../contract/i18n/message";
 import type { FindingCode } from "../../../contract/model/health";
 import type { EvidenceId } from "../../../contract/model/metric";
 import type { PartialRecoveryPlan } from "./plan-parts";
-import type { HostPrerequisite, PlanLookup } from "./recovery";
+import type { HostPrerequisite, PlanLookup, Replacement } from "./recovery";
+import type { LockOutage, LockRivalry } from "../shared/safety/leader-lock";
+import type { Outage } from "../shared/safety/leader-replacement";
+import type { Rivalry } from "../shared/safety/split-brain";
 
 export interface EngineSafetyFacts<S> {
   /** Lists each leader with the members that could replace it. The list is empty for an engine without leaders. */
   listTakeoverGroups(snapshot: S): readonly TakeoverGroup[];
+  /** Describes who may still lead, for a plan that replaces a leader. Required if any plan promotes during an outage. */
+  describeOutage?(snapshot: S, replacement: Replacement): Outage | LockOutage;
+  /**
+   * Compares a member that a plan would fence with the others that claim to lead. `promoted` is the successor that an
+   * earlier failover chose. Returns null if membership of a quorum decides instead.
+   */
+  describeRivalry?(snapshot: S, member: string, promoted?: string): Rivalry | LockRivalry | null;
   /**
    * Describes what starting this member would bring together. Returns null if the member keeps no data, or if it is
    * running and would come back with its data. `lookUp` is absent in routine polls.
@@ -77,6 +87,8 @@ export interface Shortfall {
 export interface TakeoverCandidate {
   readonly member: string;
   readonly shortfalls: readonly Shortfall[];
+  /** The engine's preferences among equally fit candidates, such as a priority. They are compared in order, and the lower one wins. */
+  readonly penalties?: readonly number[];
 }
 
 export interface TakeoverGroup {
@@ -84,8 +96,9 @@ export interface TakeoverGroup {
   readonly leader: string | null;
   /** What applies to every candidate, such as sentinels that cannot reconfigure a server. */
   readonly shortfalls?: readonly Shortfall[];
-  /** Best first. */
   readonly candidates: readonly TakeoverCandidate[];
+  /** Set by `rankTakeoverGroups`, which puts the best candidate first. */
+  readonly isRanked?: true;
   readonly evidence: readonly EvidenceId[];
 }
 

@@ -13,6 +13,7 @@ import {
   type RingMember,
   type DistributedKeyspace,
 } from "./snapshot";
+import { memoizeByObject } from "../shared/memoize";
 
 /**
  * One side of a network partition: a group of serving nodes that all reach the same peers. A healthy cluster has
@@ -36,14 +37,8 @@ export interface NetworkPartitionSide {
  * Caches the network partition sides of each snapshot. Computing them is expensive, and they are needed for every
  * keyspace and consistency level.
  */
-const sidesCache = new WeakMap<CassandraSnapshot, readonly NetworkPartitionSide[]>();
-
 /** Returns the sides of the network partition, starting with the side that reaches the most nodes. */
-export function getNetworkPartitionSides(snapshot: CassandraSnapshot): readonly NetworkPartitionSide[] {
-  const sides = sidesCache.get(snapshot) ?? computeNetworkSides(snapshot);
-  sidesCache.set(snapshot, sides);
-  return sides;
-}
+export const getNetworkPartitionSides = memoizeByObject(computeNetworkSides);
 
 function computeNetworkSides({ nodes, ringMembers }: CassandraSnapshot): readonly NetworkPartitionSide[] {
   const sides = new Map<string, { nodes: CassandraNode[]; reaches: boolean[]; mayReach: boolean[] }>();

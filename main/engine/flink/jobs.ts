@@ -4,6 +4,7 @@ import type { CheckpointStatistics, FlinkSnapshot, Job } from "./model";
 import { isJobLost } from "./remember-jobs";
 import { shortenJobId } from "./rest/jobs";
 import { listActiveJobs } from "./snapshot";
+import { memoizeByObject } from "../shared/memoize";
 
 /** A job that has not ended, with what is remembered about it. */
 export interface ActiveJob extends Job {
@@ -16,20 +17,14 @@ export interface ActiveJob extends Job {
   } | null;
 }
 
-const activeJobs = new WeakMap<FlinkSnapshot, readonly ActiveJob[]>();
-
 /** The result is cached, because every rule goes through the jobs, and there may be hundreds. */
-export function listActiveJobsWithMemory(snapshot: FlinkSnapshot): readonly ActiveJob[] {
-  const known = activeJobs.get(snapshot);
-  if (known !== undefined) return known;
+export const listActiveJobsWithMemory = memoizeByObject((snapshot: FlinkSnapshot): readonly ActiveJob[] => {
   const byId = new Map(snapshot.rememberedJobs.map((job) => [job.id, job]));
-  const jobs = listActiveJobs(snapshot).flatMap((job) => {
+  return listActiveJobs(snapshot).flatMap((job) => {
     const remembered = byId.get(job.id);
     return remembered === undefined ? [] : [{ ...job, remembered, periodic: findPeriodicCheckpoints(job) }];
   });
-  activeJobs.set(snapshot, jobs);
-  return jobs;
-}
+});
 
 function findPeriodicCheckpoints({ checkpoints, checkpointConfiguration }: Job): ActiveJob["periodic"] {
   const configuration = getDetailValue(checkpointConfiguration);
@@ -78,14 +73,13 @@ export function formatJobNames(jobs: readonly Pick<Job, "id" | "name">[]): strin
   return jobs.map(createJobNamer(jobs)).join(", ");
 }
 
-const findingNamers = new WeakMap<FlinkSnapshot, ReturnType<typeof createJobNamer>>();
+const getFindingNamer = memoizeByObject(({ rememberedJobs }: FlinkSnapshot) =>
+  createJobNamer(rememberedJobs.filter((one) => one.outcome === "active" || isJobLost(one))),
+);
 
 /** Names a job in a finding, with the start of its ID if another job that runs or is lost has the same name. */
 export function nameJobInFinding(snapshot: FlinkSnapshot, job: Pick<Job, "id" | "name">): string {
-  const isCurrent = (one: RememberedJob): boolean => one.outcome === "active" || isJobLost(one);
-  const nameJob = findingNamers.get(snapshot) ?? createJobNamer(snapshot.rememberedJobs.filter(isCurrent));
-  findingNamers.set(snapshot, nameJob);
-  return nameJob(job);
+  return getFindingNamer(snapshot)(job);
 }
 
 /**

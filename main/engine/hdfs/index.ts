@@ -45,6 +45,7 @@ import { hdfsFileChecks } from "./safety/start-files";
 import { describeHdfsStart } from "./safety/start";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { describeOutage } from "./lost-name-node";
 
 const messages = mergeWithSharedMessages(
   "hdfs",
@@ -113,6 +114,7 @@ export const hdfs = defineEngine(
       .map(addKerberosTicketCheck),
     safety: {
       listTakeoverGroups: (snapshot) => [getNameNodeGroup(snapshot)],
+      describeOutage,
       describeStart: describeHdfsStart,
       listStartChecks: hdfsFileChecks.listStartChecks,
     },

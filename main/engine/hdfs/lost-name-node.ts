@@ -1,3 +1,11 @@
+import { createMessage } from "../../../contract/i18n/message";
+import {
+  type Outage,
+  type PossibleLeader,
+  listReplacementBlockers,
+  wordEveryRefusalAs,
+} from "../shared/safety/leader-replacement";
+import { listUnmonitoredNameNodes } from "./unmonitored";
 import {
   listActiveNameNodes,
   isNameNodeAddress,
@@ -17,28 +25,51 @@ export interface UnreachableNameNode {
 
 const lostAfterMs = 2 * dataNodeHeartbeatWarningMs;
 
-/**
- * Finds the NameNode that neither Evenkeel nor the DataNodes can reach. A majority of DataNodes must confirm the loss
- * of contact, and no NameNode may be known to be active. Returns null otherwise.
- */
-export function findUnreachableNameNode(snapshot: HdfsSnapshot): UnreachableNameNode | null {
-  const { nameNodes, dataNodes } = snapshot;
-  const read = ["standby", "observer", "starting", "stopped"];
-  const [nameNode, ...others] = nameNodes.filter(({ memberState }) => !read.includes(memberState.kind));
-  if (nameNode?.memberState.kind !== "unseen" || nameNode.reachability.state === "reachable") return null;
-  if (others.length > 0 || listActiveNameNodes(snapshot).length > 0) return null;
-  const lastContactMs = Math.min(...dataNodes.map((one) => getLastContactMs(one, nameNode)));
-  // Only DataNodes that still reach some NameNode can confirm the loss of contact. A DataNode that reaches none may
-  // itself be cut off from the network.
-  const observers = dataNodes.filter(
+export function describeOutage(snapshot: HdfsSnapshot): Outage {
+  const members = listUnmonitoredNameNodes(snapshot, false).join(", ");
+  return {
+    leaders: listActiveNameNodes(snapshot).map(({ member }) => member),
+    unmonitoredLeader: members === "" ? null : createMessage("hdfs/not-all-seen", { members }),
+    possibleLeaders: snapshot.nameNodes
+      .filter(({ memberState }) => !["standby", "observer", "starting"].includes(memberState.kind))
+      .map((nameNode) => describePossibleLeader(snapshot, nameNode)),
+    // If every NameNode shows that it is not active, there is no leader to replace.
+    wording: { ...wordEveryRefusalAs(createMessage("hdfs/none-lost")), leaderUnknown: () => [] },
+  };
+}
+
+function describePossibleLeader(snapshot: HdfsSnapshot, nameNode: NameNode): PossibleLeader {
+  const {
+    member,
+    memberState: { kind },
+    reachability,
+  } = nameNode;
+  if (kind === "stopped" || kind === "hung") return { member, wasLeader: true, state: kind, receivers: [] };
+  const state = kind === "unseen" && reachability.state !== "reachable" ? "unreachable" : "running";
+  const receivers = snapshot.dataNodes.filter((one) => getLastContactMs(one, nameNode) < lostAfterMs);
+  const askedCount = snapshot.dataNodes.filter(({ node }) => node !== nameNode.node).length;
+  const hasMajority = listWitnesses(snapshot, nameNode).length * 2 > askedCount;
+  return { member, wasLeader: true, state, receivers: hasMajority ? receivers.map((one) => one.member) : null };
+}
+
+/** A DataNode that reaches no NameNode may itself be cut off, so it cannot confirm the loss of contact. */
+function listWitnesses({ dataNodes, nameNodes }: HdfsSnapshot, nameNode: NameNode): readonly DataNode[] {
+  return dataNodes.filter(
     (one) =>
       Number.isFinite(getLastContactMs(one, nameNode)) &&
       nameNodes.some((other) => getLastContactMs(one, other) < dataNodeHeartbeatWarningMs),
   );
-  const isMajority = observers.length * 2 > dataNodes.filter(({ node }) => node !== nameNode.node).length;
-  return isMajority && lastContactMs >= lostAfterMs
-    ? { nameNode, silentMs: lastContactMs, witnesses: observers }
-    : null;
+}
+
+/** Finds the one NameNode that may still be active, if it is unreachable and an operator's attestation could replace it. */
+export function findUnreachableNameNode(snapshot: HdfsSnapshot): UnreachableNameNode | null {
+  const outage = { ...describeOutage(snapshot), unmonitoredLeader: null };
+  const [lost, ...others] = outage.possibleLeaders.filter(({ state }) => state !== "stopped");
+  const nameNode = snapshot.nameNodes.find(({ member }) => member === lost?.member);
+  if (nameNode === undefined || lost?.state !== "unreachable" || others.length > 0) return null;
+  if (listReplacementBlockers(outage, true).length > 0) return null;
+  const silentMs = Math.min(...snapshot.dataNodes.map((one) => getLastContactMs(one, nameNode)));
+  return { nameNode, silentMs, witnesses: listWitnesses(snapshot, nameNode) };
 }
 
 /**

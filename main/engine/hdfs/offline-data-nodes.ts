@@ -8,6 +8,7 @@ import {
   type DataNode,
 } from "./snapshot";
 import { mayBeDownUnnoticed } from "../shared/health/failed-readings";
+import { memoizeByObject } from "../shared/memoize";
 
 /**
  * DataNodes whose replicas cannot be read. Decommissioned DataNodes are excluded, because they are safe to shut down.
@@ -24,14 +25,8 @@ interface OfflineDataNodes {
   readonly unconfirmed: readonly string[];
 }
 
-const offlineCache = new WeakMap<HdfsSnapshot, OfflineDataNodes>();
-
-export function getOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
-  // Cache the list for each cluster snapshot, because the restart check of every DataNode needs it.
-  const offline = offlineCache.get(snapshot) ?? findOfflineDataNodes(snapshot);
-  offlineCache.set(snapshot, offline);
-  return offline;
-}
+/** Cached, because the restart check of every DataNode needs it. */
+export const getOfflineDataNodes = memoizeByObject(findOfflineDataNodes);
 
 function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
   const collectNames = (is: (one: ReportedDataNodeStatus) => boolean): ReadonlySet<string> =>

@@ -1,7 +1,5 @@
-import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact } from "../../../contract/model/tolerance";
-import { mayLoseData } from "../../../contract/logic/plan-risk";
-import { describePotentialDataLoss } from "../shared/safety/failover-impact";
+import { predictManualFailover } from "../shared/safety/failover-impact";
 import { enforceSafetyRules } from "../shared/safety/enforce";
 import { uniteGtids } from "./gtid";
 import { listLinksOfServer, measureLagBytes } from "./lag";
@@ -16,7 +14,7 @@ import {
   type RunningServer,
   listClusterChannels,
 } from "./snapshot";
-import { mysqlSafety } from "./safety/facts";
+import { listSuccessorServers, mysqlSafety } from "./safety/facts";
 import { selectClusterGtids } from "./recovery/history";
 
 const checkedFailover = enforceSafetyRules(mysqlSafety, failover);
@@ -32,24 +30,17 @@ export function predictFailoverImpact(
       ? { ...server, memberState: { kind: "stopped" } }
       : server,
   );
-  const simulated = simulateLostPrimary({ ...snapshot, servers }, primary);
-  const [blockers, targets] = [failover.blockers(simulated), checkedFailover.targets(simulated)];
-  const candidate = findServer(snapshot, targets.find(({ blockers }) => blockers.length === 0)?.target ?? "");
-  if (candidate === null || blockers.length > 0) {
-    const notes = blockers.length > 0 ? [...blockers] : targets.flatMap(({ blockers }) => blockers.slice(0, 1));
-    return { level: "watch", outcome: createMessage("mysql/gone.refused"), notes };
-  }
-  const [link] = listLinksOfServer(snapshot, candidate);
-  const lag = link?.source?.member === primary.member ? measureLagBytes(link, "received") : null;
-  const lossBytes = typeof lag === "number" ? lag : null;
-  const isRisky = mayLoseData(checkedFailover.plan(simulated, candidate.member));
-  return {
-    level: "watch",
-    outcome: createMessage("mysql/gone.by-hand", { heir: candidate.member }),
-    action: failover.action,
-    ...(!isRisky && lossBytes !== null && { lossBytes }),
-    notes: [describePotentialDataLoss("mysql", [lossBytes]), ...(isRisky ? [createMessage("mysql/gone.risky")] : [])],
-  };
+  return predictManualFailover("mysql", {
+    failover: checkedFailover,
+    simulated: simulateLostPrimary({ ...snapshot, servers }, primary),
+    successors: listSuccessorServers(snapshot).map(({ member }) => member),
+    measureLossBytes: (heir) => {
+      const server = findServer(snapshot, heir);
+      const [link] = server === null ? [] : listLinksOfServer(snapshot, server);
+      const lag = link?.source?.member === primary.member ? measureLagBytes(link, "received") : null;
+      return typeof lag === "number" ? lag : null;
+    },
+  });
 }
 
 /**

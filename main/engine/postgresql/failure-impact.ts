@@ -3,11 +3,11 @@ import { createMessage } from "../../../contract/i18n/message";
 import { assessFailoverImpact } from "../shared/safety/failover-impact";
 import { getSyncStandbyCommitRequirement } from "./commits";
 import { predictFailoverImpact } from "./readiness";
-import { rankStandbys } from "./recovery/candidates";
-import { findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
+import { findSolePrimary, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
 import { hasNoPrimary } from "./tolerance";
 import { listSuccessorNames, postgresqlSafety } from "./safety/index";
 import { mayMissSuccessor } from "../shared/safety/takeover";
+import type { TakeoverCandidate } from "../api/safety";
 
 /**
  * Predicts the impact of losing each server. PostgreSQL has no built-in failover, so an operator or an external tool
@@ -18,9 +18,13 @@ export function assessPostgresqlFailureImpact(
   failedMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
   const primary = findSolePrimary(snapshot);
-  const standbys = rankStandbys(snapshot);
+  const standbys = listStandbys(snapshot);
   const survivors = standbys.filter(({ member }) => !failedMembers.has(member));
-  if (hasNoPrimary(snapshot)) return standbys.map((one) => assessLossWithoutPrimary(one, survivors));
+  if (hasNoPrimary(snapshot)) {
+    const ranked = postgresqlSafety.listTakeoverGroups(snapshot).flatMap(({ candidates }) => candidates);
+    const left = ranked.filter(({ member }) => survivors.some((one) => one.member === member));
+    return standbys.map((one) => assessLossWithoutPrimary(one, left));
+  }
   if (primary === null || standbys.some(({ memberState }) => memberState.state.activity === null)) return [];
   const candidates = listSuccessorNames(snapshot).filter((member) => !failedMembers.has(member));
   const succession = {
@@ -49,7 +53,7 @@ export function assessPostgresqlFailureImpact(
  */
 function assessLossWithoutPrimary(
   { member }: PostgresServerSnapshot,
-  standbys: readonly PostgresServerSnapshot[],
+  standbys: readonly TakeoverCandidate[],
 ): FailureImpact {
   const nextCandidate = standbys.find((one) => one.member !== member);
   return nextCandidate === undefined

@@ -40,6 +40,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
 import { startCheckActions } from "./recovery/fencing/start-check";
+import { rememberPrimary } from "./safety/rivals";
 
 const messages = mergeWithSharedMessages(
   "postgresql",
@@ -58,6 +59,7 @@ export const postgresql = defineEngine(
     keyMetrics: ["figure.lagBytes", "figure.connections", "figure.longestTransaction"],
     probes: createPostgresqlProbes,
     snapshot: buildPostgresClusterSnapshot,
+    remember: rememberPrimary,
     members: listPostgresqlMembers,
     peerLinks: listStreamingLinks,
     versions: postgresqlVersions,

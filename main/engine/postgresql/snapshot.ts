@@ -21,6 +21,7 @@ import type { HbaRule } from "../shared/postgresql-server/hba-rules";
 import type { LockQueue } from "../shared/postgresql-server/lock-queues";
 import type { ServerParameters } from "../shared/postgresql-server/parameters";
 import { type ServerSetup, buildServerSetup } from "../shared/postgresql-server/successor";
+import { type LastLeader, recallIfLedLast } from "../shared/safety/last-leader";
 
 /** A server's current role, or the reason why it is not serving. */
 export type PostgresqlMemberState =
@@ -60,11 +61,8 @@ export interface PostgresServerSnapshot extends ReplicationSlotDiskUsage, Server
   readonly setup: ServerSetup;
   /** The server's current state, or its last known state. Null if it has not responded since Evenkeel started. */
   readonly lastState: ServerState | null;
-  /**
-   * The timeline that this server was on when Evenkeel last saw it as the cluster's only primary. Null if it was never
-   * seen in that role, or if another server has become the primary since.
-   */
-  readonly ledTimeline: number | null;
+  /** Set if this server was the only primary when Evenkeel last saw one. */
+  readonly ledLast: LastLeader | null;
   /** The server's state in the previous poll, or null if there was none. */
   readonly previousState: ServerState | null;
   readonly managers: Reading<readonly string[]>;
@@ -181,7 +179,7 @@ function hasIncreased<T>(before: Reading<T>, now: Reading<T>, of: (value: T) => 
 }
 
 function buildServer(
-  { memberConfig, reachability, readings, previous, ledTimeline }: Readings,
+  { memberConfig, reachability, readings, previous, memory }: Readings,
   receivers: readonly string[],
   memberConfigs: readonly PostgresqlMemberConfig[],
 ): PostgresServerSnapshot {
@@ -198,7 +196,7 @@ function buildServer(
     memberState: computeMemberState(memberConfig.member, readings, previous, receivers),
     ...readings,
     lastState: readings.state.kind === "value" ? readings.state.value : previousState,
-    ledTimeline: ledTimeline ?? null,
+    ledLast: recallIfLedLast(memory, memberConfig.member),
     previousState,
     receivers,
     walBytesPerSecond: previous === undefined ? null : computeWalRate(previous.state, readings.state),

@@ -13,7 +13,7 @@ import {
   type ClusterSnapshot,
   type Shard,
 } from "./snapshot";
-import { canAutoFailOver } from "./safety";
+import { countsAsRedundancy } from "./safety";
 
 /**
  * Predicts the impact of losing each member. A failed master is replaced by one of its own replicas, elected by the
@@ -43,7 +43,7 @@ function assessShardFailureImpact(
   const succession = {
     leader,
     copies: replicas.filter(({ failure }) => failure === "none").map((one) => getNodeName(snapshot, one)),
-    candidates: left.filter((one) => canAutoFailOver(snapshot, one)).map((one) => getNodeName(snapshot, one)),
+    candidates: left.filter((one) => countsAsRedundancy(snapshot, one)).map((one) => getNodeName(snapshot, one)),
     mayMiss: left.some((one) => isReplicaStateUnknown(snapshot, one)),
     getCandidateLagBytes: (candidate: string) => {
       const node = findClusterNode(snapshot, candidate);

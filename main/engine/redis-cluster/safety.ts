@@ -2,7 +2,8 @@ import { type Message, createMessage } from "../../../contract/i18n/message";
 import type { PlanLookup } from "../api/recovery";
 import type { StartFacts, TakeoverGroup } from "../api/safety";
 import { type StartRole, describeRedisStart } from "../shared/redis-server/next-start/start-facts";
-import { cacheTakeoverGroups } from "../shared/safety/enforce";
+import type { EngineSafetyFacts } from "../api/safety";
+import { rankTakeoverGroups } from "../shared/safety/candidate-ranking";
 import { getReplicaState, getReplicationInfo, isServerDown } from "../shared/redis-server/server";
 import {
   hasNoCopy,
@@ -27,9 +28,23 @@ import {
 } from "./snapshot";
 import type { ClusterNodesEntry } from "./topology";
 import { listClusterBusPrerequisites } from "./recovery/joining";
+import { memoizeByObject } from "../shared/memoize";
+import { describeNamedMasters, describePossibleLeader } from "../shared/redis-server/takeover/demotion";
+import type { PossibleLeader } from "../shared/safety/leader-replacement";
 
-export const clusterSafety = cacheTakeoverGroups<ClusterSnapshot>({
-  listTakeoverGroups: (snapshot) => snapshot.shards.map((shard) => describeTakeoverGroup(snapshot, shard)),
+const listShardGroups = memoizeByObject((snapshot: ClusterSnapshot): readonly TakeoverGroup[] =>
+  snapshot.shards.map((shard) => describeTakeoverGroup(snapshot, shard)),
+);
+
+export const clusterSafety: EngineSafetyFacts<ClusterSnapshot> = {
+  listTakeoverGroups: rankTakeoverGroups(listShardGroups),
+  describeOutage: (snapshot, { member }) => {
+    const masters = snapshot.shards
+      .filter(({ master }) => findNodeById(snapshot, master.id)?.memberState.kind !== "serving")
+      .map((shard) => describeFailedMaster(snapshot, shard))
+      .filter((one) => member === undefined || one.member === member);
+    return describeNamedMasters("redis-cluster", masters, member);
+  },
   // Only a plan can read the data files.
   describeStart: (snapshot, member, lookUp) => {
     const node = findClusterNode(snapshot, member);
@@ -43,18 +58,35 @@ export const clusterSafety = cacheTakeoverGroups<ClusterSnapshot>({
     const node = findClusterNode(snapshot, member);
     return node === null ? [] : [...listClusterBusPrerequisites(snapshot, node), ...listRedisStartChecks(node)];
   },
-});
+};
 
-export function isPromotableReplica(snapshot: ClusterSnapshot, replica: ClusterNodesEntry): boolean {
-  const group =
-    clusterSafety.listTakeoverGroups(snapshot)[
-      snapshot.shards.findIndex(({ master }) => master.id === replica.masterId)
-    ];
+function describeFailedMaster(snapshot: ClusterSnapshot, { master }: Shard): PossibleLeader {
+  const [node, member] = [findNodeById(snapshot, master.id), getNodeName(snapshot, master)];
+  if (node !== null) return describePossibleLeader(node, []);
+  // A server that answers under a new ID proves that its old node is gone.
+  const isReset = snapshot.nodes.some(({ memberConfig }) => memberConfig.settings.nodeId === master.id);
+  return { member, wasLeader: true, state: isReset ? "stopped" : "unreachable", receivers: [] };
+}
+
+/** By default this is the cluster's own view, in which the results of verifications play no part. */
+export function isPromotableReplica(
+  snapshot: ClusterSnapshot,
+  replica: ClusterNodesEntry,
+  groups = listShardGroups(snapshot),
+): boolean {
+  const group = groups[snapshot.shards.findIndex(({ master }) => master.id === replica.masterId)];
   return group !== undefined && listSuccessors(group).includes(getNodeName(snapshot, replica));
 }
 
 export function canAutoFailOver(snapshot: ClusterSnapshot, replica: ClusterNodesEntry): boolean {
   return isPromotableReplica(snapshot, replica) && !hasNoFailoverFlag(replica);
+}
+
+/** Like `canAutoFailOver`, but leaves out a copy that is known to differ. */
+export function countsAsRedundancy(snapshot: ClusterSnapshot, replica: ClusterNodesEntry): boolean {
+  return (
+    isPromotableReplica(snapshot, replica, clusterSafety.listTakeoverGroups(snapshot)) && !hasNoFailoverFlag(replica)
+  );
 }
 
 function describeTakeoverGroup(snapshot: ClusterSnapshot, shard: Shard): TakeoverGroup {

@@ -1,7 +1,7 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { isClusterLayoutUnreliable, getNodeName, findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
-import { canAutoFailOver } from "./safety";
+import { countsAsRedundancy } from "./safety";
 
 /**
  * Computes how many more failures the cluster can tolerate, as three results: how many voting masters can fail, how
@@ -64,7 +64,7 @@ function createUnknownTolerance(name: "votes" | "replicas" | "hosts", needs: num
 
 /** Counts the members that could serve a shard: its master and the replicas eligible for failover. */
 function countShardCopies(snapshot: ClusterSnapshot, { master, replicas }: Shard): number {
-  return Number(master.failure === "none") + replicas.filter((one) => canAutoFailOver(snapshot, one)).length;
+  return Number(master.failure === "none") + replicas.filter((one) => countsAsRedundancy(snapshot, one)).length;
 }
 
 function getNodeHost(snapshot: ClusterSnapshot, id: string): string | null {
@@ -95,7 +95,7 @@ function findCriticalHost(snapshot: ClusterSnapshot, majority: number, voting: r
       const holdsMaster = left < voting.length;
       const losesShard = snapshot.shards.some(({ master, replicas }) => {
         const elsewhere = replicas.filter(
-          (one) => canAutoFailOver(snapshot, one) && getNodeHost(snapshot, one.id) !== host,
+          (one) => countsAsRedundancy(snapshot, one) && getNodeHost(snapshot, one.id) !== host,
         );
         return getNodeHost(snapshot, master.id) === host && elsewhere.length === 0;
       });

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { rankPromotionCandidates } from "../shared/safety/candidate-ranking";
+import { rankTakeoverGroups } from "../shared/safety/candidate-ranking";
 import type { Shortfall, TakeoverGroup } from "../api/safety";
 import { checkCommandsAvailable, isCommandMissing } from "../shared/redis-server/takeover/access";
 import { getReplicaState, hasNeverSynced } from "../shared/redis-server/server";
@@ -42,22 +42,37 @@ function listOwnShortfalls(server: ReplicationServer): readonly Shortfall[] {
   ];
 }
 
+export const listTakeoverGroups = rankTakeoverGroups((snapshot: ReplicationSnapshot) => [
+  describeTakeoverGroup(snapshot),
+]);
+
 export function describeTakeoverGroup(snapshot: ReplicationSnapshot): TakeoverGroup {
   const master = findSoleMaster(snapshot);
   const others = snapshot.servers.filter((server) => server !== master);
-  const candidates = others
-    .toSorted((one, other) => getPriority(one) - getPriority(other))
-    .map((server) => ({
-      member: server.member,
-      shortfalls: [
-        ...listOwnShortfalls(server),
-        ...(master === null
-          ? toShortfalls("behind-peer", findReplicaAhead(snapshot, server))
-          : toShortfalls("not-replicating", checkReceivesWrites(snapshot, server, master))),
-        ...listSetupShortfalls("redis-replication", server, master, listFutureFollowers(snapshot, server)),
-      ],
-    }));
+  const candidates = others.map((server) => ({
+    member: server.member,
+    shortfalls: [
+      ...listOwnShortfalls(server),
+      ...(master === null
+        ? listOutageShortfalls(snapshot, server)
+        : toShortfalls("not-replicating", checkReceivesWrites(snapshot, server, master))),
+      ...listSetupShortfalls("redis-replication", server, master, listFutureFollowers(snapshot, server)),
+    ],
+    // While a master writes, the offsets differ only by when they were read.
+    penalties: [master === null ? -getReplicaOffsetBytes(server) : 0, getPriority(server)],
+  }));
   return { leader: master?.member ?? null, candidates, evidence: snapshot.servers.flatMap(listSetupEvidence) };
+}
+
+function listOutageShortfalls(snapshot: ReplicationSnapshot, server: ReplicationServer): readonly Shortfall[] {
+  const hasOldData = hasNeverSynced(server) || isFenced(server);
+  return [
+    ...toShortfalls("behind-peer", findReplicaAhead(snapshot, server)),
+    ...toShortfalls(
+      "diverged",
+      hasOldData ? createMessage("redis-replication/warning.old-data", { member: server.member }) : null,
+    ),
+  ];
 }
 
 function checkReceivesWrites(
@@ -76,9 +91,10 @@ function checkReceivesWrites(
 function findReplicaAhead(snapshot: ReplicationSnapshot, server: ReplicationServer): Message | null {
   const measureLeadBytes = (other: ReplicationServer): number =>
     getReplicaOffsetBytes(other) - getReplicaOffsetBytes(server);
-  const ahead = rankFailoverCandidates(snapshot).find(
-    (other) => hasSameReplicationId(server, other) && measureLeadBytes(other) > 0,
-  );
+  const ahead = listReplicas(snapshot)
+    .filter((other) => listOwnShortfalls(other).length === 0 && hasSameReplicationId(server, other))
+    .toSorted((one, other) => measureLeadBytes(other) - measureLeadBytes(one))
+    .find((other) => measureLeadBytes(other) > 0);
   return ahead === undefined
     ? null
     : createMessage("redis-replication/other-is-ahead", {
@@ -109,27 +125,11 @@ export function needsRepointing(snapshot: ReplicationSnapshot, replica: Replicat
   return !isFenced(replica) && (source === null || getReplicaState(source) === null || isFenced(source));
 }
 
-/**
- * Lists promotable replicas, best first. Replicas that have received data from the master come first, ordered by offset
- * and then by `replica-priority`.
- */
-export function rankFailoverCandidates(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
-  return rankPromotionCandidates(
-    listReplicas(snapshot).filter((replica) => listOwnShortfalls(replica).length === 0),
-    {
-      isPromotable: (replica) => !isFenced(replica) && !hasNeverSynced(replica),
-      compareData: (one, other) => getReplicaOffsetBytes(one) - getReplicaOffsetBytes(other),
-      listPenalties: (replica) => [getPriority(replica)],
-    },
-  );
-}
-
-/**
- * Lists the connected replicas that could take over from a running master, ordered by `replica-priority`. Replication
- * offsets are ignored because they change with every write.
- */
+/** Lists the connected replicas that could take over from a running master, best first. */
 export function listSwitchoverCandidates(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
-  return listSuccessors(describeTakeoverGroup(snapshot)).flatMap((member) => findServer(snapshot, member) ?? []);
+  return listTakeoverGroups(snapshot)
+    .flatMap(listSuccessors)
+    .flatMap((member) => findServer(snapshot, member) ?? []);
 }
 
 export function getReplicaOffsetBytes(replica: ReplicationServer): number {

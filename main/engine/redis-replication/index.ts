@@ -29,6 +29,7 @@ import { replicationSafety } from "./safety";
 import { startServerAction } from "./recovery/start";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { rememberMaster } from "./leadership";
 
 const messages = mergeWithSharedMessages(
   "redis-replication",
@@ -54,6 +55,7 @@ export const redisReplicationEngine = defineEngine(
       keyMetrics: ["figure.commandRate", "figure.usedMemory", "figure.lagBytes", "figure.clients"],
       probes: createRedisReplicationProbes,
       snapshot: buildRedisReplicationSnapshot,
+      remember: rememberMaster,
       members: listRedisReplicationMembers,
       peerLinks: listReplicationLinks,
       health: replicationHealthRules,

@@ -3,7 +3,7 @@ import type { RedisReplicationInfo } from "../../probe/parse/redis-info";
 import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
 import { getServerInfo, getReplicaState } from "../shared/redis-server/server";
 import { simulateStarts } from "../shared/redis-server/preflight";
-import { rankFailoverCandidates } from "./candidates";
+import { listSwitchoverCandidates } from "./candidates";
 import { findSoleMaster, listDirectReplicas, type ReplicationSnapshot } from "./snapshot";
 
 const startActionCode = "redis-replication/start-server";
@@ -25,7 +25,7 @@ export const redisReplicationPreflightChecks: EnginePreflightConfig<ReplicationS
       },
       simulator.kill([member]),
     );
-    const [successor] = rankFailoverCandidates(killed);
+    const [successor] = listSwitchoverCandidates(killed);
     const failover = {
       scenario: createMessage("discover/scenario.leader-down", { member }),
       snapshot: killed,

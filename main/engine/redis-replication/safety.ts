@@ -1,6 +1,6 @@
 import type { PlanLookup } from "../api/recovery";
 import { type StartRole, describeRedisStart } from "../shared/redis-server/next-start/start-facts";
-import { cacheTakeoverGroups } from "../shared/safety/enforce";
+import type { EngineSafetyFacts } from "../api/safety";
 import { findSavedRole, createReplicaRoleCheck } from "../shared/redis-server/next-start/saved-role";
 import { getServerInfo } from "../shared/redis-server/server";
 import { listRedisStartChecks } from "../shared/redis-server/next-start/checks";
@@ -12,11 +12,14 @@ import {
   listDirectReplicas,
   findReplicationSource,
 } from "./snapshot";
-import { describeTakeoverGroup } from "./candidates";
+import { listTakeoverGroups } from "./candidates";
+import { describeOutage, describeRivalry } from "./leadership";
 import { findSaveObstacle, getAnnouncedAddress } from "./recovery/steps";
 
-export const replicationSafety = cacheTakeoverGroups<ReplicationSnapshot>({
-  listTakeoverGroups: (snapshot) => [describeTakeoverGroup(snapshot)],
+export const replicationSafety: EngineSafetyFacts<ReplicationSnapshot> = {
+  listTakeoverGroups,
+  describeOutage,
+  describeRivalry,
   // Only a plan can read the data files.
   describeStart: (snapshot, member, lookUp) => {
     const server = findServer(snapshot, member);
@@ -36,7 +39,7 @@ export const replicationSafety = cacheTakeoverGroups<ReplicationSnapshot>({
         : [getAnnouncedAddress(source).host, ...source.memberConfig.settings.addresses.split(" ")];
     return [...listRedisStartChecks(server), createReplicaRoleCheck(server, hosts, findSaveObstacle(server) !== null)];
   },
-});
+};
 
 /** While a master runs, the plan makes the server its replica. */
 export function predictStartRole(

@@ -20,6 +20,7 @@ import { findContainer } from "../shared/control/container";
 import { getRedisServiceControl, getRedisListenPort, migrateLegacyStartCommand } from "../shared/redis-server/settings";
 import type { ReplicationProbes } from "./probes";
 import type { replicationSettings, ReplicationMemberConfig } from "./settings";
+import { type LastLeader, recallIfLedLast } from "../shared/safety/last-leader";
 
 export interface ReplicationServer extends RedisServer {
   readonly memberConfig: ReplicationMemberConfig;
@@ -32,6 +33,8 @@ export interface ReplicationServer extends RedisServer {
   readonly config: Reading<RedisConfigFile> | null;
   /** The OS user as which the configuration file was read. Edits to the file run as the same user. */
   readonly configAccount: string;
+  /** Set if this server was the only master when Evenkeel last saw one. */
+  readonly ledLast: LastLeader | null;
 }
 
 export interface ReplicationSnapshot {
@@ -59,7 +62,7 @@ export function buildRedisReplicationSnapshot(members: readonly ServerReadings[]
         saving,
         sentinelCount,
         announcedPing,
-
+        ledLast: recallIfLedLast(member.memory, member.memberConfig.member),
         config: (isRootConfig ? rootConfig : config) ?? null,
         configAccount: isRootConfig || rootConfig === undefined ? "root" : member.memberConfig.settings.account,
       };

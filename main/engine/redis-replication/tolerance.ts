@@ -4,7 +4,7 @@ import { getMetricNumber } from "../shared/views/metric-values";
 import { describePotentialDataLoss, assessFailoverImpact } from "../shared/safety/failover-impact";
 import { countToleratedFailures } from "../shared/redis-server/takeover/shortfalls";
 import { mayMissSuccessor } from "../shared/safety/takeover";
-import { listSwitchoverCandidates, describeTakeoverGroup } from "./candidates";
+import { listSwitchoverCandidates, listTakeoverGroups } from "./candidates";
 import { findSoleMaster, listReplicas, measureReplicaLagBytes, type ReplicationSnapshot } from "./snapshot";
 
 export function assessReplicationFaultTolerance(snapshot: ReplicationSnapshot): readonly FaultTolerance[] {
@@ -48,7 +48,7 @@ export function predictFailureImpact(
       leader: master.member,
       copies: listReplicas(snapshot).map(({ member }) => member),
       candidates: successors.map(({ member }) => member),
-      mayMiss: mayMissSuccessor(describeTakeoverGroup(snapshot)),
+      mayMiss: listTakeoverGroups(snapshot).some(mayMissSuccessor),
     },
     {
       level: "watch",

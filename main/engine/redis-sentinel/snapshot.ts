@@ -211,6 +211,10 @@ export function getServerNameByAddress(snapshot: SentinelSnapshot, address: stri
 }
 
 /** Lists the data servers that report the master role. */
+export function hasNoDownFlag(flags: readonly string[]): boolean {
+  return !["s_down", "o_down", "disconnected"].some((flag) => flags.includes(flag));
+}
+
 export function listMasters({ data }: SentinelSnapshot): readonly RedisDataServer[] {
   return data.filter((one) => getReplicationInfo(one)?.role === "master");
 }

@@ -22,6 +22,7 @@ import { detectStalledStateStore, type StoreStall } from "./stalled-writes";
 import { getYarnFileSpec } from "./safety/file-spec";
 import type { LoadedQueue } from "./safety/loaded-queues";
 import type { DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
+import { memoizeByObject } from "../shared/memoize";
 
 interface Daemon extends AnyHadoopDaemon<YarnMemberConfig> {
   readonly serviceManager: Reading<ServiceManagerState>;
@@ -226,21 +227,17 @@ interface NodeManagerIndex {
   readonly byMember: ReadonlyMap<string | undefined, NodeManagerReport>;
 }
 
-const indexCache = new WeakMap<YarnSnapshot, NodeManagerIndex>();
 const byName = new Intl.Collator("en", { numeric: true });
 
 /**
  * Returns the NodeManagers known to the active ResourceManager, indexed by member name. The result is cached per
  * snapshot, because it is needed once for every NodeManager.
  */
-function getNodeManagerIndex(snapshot: YarnSnapshot): NodeManagerIndex {
-  const known = indexCache.get(snapshot);
-  if (known !== undefined) return known;
+const getNodeManagerIndex = memoizeByObject((snapshot: YarnSnapshot): NodeManagerIndex => {
   const all = collectNodeManagers(snapshot);
   const byMember = new Map((all ?? []).toReversed().map((one) => [findNodeManagerMember(snapshot, one)?.member, one]));
-  indexCache.set(snapshot, { all, byMember });
   return { all, byMember };
-}
+});
 
 /**
  * Lists all NodeManagers known to the active ResourceManager, including inactive ones; null if they could not be read.

@@ -8,7 +8,6 @@ import { buildClusterSummary } from "../../../main/inventory/summary";
 import { engines } from "../../../main/engine/registry";
 import { listPendingFences } from "../../../main/recovery/journal/deferred-fences";
 import { updateFailoverReadiness } from "../../../main/leaders/failover-readiness";
-import { updateLastLeader } from "../../../main/leaders/last-leader";
 import { chooseAutoRecovery, findAutoRecoveryBlocker } from "../../../main/automatic/policy";
 import { assessCase } from "../../../tools/record/evaluate-case";
 import { createFakeClock } from "../../support/fake-clock";
@@ -73,7 +72,7 @@ describe("the automatic kind power-off", () => {
 });
 
 describe("the memory of leaders", () => {
-  it("keeps the leader and the readiness across a restart, but trusts no backup", async () => {
+  it("keeps the readiness across a restart, but trusts no backup", async () => {
     const directory = mkdtempSync(join(tmpdir(), "evenkeel-leaders-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
     const { clusterId } = healthy;
@@ -89,21 +88,9 @@ describe("the memory of leaders", () => {
       memory.note({ ...assessment, clusterId });
       await memory.close();
     }
-    expect(open().findLeader(clusterId)).toEqual({ member: "pg-1", timeline: 1 });
     expect(open().findReadiness(clusterId)).toMatchObject({ member: "pg-1", seenAt: 5 });
     writeFileSync(path, "[{");
     expect(open().findReadiness(clusterId)).toBeNull();
-  });
-
-  it("does not take a returning primary on an older timeline for the last leader", () => {
-    const role = gone.members.find(({ node }) => node === lostNode).role;
-    const returned = {
-      ...healthy,
-      members: healthy.members.map((one) => (one.member === "pg-2" ? { ...one, role } : one)),
-    };
-    const successor = { member: "pg-2", timeline: 2 };
-    expect(updateLastLeader(successor, returned)).toEqual(successor);
-    expect(updateLastLeader(successor, healthy)).toEqual({ member: "pg-1", timeline: 1 });
   });
 });
 

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
 import { mergePartialRecoveryPlans, stateEffect } from "../../../main/engine/api/plan-parts";
+import { rankTakeoverGroups } from "../../../main/engine/shared/safety/candidate-ranking";
 import { enforceSafetyRules } from "../../../main/engine/shared/safety/enforce";
-import { listReplacementBlockers } from "../../../main/engine/shared/safety/leader-replacement";
-import { mayFenceUnattended } from "../../../main/engine/shared/safety/split-brain";
+import { listReplacementBlockers, wordEveryRefusalAs } from "../../../main/engine/shared/safety/leader-replacement";
+import { assessFence, findProvenSuccessor } from "../../../main/engine/shared/safety/split-brain";
 import { assessElection, listTakeoverObstacles } from "../../../main/engine/shared/safety/takeover";
 import { createTakeoverRules } from "../../../main/engine/shared/safety/takeover-findings";
 
@@ -17,14 +18,26 @@ const buildGroup = (leader, ...kinds) => ({
   })),
 });
 
+const describeOutage = ({ state = "stopped" }) => ({
+  leaders: [],
+  unmonitoredLeader: null,
+  possibleLeaders: [{ member: "p", wasLeader: true, state, receivers: [] }],
+  wording: wordEveryRefusalAs(say("alive")),
+});
+
 describe("a recovery that only declares its promotion", () => {
   const recovery = enforceSafetyRules(
-    { listTakeoverGroups: (group) => [group] },
+    { listTakeoverGroups: (group) => [group], describeOutage },
     {
       targets: () => [{ target: "r0", blockers: [] }],
       plan: () => ({ steps: [{ promotes: "r0" }], attestedNode: "h" }),
     },
   );
+
+  it("needs proof of the leader's death in an outage, for which no attestation stands in", () => {
+    const plan = (state) => recovery.plan({ ...buildGroup(null, []), state }, "r0");
+    expect([plan("stopped").blockers, plan("unreachable").blockers]).toEqual([[], [say("alive")]]);
+  });
 
   it("is refused while the leader serves, and only warned in an outage, if no data is at stake", () => {
     expect(recovery.plan(buildGroup("p", ["refuses-writes"]), "r0").blockers).toEqual([say("refuses-writes")]);
@@ -80,19 +93,62 @@ it.each([
     possibleLeaders: [{ member: "p", wasLeader: true, state, receivers }],
   };
   const wording = { stillReplicates: () => ["stillReplicates"], notProvenDown: () => ["notProvenDown"] };
-  expect(listReplacementBlockers(facts, isAttested, wording)).toEqual(expected);
+  expect(listReplacementBlockers({ ...facts, wording }, isAttested)).toEqual(expected);
 });
 
-it("fences a followed leader unattended only with proof that it was replaced", () => {
-  const rivals = {
-    target: { followers: ["r0"], wasLastLeader: false },
-    survivor: { followers: [], wasLastLeader: false },
-  };
-  expect(["unknown", "contained", "older-term"].map((history) => mayFenceUnattended({ ...rivals, history }))).toEqual([
-    false,
-    false,
-    true,
+const buildRivalry = (rival, followers = [], rest = {}) => ({
+  target: { member: "old", followers, wasLastLeader: false },
+  rivals: [{ member: "new", followers: [], wasLastLeader: false, ...rival }],
+  wording: { refused: "refused", unproven: "unproven" },
+  ...rest,
+});
+
+it.each([
+  [{ history: "unknown" }, null],
+  [{ history: "contained" }, null],
+  [{ history: "older-term" }, "new"],
+  [{ history: "unknown", wasLastLeader: true }, "new"],
+  [{ history: "not-older-term", wasLastLeader: true }, null],
+  [{ history: "untracked", wasLastLeader: true }, null],
+  [{ history: "untracked", wasLastLeader: true, followers: ["r1"] }, "new"],
+])("a followed leader with the rival %j is fenced unattended in favour of %s", (rival, expected) => {
+  expect(findProvenSuccessor(buildRivalry(rival, ["r0"]))).toBe(expected);
+});
+
+it("fences an elected leader's rival only with a majority, and warns if replicas follow it", () => {
+  const assess = (supporterCount, followers) =>
+    assessFence(buildRivalry({ history: "untracked" }, followers, { election: { supporterCount, voterCount: 4 } }));
+  expect(assess(2, []).blockers).toMatchObject([{ code: "refused" }]);
+  expect(assess(3, [])).toEqual({ effects: [], warnings: [] });
+  expect(assess(3, ["r0"]).effects).toMatchObject([
+    { kind: "possible-loss", message: { code: "safety/fence.followed" } },
   ]);
+});
+
+describe("a recovery that checks nothing before it fences", () => {
+  const plan = () => ({ steps: [{}] });
+  const recovery = enforceSafetyRules(
+    { describeRivalry: (rivalry) => rivalry },
+    { automatic: { kind: "fence" }, targets: () => [{ target: "old", blockers: [] }], plan, planDeferredFence: plan },
+  );
+  const [proven, unproven] = ["older-term", "unknown"].map((history) => buildRivalry({ history }));
+
+  it("is rated May lose data if nothing shows that its target was replaced", () => {
+    const rate = (rivalry) => deriveRiskLevel("interruption", recovery.plan(rivalry, "old").effects);
+    expect([rate(proven), rate(unproven)]).toEqual(["R2", "R3"]);
+  });
+
+  it("then has no deferred fence", () => {
+    expect(recovery.planDeferredFence(proven, "old").steps).toHaveLength(1);
+    expect(recovery.planDeferredFence(unproven, "old")).toMatchObject({ steps: [], blockers: [{ code: "refused" }] });
+  });
+});
+
+it("ranks by refusal, loss, fitness, the engine's penalties and the number of differences, in that order", () => {
+  const group = buildGroup(null, ["behind-peer"], ["delayed"], ["refuses-writes"], [], ["differs"], []);
+  group.candidates.forEach((candidate, at) => (candidate.penalties = [Number(at === 3)]));
+  const [ranked] = rankTakeoverGroups((one) => [one])(group);
+  expect(ranked.candidates.map(({ member }) => member)).toEqual(["r5", "r4", "r3", "r2", "r1", "r0"]);
 });
 
 it("keeps the blockers, effects and longest watch of every part of a plan", () => {

@@ -1,9 +1,6 @@
-import { describe, expect, it } from "vitest";
-import { getFindingKind } from "../../../contract/logic/finding-kinds";
+import { expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
-import { listTakeoverObstacles } from "../../../main/engine/shared/safety/takeover";
-import { listCaseNames, replayCase } from "../../../tools/record/case";
-import { observe, rules } from "./rules";
+import { rules } from "./rules";
 
 const cellFiles = import.meta.glob("./cells/*.ts", { eager: true, import: "cells" });
 const getCells = (id: string) => cellFiles[`./cells/${id}.ts`] ?? {};
@@ -55,6 +52,38 @@ describe.each(engines.map((engine) => [engine.id, engine.open((opened) => opened
             undeclared.add(`${recovery.action}: ${title.code}`);
       }
     expect([...undeclared]).toEqual([]);
+  });
+
+  it("declares whom it fences in every answer to two leaders", () => {
+    const splitCodes = [cells.twoLeaders].flat().map(({ cause }) => cause);
+    const fences = engine.recoveries.filter(
+      ({ answers, action }) => action.includes("fence") && answers.some((code) => splitCodes.includes(code)),
+    );
+    const targets = listSnapshots().flatMap(([, snapshot]) => fences.flatMap((one) => one.targets(snapshot)));
+    expect(targets.length > 0).toBe(engine.safety.describeRivalry !== undefined);
+    expect(targets.filter(({ target, fences: fenced }) => fenced !== target)).toEqual([]);
+  });
+
+  it("offers no promotion in an outage that the rule on proof of death refuses", () => {
+    const unproven = [];
+    for (const [name, snapshot] of listSnapshots()) {
+      const leaderless = engine.safety
+        .listTakeoverGroups(snapshot)
+        .flatMap(({ leader, candidates }) => (leader === null ? candidates.map(({ member }) => member) : []));
+      if (leaderless.length === 0) continue;
+      for (const recovery of engine.recoveries.filter((one) => one.blockers(snapshot).length === 0))
+        for (const { target, promotes, replaces, blockers } of recovery.targets(snapshot)) {
+          if (blockers.length > 0 || !leaderless.includes(promotes)) continue;
+          const replacement = replaces ?? recovery.replaces ?? { isAttested: false };
+          const outage = engine.safety.describeOutage(snapshot, replacement);
+          const refusals =
+            "lock" in outage
+              ? listLockReplacementBlockers(outage)
+              : listReplacementBlockers(outage, replacement.isAttested);
+          if (refusals.length > 0) unproven.push(`${name} ${recovery.action} ${target}`);
+        }
+    }
+    expect(unproven).toEqual([]);
   });
 });
 

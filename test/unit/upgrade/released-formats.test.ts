@@ -210,3 +210,9 @@ describe.each(releasedFormats.slice(1))("data that format %i has and format 1 la
     expect(readFileSync(path, "utf8").slice(0, header.length)).toBe(header);
   });
 });
+
+it("keeps the last leader that format 3 stored in leaders.json, although no host responds", async () => {
+  const fixture = openFixture(3);
+  await fixture.evenkeel("status", "orders");
+  expect(fixture.readJson("engine-memory.json")).toMatchObject([{ value: { member: "keel-2", timeline: 2 } }]);
+});

@@ -8,6 +8,7 @@ import {
 } from "../availability";
 import { getReplicationFactor } from "../ring";
 import { listKeyspacesUsedByClients, type CassandraSnapshot, type DistributedKeyspace } from "../snapshot";
+import { memoizeByObject } from "../../shared/memoize";
 
 /** Describes, for one keyspace and consistency level, which nodes can fail without making rows unavailable. */
 export interface ConsistencyLevelTolerance {
@@ -28,19 +29,14 @@ export interface ConsistencyLevelTolerance {
  * Caches, per cluster snapshot, which nodes may fail at each consistency level. Computing this scans the whole token
  * ring, and the result is needed for every node on every poll.
  */
-const toleranceCache = new WeakMap<CassandraSnapshot, readonly ConsistencyLevelTolerance[]>();
-
-export function getConsistencyLevelTolerances(now: CassandraSnapshot): readonly ConsistencyLevelTolerance[] {
-  const all =
-    toleranceCache.get(now) ??
+export const getConsistencyLevelTolerances = memoizeByObject(
+  (now: CassandraSnapshot): readonly ConsistencyLevelTolerance[] =>
     listKeyspacesUsedByClients(now)
       .filter(({ replicas }) => replicas.length > 0)
       .flatMap((keyspace) =>
         listConsistencyLevels(keyspace.replication).map((level) => buildLevelTolerance(now, keyspace, level)),
-      );
-  toleranceCache.set(now, all);
-  return all;
-}
+      ),
+);
 
 function buildLevelTolerance(
   now: CassandraSnapshot,

@@ -1,5 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isServingClients, parseGossipTopologyChange, type CassandraSnapshot, type CassandraNode } from "../snapshot";
+import { memoizeByObject } from "../../shared/memoize";
 
 /**
  * Lists the monitored nodes that are in the token ring. This excludes removed nodes that are still in the inventory,
@@ -30,16 +31,11 @@ interface TopologyChange {
  * Caches the ongoing topology change of each snapshot. Finding it scans every node's gossip state, and it is needed for
  * every node on every poll.
  */
-const topologyChangeCache = new WeakMap<CassandraSnapshot, TopologyChange | null>();
-
 /**
  * Returns a live node that is joining, leaving or moving. A joining node is visible only in gossip, because it accepts
  * no clients and is not listed as a peer until it has bootstrapped.
  */
-export function getTopologyChange(snapshot: CassandraSnapshot): TopologyChange | null {
-  if (!topologyChangeCache.has(snapshot)) topologyChangeCache.set(snapshot, findTopologyChange(snapshot.nodes));
-  return topologyChangeCache.get(snapshot) ?? null;
-}
+export const getTopologyChange = memoizeByObject(({ nodes }: CassandraSnapshot) => findTopologyChange(nodes));
 
 function findTopologyChange(nodes: readonly CassandraNode[]): TopologyChange | null {
   for (const { readings, views } of nodes.filter(isServingClients))

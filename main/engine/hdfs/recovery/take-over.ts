@@ -9,7 +9,6 @@ import {
 } from "../../shared/process/member-process";
 import { canFenceWithoutSsh } from "../fencing";
 import { findUnreachableNameNode, type UnreachableNameNode } from "../lost-name-node";
-import { listUnmonitoredNameNodes } from "../unmonitored";
 import {
   findFailoverController,
   findNameNode,
@@ -39,11 +38,8 @@ export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/NobodyTookOver"],
   verifyWithinMs: 90_000,
 
-  blockers: (snapshot) => {
-    if (findUnreachableNameNode(snapshot) === null) return [createMessage("hdfs/none-lost")];
-    const members = listUnmonitoredNameNodes(snapshot, false).join(", ");
-    return members === "" ? [] : [createMessage("hdfs/not-all-seen", { members })];
-  },
+  replaces: { isAttested: true },
+  blockers: (snapshot) => (findUnreachableNameNode(snapshot) === null ? [createMessage("hdfs/none-lost")] : []),
   targets: (snapshot) => {
     const lost = findUnreachableNameNode(snapshot);
     if (lost === null) return [];

@@ -21,14 +21,9 @@ import {
   type NameNode,
 } from "../snapshot";
 import { isAutoFailoverEnabled, lacksZooKeeperSession } from "../takeover";
+import { memoizeByObject } from "../../shared/memoize";
 
-const groups = new WeakMap<HdfsSnapshot, TakeoverGroup>();
-
-export function getNameNodeGroup(snapshot: HdfsSnapshot): TakeoverGroup {
-  const group = groups.get(snapshot) ?? buildGroup(snapshot);
-  groups.set(snapshot, group);
-  return group;
-}
+export const getNameNodeGroup = memoizeByObject(buildGroup);
 
 function buildGroup(snapshot: HdfsSnapshot): TakeoverGroup {
   const active = findActiveNameNode(snapshot);

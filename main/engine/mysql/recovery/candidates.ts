@@ -1,7 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { rankPromotionCandidates } from "../../shared/safety/candidate-ranking";
 import { compareVersionToBound } from "../../shared/versions";
-import { hasReachedGtids, uniteGtids } from "../gtid";
+import { hasReachedGtids } from "../gtid";
 import {
   getReceivedGtids,
   listReplicas,
@@ -72,30 +71,21 @@ export function isAheadOf(snapshot: MysqlSnapshot, other: RunningServer, candida
   return (compareReceivedPositions(snapshot, other, candidate) ?? countLead(snapshot, other, candidate)) > 0;
 }
 
-/** Sorts the replicas by whether they can be promoted, then by their data, then by how well the others can follow. */
-export function rankCandidates(
-  snapshot: MysqlSnapshot,
-  isPromotable: (replica: RunningServer) => boolean,
-): readonly RunningServer[] {
-  const replicas = listReplicas(snapshot);
-  const everything = uniteGtids(...replicas.map((replica) => getReplicatedGtids(snapshot, replica)));
-  const countMissing = (replica: RunningServer): number => countExtraTransactions(everything, getHeldGtids(replica));
-  return rankPromotionCandidates(replicas, {
-    isPromotable,
-    // While a primary writes, the replicas differ only by when they were read.
-    compareData: (one, other) =>
-      listPrimaries(snapshot).length > 0
-        ? 0
-        : (compareReceivedPositions(snapshot, one, other) ?? countMissing(other) - countMissing(one)),
-    listPenalties: (replica) => [
-      Number(describeBackupLock(replica) !== null),
-      Number(!replica.isInRing),
-      Number(usesFilePositions(replica)),
-      Number(!replica.memberState.state.logsReplicaUpdates),
-      replicas.filter((other) => other !== replica && !canFeed(replica, other)).length,
-      listOlderServers(snapshot, replica).length,
-      listStatementLoggers(snapshot, replica).length,
-      Number(replica.memberState.state.channels.some(({ applier }) => applier !== "running")),
-    ],
-  });
+/** Rates each replica by its data, and then by how well the others can follow it. */
+export function listCandidatePenalties(snapshot: MysqlSnapshot, replica: RunningServer): readonly number[] {
+  const others = listReplicas(snapshot).filter((other) => other !== replica);
+  // While a primary writes, the replicas differ only by when they were read.
+  const ahead = listPrimaries(snapshot).length > 0 ? [] : others.filter((other) => isAheadOf(snapshot, other, replica));
+  return [
+    ahead.length,
+    Math.max(0, ...ahead.map((other) => countLead(snapshot, other, replica))),
+    Number(describeBackupLock(replica) !== null),
+    Number(!replica.isInRing),
+    Number(usesFilePositions(replica)),
+    Number(!replica.memberState.state.logsReplicaUpdates),
+    others.filter((other) => !canFeed(replica, other)).length,
+    listOlderServers(snapshot, replica).length,
+    listStatementLoggers(snapshot, replica).length,
+    Number(replica.memberState.state.channels.some(({ applier }) => applier !== "running")),
+  ];
 }

@@ -8,8 +8,7 @@ import { planForUnreachableMembers } from "../../shared/safety/leader-replacemen
 import { isDown, isRunning, listReplicas, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
 import { assessLoss, assessStoppedReceiver } from "../safety/loss";
 import { isDisabledByReplication, joinEventNames } from "../readings/catalog";
-import { isNotListening, listOutageBlockers } from "../safety/outage";
-import { listRankedServers } from "../safety/facts";
+import { isNotListening } from "../safety/outage";
 import { canFeed, isAheadOf } from "./candidates";
 import { areThreadsStopped, conditions, isHostUnreachable, listRoleAssumptions, checks } from "./conditions";
 import { buildFinalStopStep, planFailoverFence } from "./fence";
@@ -49,11 +48,8 @@ function createFailover(action: string, isAttested: boolean): RecoveryAction<Mys
     baseEffect: isAttested ? "second-leader" : "interruption",
     answers: ["mysql/NoPrimary"],
     verifyWithinMs: 60_000,
-    blockers: (snapshot) => listOutageBlockers(snapshot, isAttested),
-    listMembers: (snapshot) =>
-      listRankedServers(snapshot)
-        .filter(isRunning)
-        .filter(({ memberState }) => memberState.kind === "replica"),
+    replaces: { isAttested },
+    listMembers: listReplicas,
     describeTarget: (_snapshot, { member }) => ({ promotes: member }),
     plan: (snapshot, target, _options, lookUp = () => null) => planFailover(snapshot, target, isAttested, lookUp),
   });

@@ -3,7 +3,7 @@ import type { PlannedSteps } from "../../api/recovery";
 import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { canFence } from "../../shared/control/service";
 import { parseServiceControl } from "../../shared/control/service-control";
-import { type RivalLeaders, assessFence, listFenceDoubts, mayFenceUnattended } from "../../shared/safety/split-brain";
+import { findProvenSuccessor } from "../../shared/safety/split-brain";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import {
@@ -18,14 +18,8 @@ import {
 } from "../snapshot";
 import { conditions, listRoleAssumptions } from "./conditions";
 import { buildFenceStep, buildFinalStopStep, canWriteFence } from "./fence";
-import {
-  countExtraTransactions,
-  findKnownGtids,
-  hasSource,
-  isFenced,
-  listConnectedReplicas,
-  findDataFiles,
-} from "./history";
+import { hasSource, isFenced, findDataFiles } from "./history";
+import { describeRivalry, rankByStaleness } from "../safety/rivals";
 
 /** Ends a split brain by stopping one primary and preventing it from starting again. Its data is not changed. */
 export const fencePrimary = defineMemberAction<MysqlSnapshot, RunningServer>({
@@ -38,56 +32,19 @@ export const fencePrimary = defineMemberAction<MysqlSnapshot, RunningServer>({
   blockers: (snapshot) => (listPrimaries(snapshot).length > 1 ? [] : [createMessage("mysql/no-second-primary")]),
   listMembers: (snapshot) => (listPrimaries(snapshot).length > 1 ? rankByStaleness(snapshot) : []),
   listMemberBlockers: (_snapshot, server) => listMemberStopStartBlockers("mysql", server),
+  describeTarget: (_snapshot, { member }) => ({ fences: member }),
 
   planDeferredFence: planFenceOfReturnedServer,
   plan: (snapshot, target) => {
     const survivor = rankByStaleness(snapshot).findLast((other) => other !== target);
     if (survivor === undefined) return {};
-    const rivals = describeRivals(snapshot, target, survivor);
-    const params = { member: target.member, primary: survivor.member };
     const goal = [conditions.primary(survivor.member)];
-    return mergePartialRecoveryPlans(
-      assessFence(rivals, (doubt) =>
-        doubt === "followed"
-          ? createMessage("mysql/warning.fences-followed", { ...params, members: rivals.target.followers.join(", ") })
-          : createMessage("mysql/warning.fences-unproven", params),
-      ),
-      planFence(target, survivor, goal),
-      { assumptions: listRoleAssumptions(snapshot.servers), goal },
-    );
+    return mergePartialRecoveryPlans(planFence(target, survivor, goal), {
+      assumptions: listRoleAssumptions(snapshot.servers),
+      goal,
+    });
   },
 });
-
-function describeRivals(
-  snapshot: MysqlSnapshot,
-  target: MysqlServer,
-  survivor: MysqlServer,
-  promoted?: string,
-): RivalLeaders {
-  // An installation that missed the failover still remembers the old primary.
-  const isPromoted = survivor.member === promoted && listPrimaries(snapshot).some((one) => one === survivor);
-  const describeClaim = (server: MysqlServer): RivalLeaders["target"] => ({
-    followers: listConnectedReplicas(snapshot, server).map(({ member }) => member),
-    wasLastLeader: isPromoted ? server === survivor : server.wasLastLeader,
-  });
-  const [own, other] = [findKnownGtids(target), findKnownGtids(survivor)];
-  const isContained =
-    own !== null &&
-    other !== null &&
-    countExtraTransactions(own, other) === 0 &&
-    countExtraTransactions(other, own) > 0;
-  return {
-    target: describeClaim(target),
-    survivor: describeClaim(survivor),
-    history: isContained ? "contained" : "unknown",
-  };
-}
-
-function rankByStaleness(snapshot: MysqlSnapshot): readonly RunningServer[] {
-  const countDoubts = (one: MysqlServer, other: MysqlServer): number =>
-    listFenceDoubts(describeRivals(snapshot, one, other)).length;
-  return listPrimaries(snapshot).toSorted((one, other) => countDoubts(one, other) - countDoubts(other, one));
-}
 
 function planFence(server: MysqlServer, successor: MysqlServer, preconditions: PlannedSteps["goal"]): PlannedSteps {
   const { member, node, memberState, memberConfig } = server;
@@ -131,10 +88,9 @@ function planFenceOfReturnedServer(snapshot: MysqlSnapshot, member: string, prom
       blockers: [createMessage("safety/start.unmounted", { member, path: absence.path })],
     };
   const others = snapshot.servers.filter((other) => other !== server);
-  const successor = [...listPrimaries(snapshot), ...others].find(
-    (other) => other !== server && mayFenceUnattended(describeRivals(snapshot, server, other, promoted)),
-  );
-  if (successor !== undefined) return planFence(server, successor, []);
+  const rivalry = describeRivalry(snapshot, member, promoted);
+  const successor = findServer(snapshot, (rivalry && findProvenSuccessor(rivalry)) ?? "");
+  if (successor !== null) return planFence(server, successor, []);
   return findSolePrimary(snapshot) === server && others.every(isRunning)
     ? emptyRecoveryPlan
     : { ...emptyRecoveryPlan, blockers: [createMessage("mysql/not-proven-replaced", { member })] };

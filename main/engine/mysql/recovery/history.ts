@@ -26,6 +26,7 @@ import {
 import { listBinlogFilters } from "../safety/filters";
 import { toEngineMemory, type RememberedPrimary } from "./memory";
 import { listActiveMasters, listReadOnlyPair } from "../pair";
+import { type Leadership, updateLastLeader } from "../../shared/safety/last-leader";
 
 export function findDataFiles({ dataFiles, stoppedDataFiles }: MysqlServer): DataFiles | null {
   if (dataFiles.kind === "value") return dataFiles.value;
@@ -73,38 +74,40 @@ export function listConnectedReplicas(snapshot: MysqlSnapshot, source: MysqlServ
   );
 }
 
-/** Keeps the last primary in mind until it is seen as a replica, or another server is seen to have taken over. */
 export function rememberPrimary(snapshot: MysqlSnapshot): EngineMemory {
-  const remembered = chooseRememberedPrimary(snapshot);
   const ring = snapshot.servers.filter(({ isInRing }) => isInRing).map(({ member }) => member);
   const active = listActiveMasters(snapshot).map(({ member }) => member);
-  if (remembered === null) return toEngineMemory(null, ring, active);
-  const replicas = new Set([...(remembered.replicas ?? []), ...listReplicas(snapshot).map(({ member }) => member)]);
-  return toEngineMemory({ ...remembered, replicas: [...replicas].toSorted() }, ring, active);
+  return toEngineMemory(describeLastPrimary(snapshot), ring, active);
 }
 
-function chooseRememberedPrimary(snapshot: MysqlSnapshot): RememberedPrimary | null {
-  const before = snapshot.servers.find(({ wasLastLeader }) => wasLastLeader);
+function describeLeadership(snapshot: MysqlSnapshot, before: MysqlServer | undefined): Leadership {
   const primary = findSolePrimary(snapshot);
+  const isVouchedFor = (server: RunningServer): boolean => {
+    const { state } = server.memberState;
+    const holdsAll = assignsGtids(state) && findExtraGtids(before?.remembered?.gtids ?? "", state.gtids.history) === "";
+    return holdsAll || listConnectedReplicas(snapshot, server).length > 0;
+  };
   const isDemoted = before?.memberState.kind === "replica" && !listReadOnlyPair(snapshot).some((one) => one === before);
-  if (primary === null) return isDemoted ? null : (before?.remembered ?? null);
-  const { gtids, semiSyncSource, eventScheduler } = primary.memberState.state;
-  // A replaced primary may return while its successor is down. It then lacks what the successor wrote, and has no
-  // replica. So may a replica that was just promoted, but that server was seen as a replica first.
-  const isOutdated =
-    before?.remembered != null &&
-    !isRunning(before) &&
-    before.remembered.replicas?.includes(primary.member) !== true &&
-    (!assignsGtids(primary.memberState.state) || findExtraGtids(before.remembered.gtids, gtids.history) !== "") &&
-    listConnectedReplicas(snapshot, primary).length === 0;
-  if (isOutdated) return before.remembered;
   return {
-    member: primary.member,
+    last: before?.remembered ? { record: before.remembered, isDemoted, isAbsent: !isRunning(before) } : null,
+    leader: primary && { member: primary.member, isVouchedFor: isVouchedFor(primary) },
+    replicas: listReplicas(snapshot).map(({ member }) => member),
+  };
+}
+
+/** Adds to the shared record what a failover can no longer read once the primary's host is off. */
+function describeLastPrimary(snapshot: MysqlSnapshot): RememberedPrimary | null {
+  const [before, primary] = [snapshot.servers.find(({ wasLastLeader }) => wasLastLeader), findSolePrimary(snapshot)];
+  const record = updateLastLeader(describeLeadership(snapshot, before));
+  if (record === null) return null;
+  if (record.member !== primary?.member) return before?.remembered ? { ...before.remembered, ...record } : null;
+  const { gtids, semiSyncSource, eventScheduler } = primary.memberState.state;
+  return {
+    ...record,
     gtids: gtids.history,
     semiSyncSource,
     isSchedulerOn: eventScheduler === "ON",
     binlogFilters: listBinlogFilters(primary),
-    replicas: primary.remembered?.replicas,
     isInRing: primary.isInRing,
     replacedMaster:
       before?.remembered?.isInRing === true && !isRunning(before) && !primary.isInRing

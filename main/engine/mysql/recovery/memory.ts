@@ -2,24 +2,21 @@ import { z } from "zod";
 import type { EngineMemory } from "../../api/engine";
 import type { SemiSyncSourceSettings } from "../readings/server-state";
 import type { Gtids } from "../gtid";
+import { type LastLeader, recallIfLedLast } from "../../shared/safety/last-leader";
 
 /** What a failover needs to know of a primary whose host is off, even if Evenkeel has restarted since it saw it. */
-export interface RememberedPrimary {
-  readonly member: string;
+export interface RememberedPrimary extends LastLeader {
   readonly gtids: Gtids;
   readonly semiSyncSource: SemiSyncSourceSettings | null;
   readonly isSchedulerOn?: boolean | undefined;
   /** The filters that kept some of its data out of its binary log. */
   readonly binlogFilters?: readonly string[] | undefined;
-  /** The members that were seen as replicas since this server became the primary, and so may succeed it. */
-  readonly replicas?: readonly string[] | undefined;
   readonly isInRing?: boolean | undefined;
   /** The master of a pair that this server replaced while it was down. It returns with a source, like a replica. */
   readonly replacedMaster?: string | undefined;
 }
 
 const memorySchema = z.object({
-  member: z.string(),
   gtids: z.string().regex(/^[\w:,-]*$/),
   semiSyncSource: z
     .object({
@@ -33,15 +30,14 @@ const memorySchema = z.object({
     .nullable(),
   isSchedulerOn: z.boolean().optional(),
   binlogFilters: z.array(z.string()).optional(),
-  replicas: z.array(z.string()).optional(),
   isInRing: z.boolean().optional(),
   replacedMaster: z.string().optional(),
 });
 
 /** Returns what is remembered of this member, or null if another one was the primary last. */
 export function recallPrimary(memory: unknown, member: string): RememberedPrimary | null {
-  const { data } = memorySchema.safeParse(memory);
-  return data?.member === member ? data : null;
+  const [record, { data }] = [recallIfLedLast(memory, member), memorySchema.safeParse(memory)];
+  return record === null || data === undefined ? null : { ...data, ...record };
 }
 
 const ringSchema = z.object({ ring: z.array(z.string()) });

@@ -1,4 +1,5 @@
-import { cacheTakeoverGroups } from "../../shared/safety/enforce";
+import type { EngineSafetyFacts } from "../../api/safety";
+import { rankTakeoverGroups } from "../../shared/safety/candidate-ranking";
 import { listSuccessors } from "../../shared/safety/takeover";
 import { type MysqlServer, type MysqlSnapshot, findServer } from "../snapshot";
 import { inspectMysqlConfiguration } from "./next-start";
@@ -6,14 +7,18 @@ import { describeStart } from "./start";
 import { describeStrandedWrites } from "./stranded-writes";
 import { listStartChecks } from "./validate-options";
 import { listTakeoverGroups } from "./takeover";
+import { describeOutage } from "./outage";
+import { describeRivalry } from "./rivals";
 
-export const mysqlSafety = cacheTakeoverGroups<MysqlSnapshot>({
+export const mysqlSafety: EngineSafetyFacts<MysqlSnapshot> = {
   describeStrandedWrites,
-  listTakeoverGroups,
+  listTakeoverGroups: rankTakeoverGroups(listTakeoverGroups),
+  describeOutage,
+  describeRivalry,
   describeStart,
   listStartChecks,
   inspectConfiguration: inspectMysqlConfiguration,
-});
+};
 
 /** Lists the servers other than the last primary, the best successor first. */
 export function listRankedServers(snapshot: MysqlSnapshot): readonly MysqlServer[] {

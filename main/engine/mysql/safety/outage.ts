@@ -1,5 +1,5 @@
 import { type Message, createMessage } from "../../../../contract/i18n/message";
-import { type PossibleLeader, listReplacementBlockers } from "../../shared/safety/leader-replacement";
+import { type Outage, type PossibleLeader, wordEveryRefusalAs } from "../../shared/safety/leader-replacement";
 import { doesErrorProvePortOpen } from "../../shared/process/member-process";
 import {
   type MysqlServer,
@@ -12,6 +12,7 @@ import {
 } from "../snapshot";
 import { findLastPrimary, isKeptDown, listConnectedReplicas, listFormerPrimaries } from "../recovery/history";
 import { findSource, isHostUnreachable, mayBePrimary } from "../recovery/conditions";
+import type { Replacement } from "../../api/recovery";
 
 /** Returns true for a process that has not opened its port, as during crash recovery or while it waits for disk space. */
 export function isNotListening(server: MysqlServer): boolean {
@@ -46,8 +47,12 @@ function listReceivers(snapshot: MysqlSnapshot, server: MysqlServer): readonly s
   return isHostUnreachable(server) ? server.receivers : [];
 }
 
-/** Lists why the primary must not be replaced. */
-export function listOutageBlockers(snapshot: MysqlSnapshot, isAttested: boolean): readonly Message[] {
+export function describeOutage(snapshot: MysqlSnapshot, { isAttested }: Replacement): Outage {
+  // Group Replication and Galera replace their writers themselves.
+  if (snapshot.clustering !== null) {
+    const wording = wordEveryRefusalAs(createMessage(`mysql/no-recovery.${snapshot.clustering}`));
+    return { leaders: [], unmonitoredLeader: null, possibleLeaders: [], wording };
+  }
   const [former, last] = [listFormerPrimaries(snapshot), findLastPrimary(snapshot)];
   const isLast = (server: MysqlServer): boolean => (last === null ? former.includes(server) : server === last);
   const possibleLeaders = snapshot.servers
@@ -67,10 +72,11 @@ export function listOutageBlockers(snapshot: MysqlSnapshot, isAttested: boolean)
     ];
   };
   const leaders = listPrimaries(snapshot).map(({ member }) => member);
-  return listReplacementBlockers(
-    { leaders, unmonitoredLeader: findUnmonitoredSource(snapshot), possibleLeaders },
-    isAttested,
-    {
+  return {
+    leaders,
+    unmonitoredLeader: findUnmonitoredSource(snapshot),
+    possibleLeaders,
+    wording: {
       leaderServes: (primary) => [createMessage("mysql/is-the-primary-now", { primary })],
       leaderUnknown: () => [createMessage("mysql/last-primary-unknown")],
       mayBeLeader,
@@ -90,5 +96,5 @@ export function listOutageBlockers(snapshot: MysqlSnapshot, isAttested: boolean)
         ),
       ],
     },
-  );
+  };
 }

@@ -19,7 +19,7 @@ import {
   assignsGtids,
 } from "../snapshot";
 import { acceptsWrites } from "../readings/server-state";
-import { countLead, isDelayed, rankCandidates, isAheadOf } from "../recovery/candidates";
+import { countLead, isDelayed, listCandidatePenalties, isAheadOf } from "../recovery/candidates";
 import { checks } from "../recovery/conditions";
 import { describeBackupLock } from "../locks";
 import { findErrantGtids } from "../divergence";
@@ -67,14 +67,14 @@ export function listTakeoverGroups(snapshot: MysqlSnapshot): readonly TakeoverGr
       ],
     ]),
   );
-  const isFit = (replica: RunningServer): boolean => own.get(replica)?.some(isDisqualifying) === false;
-  const ranked = rankCandidates(snapshot, isFit);
+  const fit = listReplicas(snapshot).filter((replica) => own.get(replica)?.some(isDisqualifying) === false);
   const candidates = [
-    ...ranked.map((replica) => ({
+    ...listReplicas(snapshot).map((replica) => ({
+      penalties: listCandidatePenalties(snapshot, replica),
       member: replica.member,
       shortfalls: [
         ...(own.get(replica) ?? []),
-        ...classify("behind-peer", primary === null && describeBetterPeer(snapshot, replica, ranked.filter(isFit))),
+        ...classify("behind-peer", primary === null && describeBetterPeer(snapshot, replica, fit)),
       ],
     })),
     ...snapshot.servers
@@ -285,7 +285,8 @@ function describeBetterPeer(
   replica: RunningServer,
   peers: readonly RunningServer[],
 ): Message | null {
-  const better = peers.find((other) => isAheadOf(snapshot, other, replica) && !isAheadOf(snapshot, replica, other));
+  const ahead = peers.filter((other) => isAheadOf(snapshot, other, replica) && !isAheadOf(snapshot, replica, other));
+  const better = ahead.find((one) => !ahead.some((other) => isAheadOf(snapshot, other, one))) ?? ahead[0];
   if (better === undefined) return null;
   const params = { member: replica.member, other: better.member };
   return compareReceivedPositions(snapshot, better, replica) === null

@@ -31,8 +31,8 @@ import { findReplicaSilence } from "../silent-replica";
 import { checkHasReceived } from "./replication-test";
 import { listPromotionBlockers } from "../../shared/safety/takeover";
 import { patroniSafety } from "../safety/index";
-import { describeLeaderKey, describeRivals, leaderKeyWording } from "../safety/leader-key";
-import { checkLockIsFree, isReplacedByLockHolder } from "../../shared/safety/leader-lock";
+import { describeOutage, describeRivalry } from "../safety/leader-key";
+import { checkLockIsFree, checkReplacedByLockHolder } from "../../shared/safety/leader-lock";
 import { checkBlocksNobody } from "../../shared/postgresql-server/end-session";
 
 /** The preconditions and postconditions used by Patroni recovery plans. */
@@ -68,7 +68,7 @@ export const {
     ["leader", "standby-leader", "replica"].includes(findMember(now, member)?.memberState.kind ?? "")
       ? null
       : createMessage("patroni/server-not-up", { member }),
-  noLeader: (now) => checkLockIsFree(describeLeaderKey(now), leaderKeyWording),
+  noLeader: (now) => checkLockIsFree(describeOutage(now)),
   candidate: (now, { member }: MemberConditionParams): Message | null => {
     const [group] = patroniSafety.listTakeoverGroups(now);
     if (findMember(now, member)?.memberState.kind !== "replica")
@@ -225,9 +225,7 @@ export function checkAnotherLeaderAcceptsWrites(now: PatroniSnapshot, member: st
 
 /** While Patroni is paused, the change of leader may be an operator's work in progress. */
 function checkWasReplaced(now: PatroniSnapshot, member: string): Message | null {
-  return isReplacedByLockHolder(describeLeaderKey(now), describeRivals(now, member))
-    ? checkPauseState(now, false)
-    : createMessage("patroni/not-replaced", { member });
+  return checkReplacedByLockHolder(describeRivalry(now, member)) ?? checkPauseState(now, false);
 }
 
 /**

@@ -13,8 +13,6 @@ import { buildFailoverStep } from "./steps";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { listSuccessorWarnings } from "../safety/takeover";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
-import { describeLeaderKey, leaderKeyWording } from "../safety/leader-key";
-import { listLockReplacementBlockers } from "../../shared/safety/leader-lock";
 
 /**
  * Promotes the chosen replica when the cluster has no leader. Without a leader, Patroni 3.0 does not check the
@@ -26,10 +24,8 @@ export const failoverAction = defineMemberAction<PatroniSnapshot, PatroniMember>
   answers: ["patroni/NoLeader"],
   verifyWithinMs: 120_000,
 
-  blockers: (snapshot) => [
-    ...listLockReplacementBlockers(describeLeaderKey(snapshot), leaderKeyWording),
-    ...listDcsOutageBlockers(snapshot),
-  ],
+  replaces: { isAttested: false },
+  blockers: listDcsOutageBlockers,
   listMembers: ({ members }) => members.filter(({ memberState }) => memberState.kind === "replica"),
   listMemberBlockers: (_snapshot, target) => listRestApiBlockers(target),
   describeTarget: (_snapshot, { member }) => ({ promotes: member }),

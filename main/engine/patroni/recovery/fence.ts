@@ -13,9 +13,6 @@ import {
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { buildIrreversibleStepNotice, patroniStartStopStepBuilders } from "./steps";
-import { mergePartialRecoveryPlans } from "../../api/plan-parts";
-import { describeLeaderKey, describeRivals } from "../safety/leader-key";
-import { assessLockFence } from "../../shared/safety/leader-lock";
 
 const killTimeoutMs = 30_000;
 
@@ -35,7 +32,11 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
   targets: (snapshot) =>
     listWritableMembers(snapshot)
       .filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung")
-      .map((target) => ({ target: target.member, blockers: listTargetBlockers(snapshot, target) })),
+      .map((target) => ({
+        target: target.member,
+        fences: target.member,
+        blockers: listTargetBlockers(snapshot, target),
+      })),
 
   plan: (snapshot, member) => {
     const target = findMember(snapshot, member);
@@ -43,11 +44,7 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
     const pid = target === null ? null : getPostmasterPid(target);
     if (target === null || leader === undefined || pid === null) return emptyRecoveryPlan;
     const kill = buildKillServerStep(target, pid);
-    const risks = assessLockFence(describeLeaderKey(snapshot), describeRivals(snapshot, member), {
-      fewWitnesses: createMessage("patroni/warning.few-witnesses", { leader }),
-      termUnread: createMessage("patroni/warning.timeline-unread", { member, leader }),
-    });
-    const plan = {
+    return {
       // Kill PostgreSQL before Patroni. When a service manager stops Patroni, it may resume all frozen processes of the
       // service, including PostgreSQL.
       steps: [kill, ...buildKillPatroniSteps(target)],
@@ -55,7 +52,6 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
       assumptions: [...kill.preconditions, conditions.takesWrites(leader)],
       goal: [conditions.leads(leader), conditions.takesNoWrites(member), conditions.stopped(member)],
     };
-    return mergePartialRecoveryPlans(plan, risks);
   },
 };
 

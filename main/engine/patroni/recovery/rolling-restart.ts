@@ -2,6 +2,7 @@ import { listMemberStopStartBlockers } from "../../shared/process/member-process
 import {
   planLeaderHandoverAndRestart,
   createRollingRestartAction,
+  planHandovers,
   planRollingRestartPerMember,
 } from "../../shared/plans/rolling-restart";
 import { isSynchronousStandby } from "../candidates";
@@ -41,7 +42,7 @@ export const patroniRollingRestart = createRollingRestartAction<PatroniSnapshot>
       ...planRollingRestartPerMember(restartPatroni, snapshot, replicas),
       planLeaderHandoverAndRestart(
         member,
-        planRollingRestartPerMember(enforceSafetyRules(patroniSafety, switchoverAction), snapshot, replicas),
+        planHandovers(enforceSafetyRules(patroniSafety, switchoverAction), snapshot),
         listMemberStopStartBlockers("patroni", leader),
         ({ steps, goal }) => [
           // Wait for the switchover's preconditions instead of checking them once, because a restarted replica needs

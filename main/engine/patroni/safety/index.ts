@@ -1,14 +1,18 @@
-import { cacheTakeoverGroups } from "../../shared/safety/enforce";
+import type { EngineSafetyFacts } from "../../api/safety";
+import { rankTakeoverGroups } from "../../shared/safety/candidate-ranking";
 import { listSuccessors } from "../../shared/safety/takeover";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";
 import { describeStart, listStartChecks } from "./start";
 import { describeTakeoverGroup } from "./takeover";
+import { describeOutage, describeRivalry } from "./leader-key";
 
-export const patroniSafety = cacheTakeoverGroups<PatroniSnapshot>({
-  listTakeoverGroups: (snapshot) => [describeTakeoverGroup(snapshot)],
+export const patroniSafety: EngineSafetyFacts<PatroniSnapshot> = {
+  listTakeoverGroups: rankTakeoverGroups((snapshot) => [describeTakeoverGroup(snapshot)]),
+  describeOutage,
+  describeRivalry,
   describeStart,
   listStartChecks,
-});
+};
 
 /** Lists the members that could take over if the leader were lost now. */
 export function listFailoverCandidates(snapshot: PatroniSnapshot): readonly PatroniMember[] {
@@ -16,5 +20,5 @@ export function listFailoverCandidates(snapshot: PatroniSnapshot): readonly Patr
     .listTakeoverGroups(snapshot)
     .filter(({ leader }) => leader !== null)
     .flatMap(listSuccessors);
-  return snapshot.members.filter(({ member }) => names.includes(member));
+  return names.flatMap((name) => snapshot.members.filter(({ member }) => member === name));
 }

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { LockFacts, LockRivals, LockWording } from "../../shared/safety/leader-lock";
+import type { LockFacts, LockOutage, LockRivalry } from "../../shared/safety/leader-lock";
 import {
   findMember,
   getTimeline,
@@ -11,13 +11,17 @@ import {
   type PatroniSnapshot,
 } from "../snapshot";
 
-export const leaderKeyWording: LockWording = {
+const wording: LockOutage["wording"] = {
   takesWrites: (members) => createMessage("patroni/somebody-takes-writes", { members: members.join(", ") }),
   isLocked: (holders) => createMessage("patroni/leader-is-named", { leader: holders.join(", ") }),
   mayTakeWrites: (member) => createMessage("patroni/may-take-writes", { member }),
 };
 
-export function describeLeaderKey(snapshot: PatroniSnapshot): LockFacts {
+export function describeOutage(snapshot: PatroniSnapshot): LockOutage {
+  return { lock: describeLeaderKey(snapshot), wording };
+}
+
+function describeLeaderKey(snapshot: PatroniSnapshot): LockFacts {
   return {
     holders: listReportedLeaderNames(snapshot).map((name) =>
       name === null ? null : mapPatroniNameToMember(snapshot, name),
@@ -30,13 +34,20 @@ export function describeLeaderKey(snapshot: PatroniSnapshot): LockFacts {
   };
 }
 
-export function describeRivals(snapshot: PatroniSnapshot, member: string): LockRivals {
+export function describeRivalry(snapshot: PatroniSnapshot, member: string): LockRivalry {
   const target = findMember(snapshot, member);
   const survivor = listWritableMembers(snapshot).find((one) => one.member !== member);
   const postmaster = target?.postmaster.kind === "value" ? target.postmaster.value : null;
+  const leader = survivor?.member ?? "";
   return {
+    lock: describeLeaderKey(snapshot),
     targetTerm: target === null ? null : getTimeline(target),
     survivorTerm: survivor === undefined ? null : getTimeline(survivor),
     isTargetFrozen: postmaster?.kind === "running" && postmaster.isStopped,
+    wording: {
+      refused: createMessage("patroni/not-replaced", { member }),
+      fewWitnesses: createMessage("patroni/warning.few-witnesses", { leader }),
+      termUnread: createMessage("patroni/warning.timeline-unread", { member, leader }),
+    },
   };
 }

@@ -4,11 +4,11 @@ import type { PostgresServerSnapshot } from "../snapshot";
  * Returns the newest timeline for which a server has WAL, from SQL, its WAL files or its last known state. Returns null
  * if it is unknown.
  */
-export function findTimeline({ state, walTimeline, lastState, ledTimeline }: PostgresServerSnapshot): number | null {
+export function findTimeline({ state, walTimeline, lastState, ledLast }: PostgresServerSnapshot): number | null {
   if (state.kind === "value" && (!state.value.isInRecovery || state.value.receiver?.status === "streaming"))
     return state.value.timeline;
   if (walTimeline.kind === "value") return walTimeline.value;
-  if (lastState === null) return ledTimeline;
+  if (lastState === null) return ledLast?.timeline ?? null;
   return lastState.isInRecovery ? null : lastState.timeline;
 }
 

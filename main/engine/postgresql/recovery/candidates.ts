@@ -1,5 +1,4 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { rankPromotionCandidates } from "../../shared/safety/candidate-ranking";
 import { isLoopback } from "../../shared/network/loopback";
 import {
   isDelayedStandby,
@@ -19,20 +18,19 @@ export function isPausedOrDelayed(server: PostgresServerSnapshot): boolean {
   return isReplayPaused(server) || isDelayedStandby(server);
 }
 
-/**
- * Sorts the standbys by preference: those that are not paused, delayed or short of a setting first, then by latest
- * timeline, then by most WAL received.
- */
-export function rankStandbys(
+/** The standbys are read one after another, so under load a difference of up to one WAL segment means nothing. */
+const readingSkewBytes = 16 << 20;
+
+/** Returns how much less WAL a streaming standby has received than the most advanced one, if the reading's timing explains it. */
+export function findApparentDeficitBytes(
   snapshot: PostgresClusterSnapshot,
-  listPenalties: (standby: PostgresServerSnapshot) => readonly number[] = () => [],
-): ReturnType<typeof listStandbys> {
-  return rankPromotionCandidates<ReturnType<typeof listStandbys>[number]>(listStandbys(snapshot), {
-    isPromotable: (standby) => !isPausedOrDelayed(standby) && findSettingLowerThanPrimary(snapshot, standby) === null,
-    listPenalties,
-    compareData: (one, other) =>
-      compareTimelines(one, other) || (getReceivedWalPosition(one) ?? 0) - (getReceivedWalPosition(other) ?? 0),
-  });
+  standby: PostgresServerSnapshot,
+): number | null {
+  const { memberState } = standby;
+  if (memberState.kind !== "standby" || memberState.state.receiver?.status !== "streaming") return null;
+  const latest = Math.max(...snapshot.servers.map((server) => getReceivedWalPosition(server) ?? 0));
+  const deficitBytes = latest - (getReceivedWalPosition(standby) ?? 0);
+  return deficitBytes <= readingSkewBytes ? deficitBytes : null;
 }
 
 /**

@@ -31,9 +31,9 @@ export function joinServerNames(servers: readonly PostgresServerSnapshot[]): str
  * known state.
  */
 export function wouldStartAsPrimary(server: PostgresServerSnapshot): boolean {
-  const { liveness, lastState, ledTimeline } = server;
+  const { liveness, lastState, ledLast } = server;
   if (liveness.kind === "value" && !liveness.value.isDirectoryClosed) return !hasStandbySignalFile(server);
-  return lastState === null ? ledTimeline !== null : !lastState.isInRecovery;
+  return lastState === null ? ledLast !== null : !lastState.isInRecovery;
 }
 
 /**
@@ -58,7 +58,7 @@ export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresSe
   // An unreachable upstream may be the source of a cascading standby. It is not taken for the primary if Evenkeel last
   // saw it as a standby, or last saw another server lead.
   const isFollowedUnread =
-    !latest.some(({ ledTimeline }) => ledTimeline === newest) &&
+    !latest.some(({ ledLast }) => ledLast?.timeline === newest) &&
     downUpstreams.some((server) => findTimeline(server) === null && server.lastState?.isInRecovery !== true);
   const hasStandbyOnNewest = listStandbys(snapshot).some((standby) => findTimeline(standby) === newest);
   // If all standbys point at the same down server and its timeline is unknown, take that server as the failed primary.

@@ -1,16 +1,21 @@
-import { cacheTakeoverGroups } from "../../shared/safety/enforce";
+import type { EngineSafetyFacts } from "../../api/safety";
+import { rankTakeoverGroups } from "../../shared/safety/candidate-ranking";
 import { listSuccessors } from "../../shared/safety/takeover";
 import type { PostgresClusterSnapshot } from "../snapshot";
 import { describeStart, listStartChecks } from "./start";
 import { describeStrandedWrites } from "./stranded-writes";
 import { describeTakeoverGroup } from "./takeover";
+import { describeOutage } from "./outage";
+import { describeRivalry } from "./rivals";
 
-export const postgresqlSafety = cacheTakeoverGroups<PostgresClusterSnapshot>({
-  listTakeoverGroups: (snapshot) => [describeTakeoverGroup(snapshot)],
+export const postgresqlSafety: EngineSafetyFacts<PostgresClusterSnapshot> = {
+  listTakeoverGroups: rankTakeoverGroups((snapshot) => [describeTakeoverGroup(snapshot)]),
+  describeOutage,
+  describeRivalry,
   describeStart,
   listStartChecks,
   describeStrandedWrites,
-});
+};
 
 export function listSuccessorNames(snapshot: PostgresClusterSnapshot): readonly string[] {
   return postgresqlSafety.listTakeoverGroups(snapshot).flatMap(listSuccessors);

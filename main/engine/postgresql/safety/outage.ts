@@ -1,5 +1,5 @@
 import { type Message, createMessage } from "../../../../contract/i18n/message";
-import { type PossibleLeader, listReplacementBlockers } from "../../shared/safety/leader-replacement";
+import type { Outage, PossibleLeader } from "../../shared/safety/leader-replacement";
 import {
   findFailedPrimary,
   findRecentlyStreamingStandby,
@@ -14,9 +14,9 @@ import {
   listPrimaries,
   listStandbys,
 } from "../snapshot";
+import type { Replacement } from "../../api/recovery";
 
-/** Describes the outage to the shared rule that decides whether a leader may be replaced. */
-export function listFailoverBlockers(snapshot: PostgresClusterSnapshot, isAttested: boolean): readonly Message[] {
+export function describeOutage(snapshot: PostgresClusterSnapshot, { isAttested }: Replacement): Outage {
   const leaders = listPrimaries(snapshot).map(({ member }) => member);
   const failed = leaders.length > 0 ? null : findFailedPrimary(snapshot);
   const suspects = failed === null ? [] : [failed, ...listOtherPossiblePrimaries(snapshot, failed)];
@@ -26,10 +26,11 @@ export function listFailoverBlockers(snapshot: PostgresClusterSnapshot, isAttest
     state: classifyPossibleLeader(server),
     receivers: listReceivers(snapshot, server, isAttested),
   }));
-  const blockers = listReplacementBlockers(
-    { leaders, unmonitoredLeader: detectUnmonitoredPrimary(snapshot), possibleLeaders },
-    isAttested,
-    {
+  return {
+    leaders,
+    unmonitoredLeader: detectUnmonitoredPrimary(snapshot),
+    possibleLeaders,
+    wording: {
       leaderServes: () => [createMessage("postgresql/a-primary-is-there")],
       leaderUnknown: () => [createMessage("postgresql/lost-primary-unknown")],
       notProvenDown: ({ member }) =>
@@ -46,11 +47,17 @@ export function listFailoverBlockers(snapshot: PostgresClusterSnapshot, isAttest
           : createMessage("postgresql/standby-still-receives", { member: receivers.join(", "), primary }),
       ],
     },
-  );
-  const needsNoForce = isAttested && failed?.memberState.kind === "hung" && suspects.length === 1;
-  return blockers.length === 0 && needsNoForce
-    ? [createMessage("postgresql/host-answers", { member: failed.member })]
-    : blockers;
+  };
+}
+
+/** Returns a blocker for a forced failover if the ordinary one would do, and would also fence the primary. */
+export function listNeedlessForceBlockers(snapshot: PostgresClusterSnapshot): readonly Message[] {
+  const {
+    unmonitoredLeader,
+    possibleLeaders: [failed, ...others],
+  } = describeOutage(snapshot, { isAttested: true });
+  if (failed?.state !== "hung" || others.length > 0 || unmonitoredLeader !== null) return [];
+  return [createMessage("postgresql/host-answers", { member: failed.member })];
 }
 
 function classifyPossibleLeader(server: PostgresServerSnapshot): PossibleLeader["state"] {

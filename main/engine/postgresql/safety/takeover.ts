@@ -3,7 +3,11 @@ import type { Shortfall, TakeoverGroup } from "../../api/safety";
 import { type ServerSetup, compareSuccessor } from "../../shared/postgresql-server/successor";
 import { toShortfalls } from "../../shared/safety/takeover";
 import { checkMajoritySystemId, checkSameSystemId, listStandbysOfClonedPrimary } from "../history/system-identifiers";
-import { checkListensBeyondLoopback, findSettingLowerThanPrimary, rankStandbys } from "../recovery/candidates";
+import {
+  checkListensBeyondLoopback,
+  findSettingLowerThanPrimary,
+  findApparentDeficitBytes,
+} from "../recovery/candidates";
 import { findFailedPrimary, isServerDown } from "../recovery/lost-primary";
 import { checkMostAdvancedStandby, findPausedReplayBlocker } from "../recovery/replication-checks";
 import { listAsyncReplicationWarnings } from "../recovery/synchronous";
@@ -14,8 +18,10 @@ import {
   isDelayedStandby,
   isReplayPaused,
   isStreamingFrom,
-  type listStandbys,
+  getReceivedWalPosition,
+  listStandbys,
 } from "../snapshot";
+import { findTimeline } from "../history/timelines";
 
 type Standby = ReturnType<typeof listStandbys>[number];
 
@@ -23,13 +29,15 @@ export function describeTakeoverGroup(snapshot: PostgresClusterSnapshot): Takeov
   const primary = findSolePrimary(snapshot);
   const leader = primary ?? findFailedPrimary(snapshot);
   const followers = listFollowerSetups(snapshot);
-  const standbys = rankStandbys(snapshot).map((server) => {
+  const standbys = listStandbys(snapshot).map((server) => {
     const own = [...listOwnShortfalls(snapshot, server), ...listReplicationShortfalls(snapshot, server)];
     const differences = [
       ...compareSuccessor("postgresql", leader?.setup, server.setup, followers),
       ...toShortfalls("differs", ...(leader === null ? [] : listAsyncReplicationWarnings(leader, server))),
     ].filter(({ message }) => !own.some((one) => one.message.facts["setting"] === message.facts["setting"]));
-    return { member: server.member, shortfalls: [...own, ...differences] };
+    const deficitBytes = primary === null ? 0 : (findApparentDeficitBytes(snapshot, server) ?? 0);
+    const penalties = [-(findTimeline(server) ?? 0), -(getReceivedWalPosition(server) ?? 0) - deficitBytes];
+    return { member: server.member, shortfalls: [...own, ...differences], penalties };
   });
   const absent = snapshot.servers
     .filter(({ memberState: { kind } }) => kind !== "primary" && kind !== "standby")

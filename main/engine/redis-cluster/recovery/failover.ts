@@ -5,12 +5,7 @@ import { planMemberFencing } from "../../shared/safety/fencing";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { getServerInfo, isServerDown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import {
-  assessDemotion,
-  compareWithFailedMaster,
-  describePossibleLeader,
-  listUnprovenMasterBlockers,
-} from "../../shared/redis-server/takeover/demotion";
+import { assessDemotion, compareWithFailedMaster } from "../../shared/redis-server/takeover/demotion";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import {
@@ -222,6 +217,11 @@ function createEmergencyFailover(
   action: string,
   failoverMode: "FORCE" | "TAKEOVER",
 ): Omit<RecoveryAction<ClusterSnapshot>, "blockers" | "baseEffect"> {
+  // A takeover rests on the operator's word for a master whose host cannot be asked.
+  const describeReplacement = (snapshot: ClusterSnapshot, { master }: Shard) => ({
+    member: getNodeName(snapshot, master),
+    isAttested: failoverMode === "TAKEOVER",
+  });
   return {
     action,
     answers: ["redis-cluster/ShardWithoutMaster", "redis-cluster/ClusterDown"],
@@ -231,7 +231,8 @@ function createEmergencyFailover(
         listCandidateReplicas(snapshot, shard).map((node) => ({
           target: node.member,
           promotes: node.member,
-          blockers: listMasterDownBlockers(snapshot, shard, failoverMode),
+          replaces: describeReplacement(snapshot, shard),
+          blockers: [],
         })),
       ),
     plan: (snapshot, target, _options, lookUp) => {
@@ -268,6 +269,7 @@ function createEmergencyFailover(
             {
               ...buildFailoverStep(replica, [failoverMode]),
               promotes: target,
+              replaces: describeReplacement(snapshot, shard),
               preconditions: [
                 conditions.serving(target),
                 conditions.mostAdvanced(target),
@@ -312,26 +314,4 @@ function listUnresponsiveReplicas(snapshot: ClusterSnapshot, { master, replicas 
 
 function listCandidateReplicas(snapshot: ClusterSnapshot, shard: Shard): readonly ClusterNode[] {
   return snapshot.nodes.filter((node) => node.own?.masterId === shard.master.id && isClusterReplica(node));
-}
-
-/** A takeover rests on the operator's word for a master whose host cannot be asked. */
-function listMasterDownBlockers(
-  snapshot: ClusterSnapshot,
-  { master }: Shard,
-  failoverMode: "FORCE" | "TAKEOVER",
-): readonly Message[] {
-  const node = findNodeById(snapshot, master.id);
-  // A server that answers under a new ID proves that its old node is gone.
-  const isReset = snapshot.nodes.some(({ memberConfig }) => memberConfig.settings.nodeId === master.id);
-  const absent = {
-    member: getNodeName(snapshot, master),
-    wasLeader: true,
-    state: isReset ? "stopped" : "unreachable",
-    receivers: [],
-  } as const;
-  return listUnprovenMasterBlockers(
-    "redis-cluster",
-    node === null ? absent : describePossibleLeader(node, []),
-    failoverMode === "TAKEOVER",
-  );
 }

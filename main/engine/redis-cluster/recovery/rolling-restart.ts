@@ -2,13 +2,14 @@ import { listMemberStopStartBlockers } from "../../shared/process/member-process
 import {
   planLeaderHandoverAndRestart,
   createRollingRestartAction,
+  planHandovers,
   planRollingRestartPerMember,
   type MemberRollingRestartPlan,
 } from "../../shared/plans/rolling-restart";
 import { addTurnChecks } from "../../shared/redis-server/steps";
 import { assessSavedSettings } from "../../shared/redis-server/next-start/saved-settings";
 import { enforceSafetyRules } from "../../shared/safety/enforce";
-import { isClusterReplica, getNodeTimeoutMs, type ClusterNode, type ClusterSnapshot } from "../snapshot";
+import { findClusterNode, getNodeTimeoutMs, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { clusterSafety } from "../safety";
 import { clusterFailoverAction } from "./failover";
 import { checks, conditions } from "./conditions";
@@ -21,19 +22,14 @@ export const clusterRollingRestartAction = createRollingRestartAction<ClusterSna
   turns: (snapshot) => {
     const masters = snapshot.nodes.filter(({ own }) => (own?.ranges.length ?? 0) > 0);
     const others = snapshot.nodes.filter((node) => !masters.includes(node));
-    const replicas = others.filter(isClusterReplica);
-    const failoverOptions = planRollingRestartPerMember(
-      enforceSafetyRules(clusterSafety, clusterFailoverAction),
-      snapshot,
-      replicas,
-    );
+    const failoverOptions = planHandovers(enforceSafetyRules(clusterSafety, clusterFailoverAction), snapshot);
     return [
       ...planRollingRestartPerMember(restartNodeAction, snapshot, others),
       ...masters.map((master) =>
         buildMasterRestartStage(
           snapshot,
           master,
-          failoverOptions.filter((_, at) => replicas[at]?.own?.masterId === master.id),
+          failoverOptions.filter(({ member }) => findClusterNode(snapshot, member)?.own?.masterId === master.id),
         ),
       ),
     ];

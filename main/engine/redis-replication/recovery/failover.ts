@@ -1,4 +1,4 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
 import { planMemberFencing } from "../../shared/safety/fencing";
@@ -10,31 +10,16 @@ import {
   isServerStateUnknown,
   joinMemberNames,
   getReplicaState,
-  hasNeverSynced,
 } from "../../shared/redis-server/server";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import type { PlannedSteps } from "../../api/recovery";
-import {
-  assessMissingWrites,
-  listReplacementBlockers,
-  planForUnreachableMembers,
-} from "../../shared/safety/leader-replacement";
+import { assessMissingWrites, planForUnreachableMembers } from "../../shared/safety/leader-replacement";
 import { checkCommandsAvailable } from "../../shared/redis-server/takeover/access";
-import {
-  checkReadOnlyAsReplica,
-  compareWithFailedMaster,
-  describePossibleLeader,
-} from "../../shared/redis-server/takeover/demotion";
+import { checkReadOnlyAsReplica, compareWithFailedMaster } from "../../shared/redis-server/takeover/demotion";
 import { countNeededReplicas } from "../../shared/redis-server/takeover/shortfalls";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { markIndependent } from "../../shared/redis-server/steps";
-import {
-  getReplicaOffsetBytes,
-  rankFailoverCandidates,
-  hasSameReplicationId,
-  listFutureFollowers,
-  needsRepointing,
-} from "../candidates";
+import { getReplicaOffsetBytes, hasSameReplicationId, listFutureFollowers, needsRepointing } from "../candidates";
 import { listUnmonitoredMasters } from "../health";
 import {
   unreachableMasterAddressForFencing,
@@ -45,7 +30,7 @@ import {
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
-import { checks, omitNullBlockers, conditions, listLiveReceivers } from "./conditions";
+import { checks, omitNullBlockers, conditions } from "./conditions";
 import { getConfiguredMasterAddress } from "./saved-role";
 import {
   buildPromoteStep,
@@ -63,16 +48,16 @@ export const replicationFailoverAction = defineMemberAction<ReplicationSnapshot,
   answers: ["redis-replication/NoMaster"],
   automatic: { kind: "fail-over", answers: ["redis-replication/NoMaster"] },
   verifyWithinMs: resyncTimeoutMs,
-  blockers: (snapshot) => [
-    ...listOutageBlockers(snapshot),
-    ...(listMasters(snapshot).length > 0
+  // There is no separate forced failover: approving the warning of `describeUnfenced` is the operator's attestation.
+  replaces: { isAttested: true },
+  blockers: (snapshot) =>
+    listMasters(snapshot).length > 0
       ? []
       : omitNullBlockers(
           checks.noSentinel(snapshot),
           listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
-        )),
-  ],
-  listMembers: (snapshot) => [...new Set([...rankFailoverCandidates(snapshot), ...listReplicas(snapshot)])],
+        ),
+  listMembers: listReplicas,
   describeTarget: (_snapshot, { member }) => ({ promotes: member }),
   plan: (snapshot, candidate) => {
     const planned = planPromotion(snapshot, candidate);
@@ -88,34 +73,6 @@ export const replicationFailoverAction = defineMemberAction<ReplicationSnapshot,
     );
   },
 });
-
-/** There is no separate forced failover: approving the warning of `describeUnfenced` is the operator's attestation. */
-function listOutageBlockers(snapshot: ReplicationSnapshot): readonly Message[] {
-  const listReceivers = (source: ReplicationServer | null): readonly string[] =>
-    listLiveReceivers(snapshot)
-      .filter((one) => findReplicationSource(snapshot, one) === source)
-      .map(({ member }) => member);
-  const describeLiveSource = () => omitNullBlockers(checks.noLiveSource(snapshot));
-  const describeUnproven = (members: string) => [
-    createMessage("redis-replication/not-proven-down", { members }),
-    ...describeLiveSource(),
-  ];
-  const facts = {
-    leaders: listMasters(snapshot).map(({ member }) => member),
-    unmonitoredLeader: listReceivers(null).length > 0 ? checks.noLiveSource(snapshot) : null,
-    possibleLeaders: snapshot.servers
-      .filter((one) => getServerInfo(one) === null)
-      .map((one) => describePossibleLeader(one, listReceivers(one))),
-  };
-  return listReplacementBlockers(facts, true, {
-    leaderServes: () => [createMessage("redis-replication/master-is-up")],
-    // Every server responds as a replica, so only a master outside the inventory could stand in the way.
-    leaderUnknown: describeLiveSource,
-    notProvenDown: ({ member }) => describeUnproven(member),
-    mayBeLeader: (members) => describeUnproven(members.join(", ")),
-    stillReplicates: describeLiveSource,
-  });
-}
 
 function planPromotion(snapshot: ReplicationSnapshot, candidate: ReplicationServer): PlannedSteps {
   const { member } = candidate;
@@ -233,11 +190,5 @@ function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServe
       : isMeasured
         ? assessMissingWrites({ message, bytes })
         : stateEffect("possible-loss", message),
-    stateEffect(
-      "possible-loss",
-      hasNeverSynced(candidate) || isFenced(candidate)
-        ? createMessage("redis-replication/warning.old-data", { member })
-        : null,
-    ),
   );
 }

@@ -10,10 +10,9 @@ import {
 import { getServerInfo, getReplicationInfo, getReplicaState } from "../../shared/redis-server/server";
 import { findContainer, buildContainerRuntimeCommand } from "../../shared/control/container";
 import { getRedisServiceControl } from "../../shared/redis-server/settings";
-import { type RivalLeaders, assessFence, mayFenceUnattended } from "../../shared/safety/split-brain";
+import { findProvenSuccessor } from "../../shared/safety/split-brain";
 import { checkReadOnlyAsReplica } from "../../shared/redis-server/takeover/demotion";
 import { defineMemberAction } from "../../shared/plans/member-action";
-import { formatAddress } from "../../shared/redis-server/address";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import {
   unreachableMasterAddressForFencing,
@@ -38,6 +37,7 @@ import {
   planSaveRoleToConfig,
 } from "./steps";
 import { startServerAction } from "./start";
+import { describeRivalry, listFollowers, rankByStaleness } from "../leadership";
 
 /**
  * Resolves a split brain by making one of the masters read-only. The server keeps its data, so the operator can export
@@ -53,35 +53,11 @@ export const fenceMasterAction = defineMemberAction<ReplicationSnapshot, Replica
       checks.noSentinel(snapshot),
       listMasters(snapshot).length < 2 ? createMessage("redis-replication/no-second-master") : null,
     ),
-  // Offer the master with the fewest replicas first. It is most likely the stale one, because an old master that
-  // returns after a failover has no replicas.
-  listMembers: (snapshot) => listMasters(snapshot).toSorted((one, other) => countReplicas(one) - countReplicas(other)),
+  listMembers: rankByStaleness,
+  describeTarget: (_snapshot, { member }) => ({ fences: member }),
   plan: planMasterFence,
   planDeferredFence,
 });
-
-/** Redis has no epoch that would show which master is newer. The survivor is the other master with the most replicas. */
-function describeRivals(
-  snapshot: ReplicationSnapshot,
-  target: ReplicationServer,
-  isAfterFailover: boolean,
-): RivalLeaders {
-  const listFollowers = (server: ReplicationServer) => (getReplicationInfo(server)?.replicas ?? []).map(formatAddress);
-  const survivor = findSurvivor(snapshot, target);
-  // The failover left the survivor as the only master. If the target has more replicas now, someone has reversed that.
-  const wasLastLeader = isAfterFailover && survivor !== undefined && countReplicas(survivor) >= countReplicas(target);
-  return {
-    target: { followers: listFollowers(target), wasLastLeader: false },
-    survivor: { followers: survivor === undefined ? [] : listFollowers(survivor), wasLastLeader },
-    history: "unknown",
-  };
-}
-
-function findSurvivor(snapshot: ReplicationSnapshot, target: ReplicationServer): ReplicationServer | undefined {
-  return listMasters(snapshot)
-    .filter((one) => one !== target)
-    .toSorted((one, other) => countReplicas(other) - countReplicas(one))[0];
-}
 
 function planMasterFence(snapshot: ReplicationSnapshot, server: ReplicationServer): PlannedSteps {
   const { member } = server;
@@ -107,9 +83,6 @@ function planMasterFence(snapshot: ReplicationSnapshot, server: ReplicationServe
       blockers: omitNullBlockers(checkReadOnlyAsReplica("redis-replication", server)),
       warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
     },
-    assessFence(describeRivals(snapshot, server, false), () =>
-      createMessage("redis-replication/warning.may-be-rightful", { member }),
-    ),
     planSaveRoleToConfig(server, unreachableMasterAddressForFencing, [conditions.fenced(member)]),
   );
 }
@@ -117,7 +90,7 @@ function planMasterFence(snapshot: ReplicationSnapshot, server: ReplicationServe
 /**
  * Plans making an old master read-only after its host, which was unreachable during a failover, has come back.
  */
-function planDeferredFence(snapshot: ReplicationSnapshot, member: string): PlannedSteps {
+function planDeferredFence(snapshot: ReplicationSnapshot, member: string, promoted?: string): PlannedSteps {
   const server = findServer(snapshot, member);
   if (server === null || getReplicaState(server) !== null) return emptyRecoveryPlan;
   const masters = listMasters(snapshot);
@@ -125,25 +98,19 @@ function planDeferredFence(snapshot: ReplicationSnapshot, member: string): Plann
   if (isStopped && (getConfiguredMasterAddress(server) ?? "") !== "") return emptyRecoveryPlan;
   if (masters.includes(server) && listReplicas(snapshot).length === snapshot.servers.length - 1)
     return emptyRecoveryPlan;
-  const successor = mayFenceUnattended(describeRivals(snapshot, server, true))
-    ? findSurvivor(snapshot, server)
-    : undefined;
+  const successor = findProvenSuccessor(describeRivalry(snapshot, member, promoted));
   const sentinel = checks.noSentinel(snapshot);
-  if (sentinel !== null || successor === undefined || !(isStopped || masters.includes(server)))
+  if (sentinel !== null || successor === null || !(isStopped || masters.includes(server)))
     return {
       ...emptyRecoveryPlan,
       blockers: [sentinel ?? createMessage("redis-replication/not-proven-replaced", { member })],
     };
   if (!isStopped) return planMasterFence(snapshot, server);
-  const assumptions = [conditions.master(successor.member)];
+  const assumptions = [conditions.master(successor)];
   const saved = planSaveRoleToConfig(server, unreachableMasterAddressForFencing, assumptions);
   // If the stopped server's configuration file cannot be edited, refuse the plan, with the warnings about that file as
   // the reasons. The server can then be made read-only only after it has started.
   return mergePartialRecoveryPlans(saved, { assumptions, blockers: mayLoseData(saved) ? (saved.warnings ?? []) : [] });
-}
-
-function countReplicas(server: ReplicationServer): number {
-  return getReplicationInfo(server)?.replicas.length ?? 0;
 }
 
 function describeMaster(server: ReplicationServer): Message {
@@ -151,7 +118,7 @@ function describeMaster(server: ReplicationServer): Message {
   return createMessage("redis-replication/warning.master-state", {
     member: server.member,
     keys: info?.keyCount ?? 0,
-    replicas: countReplicas(server),
+    replicas: listFollowers(server).length,
     clients: info?.clients.connected ?? 0,
     upMs: (info?.uptimeSeconds ?? 0) * 1000,
   });

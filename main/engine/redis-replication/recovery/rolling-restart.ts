@@ -3,6 +3,7 @@ import { assessSavedSettings } from "../../shared/redis-server/next-start/saved-
 import {
   createRollingRestartAction,
   planLeaderHandoverAndRestart,
+  planHandovers,
   planRollingRestartPerMember,
 } from "../../shared/plans/rolling-restart";
 import { enforceSafetyRules } from "../../shared/safety/enforce";
@@ -13,7 +14,7 @@ import { type ReplicationSnapshot, findSoleMaster, listDirectReplicas, listRepli
 import { replicationSafety } from "../safety";
 import { checks, conditions } from "./conditions";
 import { expectReplica, redisStopStartStepBuilders } from "./start";
-import { listSwitchoverTargets, switchoverAction } from "./switchover";
+import { switchoverAction } from "./switchover";
 import { restartServerAction } from "./restart";
 import { findSaveObstacle } from "./steps";
 
@@ -27,11 +28,7 @@ export const replicationRollingRestartAction = createRollingRestartAction<Replic
     const { recovered, wrongRole } = expectReplica(master);
     const masterTurn = planLeaderHandoverAndRestart(
       master.member,
-      planRollingRestartPerMember(
-        enforceSafetyRules(replicationSafety, switchoverAction),
-        snapshot,
-        listSwitchoverTargets(snapshot),
-      ),
+      planHandovers(enforceSafetyRules(replicationSafety, switchoverAction), snapshot),
       listMemberStopStartBlockers("redis-replication", master),
       ({ steps }) => [
         ...steps,

@@ -6,7 +6,6 @@ import { assessDemotion } from "../../shared/redis-server/takeover/demotion";
 import { checkCommandsAvailable } from "../../shared/redis-server/takeover/access";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { markIndependent } from "../../shared/redis-server/steps";
-import { listSwitchoverCandidates } from "../candidates";
 import { listUnmonitoredReplicas } from "../health";
 import {
   findReplicaInSourceInfo,
@@ -53,7 +52,7 @@ export const switchoverAction = defineMemberAction<ReplicationSnapshot, Replicat
         : checkNoUnreadMaster(snapshot),
       listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
     ),
-  listMembers: listSwitchoverTargets,
+  listMembers: listReplicas,
   describeTarget: (snapshot, { member }) => ({ promotes: member, replacedLeader: findSoleMaster(snapshot)?.member }),
   listMemberBlockers: (snapshot, { member }) => [
     checks.copies(snapshot, { member, master: findSoleMaster(snapshot)?.member ?? "" }) ??
@@ -103,10 +102,6 @@ export const switchoverAction = defineMemberAction<ReplicationSnapshot, Replicat
     );
   },
 });
-
-export function listSwitchoverTargets(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
-  return [...new Set([...listSwitchoverCandidates(snapshot), ...listReplicas(snapshot)])];
-}
 
 /**
  * Builds a step that runs CONFIG REWRITE before the switchover, to verify that the server will be able to save its new

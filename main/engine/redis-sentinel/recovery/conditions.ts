@@ -26,6 +26,7 @@ import {
   type RedisDataServer,
   type Sentinel,
   type SentinelSnapshot,
+  hasNoDownFlag,
 } from "../snapshot";
 import {
   getReplicaPriority,
@@ -33,6 +34,8 @@ import {
   isSelectableReplica,
   listPreferredReplicas,
 } from "../safety/selection";
+import { checkOutvoted } from "../../shared/safety/split-brain";
+import { describeRivalry } from "../safety/rivals";
 
 interface AllowedLagParams {
   readonly allowedBytes: number;
@@ -57,7 +60,9 @@ export const {
       ? null
       : createMessage("redis-sentinel/no-other-master", { member }),
   outvoted: (now, { member }: MemberConditionParams) =>
-    checkIsOutvotedMaster(now, member) ?? checkRunningSentinelsRead(now) ?? checkSentinelsReadyForFailover(now),
+    checkOutvoted(describeRivalry(now, member)) ??
+    checkRunningSentinelsRead(now) ??
+    checkSentinelsReadyForFailover(now),
   goodReplica: (now, { allowedBytes }: AllowedLagParams) => checkPreferredReplicaLag(now, allowedBytes),
   acknowledged: (now) => checkReplicaAcksAreRecent(now),
   patient: (now, { neededMs }: { readonly neededMs: number }) => {
@@ -169,26 +174,6 @@ function findSentinel(now: SentinelSnapshot, member: string): Sentinel | null {
   return now.sentinels.find((one) => one.member === member) ?? null;
 }
 
-/**
- * Passes if the member is a master, and most sentinels reach and advertise another master in the latest epoch. During a
- * failover most sentinels still advertise the old master, and only the one that leads the failover knows better.
- */
-function checkIsOutvotedMaster(now: SentinelSnapshot, member: string): Message | null {
-  const { advertisedMaster, sentinels } = now;
-  const masters = listMasters(now).map((one) => one.member);
-  const elected = advertisedMaster === null ? member : getServerNameByAddress(now, advertisedMaster.address);
-  const votes = sentinels.flatMap(({ master }) => (master.kind === "value" ? [master.value] : []));
-  const latestEpoch = Math.max(...votes.map(({ configEpoch }) => configEpoch));
-  const supporters = votes.filter(
-    ({ address, configEpoch, flags }) =>
-      configEpoch === latestEpoch && hasNoDownFlag(flags) && getServerNameByAddress(now, address) === elected,
-  );
-  const isReplaced = elected !== member && masters.includes(member) && masters.includes(elected);
-  return isReplaced && supporters.length > sentinels.length / 2
-    ? null
-    : createMessage("redis-sentinel/not-outvoted", { member });
-}
-
 function checkIsSoleMaster(now: SentinelSnapshot, member: string): Message | null {
   return findSoleMaster(now)?.member === member
     ? null
@@ -291,10 +276,6 @@ export function checkPromotionCandidatesReachable(now: SentinelSnapshot): Messag
   if (unreachable.length === 0) return null;
   const names = new Set(unreachable.map(({ address }) => getServerNameByAddress(now, address)));
   return createMessage("redis-sentinel/promotable-unseen", { members: [...names].join(", ") });
-}
-
-function hasNoDownFlag(flags: readonly string[]): boolean {
-  return !["s_down", "o_down", "disconnected"].some((flag) => flags.includes(flag));
 }
 
 /**

@@ -1,15 +1,11 @@
-import { type Message, createMessage } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { assessElection } from "../../shared/safety/takeover";
 import { assessMissingWrites } from "../../shared/safety/leader-replacement";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
-import {
-  compareWithFailedMaster,
-  describePossibleLeader,
-  listUnprovenMasterBlockers,
-} from "../../shared/redis-server/takeover/demotion";
+import { compareWithFailedMaster } from "../../shared/redis-server/takeover/demotion";
 import { defineMemberAction } from "../../shared/plans/member-action";
-import { getServerInfo, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
+import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { planMemberFencing } from "../../shared/safety/fencing";
 import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
 import {
@@ -59,7 +55,9 @@ export const emergencyFailoverAction = defineMemberAction<SentinelSnapshot, Redi
     ].filter((reason) => reason !== null);
   },
   listMembers: (snapshot) => [findAdvertisedMaster(snapshot)].filter((lost) => lost !== null),
-  listMemberBlockers: listMasterDownBlockers,
+  listMemberBlockers: (snapshot, lost) =>
+    isServerDown(lost) ? [checkNoSentinelReachesMaster(snapshot, lost.member)] : [],
+  describeTarget: (_snapshot, { member }) => ({ replaces: { member, isAttested: false } }),
   plan: (snapshot, lost, _options, lookUp) => {
     const target = lost.member;
     const coordinator = findSentinelOnOtherHost(snapshot, lost.node);
@@ -140,17 +138,6 @@ function assessReplicasAhead(snapshot: SentinelSnapshot): readonly PartialRecove
           : [];
       }),
     );
-}
-
-/**
- * Returns the reasons why the master cannot be treated as down. Its host must confirm that it is stopped or hung, and
- * no sentinel may be in contact with it.
- */
-function listMasterDownBlockers(snapshot: SentinelSnapshot, lost: RedisDataServer): readonly Message[] {
-  const blockers = listUnprovenMasterBlockers("redis-sentinel", describePossibleLeader(lost, []), false);
-  return blockers.length > 0
-    ? blockers
-    : [checkNoSentinelReachesMaster(snapshot, lost.member)].filter((one) => one !== null);
 }
 
 function findAdvertisedMaster(snapshot: SentinelSnapshot): RedisDataServer | null {

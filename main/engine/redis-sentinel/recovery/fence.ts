@@ -18,6 +18,7 @@ export const fenceMasterAction = defineMemberAction<SentinelSnapshot, RedisDataS
   verifyWithinMs: 60_000,
   blockers: (snapshot) => (listMasters(snapshot).length < 2 ? [createMessage("redis-sentinel/no-second-master")] : []),
   listMembers: listMasters,
+  describeTarget: (_snapshot, { member }) => ({ fences: member }),
   listMemberBlockers: (snapshot, one) => {
     const blocker = checks.outvoted(snapshot, { member: one.member });
     return blocker === null ? listMemberStopStartBlockers("redis-sentinel", one) : [blocker];

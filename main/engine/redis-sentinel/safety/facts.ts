@@ -1,7 +1,7 @@
 import type { PlanLookup } from "../../api/recovery";
-import type { Shortfall, TakeoverGroup } from "../../api/safety";
+import type { EngineSafetyFacts, Shortfall, TakeoverGroup } from "../../api/safety";
 import { type StartRole, describeRedisStart } from "../../shared/redis-server/next-start/start-facts";
-import { cacheTakeoverGroups } from "../../shared/safety/enforce";
+import { rankTakeoverGroups } from "../../shared/safety/candidate-ranking";
 import { findSavedRole, createReplicaRoleCheck } from "../../shared/redis-server/next-start/saved-role";
 import { getReplicationInfo } from "../../shared/redis-server/server";
 import { isDisqualifying, listSuccessors, toShortfalls } from "../../shared/safety/takeover";
@@ -20,9 +20,16 @@ import {
 } from "../snapshot";
 import { listCommandShortfalls } from "./commands";
 import { listPreferredReplicas, listSelectionShortfalls } from "./selection";
+import { describeNamedMasters, describePossibleLeader } from "../../shared/redis-server/takeover/demotion";
+import { describeRivalry } from "./rivals";
 
-export const sentinelSafety = cacheTakeoverGroups<SentinelSnapshot>({
-  listTakeoverGroups: (snapshot) => [describeTakeoverGroup(snapshot)],
+export const sentinelSafety: EngineSafetyFacts<SentinelSnapshot> = {
+  listTakeoverGroups: rankTakeoverGroups((snapshot) => [describeTakeoverGroup(snapshot)]),
+  describeOutage: (snapshot) => {
+    const master = findDataServerByAddress(snapshot, snapshot.advertisedMaster?.address ?? "");
+    return describeNamedMasters("redis-sentinel", master === null ? [] : [describePossibleLeader(master, [])]);
+  },
+  describeRivalry,
   // Only a plan can read the data files.
   describeStart: (snapshot, member, lookUp) => {
     const server = findSentinelMember(snapshot, member);
@@ -36,11 +43,11 @@ export const sentinelSafety = cacheTakeoverGroups<SentinelSnapshot>({
     // The sentinels correct any role and source. Only a rolling restart, which restarts the master, relies on the saved role.
     return [...listRedisStartChecks(server), createReplicaRoleCheck(server, [master.node], server !== master)];
   },
-});
+};
 
 export function listSentinelSuccessors(snapshot: SentinelSnapshot): readonly RedisDataServer[] {
   const names = sentinelSafety.listTakeoverGroups(snapshot).flatMap(listSuccessors);
-  return snapshot.data.filter(({ member }) => names.includes(member));
+  return names.flatMap((name) => snapshot.data.filter(({ member }) => member === name));
 }
 
 function describeTakeoverGroup(snapshot: SentinelSnapshot): TakeoverGroup {

@@ -73,6 +73,12 @@ export function planRollingRestartPerMember<S>(
   }));
 }
 
+/** Builds the possible transfers of leadership from a recovery to which the safety rules are applied, best first. */
+export function planHandovers<S>(switchover: RecoveryAction<S>, snapshot: S): readonly MemberRollingRestartPlan[] {
+  const targets = switchover.targets(snapshot).map(({ target }) => ({ member: target }));
+  return planRollingRestartPerMember(switchover, snapshot, targets);
+}
+
 /**
  * Plans the leader's part of a rolling restart: transfer leadership to another member, then restart. `handovers` lists
  * the possible transfers, and the first one that is not blocked is used.

@@ -2,6 +2,7 @@
 import { removeDuplicates } from "../../api/plan-parts";
 import { isLoopback } from "../network/loopback";
 import { type HbaRule, toAddressBits } from "./hba-rules";
+import { memoizeByObject } from "../memoize";
 
 export interface ServerAccess {
   readonly rules: readonly HbaRule[];
@@ -16,13 +17,13 @@ export function listRefusedClients(leader: ServerAccess, candidate: ServerAccess
     pair.some(
       (address) => address === rule.address || (rule.prefix !== null && toAddressBits(address) === rule.prefix),
     );
-  const mirrors = compareRules(candidate.rules, leader.rules).filter((rule) => !namesPair(rule));
+  const mirrors = compareRules(candidate.rules)(leader.rules).filter((rule) => !namesPair(rule));
   // Servers often list each other, so each lacks the line for itself. It may use a name or an address that is not known here.
   const isLineForPeer = (rule: HbaRule): boolean =>
     namesPair(rule) ||
     ((rule.prefix === null || rule.database === "replication") &&
       mirrors.some((mirror) => isOneHost(mirror) && mirror.database === rule.database));
-  return compareRules(leader.rules, candidate.rules).filter((rule) =>
+  return compareRules(leader.rules)(candidate.rules).filter((rule) =>
     // A network's replication line may be narrowed to the members, for which there is `mayAdmitReplication`.
     isOneHost(rule) ? !isLineForPeer(rule) : rule.database !== "replication",
   );
@@ -41,22 +42,17 @@ export function mayAdmitReplication(rules: readonly HbaRule[], addresses: readon
 }
 
 /** A comparison takes quadratic time, and a reading of the rules serves many polls. */
-const comparisonCache = new WeakMap<object, WeakMap<object, readonly HbaRule[]>>();
-
-function compareRules(before: readonly HbaRule[], after: readonly HbaRule[]): readonly HbaRule[] {
-  const known = comparisonCache.get(before) ?? new WeakMap<object, readonly HbaRule[]>();
-  // The rules of `after` are tried too, because a narrow one may shadow a wide one.
-  const refused =
-    known.get(after) ??
+const compareRules = memoizeByObject((before: readonly HbaRule[]) =>
+  memoizeByObject((after: readonly HbaRule[]): readonly HbaRule[] =>
+    // The rules of `after` are tried too, because a narrow one may shadow a wide one.
     removeDuplicates([...before, ...after]).flatMap((clients) => {
       const method = findMethod(before, clients);
       return method === "reject" || acceptsSameLogin(findMethod(after, clients), method)
         ? []
         : [{ ...clients, method }];
-    });
-  comparisonCache.set(before, known.set(after, refused));
-  return refused;
-}
+    }),
+  ),
+);
 
 /** As in PostgreSQL, the first matching rule decides. */
 function findMethod(rules: readonly HbaRule[], clients: HbaRule): string {

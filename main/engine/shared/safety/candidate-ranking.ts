@@ -1,26 +1,41 @@
-/** What an engine knows about the replicas that could replace a failed leader. */
-export interface CandidateCriteria<R> {
-  /** False for a replica that must not be the first choice whatever it holds, such as a paused or delayed one. */
-  isPromotable(replica: R): boolean;
-  /** Returns a positive number if `one` holds newer data than `other`, and a negative number if it holds older data. */
-  compareData(one: R, other: R): number;
-  /** Breaks ties between replicas with the same data. The numbers are compared in order, and the lower one wins. */
-  listPenalties?(replica: R): readonly number[];
+// The one ranking of successors. Offers, the topology, the impact of a failure and automatic failover all follow it.
+import { mayLoseData } from "../../../../contract/logic/plan-risk";
+import type { TakeoverCandidate, TakeoverGroup } from "../../api/safety";
+import { memoizeByObject } from "../memoize";
+import { addDataShortfalls } from "../verify/known-differences";
+import { assessPromotion, isDisqualifying } from "./takeover";
+
+type GroupLister<S> = (snapshot: S) => readonly TakeoverGroup[];
+
+/**
+ * Adds the results of verifications to an engine's groups and sorts their candidates, best first. It does so once per
+ * snapshot, because each rule and each target of a poll asks. Applying it twice changes nothing.
+ */
+export function rankTakeoverGroups<S>(listGroups: GroupLister<S>): GroupLister<S> {
+  const rank = memoizeByObject((snapshot: S & object) =>
+    listGroups(snapshot).map((group) => (group.isRanked ? group : rankCandidates(addDataShortfalls(snapshot, group)))),
+  );
+  return rank as GroupLister<S>;
 }
 
-/** Sorts failover candidates, best first: by whether they can be promoted, then by their data, then by penalties. */
-export function rankPromotionCandidates<R>(replicas: readonly R[], criteria: CandidateCriteria<R>): readonly R[] {
-  return replicas
-    .map((replica) => ({
-      replica,
-      isPromotable: criteria.isPromotable(replica),
-      penalties: criteria.listPenalties?.(replica) ?? [],
-    }))
-    .toSorted(
-      (one, other) =>
-        Number(other.isPromotable) - Number(one.isPromotable) ||
-        criteria.compareData(other.replica, one.replica) ||
-        (one.penalties.map((value, at) => value - (other.penalties[at] ?? 0)).find(Boolean) ?? 0),
-    )
-    .map(({ replica }) => replica);
+function rankCandidates(group: TakeoverGroup): TakeoverGroup {
+  const candidates = group.candidates
+    .map((candidate) => ({ candidate, penalties: listPenalties(group, candidate) }))
+    .toSorted((one, other) => one.penalties.map((value, at) => value - (other.penalties[at] ?? 0)).find(Boolean) ?? 0)
+    .map(({ candidate }) => candidate);
+  return { ...group, candidates, isRanked: true };
+}
+
+/** The numbers are compared in order, and the lower one wins. */
+function listPenalties(group: TakeoverGroup, candidate: TakeoverCandidate): readonly number[] {
+  const { member, shortfalls, penalties = [] } = candidate;
+  // What the whole group lacks would hide the differences between its candidates.
+  const promotion = assessPromotion({ ...group, shortfalls: [], candidates: [candidate] }, member);
+  return [
+    Number((promotion.blockers ?? []).length > 0),
+    Number(mayLoseData(promotion)),
+    Number(shortfalls.some(isDisqualifying)),
+    ...penalties,
+    shortfalls.length,
+  ];
 }

@@ -1,6 +1,8 @@
 import type { FailureImpact } from "../../../../contract/model/tolerance";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { ServerEngineId } from "../messages";
+import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
+import { mayLoseData } from "../../../../contract/logic/plan-risk";
 
 /** A leader and its replicas, some of which could replace it. */
 export interface LeaderWithFailoverCandidates {
@@ -60,4 +62,43 @@ export function describePotentialDataLoss(engine: ServerEngineId, lagsBytes: rea
   if (knownLags.length < lagsBytes.length) return createMessage(`${engine}/gone.loss-unknown`);
   const bytes = Math.max(0, ...knownLags);
   return bytes === 0 ? createMessage(`${engine}/gone.caught-up`) : createMessage(`${engine}/gone.behind`, { bytes });
+}
+
+/** A failover that an operator would have to start. */
+export interface ManualFailover<S> {
+  /** The recovery, with the safety rules applied. */
+  readonly failover: RecoveryAction<S>;
+  /** The cluster as it would be after the failure. */
+  readonly simulated: S;
+  /** The leader's present successors, best first. */
+  readonly successors: readonly string[];
+  readonly measureLossBytes: (heir: string) => number | null;
+  readonly listNotes?: (heir: string, plan: PlannedSteps) => readonly Message[];
+}
+
+/** Predicts the result by planning the failover, so that the prediction names only a successor that it would accept. */
+export function predictManualFailover<S>(
+  engine: "postgresql" | "mysql",
+  { failover, simulated, successors, measureLossBytes, listNotes }: ManualFailover<S>,
+): Omit<FailureImpact, "member"> {
+  const [blockers, targets] = [failover.blockers(simulated), failover.targets(simulated)];
+  const accepted = targets.filter((one) => one.blockers.length === 0).map(({ target }) => target);
+  const heir = successors.find((member) => accepted.includes(member)) ?? accepted[0];
+  if (heir === undefined || blockers.length > 0) {
+    const notes = blockers.length > 0 ? [...blockers] : targets.flatMap((one) => one.blockers.slice(0, 1));
+    return { level: "watch", outcome: createMessage(`${engine}/gone.refused`), notes };
+  }
+  const [plan, lossBytes] = [failover.plan(simulated, heir), measureLossBytes(heir)];
+  const isRisky = mayLoseData(plan);
+  return {
+    level: "watch",
+    outcome: createMessage(`${engine}/gone.by-hand`, { heir }),
+    action: failover.action,
+    ...(!isRisky && lossBytes !== null && { lossBytes }),
+    notes: [
+      describePotentialDataLoss(engine, [lossBytes]),
+      ...(isRisky ? [createMessage(`${engine}/gone.risky`)] : []),
+      ...(listNotes?.(heir, plan) ?? []),
+    ],
+  };
 }

@@ -15,50 +15,57 @@ export interface LockFacts {
   readonly possibleWriters: readonly string[];
 }
 
-export interface LockWording {
+export interface LockOutage {
+  readonly lock: LockFacts;
+  readonly wording: LockWording;
+}
+
+interface LockWording {
   takesWrites(members: readonly string[]): Message;
   isLocked(holders: readonly string[]): Message;
   mayTakeWrites(member: string): Message;
 }
 
 /** Passes if no member is known to accept writes, and every member that responds sees the lock as free. */
-export function checkLockIsFree({ writers, holders, seesFreeLock }: LockFacts, wording: LockWording): Message | null {
+export function checkLockIsFree({ lock, wording }: LockOutage): Message | null {
+  const { writers, holders, seesFreeLock } = lock;
   if (writers.length > 0) return wording.takesWrites(writers);
   const named = holders.filter((holder) => holder !== null);
   return named.length === 0 && seesFreeLock.length > 0 && seesFreeLock.every(Boolean) ? null : wording.isLocked(named);
 }
 
 /** A free lock does not prove that its last holder has stopped, so every possible writer blocks the replacement too. */
-export function listLockReplacementBlockers(facts: LockFacts, wording: LockWording): readonly Message[] {
-  const unproven = facts.possibleWriters.map((member) => wording.mayTakeWrites(member));
-  return [checkLockIsFree(facts, wording), ...unproven].filter((one) => one !== null);
+export function listLockReplacementBlockers(outage: LockOutage): readonly Message[] {
+  const unproven = outage.lock.possibleWriters.map((member) => outage.wording.mayTakeWrites(member));
+  return [checkLockIsFree(outage), ...unproven].filter((one) => one !== null);
 }
 
 /** Two writers, of which the survivor holds the lock. Terms start at 1, and null means unread. */
-export interface LockRivals {
+export interface LockRivalry {
+  readonly lock: LockFacts;
   readonly targetTerm: number | null;
   readonly survivorTerm: number | null;
   readonly isTargetFrozen: boolean;
+  readonly wording: Readonly<Record<"refused" | "fewWitnesses" | "termUnread", Message>>;
 }
 
 /**
  * Most other members must agree on the holder, whose term must be newer. That rules out what only looks like a failover:
  * a leader in another coordinator, a new empty cluster, or a manual promotion.
  */
-export function isReplacedByLockHolder(facts: LockFacts, { targetTerm, survivorTerm }: LockRivals): boolean {
-  const isAgreed = facts.holders.length === 1 && facts.witnessCount * 2 > facts.memberCount - 1;
-  return isAgreed && (survivorTerm ?? 0) > (targetTerm ?? 1);
+export function checkReplacedByLockHolder({ lock, targetTerm, survivorTerm, wording }: LockRivalry): Message | null {
+  const isAgreed = lock.holders.length === 1 && lock.witnessCount * 2 > lock.memberCount - 1;
+  return isAgreed && (survivorTerm ?? 0) > (targetTerm ?? 1) ? null : wording.refused;
 }
 
 /** A doubt makes the fence "May lose data". A frozen server serves no clients, so its unread term is no doubt. */
-export function assessLockFence(
-  { witnessCount, memberCount }: LockFacts,
-  { targetTerm, isTargetFrozen }: LockRivals,
-  doubts: { readonly fewWitnesses: Message; readonly termUnread: Message },
-): PartialRecoveryPlan {
+export function assessLockFence(rivalry: LockRivalry): PartialRecoveryPlan {
+  const { lock, targetTerm, isTargetFrozen, wording } = rivalry;
+  const blocker = checkReplacedByLockHolder(rivalry);
+  if (blocker !== null) return { blockers: [blocker] };
   return stateEffect(
     "possible-loss",
-    witnessCount * 2 > memberCount ? null : doubts.fewWitnesses,
-    isTargetFrozen || targetTerm !== null ? null : doubts.termUnread,
+    lock.witnessCount * 2 > lock.memberCount ? null : wording.fewWitnesses,
+    isTargetFrozen || targetTerm !== null ? null : wording.termUnread,
   );
 }

@@ -16,16 +16,17 @@ export interface PossibleLeader {
   readonly receivers: readonly string[] | null;
 }
 
-export interface OutageFacts {
+export interface Outage {
   /** The members that accept writes now. */
   readonly leaders: readonly string[];
   /** Set if a replica receives from a server that is not in the inventory. */
   readonly unmonitoredLeader: Message | null;
   readonly possibleLeaders: readonly PossibleLeader[];
+  readonly wording: ReplacementWording;
 }
 
 /** An engine's words for each reason to refuse a failover. */
-export interface ReplacementWording {
+interface ReplacementWording {
   leaderServes(leader: string): readonly Message[];
   leaderUnknown(): readonly Message[];
   notProvenDown(leader: PossibleLeader): readonly Message[];
@@ -34,14 +35,19 @@ export interface ReplacementWording {
   stillReplicates(leader: PossibleLeader): readonly Message[];
 }
 
+/** For an engine that has one message for all of them. */
+export function wordEveryRefusalAs(message: Message): ReplacementWording {
+  const say = (): readonly Message[] => [message];
+  return { leaderServes: say, leaderUnknown: say, notProvenDown: say, mayBeLeader: say, stillReplicates: say };
+}
+
 /**
  * Lists why the leader must not be replaced. Every possible leader needs proof of its death. The operator's attestation
  * stands in for that proof only where the host is unreachable, and never against a replica that still hears from it.
  */
 export function listReplacementBlockers(
-  { leaders, unmonitoredLeader, possibleLeaders }: OutageFacts,
+  { leaders, unmonitoredLeader, possibleLeaders, wording }: Outage,
   isAttested: boolean,
-  wording: ReplacementWording,
 ): readonly Message[] {
   if (leaders[0] !== undefined) return wording.leaderServes(leaders[0]);
   if (!possibleLeaders.some(({ wasLeader }) => wasLeader)) return wording.leaderUnknown();

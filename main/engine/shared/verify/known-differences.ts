@@ -4,7 +4,7 @@ import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { DataDifference } from "../../../../contract/model/verification";
 import type { RecoveryAction } from "../../api/recovery";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
-import type { EngineSafetyFacts, Shortfall } from "../../api/safety";
+import type { EngineSafetyFacts, Shortfall, TakeoverGroup } from "../../api/safety";
 
 export interface KnownDifferences {
   readonly data: readonly DataDifference[];
@@ -60,44 +60,28 @@ export const dataDiffersRule: HealthRule<unknown> = {
     })),
 };
 
-export function addDataShortfalls<S>(facts: EngineSafetyFacts<S>): EngineSafetyFacts<S> {
-  return {
-    ...facts,
-    listTakeoverGroups: (snapshot) => {
-      const [groups, differences] = [facts.listTakeoverGroups(snapshot), listDataDifferences(snapshot)];
-      if (differences.length === 0) return groups;
-      return groups.map((group) => ({
-        ...group,
-        candidates: group.candidates.map((candidate) => {
-          // Clients have worked with the leader's copy, so leaving it changes their data even if it is the odd one.
-          const relevant = differences.filter(
-            ({ member, peers, wasLeader }) =>
-              member === candidate.member ||
-              (peers.includes(candidate.member) && (group.leader === null ? wasLeader : group.leader === member)),
-          );
-          const added = describeByMember(relevant).map((params): Shortfall => ({
-            kind: params.member === candidate.member ? "data-differs" : "leader-data-differs",
-            message: createMessage("verify/shortfall", params),
-            reportedAs: dataDiffersCode,
-          }));
-          return { ...candidate, shortfalls: [...candidate.shortfalls, ...added] };
-        }),
-      }));
-    },
-  };
+export function addDataShortfalls(snapshot: unknown, group: TakeoverGroup): TakeoverGroup {
+  const candidates = group.candidates.map((candidate) => {
+    // Clients have worked with the leader's copy, so leaving it changes their data even if it is the odd one.
+    const relevant = listDataDifferences(snapshot).filter(
+      ({ member, peers, wasLeader }) =>
+        member === candidate.member ||
+        (peers.includes(candidate.member) && (group.leader === null ? wasLeader : group.leader === member)),
+    );
+    const added = describeByMember(relevant).map((params): Shortfall => ({
+      kind: params.member === candidate.member ? "data-differs" : "leader-data-differs",
+      message: createMessage("verify/shortfall", params),
+      reportedAs: dataDiffersCode,
+    }));
+    return { ...candidate, shortfalls: [...candidate.shortfalls, ...added] };
+  });
+  return { ...group, candidates };
 }
 
-/** Offers an odd copy last for promotion, and warns before a rebuild replaces a copy that may be the right one. */
+/** Warns before a rebuild replaces a copy that may be the right one. */
 export function heedDataDifferences<S>(safety: EngineSafetyFacts<S>, recovery: RecoveryAction<S>): RecoveryAction<S> {
   return {
     ...recovery,
-    targets: (snapshot) => {
-      const [targets, differences] = [recovery.targets(snapshot), listDataDifferences(snapshot)];
-      if (differences.length === 0) return targets;
-      const rank = (promoted: string | undefined): number =>
-        Number(differences.some(({ member }) => member === promoted));
-      return targets.toSorted((one, other) => rank(one.promotes) - rank(other.promotes));
-    },
     plan: (snapshot, target, options, lookUp) => {
       const plan = recovery.plan(snapshot, target, options, lookUp);
       if (!recovery.answers.includes(dataDiffersCode)) return plan;

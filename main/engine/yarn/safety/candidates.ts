@@ -17,23 +17,22 @@ import { hasZooKeeperSession, type ResourceManager, type YarnSnapshot } from "..
 import { createsChildQueues, listQueues, queuePrefix, readQueueTree } from "./capacity-queues";
 import { readAllocations } from "./fair-queues";
 import { findQueueSettings, listYarnFileFaults } from "./start-files";
+import { memoizeByObject } from "../../shared/memoize";
 
-const groups = new WeakMap<readonly ResourceManager[], TakeoverGroup>();
+export function getResourceManagerGroup({ resourceManagers }: Pick<YarnSnapshot, "resourceManagers">): TakeoverGroup {
+  return buildGroup(resourceManagers);
+}
 
-export function getResourceManagerGroup({
-  resourceManagers: all,
-}: Pick<YarnSnapshot, "resourceManagers">): TakeoverGroup {
+const buildGroup = memoizeByObject((all: readonly ResourceManager[]): TakeoverGroup => {
   const active = findActiveMaster(all);
-  const group = groups.get(all) ?? {
+  return {
     leader: active?.member ?? null,
     candidates: all
       .filter((one) => one !== active)
       .map((one) => ({ member: one.member, shortfalls: listShortfalls(one, active) })),
     evidence: all.flatMap(({ info, startFiles }) => [info.evidence.id, ...(startFiles?.evidence ?? [])]),
   };
-  groups.set(all, group);
-  return group;
-}
+});
 
 export function listReadyStandbys(snapshot: YarnSnapshot): readonly string[] {
   return listSuccessors(getResourceManagerGroup(snapshot));

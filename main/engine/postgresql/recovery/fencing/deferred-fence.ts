@@ -10,8 +10,8 @@ import { listFileAccessBlockers } from "../rejoining/join-context";
 import { wouldStartAsPrimary } from "../lost-primary";
 import { buildDisableReturnedPrimaryStep } from "./start-lock";
 import { buildStopStep, buildIrreversibleStepNotice } from "../steps";
-import { describeRivals } from "../../safety/rivals";
-import { mayFenceUnattended } from "../../../shared/safety/split-brain";
+import { describeRivalry } from "../../safety/rivals";
+import { findProvenSuccessor } from "../../../shared/safety/split-brain";
 
 /**
  * Plans fencing an old primary that was unreachable during a failover and has now come back. The plan prevents the
@@ -25,8 +25,8 @@ export function planFencingOfReturnedPrimary(snapshot: PostgresClusterSnapshot, 
   if (unreadable.length > 0) return buildBlockedPlan(unreadable);
   const isFenced = checks.locked(snapshot, { member }) === null && server.memberState.kind === "stopped";
   if (isFenced || !(server.memberState.kind === "primary" || wouldStartAsPrimary(server))) return emptyRecoveryPlan;
-  const successor = snapshot.servers.find((other) => mayFenceUnattended(describeRivals(snapshot, server, other)));
-  if (successor === undefined)
+  const successor = findServer(snapshot, findProvenSuccessor(describeRivalry(snapshot, member)) ?? "");
+  if (successor === null)
     return isSolePrimaryAgain(snapshot, server)
       ? emptyRecoveryPlan
       : buildBlockedPlan([createMessage("postgresql/not-proven-replaced", { member })]);

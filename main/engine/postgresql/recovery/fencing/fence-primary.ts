@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../../api/recovery";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
-import { listPrimaries, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../../snapshot";
+import { listPrimaries, type PostgresClusterSnapshot } from "../../snapshot";
 import { checkSameSystemId } from "../../history/system-identifiers";
 import { compareTimelines } from "../../history/timelines";
 import { listFileAccessBlockers } from "../rejoining/join-context";
@@ -11,9 +11,7 @@ import { planFencingOfReturnedPrimary } from "./deferred-fence";
 import { buildPreventPrimaryRestartStep } from "./start-lock";
 import { buildIrreversibleStepNotice, buildStopStep } from "../steps";
 import { planSyncCommitPostcondition } from "../synchronous";
-import { assessFence } from "../../../shared/safety/split-brain";
-import { describeRivals } from "../../safety/rivals";
-import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
+import { findSurvivingPrimary } from "../../safety/rivals";
 
 /**
  * Ends a split brain by stopping one of the primaries and preventing it from starting again. Its data is not changed.
@@ -32,9 +30,10 @@ export const fencePrimary: RecoveryAction<PostgresClusterSnapshot> = {
       ? []
       : primaries.map((server) => ({
           target: server.member,
+          fences: server.member,
           blockers: [
             ...listFileAccessBlockers(server),
-            ...checkSameSystemId(findSurvivingPrimary(snapshot, server) ?? server, server),
+            ...checkSameSystemId(findSurvivingPrimary(snapshot, server.member) ?? server, server),
           ],
         }));
   },
@@ -42,24 +41,15 @@ export const fencePrimary: RecoveryAction<PostgresClusterSnapshot> = {
   planDeferredFence: planFencingOfReturnedPrimary,
   plan: (snapshot, targetName) => {
     const target = findServer(snapshot, targetName);
-    const survivor = target === null ? undefined : findSurvivingPrimary(snapshot, target);
+    const survivor = findSurvivingPrimary(snapshot, targetName);
     if (target?.memberState.kind !== "primary" || survivor === undefined) return emptyRecoveryPlan;
     const { member } = target;
     const params = { member, primary: survivor.member };
     const survives = [conditions.primary(survivor.member)];
-    const rivals = describeRivals(snapshot, target, survivor);
-    const doubts = assessFence(rivals, (doubt) =>
-      doubt === "followed"
-        ? createMessage("postgresql/warning.fences-followed", {
-            ...params,
-            members: rivals.target.followers.join(", "),
-          })
-        : createMessage("postgresql/warning.fences-newer", params),
-    );
     const { title, node, effect, deadlineMs, postconditions } = buildStopStep(target, []);
     const undo = buildIrreversibleStepNotice("postgresql/no-undo.fenced", member);
     const commits = planSyncCommitPostcondition(snapshot, survivor);
-    return mergePartialRecoveryPlans(doubts, {
+    return {
       steps: [
         buildPreventPrimaryRestartStep(target, survives),
         { title, node, effect, deadlineMs, postconditions, preconditions: survives, changes: true, undo },
@@ -67,17 +57,6 @@ export const fencePrimary: RecoveryAction<PostgresClusterSnapshot> = {
       warnings: [createMessage("postgresql/warning.fences", params), ...commits.warnings],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [conditions.stopped(member), conditions.locked(member), ...survives, ...commits.goal],
-    });
+    };
   },
 };
-
-/** Returns the primary with the latest timeline, excluding the one to be fenced. */
-function findSurvivingPrimary(
-  snapshot: PostgresClusterSnapshot,
-  fenced: PostgresServerSnapshot,
-): PostgresServerSnapshot | undefined {
-  return listPrimaries(snapshot)
-    .filter(({ member }) => member !== fenced.member)
-    .sort(compareTimelines)
-    .at(-1);
-}

@@ -2,7 +2,12 @@
 import { type Message, createMessage } from "../../../../../contract/i18n/message";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import type { PlanLookup } from "../../../api/recovery";
-import { type PossibleLeader, assessMissingWrites, listReplacementBlockers } from "../../safety/leader-replacement";
+import {
+  type Outage,
+  type PossibleLeader,
+  assessMissingWrites,
+  wordEveryRefusalAs,
+} from "../../safety/leader-replacement";
 import { type RedisEngine, type RedisServer, getReplicaState } from "../server";
 import { measureUnreplicatedBytes } from "../next-start/start-facts";
 import { readServerFiles } from "../next-start/server-files";
@@ -88,18 +93,12 @@ export function describePossibleLeader(server: RedisServer, receivers: readonly 
   return { member, wasLeader: true, state: kind === "stopped" || kind === "hung" ? kind : unproven, receivers };
 }
 
-/** Asks for proof of death where the cluster itself names the one master to replace. */
-export function listUnprovenMasterBlockers(
+/** Describes an outage in which the cluster itself names the masters to replace. */
+export function describeNamedMasters(
   engine: RedisEngine,
-  master: PossibleLeader,
-  isAttested: boolean,
-): readonly Message[] {
-  const describe = () => [createMessage(`${engine}/not-proven-stopped`, { member: master.member })];
-  return listReplacementBlockers({ leaders: [], unmonitoredLeader: null, possibleLeaders: [master] }, isAttested, {
-    leaderServes: describe,
-    leaderUnknown: describe,
-    notProvenDown: describe,
-    mayBeLeader: describe,
-    stillReplicates: describe,
-  });
+  masters: readonly PossibleLeader[],
+  member = masters[0]?.member ?? "",
+): Outage {
+  const wording = wordEveryRefusalAs(createMessage(`${engine}/not-proven-stopped`, { member }));
+  return { leaders: [], unmonitoredLeader: null, possibleLeaders: masters, wording };
 }
