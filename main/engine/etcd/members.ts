@@ -2,42 +2,20 @@ import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric"
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
-import {
-  extractMetric,
-  createMetricWithValue,
-  createMissingMetric,
-  createNotApplicableValue,
-} from "../shared/views/metric-values";
+import { extractMetric, createNotApplicableValue } from "../shared/views/metric-values";
 import { anomalyThresholds } from "../shared/health/anomaly-thresholds";
 import type { MemberMetrics, MemberStatus } from "./probes";
 import { getQuotaBytes, type EtcdMember, type EtcdSnapshot, type EtcdStatsSinceLastPoll } from "./snapshot";
+import { buildRoleMetric } from "../shared/views/role-metric";
 
 /** Returns one entry per member, with the metrics shown in the members table. */
 export function listEtcdMembers({ members }: EtcdSnapshot): readonly EngineMember[] {
   return members.map((member) => ({
     member: member.member,
     node: member.node,
-    role: getMemberRole(member),
+    role: buildRoleMetric("etcd", member, member.status),
     figures: listMemberMetrics(member),
   }));
-}
-
-function getMemberRole({ memberState, status, liveness }: EtcdMember): ObservedMetric {
-  switch (memberState.kind) {
-    case "leader":
-    case "follower":
-    case "learner":
-    case "leaderless":
-    case "elsewhere":
-      return createMetricWithValue(`etcd/role.${memberState.kind}`, "text", status.evidence.id);
-    case "stopped":
-    case "hung":
-      return createMetricWithValue(`etcd/role.${memberState.kind}`, "text", liveness.evidence.id);
-    case "silent":
-    case "refusing":
-    case "unseen":
-      return createMissingMetric(memberState.reason, status.evidence.id);
-  }
 }
 
 function listMemberMetrics(member: EtcdMember): readonly NamedMetric[] {

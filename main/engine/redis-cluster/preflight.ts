@@ -1,8 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
-import { getReplicationInfo } from "../shared/redis-server/server";
 import { simulateStarts } from "../shared/redis-server/preflight";
-import { findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
+import { findClusterNode, findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
+import { clusterSafety } from "./safety";
 
 export const redisClusterPreflight: EnginePreflightConfig<ClusterSnapshot> = {
   routine: ["redis-cluster/failover", "redis-cluster/restart-node", "redis-cluster/rolling-restart"],
@@ -24,11 +24,13 @@ export const redisClusterPreflight: EnginePreflightConfig<ClusterSnapshot> = {
         ),
       };
       const scenario = createMessage("discover/scenario.leader-down", { member: masters.join(", ") });
-      return {
-        scenario,
-        snapshot,
-        recoveries: [{ action, targets: shards.flatMap((shard) => chooseCandidate(now, shard)) }],
-      };
+      const targets = clusterSafety
+        .listTakeoverGroups(snapshot)
+        .filter((_group, at) => isLost(snapshot.shards[at]?.master.id ?? ""))
+        .flatMap(
+          ({ candidates }) => candidates.find(({ member }) => findClusterNode(now, member)?.own != null)?.member ?? [],
+        );
+      return { scenario, snapshot, recoveries: [{ action, targets }] };
     };
     // Simulate the loss of a single master only with three or more shards. With fewer, the remaining masters have no
     // majority to elect a replacement.
@@ -40,14 +42,3 @@ export const redisClusterPreflight: EnginePreflightConfig<ClusterSnapshot> = {
     ];
   },
 };
-
-/** Returns the most up-to-date replica, which is the one that a failover is allowed to promote. */
-function chooseCandidate({ nodes }: ClusterSnapshot, { master }: Shard): readonly string[] {
-  return nodes
-    .filter(({ own }) => own?.masterId === master.id)
-    .toSorted(
-      (one, other) => (getReplicationInfo(other)?.offsetBytes ?? 0) - (getReplicationInfo(one)?.offsetBytes ?? 0),
-    )
-    .slice(0, 1)
-    .map(({ member }) => member);
-}

@@ -3,8 +3,8 @@ import type { RedisReplicationInfo } from "../../probe/parse/redis-info";
 import { mapProbeResultValue, type EnginePreflightConfig } from "../shared/plans/preflight";
 import { getServerInfo, getReplicaState } from "../shared/redis-server/server";
 import { simulateStarts } from "../shared/redis-server/preflight";
-import { listSwitchoverCandidates } from "./candidates";
-import { findSoleMaster, listDirectReplicas, type ReplicationSnapshot } from "./snapshot";
+import { listTakeoverGroups } from "./candidates";
+import { listReplicas, findSoleMaster, listDirectReplicas, type ReplicationSnapshot } from "./snapshot";
 
 const startActionCode = "redis-replication/start-server";
 
@@ -25,7 +25,9 @@ export const redisReplicationPreflightChecks: EnginePreflightConfig<ReplicationS
       },
       simulator.kill([member]),
     );
-    const [successor] = listSwitchoverCandidates(killed);
+    const [successor] = listTakeoverGroups(killed)
+      .flatMap(({ candidates }) => candidates)
+      .flatMap((one) => listReplicas(killed).filter((replica) => replica.member === one.member));
     const failover = {
       scenario: createMessage("discover/scenario.leader-down", { member }),
       snapshot: killed,

@@ -9,7 +9,7 @@ import {
   type MetricScalarValue,
 } from "../shared/views/metric-values";
 import { buildRpcMetrics } from "../shared/hadoop/rpc-metrics";
-import { buildRoleMetric } from "../shared/daemons/daemon-state";
+import { buildRoleMetric } from "../shared/views/role-metric";
 import { getValueOrNotReportedMessage } from "../shared/views/not-reported";
 import { anomalyThresholds } from "../shared/health/anomaly-thresholds";
 import type { ResourceManagerStatus } from "./resource-manager";
@@ -23,7 +23,7 @@ export function listYarnMembers(snapshot: YarnSnapshot): readonly EngineMember[]
   return snapshot.daemons.map((daemon) => ({
     member: daemon.member,
     node: daemon.node,
-    role: buildRoleMetric("yarn", daemon),
+    role: buildRoleMetric("yarn", daemon, daemon.answer),
     figures: [
       {
         name: "yarn/figure.service",

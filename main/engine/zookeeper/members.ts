@@ -2,43 +2,19 @@ import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric"
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../api/member";
-import {
-  extractMetric,
-  createMetricWithValue,
-  createMissingMetric,
-  createNotApplicableValue,
-} from "../shared/views/metric-values";
+import { extractMetric, createNotApplicableValue } from "../shared/views/metric-values";
 import { anomalyThresholds } from "../shared/health/anomaly-thresholds";
 import { computeRequestCountAndDuration, type EnsembleSnapshot, type ZookeeperServer } from "./snapshot";
+import { buildRoleMetric } from "../shared/views/role-metric";
 
 /** Returns one member per server, with the metrics shown in the members table. */
 export function listZookeeperMembers({ servers }: EnsembleSnapshot): readonly EngineMember[] {
   return servers.map((server) => ({
     member: server.member,
     node: server.node,
-    role: buildZookeeperRoleMetric(server),
+    role: buildRoleMetric("zookeeper", server, "served" in server.memberState ? server.measured : server.srvr),
     figures: buildServerMetrics(server),
   }));
-}
-
-export function buildZookeeperRoleMetric({ memberState, measured, srvr, liveness }: ZookeeperServer): ObservedMetric {
-  switch (memberState.kind) {
-    case "leader":
-    case "follower":
-    case "observer":
-    case "standalone":
-    case "read-only":
-      return createMetricWithValue(`zookeeper/role.${memberState.kind}`, "text", measured.evidence.id);
-    case "waiting":
-      return createMetricWithValue("zookeeper/role.waiting", "text", srvr.evidence.id);
-    case "stopped":
-    case "hung":
-      return createMetricWithValue(`zookeeper/role.${memberState.kind}`, "text", liveness.evidence.id);
-    case "silent":
-    case "refusing":
-    case "unseen":
-      return createMissingMetric(memberState.reason, srvr.evidence.id);
-  }
 }
 
 function buildServerMetrics(server: ZookeeperServer): readonly NamedMetric[] {

@@ -2,43 +2,20 @@ import type { ObservedMetric } from "../../../../contract/model/metric";
 import type { NamedMetric } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { EngineMember } from "../../api/member";
-import {
-  extractMetric,
-  createMetricWithValue,
-  createMissingMetric,
-  createNotApplicableValue,
-} from "../../shared/views/metric-values";
+import { extractMetric, createNotApplicableValue } from "../../shared/views/metric-values";
 import { anomalyThresholds } from "../../shared/health/anomaly-thresholds";
 import { computeGcPauseShare, computeRequestsBetween, type RequestKind } from "../readings/jvm";
 import { unknownTokenOwnershipMessage, type CassandraSnapshot, type CassandraNode } from "../snapshot";
+import { buildRoleMetric } from "../../shared/views/role-metric";
 
 /** Returns one entry per node, with the metrics shown in the members table. */
 export function listCassandraMembers(snapshot: CassandraSnapshot): readonly EngineMember[] {
   return snapshot.nodes.map((node) => ({
     member: node.member,
     node: node.node,
-    role: getRoleMetric(node),
+    role: buildRoleMetric("cassandra", node, node.local),
     figures: listNodeMetrics(snapshot, node),
   }));
-}
-
-export function getRoleMetric({ memberState, local, liveness }: CassandraNode): ObservedMetric {
-  switch (memberState.kind) {
-    case "normal":
-    case "joining":
-    case "leaving":
-    case "moving":
-    case "left":
-    case "withdrawn":
-      return createMetricWithValue(`cassandra/role.${memberState.kind}`, "text", local.evidence.id);
-    case "stopped":
-    case "hung":
-      return createMetricWithValue(`cassandra/role.${memberState.kind}`, "text", liveness.evidence.id);
-    case "silent":
-    case "refusing":
-    case "unseen":
-      return createMissingMetric(memberState.reason, local.evidence.id);
-  }
 }
 
 function listNodeMetrics({ ring }: CassandraSnapshot, node: CassandraNode): readonly NamedMetric[] {

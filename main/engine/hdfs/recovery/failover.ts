@@ -1,12 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryStepCommand, RecoveryAction } from "../../api/recovery";
+import type { RecoveryStepCommand } from "../../api/recovery";
 import { buildHadoopRpcOrCliOperation } from "../../shared/hadoop/command-line";
-import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
+import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { buildHdfsRpcLogin } from "../settings";
 import {
   findActiveNameNode,
   findFailoverController,
-  findNameNode,
   type FailoverController,
   type HdfsSnapshot,
   type NameNode,
@@ -15,7 +14,7 @@ import { isAutoFailoverEnabled } from "../takeover";
 import { buildManualFailoverSteps } from "./manual-failover";
 import { checks, conditions } from "./conditions";
 import { checkReadingSucceeded } from "../../shared/health/failed-readings";
-import { removeDuplicates } from "../../api/plan-parts";
+import { defineMemberAction } from "../../shared/plans/member-action";
 
 /**
  * The timeout of a failover step. It allows for the ten-second timeouts between the two failover controllers and for a
@@ -27,7 +26,7 @@ const deadlineMs = 60_000;
  * Fails over like `hdfs haadmin -failover`: the target's failover controller asks the other controller to give up the
  * active role.
  */
-export const failover: RecoveryAction<HdfsSnapshot> = {
+export const failover = defineMemberAction<HdfsSnapshot, NameNode>({
   action: "hdfs/failover",
   baseEffect: "interruption",
   answers: [],
@@ -37,30 +36,27 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
     const active = findActiveNameNode(snapshot);
     if (active === null) return [createMessage("hdfs/no-one-active")];
     const automatic = isAutoFailoverEnabled(snapshot);
-    return collectBlockers(
+    return [
       automatic === null ? createMessage("hdfs/fencing-closed") : null,
       checks.active(snapshot, active) ?? (automatic === false ? checks.rolesTold(snapshot) : null),
       automatic === true ? checkController(snapshot, active) : null,
-    );
+    ];
   },
-  targets: (snapshot) =>
-    snapshot.nameNodes
-      .filter(({ memberState }) => memberState.kind !== "active")
-      .map((one) => ({
-        target: one.member,
-        blockers: collectBlockers(
-          checks.ready(snapshot, one),
-          isAutoFailoverEnabled(snapshot) === true
-            ? (checkController(snapshot, one) ?? checkThirdControllers(snapshot, one))
-            : null,
-        ),
-        promotes: one.member,
-        replacedLeader: findActiveNameNode(snapshot)?.member,
-      })),
+  listMembers: ({ nameNodes }) => nameNodes.filter(({ memberState }) => memberState.kind !== "active"),
+  listMemberBlockers: (snapshot, one) => [
+    checks.ready(snapshot, one),
+    isAutoFailoverEnabled(snapshot) === true
+      ? (checkController(snapshot, one) ?? checkThirdControllers(snapshot, one))
+      : null,
+  ],
+  describeTarget: (snapshot, { member }) => ({
+    promotes: member,
+    replacedLeader: findActiveNameNode(snapshot)?.member,
+  }),
 
-  plan: (snapshot, target) => {
-    const [from, to] = [findActiveNameNode(snapshot), findNameNode(snapshot, target)];
-    if (from === null || to === null) return emptyRecoveryPlan;
+  plan: (snapshot, to) => {
+    const [from, target] = [findActiveNameNode(snapshot), to.member];
+    if (from === null) return {};
     const plan = {
       warnings: [createMessage("hdfs/warning.clients-wait", { member: target })],
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
@@ -71,7 +67,7 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
       findFailoverController(snapshot, from),
       findFailoverController(snapshot, to),
     ];
-    if (fromController === null || toController === null) return emptyRecoveryPlan;
+    if (fromController === null || toController === null) return {};
     const buildFailover = (by: FailoverController, source: NameNode, candidate: NameNode) => ({
       title: createMessage("hdfs/step.failover", { from: source.member, to: candidate.member }),
       node: by.node,
@@ -93,7 +89,7 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
       ],
     };
   },
-};
+});
 
 /** Returns a blocker if the NameNode's failover controller has no ZooKeeper session, or if that could not be read. */
 function checkController(snapshot: HdfsSnapshot, nameNode: NameNode): Message | null {
@@ -136,8 +132,4 @@ function buildGracefulFailover(
     "-failover",
     ...ids,
   ]);
-}
-
-function collectBlockers(...reasons: readonly (Message | null)[]): readonly Message[] {
-  return removeDuplicates(reasons.filter((one) => one !== null));
 }

@@ -95,7 +95,7 @@ export const forceNameNodeActive = defineMemberAction<HdfsSnapshot, NameNode>({
   },
 });
 
-function listStandbys({ nameNodes }: HdfsSnapshot): readonly NameNode[] {
+export function listStandbys({ nameNodes }: HdfsSnapshot): readonly NameNode[] {
   return nameNodes.filter(({ memberState }) => memberState.kind === "standby");
 }
 

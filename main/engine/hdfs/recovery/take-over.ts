@@ -1,25 +1,19 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../api/recovery";
+import type { Step } from "../../api/recovery";
 import { buildHadoopCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import {
   listMemberStopStartBlockers,
   isMemberStateUnknown,
   buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
 } from "../../shared/process/member-process";
 import { canFenceWithoutSsh } from "../fencing";
-import { findUnreachableNameNode, type UnreachableNameNode } from "../lost-name-node";
-import {
-  findFailoverController,
-  findNameNode,
-  type FailoverController,
-  type HdfsSnapshot,
-  type NameNode,
-} from "../snapshot";
-import { buildActivateNameNodeOperation } from "./manual-failover";
+import { findUnreachableNameNode } from "../lost-name-node";
+import { findFailoverController, type FailoverController, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { listStandbys, buildActivateNameNodeOperation } from "./manual-failover";
 import { checks, conditions } from "./conditions";
 import { hdfsStartStopStepBuilders } from "./restart";
 import { stateEffect } from "../../api/plan-parts";
+import { defineMemberAction } from "../../shared/plans/member-action";
 
 /**
  * How long Evenkeel waits for automatic fencing before it allows a manual takeover. If the active NameNode's host loses
@@ -32,7 +26,7 @@ const fencedWithinMs = 120_000;
  * not happened. The operator must confirm that the host is powered off, because Evenkeel cannot verify that. If the old
  * NameNode is still running after all, the JournalNodes reject its writes.
  */
-export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
+export const promoteStandbyWithoutFencing = defineMemberAction<HdfsSnapshot, NameNode>({
   action: "hdfs/take-over",
   baseEffect: "possible-loss",
   answers: ["hdfs/NobodyTookOver"],
@@ -40,21 +34,13 @@ export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
 
   replaces: { isAttested: true },
   blockers: (snapshot) => (findUnreachableNameNode(snapshot) === null ? [createMessage("hdfs/none-lost")] : []),
-  targets: (snapshot) => {
-    const lost = findUnreachableNameNode(snapshot);
-    if (lost === null) return [];
-    return snapshot.nameNodes
-      .filter(({ memberState }) => memberState.kind === "standby")
-      .map((one) => ({
-        target: one.member,
-        promotes: one.member,
-        blockers: listTakeoverBlockers(snapshot, lost, one).filter((why) => why !== null),
-      }));
-  },
+  listMembers: (snapshot) => (findUnreachableNameNode(snapshot) === null ? [] : listStandbys(snapshot)),
+  listMemberBlockers: listTakeoverBlockers,
+  describeTarget: (_snapshot, { member }) => ({ promotes: member }),
 
-  plan: (snapshot, target) => {
-    const [lost, candidate] = [findUnreachableNameNode(snapshot)?.nameNode, findNameNode(snapshot, target)];
-    if (lost === undefined || candidate?.fencing.kind !== "value") return emptyRecoveryPlan;
+  plan: (snapshot, candidate) => {
+    const [lost, target] = [findUnreachableNameNode(snapshot)?.nameNode, candidate.member];
+    if (lost === undefined || candidate.fencing.kind !== "value") return {};
     const goal = [conditions.tookOver(target)];
     const manualStep: Step = {
       ...buildActivateNameNodeOperation(candidate),
@@ -72,16 +58,13 @@ export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
       goal,
     };
   },
-};
+});
 
-function listTakeoverBlockers(
-  snapshot: HdfsSnapshot,
-  lost: UnreachableNameNode,
-  candidate: NameNode,
-): readonly (Message | null)[] {
+function listTakeoverBlockers(snapshot: HdfsSnapshot, candidate: NameNode): readonly (Message | null)[] {
   const { member, fencing } = candidate;
   if (fencing.kind !== "value") return [fencing.reason];
-  if (!fencing.value.isAutomatic) return [];
+  const lost = findUnreachableNameNode(snapshot);
+  if (lost === null || !fencing.value.isAutomatic) return [];
   const own = findFailoverController(snapshot, candidate);
   if (own === null) return [createMessage("hdfs/not-controlled", { member })];
   const mayYetFence = canFenceWithoutSsh(fencing.value) && lost.silentMs < fencedWithinMs;

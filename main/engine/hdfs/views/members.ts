@@ -9,7 +9,7 @@ import {
   type NotApplicable,
 } from "../../shared/views/metric-values";
 import { buildRpcMetrics } from "../../shared/hadoop/rpc-metrics";
-import { buildRoleMetric } from "../../shared/daemons/daemon-state";
+import { buildRoleMetric } from "../../shared/views/role-metric";
 import { getValueOrNotReportedMessage } from "../../shared/views/not-reported";
 import { anomalyThresholds } from "../../shared/health/anomaly-thresholds";
 import { checkSshFenceKeyAuthorized, usesSshFence, type FencingConfig } from "../fencing";
@@ -37,7 +37,7 @@ export function listHdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[]
     node: daemon.node,
     role:
       (daemon.memberState.kind === "running" ? decommissioned.get(daemon.member) : null) ??
-      buildRoleMetric("hdfs", daemon),
+      buildRoleMetric("hdfs", daemon, daemon.answer),
     figures: buildDaemonMetrics(daemon, nameNodes),
   }));
 }

@@ -14,13 +14,14 @@ import type { BrokerPartitionCounts } from "../partitions";
 import { getPartitionCounts, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { countBytesSentByBusiestInterface, countLogGrowthBytes, metricsSources } from "./traffic";
 import { computeRatePerSecond } from "./usage";
+import { buildRoleMetric } from "../../shared/views/role-metric";
 
 /** Returns one entry per server, with the metrics shown in the members table. */
 export function listKafkaMembers(snapshot: KafkaSnapshot): readonly EngineMember[] {
   return snapshot.servers.map((server) => ({
     member: server.member,
     node: server.node,
-    role: getRoleMetric(snapshot, server),
+    role: buildRoleMetric("kafka", server, server.served, nameRole(snapshot, server)),
     figures: [
       { name: "kafka/figure.leaders", figure: getPartitionCountMetric(snapshot, server, "leaders") },
       { name: "kafka/figure.replicas", figure: getPartitionCountMetric(snapshot, server, "replicas") },
@@ -46,37 +47,14 @@ export function listKafkaMembers(snapshot: KafkaSnapshot): readonly EngineMember
   }));
 }
 
-function getRoleMetric(
+function nameRole(
   { quorum, layout }: KafkaSnapshot,
-  { memberConfig, memberState, nodeId, served, liveness }: KafkaServer,
-): ObservedMetric {
-  switch (memberState.kind) {
-    case "broker": {
-      const controls = quorum === null && layout?.from.memberConfig === memberConfig;
-      return createMetricWithValue(`kafka/role.${controls ? "combined-leader" : "broker"}`, "text", served.evidence.id);
-    }
-    case "fenced":
-      return createMetricWithValue("kafka/role.fenced", "text", served.evidence.id);
-    case "controller":
-      return createMetricWithValue(
-        `kafka/role.${quorum?.leader === nodeId ? "leader" : "controller"}`,
-        "text",
-        served.evidence.id,
-      );
-    case "combined":
-      return createMetricWithValue(
-        `kafka/role.${quorum?.leader === nodeId ? "combined-leader" : "combined"}`,
-        "text",
-        served.evidence.id,
-      );
-    case "stopped":
-    case "hung":
-      return createMetricWithValue(`kafka/role.${memberState.kind}`, "text", liveness.evidence.id);
-    case "silent":
-    case "refusing":
-    case "unseen":
-      return createMissingMetric(memberState.reason, served.evidence.id);
-  }
+  { memberConfig, memberState: { kind }, nodeId }: KafkaServer,
+): string {
+  if (kind === "broker")
+    return quorum === null && layout?.from.memberConfig === memberConfig ? "combined-leader" : kind;
+  if (kind === "fenced" || quorum?.leader !== nodeId) return kind;
+  return kind === "controller" ? "leader" : "combined-leader";
 }
 
 /** Returns one of a broker's partition counts, such as leaders or replicas, from the cluster metadata. */

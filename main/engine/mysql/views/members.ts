@@ -3,12 +3,7 @@ import type { NamedMetric } from "../../../../contract/model/health";
 import type { MetricUnit, ObservedMetric } from "../../../../contract/model/metric";
 import type { EngineMember } from "../../api/member";
 import { anomalyThresholds } from "../../shared/health/anomaly-thresholds";
-import {
-  createMetricWithValue,
-  createMissingMetric,
-  createNotApplicableValue,
-  extractMetric,
-} from "../../shared/views/metric-values";
+import { createNotApplicableValue, extractMetric } from "../../shared/views/metric-values";
 import type { ServerStatus } from "../readings/activity";
 import { getGaleraStatus, getMembership, isClusterWriter } from "../groups";
 import { countMissingTransactions } from "../gtid";
@@ -23,6 +18,7 @@ import {
 import { assignsGtids, type MysqlServer, type MysqlSnapshot } from "../snapshot";
 import { getProductName } from "../versions";
 import { listPairMetrics } from "./pair";
+import { buildRoleMetric } from "../../shared/views/role-metric";
 
 const needsTwoReadings = createMessage("mysql/needs-two-readings");
 
@@ -41,24 +37,9 @@ export function listMysqlMembers(snapshot: MysqlSnapshot): readonly EngineMember
 }
 
 export function getRoleMetric(server: MysqlServer): ObservedMetric {
-  const { memberState, state, liveness } = server;
-  switch (memberState.kind) {
-    case "primary":
-    case "replica":
-    case "read-only":
-      return createMetricWithValue(`mysql/role.${memberState.kind}`, "text", state.evidence.id);
-    case "clustered": {
-      const reading = server.clustering === "group" ? server.groupMembers : server.status;
-      return extractMetric<unknown>(reading, "text", () => findClusterRole(server) ?? createMessage("probe/not-told"));
-    }
-    case "stopped":
-    case "hung":
-      return createMetricWithValue(`mysql/role.${memberState.kind}`, "text", liveness.evidence.id);
-    case "refusing":
-    case "silent":
-    case "unseen":
-      return createMissingMetric(memberState.reason, state.evidence.id);
-  }
+  if (server.memberState.kind !== "clustered") return buildRoleMetric("mysql", server, server.state);
+  const reading = server.clustering === "group" ? server.groupMembers : server.status;
+  return extractMetric<unknown>(reading, "text", () => findClusterRole(server) ?? createMessage("probe/not-told"));
 }
 
 function findClusterRole(server: MysqlServer): MessageCode | null {

@@ -1,18 +1,13 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../api/recovery";
-import { listMemberStopStartBlockers, getHungPid, emptyRecoveryPlan } from "../../shared/process/member-process";
+import { createMessage } from "../../../../contract/i18n/message";
+import type { Step } from "../../api/recovery";
+import { forbidRollback, listMemberStopStartBlockers, getHungPid } from "../../shared/process/member-process";
 import { findContainer } from "../../shared/control/container";
 import { createKillStepCommand } from "../../shared/control/service";
 import { parseServiceControl } from "../../shared/control/service-control";
-import {
-  findMember,
-  getPostmasterPid,
-  listWritableMembers,
-  type PatroniMember,
-  type PatroniSnapshot,
-} from "../snapshot";
+import { getPostmasterPid, listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { buildIrreversibleStepNotice, patroniStartStopStepBuilders } from "./steps";
+import { defineMemberAction } from "../../shared/plans/member-action";
 
 const killTimeoutMs = 30_000;
 
@@ -20,7 +15,7 @@ const killTimeoutMs = 30_000;
  * Fences an old leader that still accepts writes after a failover because its Patroni is hung or stopped. Kills
  * PostgreSQL and leaves it stopped, as a watchdog would. pg_rewind is not run, so unreplicated writes stay on disk.
  */
-export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
+export const fenceOldLeader = defineMemberAction<PatroniSnapshot, PatroniMember>({
   action: "patroni/fence-old-leader",
   baseEffect: "interruption",
   answers: ["patroni/TwoPrimaries"],
@@ -29,20 +24,18 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
 
   blockers: (snapshot) =>
     listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")],
-  targets: (snapshot) =>
-    listWritableMembers(snapshot)
-      .filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung")
-      .map((target) => ({
-        target: target.member,
-        fences: target.member,
-        blockers: listTargetBlockers(snapshot, target),
-      })),
+  listMembers: listUnmanagedWriters,
+  listMemberBlockers: (snapshot, target) => [
+    ...listMemberStopStartBlockers("patroni", target),
+    checks.replaced(snapshot, target),
+    getPostmasterPid(target) === null ? createMessage("patroni/not-read", { member: target.member }) : null,
+  ],
+  describeTarget: (_snapshot, { member }) => ({ fences: member }),
 
-  plan: (snapshot, member) => {
-    const target = findMember(snapshot, member);
-    const leader = listWritableMembers(snapshot).find((one) => one.member !== member)?.member;
-    const pid = target === null ? null : getPostmasterPid(target);
-    if (target === null || leader === undefined || pid === null) return emptyRecoveryPlan;
+  plan: (snapshot, target) => {
+    const [{ member }, pid] = [target, getPostmasterPid(target)];
+    const leader = listWritableMembers(snapshot).find((one) => one !== target)?.member;
+    if (leader === undefined || pid === null) return {};
     const kill = buildKillServerStep(target, pid);
     return {
       // Kill PostgreSQL before Patroni. When a service manager stops Patroni, it may resume all frozen processes of the
@@ -53,16 +46,11 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
       goal: [conditions.leads(leader), conditions.takesNoWrites(member), conditions.stopped(member)],
     };
   },
-};
+});
 
-function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
-  const unknownPidBlocker =
-    getPostmasterPid(target) === null ? createMessage("patroni/not-read", { member: target.member }) : null;
-  return [
-    ...listMemberStopStartBlockers("patroni", target),
-    checks.replaced(snapshot, target),
-    unknownPidBlocker,
-  ].filter((one) => one !== null);
+/** Lists the members that accept writes although their Patroni is stopped or hung. */
+export function listUnmanagedWriters(snapshot: PatroniSnapshot): readonly PatroniMember[] {
+  return listWritableMembers(snapshot).filter(({ memberState: { kind } }) => kind === "stopped" || kind === "hung");
 }
 
 function buildKillServerStep({ member, node, memberConfig, memberState }: PatroniMember, pid: number): Step {
@@ -91,6 +79,5 @@ function buildKillServerStep({ member, node, memberConfig, memberState }: Patron
 function buildKillPatroniSteps(target: PatroniMember): readonly Step[] {
   const pid = getHungPid(target);
   if (pid === null) return [];
-  const { rollsBackOnFailure: _, ...end } = patroniStartStopStepBuilders.endHung(target, pid);
-  return [{ ...end, undo: buildIrreversibleStepNotice("patroni/no-undo.fenced", target.member) }];
+  return [forbidRollback(patroniStartStopStepBuilders.endHung(target, pid), "patroni/no-undo.fenced", target.member)];
 }

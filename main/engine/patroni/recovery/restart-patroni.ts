@@ -1,17 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, HostPrerequisite, RecoveryAction } from "../../api/recovery";
+import type { Condition, HostPrerequisite } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
 import { addPrerequisites } from "../../shared/control/prerequisites";
 import { parseServiceControl } from "../../shared/control/service-control";
-import { listMemberStopStartBlockers, emptyRecoveryPlan } from "../../shared/process/member-process";
-import {
-  isPaused,
-  findMember,
-  findSoleLeader,
-  listWritableMembers,
-  type PatroniMember,
-  type PatroniSnapshot,
-} from "../snapshot";
+import { listMemberStopStartBlockers } from "../../shared/process/member-process";
+import { isPaused, findSoleLeader, listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import {
   checkAnotherLeaderAcceptsWrites,
   listReplicaCreationBlockers,
@@ -25,6 +18,8 @@ import { assessStartBeforeLeader } from "../safety/start";
 import { createRestartAction } from "../../shared/plans/restart-action";
 import { listConfigurationBlockers } from "../../shared/postgresql-server/configuration";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { defineMemberAction } from "../../shared/plans/member-action";
+import { listUnmanagedWriters } from "./fence";
 
 /** Starts a stopped Patroni, kills and starts a hung one, or restarts Patroni on a replica. */
 export const restartPatroni = createRestartAction<PatroniSnapshot, PatroniMember>({
@@ -77,7 +72,7 @@ export const restartPatroni = createRestartAction<PatroniSnapshot, PatroniMember
  * Resolves a split brain by restarting the hung or stopped Patroni on the old primary. Patroni then sees the new
  * leader, demotes the old primary and rewinds it. Writes that the old primary accepted after the failover are lost.
  */
-export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
+export const demoteSecondPrimary = defineMemberAction<PatroniSnapshot, PatroniMember>({
   action: "patroni/end-second-primary",
   baseEffect: "possible-loss",
   answers: ["patroni/TwoPrimaries"],
@@ -85,22 +80,16 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
 
   blockers: (snapshot) =>
     listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")],
-  targets: (snapshot) =>
-    listWritableMembers(snapshot)
-      .filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung")
-      .map((target) => {
-        const reason = checkAnotherLeaderAcceptsWrites(snapshot, target.member);
-        return {
-          target: target.member,
-          blockers: [...listMemberStopStartBlockers("patroni", target), ...(reason === null ? [] : [reason])],
-        };
-      }),
+  listMembers: listUnmanagedWriters,
+  listMemberBlockers: (snapshot, target) => [
+    ...listMemberStopStartBlockers("patroni", target),
+    checkAnotherLeaderAcceptsWrites(snapshot, target.member),
+  ],
 
-  plan: (snapshot, targetName) => {
-    const target = findMember(snapshot, targetName);
-    const survivingPrimary = listWritableMembers(snapshot).find(({ member }) => member !== targetName);
-    if (target === null || survivingPrimary === undefined) return emptyRecoveryPlan;
-    const { memberState } = target;
+  plan: (snapshot, target) => {
+    const { member: targetName, memberState } = target;
+    const survivingPrimary = listWritableMembers(snapshot).find((one) => one !== target);
+    if (survivingPrimary === undefined) return {};
     const safe = [conditions.anotherTakesWrites(targetName)];
     const hung = memberState.kind === "hung" ? [patroniStartStopStepBuilders.endHung(target, memberState.pid)] : [];
     const loss = createMessage("patroni/warning.second-primary-loses", {
@@ -120,7 +109,7 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
       goal: [conditions.leads(survivingPrimary.member), conditions.takesNoWrites(targetName)],
     });
   },
-};
+});
 
 /** Lists the test that the target's host can connect to the leader. A container may have a network of its own. */
 function listDemotionPrerequisites(target: PatroniMember, leader: PatroniMember): readonly HostPrerequisite[] {

@@ -21,33 +21,16 @@ import {
   type PatroniMember,
   type PatroniSnapshot,
 } from "../snapshot";
+import { buildRoleMetric } from "../../shared/views/role-metric";
 
 /** Builds one row per member, with the metrics for the members table. */
 export function listPatroniMembers(snapshot: PatroniSnapshot): readonly EngineMember[] {
   return snapshot.members.map((member) => ({
     member: member.member,
     node: member.node,
-    role: getRoleMetric(member),
+    role: buildRoleMetric("patroni", member, member.status),
     figures: listMemberMetrics(member, snapshot),
   }));
-}
-
-export function getRoleMetric({ memberState, status, liveness }: PatroniMember): ObservedMetric {
-  switch (memberState.kind) {
-    case "leader":
-    case "keyless":
-    case "standby-leader":
-    case "replica":
-    case "serverless":
-      return createMetricWithValue(`patroni/role.${memberState.kind}`, "text", status.evidence.id);
-    case "stopped":
-    case "hung":
-      return createMetricWithValue(`patroni/role.${memberState.kind}`, "text", liveness.evidence.id);
-    case "silent":
-    case "refusing":
-    case "unseen":
-      return createMissingMetric(memberState.reason, status.evidence.id);
-  }
 }
 
 export function getSessionActivityMetric(

@@ -5,7 +5,6 @@ import type { EngineMember } from "../../api/member";
 import {
   extractMetric,
   createMetricWithValue,
-  createMissingMetric,
   createNotApplicableValue,
   type NotApplicable,
 } from "../../shared/views/metric-values";
@@ -18,6 +17,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
+import { buildRoleMetric } from "../../shared/views/role-metric";
 
 /**
  * Builds one row per server, with the metrics for the members table. If a server was added under several addresses, the
@@ -27,7 +27,7 @@ export function listPostgresqlMembers(snapshot: PostgresClusterSnapshot): readon
   const servers = snapshot.servers.map((server) => ({
     member: server.member,
     node: server.node,
-    role: getRoleMetric(server),
+    role: buildRoleMetric("postgresql", server, server.state),
     figures: listServerMetrics(server, snapshot),
   }));
   const aliases = snapshot.aliases.map(({ member, node, of }) => {
@@ -35,22 +35,6 @@ export function listPostgresqlMembers(snapshot: PostgresClusterSnapshot): readon
     return { member, node, role: createMetricWithValue("postgresql/role.alias", "text", evidence), figures: [] };
   });
   return [...servers, ...aliases];
-}
-
-export function getRoleMetric(server: PostgresServerSnapshot): ObservedMetric {
-  const { memberState } = server;
-  switch (memberState.kind) {
-    case "primary":
-    case "standby":
-      return createMetricWithValue(`postgresql/role.${memberState.kind}`, "text", server.state.evidence.id);
-    case "stopped":
-    case "hung":
-      return createMetricWithValue(`postgresql/role.${memberState.kind}`, "text", server.liveness.evidence.id);
-    case "refusing":
-    case "silent":
-    case "unseen":
-      return createMissingMetric(memberState.reason, server.state.evidence.id);
-  }
 }
 
 function listServerMetrics(server: PostgresServerSnapshot, snapshot: PostgresClusterSnapshot): readonly NamedMetric[] {

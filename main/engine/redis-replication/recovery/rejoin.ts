@@ -48,11 +48,10 @@ export const fenceMasterAction = defineMemberAction<ReplicationSnapshot, Replica
   baseEffect: "interruption",
   answers: ["redis-replication/SeveralMasters"],
   verifyWithinMs: commandTimeoutMs,
-  blockers: (snapshot) =>
-    omitNullBlockers(
-      checks.noSentinel(snapshot),
-      listMasters(snapshot).length < 2 ? createMessage("redis-replication/no-second-master") : null,
-    ),
+  blockers: (snapshot) => [
+    checks.noSentinel(snapshot),
+    listMasters(snapshot).length < 2 ? createMessage("redis-replication/no-second-master") : null,
+  ],
   listMembers: rankByStaleness,
   describeTarget: (_snapshot, { member }) => ({ fences: member }),
   plan: planMasterFence,
@@ -134,13 +133,12 @@ export const rejoinAsReplicaAction = defineMemberAction<ReplicationSnapshot, Rep
   answers: ["redis-replication/ServerFenced", "redis-replication/ReplicaAstray"],
   automatic: { kind: "rejoin", answers: ["redis-replication/ReplicaAstray"] },
   verifyWithinMs: resyncTimeoutMs,
-  blockers: (snapshot) =>
-    omitNullBlockers(
-      checks.noSentinel(snapshot),
-      findSoleMaster(snapshot) === null
-        ? createMessage("redis-replication/needs-one-master")
-        : checkNoUnreadMaster(snapshot),
-    ),
+  blockers: (snapshot) => [
+    checks.noSentinel(snapshot),
+    findSoleMaster(snapshot) === null
+      ? createMessage("redis-replication/needs-one-master")
+      : checkNoUnreadMaster(snapshot),
+  ],
   listMembers: (snapshot) =>
     snapshot.servers.filter(
       (one) => one !== findSoleMaster(snapshot) && ["serving", "stopped"].includes(one.memberState.kind),

@@ -44,11 +44,10 @@ export const startServerAction = createRestartAction<ReplicationSnapshot, Replic
   answers: ["redis-replication/NodeStopped", "redis-replication/NoMaster"],
   automatic: { kind: "start", answers: ["redis-replication/NodeStopped"] },
   verifyWithinMs: resyncTimeoutMs,
-  blockers: (snapshot) =>
-    omitNullBlockers(
-      checks.noSentinel(snapshot),
-      listMasters(snapshot).length > 1 ? createMessage("redis-replication/needs-one-master") : null,
-    ),
+  blockers: (snapshot) => [
+    checks.noSentinel(snapshot),
+    listMasters(snapshot).length > 1 ? createMessage("redis-replication/needs-one-master") : null,
+  ],
   listMembers: ({ servers }) => servers.filter(({ memberState }) => memberState.kind === "stopped"),
   describeRestart: (snapshot, server, lookUp) => {
     const master = findSoleMaster(snapshot);

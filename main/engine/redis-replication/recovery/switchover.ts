@@ -44,14 +44,13 @@ export const switchoverAction = defineMemberAction<ReplicationSnapshot, Replicat
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: resyncTimeoutMs,
-  blockers: (snapshot) =>
-    omitNullBlockers(
-      checks.noSentinel(snapshot),
-      findSoleMaster(snapshot) === null
-        ? createMessage("redis-replication/needs-one-master")
-        : checkNoUnreadMaster(snapshot),
-      listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
-    ),
+  blockers: (snapshot) => [
+    checks.noSentinel(snapshot),
+    findSoleMaster(snapshot) === null
+      ? createMessage("redis-replication/needs-one-master")
+      : checkNoUnreadMaster(snapshot),
+    listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
+  ],
   listMembers: listReplicas,
   describeTarget: (snapshot, { member }) => ({ promotes: member, replacedLeader: findSoleMaster(snapshot)?.member }),
   listMemberBlockers: (snapshot, { member }) => [

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { listMemberStopStartBlockers } from "../../shared/process/member-process";
+import { forbidRollback, listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { isSavedAtShutdown } from "../../shared/redis-server/steps";
 import { stateEffect } from "../../api/plan-parts";
@@ -29,18 +29,7 @@ export const fenceMasterAction = defineMemberAction<SentinelSnapshot, RedisDataS
     const stop = sentinelStopStartStepBuilders.stop(stale, assumptions);
     const isSaved = isSavedAtShutdown(stale);
     return {
-      steps: [
-        {
-          title: stop.title,
-          node: stop.node,
-          effect: stop.effect,
-          changes: true,
-          deadlineMs: stop.deadlineMs,
-          preconditions: assumptions,
-          postconditions: stop.postconditions,
-          undo: { kind: "none", reason: createMessage("redis-sentinel/no-undo.fenced", { member }) },
-        },
-      ],
+      steps: [forbidRollback(stop, "redis-sentinel/no-undo.fenced", member)],
       ...stateEffect(
         isSaved ? "interruption" : "possible-loss",
         createMessage(`redis-sentinel/warning.${isSaved ? "fences" : "fences-unsaved"}`, { member }),

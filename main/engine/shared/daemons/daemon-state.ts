@@ -1,7 +1,5 @@
-import type { ObservedMetric } from "../../../../contract/model/metric";
 import type { Reachability } from "../../../../contract/model/health";
 import type { Reading } from "../../../probe/probe";
-import { createMetricWithValue, createMissingMetric } from "../views/metric-values";
 import {
   classifyUnresponsiveMember,
   type UnresponsiveMemberState,
@@ -56,26 +54,4 @@ export function getDaemonState(
 export function readReportedRole(reading: Reading<unknown>): string | null {
   const value = reading.kind === "value" ? reading.value : null;
   return typeof value === "object" && value !== null && "state" in value ? String(value.state) : null;
-}
-
-/** Returns the role to display for a member, or the reason why it is unknown. */
-export function buildRoleMetric(
-  engine: DaemonEngine,
-  { memberState, answer, liveness }: BaseDaemonStatus<unknown>,
-): ObservedMetric {
-  switch (memberState.kind) {
-    case "active":
-    case "standby":
-    case "observer":
-    case "starting":
-    case "running":
-      return createMetricWithValue(`${engine}/role.${memberState.kind}`, "text", answer.evidence.id);
-    case "stopped":
-    case "hung":
-      return createMetricWithValue(`${engine}/role.${memberState.kind}`, "text", liveness.evidence.id);
-    case "silent":
-    case "refusing":
-    case "unseen":
-      return createMissingMetric(memberState.reason, answer.evidence.id);
-  }
 }

@@ -5,7 +5,7 @@ import type { PlanLookup, RecoveryAction, RecoveryTarget } from "../../api/recov
 
 export interface MemberActionDefinition<S, M> extends Omit<RecoveryAction<S>, "targets" | "plan" | "blockers"> {
   /** Lists what blocks the recovery for every member. */
-  readonly blockers?: RecoveryAction<S>["blockers"];
+  readonly blockers?: (snapshot: S, options?: RecoveryOptionValues) => readonly (Message | null)[];
   /** Lists the members that the recovery can act on, best first. */
   readonly listMembers: (snapshot: S) => readonly M[];
   readonly listMemberBlockers?: (snapshot: S, member: M) => readonly (Message | null)[];
@@ -24,7 +24,7 @@ export function defineMemberAction<S, M extends { readonly member: string }>({
 }: MemberActionDefinition<S, M>): RecoveryAction<S> {
   return {
     ...action,
-    blockers,
+    blockers: (snapshot, options) => blockers(snapshot, options).filter((blocker) => blocker !== null),
     targets: (snapshot) =>
       listMembers(snapshot).map((member) => ({
         target: member.member,

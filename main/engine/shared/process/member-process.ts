@@ -110,6 +110,12 @@ export function getHungPid({ memberState }: MemberWithProcess): number | null {
   return memberState.kind === "hung" && "pid" in memberState ? memberState.pid : null;
 }
 
+/** Turns a stop into a fence: no failure of the run starts the member again. */
+export function forbidRollback(stop: Step, noUndo: MessageCode, member: string): Step {
+  const { rollsBackOnFailure: _, ...step } = stop;
+  return { ...step, undo: { kind: "none", reason: createMessage(noUndo, { member }) } };
+}
+
 /** A recovery plan with no steps. It is used if the member to recover is missing from the latest cluster snapshot. */
 export const emptyRecoveryPlan: PlannedSteps = { steps: [], warnings: [], assumptions: [], goal: [] };
 

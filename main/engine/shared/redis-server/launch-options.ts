@@ -1,3 +1,4 @@
+import { resolveHostPath } from "../paths";
 /**
  * The Redis settings that must be the same after a restart, with their default values. They determine the server's
  * port, data files, memory limit and cluster mode.
@@ -60,7 +61,7 @@ export function reconstructRedisStartOptions(evidence: LaunchEvidence): Launch {
   });
   const workingDirectory = findStartDirectory(evidence);
   return workingDirectory === null
-    ? { options: [...options, "--dir", dataDirectory], workingDirectory: resolvePath(evidence.configFile, "..") }
+    ? { options: [...options, "--dir", dataDirectory], workingDirectory: resolveHostPath(evidence.configFile, "..") }
     : { options, workingDirectory };
 }
 
@@ -81,14 +82,10 @@ function differsFromSaved(name: string, saved: string | undefined, running: stri
 function findStartDirectory({ configFile, saved, dataDirectory }: LaunchEvidence): string | null {
   const dir = saved.get("dir") ?? ".";
   const depth = dir.split("/").filter((part) => part !== "" && part !== ".").length;
-  const candidates = [resolvePath(configFile, ".."), dataDirectory, resolvePath(dataDirectory, "../".repeat(depth))];
-  return candidates.find((start) => resolvePath(start, dir) === resolvePath(dataDirectory, ".")) ?? null;
-}
-
-function resolvePath(base: string, path: string): string {
-  const parts: string[] = [];
-  for (const part of (path.startsWith("/") ? path : `${base}/${path}`).split("/"))
-    if (part === "..") parts.pop();
-    else if (part !== "" && part !== ".") parts.push(part);
-  return `/${parts.join("/")}`;
+  const candidates = [
+    resolveHostPath(configFile, ".."),
+    dataDirectory,
+    resolveHostPath(dataDirectory, "../".repeat(depth)),
+  ];
+  return candidates.find((start) => resolveHostPath(start, dir) === resolveHostPath(dataDirectory, ".")) ?? null;
 }

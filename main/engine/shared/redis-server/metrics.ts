@@ -13,6 +13,7 @@ import {
 } from "../views/metric-values";
 import { anomalyThresholds } from "../health/anomaly-thresholds";
 import { getCounterIncrease, getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
+import { buildRoleMetric } from "../views/role-metric";
 
 /** Builds a metric from a value in the server's INFO output. `missingReason` is shown if the value is absent. */
 export function buildRedisInfoMetric(
@@ -25,22 +26,12 @@ export function buildRedisInfoMetric(
 }
 
 /** Returns the role that a serving server reports, or its state (stopped, hung) if it is not serving. */
-export function getRedisRoleMetric(engine: RedisEngine, { memberState, info, liveness }: RedisServer): ObservedMetric {
-  switch (memberState.kind) {
-    case "serving": {
-      const role = memberState.info.sentinel === null ? (memberState.info.replication?.role ?? null) : "sentinel";
-      return role === null
-        ? createMissingMetric(createMessage("probe/not-told"), info.evidence.id)
-        : createMetricWithValue(`${engine}/role.${role}`, "text", info.evidence.id);
-    }
-    case "stopped":
-    case "hung":
-      return createMetricWithValue(`${engine}/role.${memberState.kind}`, "text", liveness.evidence.id);
-    case "silent":
-    case "refusing":
-    case "unseen":
-      return createMissingMetric(memberState.reason, info.evidence.id);
-  }
+export function getRedisRoleMetric(engine: RedisEngine, server: RedisServer): ObservedMetric {
+  const { memberState, info } = server;
+  if (memberState.kind !== "serving") return buildRoleMetric(engine, server, info);
+  const role = memberState.info.sentinel === null ? memberState.info.replication?.role : "sentinel";
+  if (role === undefined) return createMissingMetric(createMessage("probe/not-told"), info.evidence.id);
+  return buildRoleMetric(engine, server, info, role);
 }
 
 /** Returns the time since a replica last received data from its master. */

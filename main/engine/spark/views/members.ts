@@ -2,7 +2,7 @@ import { type Message, createMessage } from "../../../../contract/i18n/message";
 import type { NamedMetric } from "../../../../contract/model/health";
 import type { MetricUnit } from "../../../../contract/model/metric";
 import type { EngineMember } from "../../api/member";
-import { buildRoleMetric } from "../../shared/daemons/daemon-state";
+import { buildRoleMetric } from "../../shared/views/role-metric";
 import { anomalyThresholds } from "../../shared/health/anomaly-thresholds";
 import {
   type MetricScalarValue,
@@ -19,7 +19,7 @@ export function listSparkMembers(snapshot: SparkSnapshot): readonly EngineMember
   return snapshot.members.map((one) => ({
     member: one.member,
     node: one.node,
-    role: buildRoleMetric("spark", one),
+    role: buildRoleMetric("spark", one, one.answer),
     figures: listFigures(snapshot, one),
   }));
 }

@@ -1,12 +1,15 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
 import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
-  emptyRecoveryPlan,
   createStopStartStepBuilders,
 } from "../../shared/process/member-process";
-import { findActiveResourceManager, getActiveResourceManagerStatus, type YarnSnapshot } from "../snapshot";
+import {
+  type ResourceManager,
+  findActiveResourceManager,
+  getActiveResourceManagerStatus,
+  type YarnSnapshot,
+} from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { isApplicationRecoveryEnabled } from "./restart";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
@@ -14,6 +17,7 @@ import { areAllFilesRead } from "../../shared/hadoop/start-files/probes";
 import { assessElection } from "../../shared/safety/takeover";
 import { getResourceManagerGroup } from "../safety/candidates";
 import { yarnFileChecks } from "../safety/start-files";
+import { defineMemberAction } from "../../shared/plans/member-action";
 
 const { stop, start } = createStopStartStepBuilders("yarn", conditions, { stopMs: 120_000, startMs: 120_000 });
 
@@ -22,33 +26,27 @@ const { stop, start } = createStopStartStepBuilders("yarn", conditions, { stopMs
  * automatic failover is enabled. YARN then refuses `yarn rmadmin -transitionToStandby`. Forcing that command leaves no
  * ResourceManager active, because the old one keeps the ZooKeeper lock.
  */
-export const failover: RecoveryAction<YarnSnapshot> = {
+export const failover = defineMemberAction<YarnSnapshot, ResourceManager>({
   action: "yarn/failover",
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 90_000,
 
   blockers: (snapshot) => (findActiveResourceManager(snapshot) === null ? [createMessage("yarn/no-one-active")] : []),
-  targets: (snapshot) => {
-    const active = findActiveResourceManager(snapshot);
-    if (active === null) return [];
-    const { member } = active;
-    const reasons = [checks.active(snapshot, active), checks.succeeded(snapshot, active)].filter((one) => one !== null);
-    const obstacles = assessElection(getResourceManagerGroup(snapshot)).blockers ?? [];
-    const lost = isApplicationRecoveryEnabled(active) ? [] : [createMessage("yarn/applications-not-kept", { member })];
-    return [
-      {
-        target: member,
-        blockers: [...listMemberStopStartBlockers("yarn", active), ...reasons, ...obstacles, ...lost],
-        replacesByElection: member,
-        replacedLeader: member,
-      },
-    ];
-  },
+  listMembers: (snapshot) => [findActiveResourceManager(snapshot) ?? []].flat(),
+  listMemberBlockers: (snapshot, active) => [
+    ...listMemberStopStartBlockers("yarn", active),
+    checks.active(snapshot, active),
+    checks.succeeded(snapshot, active),
+    ...(assessElection(getResourceManagerGroup(snapshot)).blockers ?? []),
+    isApplicationRecoveryEnabled(active)
+      ? null
+      : createMessage("yarn/applications-not-kept", { member: active.member }),
+  ],
+  describeTarget: (_snapshot, { member }) => ({ replacesByElection: member, replacedLeader: member }),
 
-  plan: (snapshot, target, _options, lookUp) => {
-    const active = findActiveResourceManager(snapshot);
-    if (active?.member !== target) return emptyRecoveryPlan;
+  plan: (snapshot, active, _options, lookUp) => {
+    const target = active.member;
     const decommissioning = (getActiveResourceManagerStatus(snapshot)?.nodeManagers ?? []).filter(
       ({ state }) => state === "DECOMMISSIONING",
     );
@@ -77,4 +75,4 @@ export const failover: RecoveryAction<YarnSnapshot> = {
       goal: [handedOver, conditions.runs(target)],
     });
   },
-};
+});

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
-import type { PlannedSteps } from "../../../api/recovery";
-import { emptyRecoveryPlan } from "../../../shared/process/member-process";
+import type { Condition, PlannedSteps, Step } from "../../../api/recovery";
+import { forbidRollback, emptyRecoveryPlan } from "../../../shared/process/member-process";
 import { listPrimaries, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../../snapshot";
 import { checkSameSystemId } from "../../history/system-identifiers";
 import { findTimeline } from "../../history/timelines";
@@ -9,7 +9,7 @@ import { findServer } from "../../server-lookup";
 import { listFileAccessBlockers } from "../rejoining/join-context";
 import { wouldStartAsPrimary } from "../lost-primary";
 import { buildDisableReturnedPrimaryStep } from "./start-lock";
-import { buildStopStep, buildIrreversibleStepNotice } from "../steps";
+import { buildStopStep } from "../steps";
 import { describeRivalry } from "../../safety/rivals";
 import { findProvenSuccessor } from "../../../shared/safety/split-brain";
 
@@ -30,27 +30,17 @@ export function planFencingOfReturnedPrimary(snapshot: PostgresClusterSnapshot, 
     return isSolePrimaryAgain(snapshot, server)
       ? emptyRecoveryPlan
       : buildBlockedPlan([createMessage("postgresql/not-proven-replaced", { member })]);
-  const { title, node, effect, deadlineMs, postconditions } = buildStopStep(server, []);
-  const undo = buildIrreversibleStepNotice("postgresql/no-undo.fenced", member);
   return {
-    steps: [
-      buildDisableReturnedPrimaryStep(server, []),
-      {
-        title,
-        node,
-        effect,
-        deadlineMs,
-        postconditions,
-        preconditions: [conditions.locked(member)],
-        changes: true,
-        undo,
-      },
-    ],
+    steps: [buildDisableReturnedPrimaryStep(server, []), buildFinalStopStep(server, [conditions.locked(member)])],
     warnings: [createMessage("postgresql/warning.fences", { member, primary: successor.member })],
     assumptions: [],
     goal: [conditions.stopped(member), conditions.locked(member)],
     blockers: checkSameSystemId(successor, server),
   };
+}
+
+export function buildFinalStopStep(server: PostgresServerSnapshot, preconditions: readonly Condition[]): Step {
+  return { ...forbidRollback(buildStopStep(server, []), "postgresql/no-undo.fenced", server.member), preconditions };
 }
 
 function isSolePrimaryAgain(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): boolean {
