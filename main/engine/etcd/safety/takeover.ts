@@ -12,14 +12,13 @@ import {
   type EtcdSnapshot,
   type RespondingMember,
 } from "../snapshot";
+import { rankTakeoverGroups } from "../../shared/safety/candidate-ranking";
 
 export function listEtcdTakeoverGroups(snapshot: EtcdSnapshot): readonly TakeoverGroup[] {
   const leader = findEtcdLeader(snapshot);
   if (leader === null) return [];
-  const getIndex = ({ status }: EtcdMember): number => (status.kind === "value" ? status.value.index : 0);
   const candidates = snapshot.members
     .filter((one) => one !== leader)
-    .sort((one, other) => getIndex(other) - getIndex(one))
     .map((one) => ({ member: one.member, shortfalls: listShortfalls(snapshot, leader, one) }));
   const evidence = snapshot.members.flatMap(({ status, metrics }) => [status.evidence.id, metrics.evidence.id]);
   return [{ leader: leader.member, candidates, evidence }];
@@ -62,8 +61,12 @@ function listShortfalls(snapshot: EtcdSnapshot, leader: EtcdMember, candidate: E
   ];
 }
 
-/** Chooses the most up-to-date successor to take over when the leader is about to stop. */
+const listRankedGroups = rankTakeoverGroups(listEtcdTakeoverGroups);
+
+/** Chooses the best successor to take over when the leader is about to stop. A copy that differs is the last resort. */
 export function chooseNextLeader(snapshot: EtcdSnapshot): RespondingMember | null {
-  const [best] = listEtcdTakeoverGroups(snapshot).flatMap(listSuccessors);
+  const able = listEtcdTakeoverGroups(snapshot).flatMap(listSuccessors);
+  const ranked = listRankedGroups(snapshot).flatMap(({ candidates }) => candidates);
+  const best = ranked.find(({ member }) => able.includes(member))?.member;
   return listInSyncVoters(snapshot).find(({ member }) => member === best) ?? null;
 }

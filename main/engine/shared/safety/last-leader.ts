@@ -20,7 +20,8 @@ export interface Leadership {
   /** Null unless there is exactly one. */
   readonly leader: {
     readonly member: string;
-    readonly timeline?: number;
+    /** Absent for an engine that has no timelines, and null if it could not be read. */
+    readonly timeline?: number | null;
     /** True if a replica follows it, or it is known to hold all that the recorded leader wrote. */
     readonly isVouchedFor?: boolean;
   } | null;
@@ -60,6 +61,6 @@ function chooseRecord({ last, leader }: Leadership): LastLeader | null {
  * promoted, except that the latter was seen as a replica first.
  */
 function isFormerLeader(leader: NonNullable<Leadership["leader"]>, record: LastLeader): boolean {
-  if (leader.timeline !== undefined) return leader.timeline < (record.timeline ?? 0);
+  if (leader.timeline !== undefined) return (leader.timeline ?? Infinity) < (record.timeline ?? 0);
   return leader.isVouchedFor !== true && !record.replicas.includes(leader.member);
 }
