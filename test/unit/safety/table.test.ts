@@ -1,6 +1,11 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { getFindingKind } from "../../../contract/logic/finding-kinds";
 import { engines } from "../../../main/engine/registry";
-import { rules } from "./rules";
+import { listLockReplacementBlockers } from "../../../main/engine/shared/safety/leader-lock";
+import { listReplacementBlockers } from "../../../main/engine/shared/safety/leader-replacement";
+import { listTakeoverObstacles } from "../../../main/engine/shared/safety/takeover";
+import { listCaseNames, replayCase } from "../../../tools/record/case";
+import { observe, rules } from "./rules";
 
 const cellFiles = import.meta.glob("./cells/*.ts", { eager: true, import: "cells" });
 const getCells = (id: string) => cellFiles[`./cells/${id}.ts`] ?? {};

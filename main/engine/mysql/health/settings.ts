@@ -46,7 +46,10 @@ function findDuplicateIds(snapshot: MysqlSnapshot): readonly DetectedProblem[] {
 /** Other rules report the replicas that are down or not replicating. */
 function findNoCandidate(snapshot: MysqlSnapshot): readonly DetectedProblem[] {
   const [group] = mysqlSafety.listTakeoverGroups(snapshot);
-  const [replica] = group?.candidates ?? [];
+  // The example is taken in inventory order, so that the finding does not change with the ranking.
+  const [replica] = snapshot.servers.flatMap(
+    ({ member }) => group?.candidates.find((one) => one.member === member) ?? [],
+  );
   const cause = replica?.shortfalls.find(({ reportedAs }) => reportedAs === "mysql/NoCandidate");
   const reason = cause && unfitReasons[cause.message.code];
   if (group?.leader == null || replica === undefined || reason === undefined) return [];

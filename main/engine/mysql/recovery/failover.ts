@@ -5,7 +5,15 @@ import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-rep
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { planForUnreachableMembers } from "../../shared/safety/leader-replacement";
-import { isDown, isRunning, listReplicas, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
+import {
+  isDown,
+  isRunning,
+  listPrimaries,
+  listReplicas,
+  type MysqlServer,
+  type MysqlSnapshot,
+  type RunningServer,
+} from "../snapshot";
 import { assessLoss, assessStoppedReceiver } from "../safety/loss";
 import { isDisabledByReplication, joinEventNames } from "../readings/catalog";
 import { isNotListening } from "../safety/outage";
@@ -49,7 +57,7 @@ function createFailover(action: string, isAttested: boolean): RecoveryAction<Mys
     answers: ["mysql/NoPrimary"],
     verifyWithinMs: 60_000,
     replaces: { isAttested },
-    listMembers: listReplicas,
+    listMembers: (snapshot) => (listPrimaries(snapshot).length > 1 ? [] : listReplicas(snapshot)),
     describeTarget: (_snapshot, { member }) => ({ promotes: member }),
     plan: (snapshot, target, _options, lookUp = () => null) => planFailover(snapshot, target, isAttested, lookUp),
   });

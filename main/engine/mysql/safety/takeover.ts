@@ -100,8 +100,8 @@ function describeOtherServer(server: MysqlServer): TakeoverCandidate {
 function markNoCandidate(candidates: readonly TakeoverCandidate[]): readonly TakeoverCandidate[] {
   const isUnfit = ({ message }: Shortfall): boolean => message.code in unfitReasons;
   if (!candidates.every(({ shortfalls }) => shortfalls.some(isUnfit))) return candidates;
-  return candidates.map(({ member, shortfalls }) => ({
-    member,
+  return candidates.map(({ shortfalls, ...candidate }) => ({
+    ...candidate,
     shortfalls: shortfalls.map((one): Shortfall => (isUnfit(one) ? { ...one, reportedAs: "mysql/NoCandidate" } : one)),
   }));
 }

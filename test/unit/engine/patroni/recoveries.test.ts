@@ -319,6 +319,9 @@ describe("the only synchronous replica", () => {
 });
 
 it("rates fencing a running server with an unknown timeline as a data-loss risk for the operator to accept", () => {
-  const { effects, warnings } = fenceOldLeader.plan(buildPatroniSnapshot(recorded("split-view")), "t2");
+  const { effects, warnings } = enforceSafetyRules(patroniSafety, fenceOldLeader).plan(
+    buildPatroniSnapshot(recorded("split-view")),
+    "t2",
+  );
   expect([mayLoseData({ effects }), warnings.at(-1)?.code]).toEqual([true, "patroni/warning.timeline-unread"]);
 });

@@ -7,7 +7,7 @@ import type { MemberProbeResults } from "../../../../main/engine/api/member";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/readings/probes";
 import { failoverAction, operatorAttestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";
-import { fencePrimary } from "../../../../main/engine/postgresql/recovery/fencing/fence-primary";
+import { fencePrimary as fenceDefinition } from "../../../../main/engine/postgresql/recovery/fencing/fence-primary";
 import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/conditions";
 import { findFailedPrimary } from "../../../../main/engine/postgresql/recovery/lost-primary";
 import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoining/rejoin";
@@ -23,6 +23,7 @@ import { replayCase } from "../../../../tools/record/case";
 import { postgresqlSafety } from "../../../../main/engine/postgresql/safety";
 import { enforceSafetyRules } from "../../../../main/engine/shared/safety/enforce";
 
+const fencePrimary = enforceSafetyRules(postgresqlSafety, fenceDefinition);
 const switchoverAction = enforceSafetyRules(postgresqlSafety, switchoverDefinition);
 
 type Members = readonly MemberProbeResults<typeof postgresqlSettings, PostgresqlProbes>[];
@@ -201,7 +202,7 @@ describe("a delayed standby", () => {
     expect(listSteps(planned)).toContain("pointAt pg-2");
     const awaited = [...planned.goal, ...planned.steps.flatMap(({ postconditions }) => postconditions)];
     expect(awaited).not.toContainEqual(createMessage("postgresql/holds.streams", { member: "pg-2", primary: "pg-3" }));
-    expect(listTargets(switchoverAction, delayed)).toEqual(["pg-2 is-delayed", "pg-3"]);
+    expect(listTargets(switchoverAction, delayed)).toEqual(["pg-3", "pg-2 is-delayed"]);
   });
 
   it("is not rebuilt while it waits out its delay", () => {
