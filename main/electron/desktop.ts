@@ -1,5 +1,5 @@
 // The app's integration with the operating system: menus, tray icon, notifications and native dialogs.
-import { app, dialog, Menu, type BrowserWindow } from "electron";
+import { app, dialog, Menu, safeStorage, type BrowserWindow } from "electron";
 import { ipcEventChannelName } from "../../contract/ipc/channel-names";
 import type { EventName, EventPayload } from "../../contract/ipc/channels";
 import type { TrayAndAutostartStatus, NotificationResult } from "../../contract/model/desktop";
@@ -8,12 +8,13 @@ import type { RunState } from "../../contract/model/recovery";
 import { version } from "../../package.json";
 import type { ElectronHandlers } from "../ipc/process-protocol";
 import { createFileDialogs } from "./file-dialogs";
-import { keyStorageHandlers } from "./key-storage";
+import { createKeyStorageHandlers } from "./key-storage";
 import { createLabelTranslator } from "./labels";
 import { installQuitHandlers } from "./lifetime";
 import { buildMenu } from "./menu";
 import { showNotification } from "./notify";
 import { printPdf } from "./print";
+import { showWithoutFocus, waitUntilShowable } from "./show-window";
 import { readStartAtLogin, setStartAtLogin, wasStartedAtLogin } from "./start-at-login";
 import { createTray } from "./tray";
 import type { WindowBoundsStore } from "./window-store";
@@ -55,7 +56,7 @@ export function createNativeUiController(window: BrowserWindow, store: WindowBou
    */
   function requestUserAttention(): void {
     if (window.isDestroyed() || window.isFocused()) return;
-    if (!window.isVisible()) window.showInactive();
+    if (!window.isVisible()) showWithoutFocus(window);
     window.flashFrame(true);
   }
 
@@ -135,12 +136,14 @@ export function createNativeUiController(window: BrowserWindow, store: WindowBou
   });
 
   async function showUnlessStartedInTray(): Promise<void> {
-    if (!(wasStartedAtLogin() && (await tray.isVisible()))) window.show();
+    await waitUntilShowable(window);
+    const staysInTray = wasStartedAtLogin() && (await tray.isVisible());
+    if (!staysInTray && !window.isDestroyed()) window.show();
   }
 
   applyPreferences(preferences);
   window.on("focus", () => window.flashFrame(false));
-  window.once("ready-to-show", () => void showUnlessStartedInTray());
+  void showUnlessStartedInTray();
   return {
     open,
     applyPreferences,
@@ -150,7 +153,7 @@ export function createNativeUiController(window: BrowserWindow, store: WindowBou
       send(name, payload);
     },
     handlers: {
-      ...keyStorageHandlers,
+      ...createKeyStorageHandlers(safeStorage, process.platform),
       ...createFileDialogs(window),
       "print-pdf": printPdf,
       "read-desktop": readState,
