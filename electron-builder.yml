@@ -58,7 +58,8 @@ deb:
   depends:
     - libgtk-3-0 | libgtk-3-0t64
     - libnss3
-    - libasound2 | libasound2t64
+    # On Ubuntu 24.04, an emulation that Electron cannot use also provides the old name.
+    - libasound2t64 | libasound2
     - libgbm1
     - libdrm2
     - libcups2 | libcups2t64
@@ -80,8 +81,11 @@ rpm:
     - libasound.so.2()(64bit)
     - libgbm.so.1()(64bit)
     - libcups.so.2()(64bit)
+toolsets:
+  # The default runtime needs libfuse2, which Ubuntu no longer installs. This one is linked statically.
+  appimage: "1.0.3"
 appImage:
-  # By default the menu entry of an AppImage would pass --no-sandbox.
+  # With some runtimes, the menu entry would pass --no-sandbox by default.
   executableArgs: []
 mac:
   target: [dmg]
