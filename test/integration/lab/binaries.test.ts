@@ -20,12 +20,11 @@ it("chooses the newest server and skips installations that are too old, broken o
 });
 
 it.each([
-  ["linux", "ID=ubuntu\nID_LIKE=debian\n", "sudo apt-get install postgresql"],
-  ["linux", 'ID="rocky"\nID_LIKE="rhel centos fedora"\nPLATFORM_ID="platform:el9"\n', "sudo dnf install"],
-  ["linux", 'ID="rocky"\nID_LIKE="rhel centos fedora"\nPLATFORM_ID="platform:el8"\n', "postgresql:16"],
-  ["linux", 'ID="opensuse-leap"\nID_LIKE="suse opensuse"\n', "zypper"],
-  ["linux", "VERSION_ID=arch\nID=nixos\n", "your package manager"],
-  ["darwin", "", "brew install"],
-])("returns the command that installs PostgreSQL on %s %j", (platform, osRelease, expected) => {
-  expect(chooseInstallCommand(platform, osRelease)).toContain(expected);
+  ["ID=ubuntu\nID_LIKE=debian\n", "sudo apt-get install postgresql"],
+  ['ID="rocky"\nID_LIKE="rhel centos fedora"\nPLATFORM_ID="platform:el9"\n', "sudo dnf install"],
+  ['ID="rocky"\nID_LIKE="rhel centos fedora"\nPLATFORM_ID="platform:el8"\n', "postgresql:16"],
+  ['ID="opensuse-leap"\nID_LIKE="suse opensuse"\n', "zypper"],
+  ["VERSION_ID=arch\nID=nixos\n", "your package manager"],
+])("returns the command that installs PostgreSQL on %j", (osRelease, expected) => {
+  expect(chooseInstallCommand(osRelease)).toContain(expected);
 });

@@ -8,6 +8,7 @@ import pg from "pg";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { canMakeAccounts, makeAccount } from "../ssh/accounts";
 import { isDebian } from "../../../tools/setup/debian.mjs";
+import { asOrdinaryAccount, checkOrdinaryAccountRequirements } from "../../../tools/setup/isolation/ordinary-account";
 import { findPostgresBinaries } from "../../../tools/lab/embedded/binaries";
 import {
   startEmbeddedCluster,
@@ -239,3 +240,24 @@ function countSharedMemorySegments(): number | null {
   const listing = "/proc/sysvipc/shm";
   return existsSync(listing) ? readFileSync(listing, "utf8").trim().split("\n").length : null;
 }
+
+describe.skipIf(describeMissingPrerequisite() !== null && !inCi).each(["openssh", "in-process"])(
+  "embedded cluster without namespaces, behind %s",
+  (sshServers) => {
+    it.skipIf(checkOrdinaryAccountRequirements() !== null)(
+      "shows Evenkeel three hosts with one server each",
+      async () => {
+        const [program, ...args] = asOrdinaryAccount(
+          ["--import=tsx", "test/integration/lab/survey-hosts.ts", sshServers],
+          "denied",
+        );
+        const { seclusion, members, programs, cgroups } = JSON.parse((await runFile(program, args)).stdout);
+        expect(seclusion).toBe("none");
+        expect(members).toEqual(["keel-1 on keel-1", "keel-2 on keel-2", "keel-3 on keel-3"]);
+        expect(programs).toEqual(["postgres"]);
+        // Otherwise a failover could stop the systemd unit of the terminal that runs the demo.
+        expect(cgroups).toEqual([]);
+      },
+    );
+  },
+);

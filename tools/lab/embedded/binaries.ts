@@ -54,13 +54,10 @@ function listCandidates(source: PostgresSource): readonly string[] {
       : [];
   const onPath = (process.env.PATH ?? "").split(delimiter).map((directory) => join(directory, "postgres"));
   return [
-    // Distributions, the PostgreSQL project's RPMs, Homebrew and Postgres.app keep the server off PATH.
+    // Distributions and the PostgreSQL project's RPMs keep the server off PATH.
     ...listBinDirectories("/usr/lib/postgresql"),
     ...listBinDirectories("/usr", "pgsql-"),
     ...listBinDirectories("/usr/local", "pgsql"),
-    ...listBinDirectories("/opt/homebrew/opt", "postgresql"),
-    ...listBinDirectories("/usr/local/opt", "postgresql"),
-    ...listBinDirectories("/Applications/Postgres.app/Contents/Versions"),
     ...onPath.filter((program) => existsSync(program)).map((program) => dirname(realpathSync(program))),
   ];
 }

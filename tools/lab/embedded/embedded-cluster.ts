@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, realpathSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readdirSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -10,6 +10,7 @@ import { findPostgresBinaries, type PostgresSource } from "./binaries";
 import { makeClientKey, writeKnownHosts, writeSshConfig, type ClientKey } from "./client-files";
 import { startInProcessSshServer } from "./in-process-ssh-server";
 import { describeMissingPostgres } from "./install-postgres";
+import { imitateHost } from "./imitated-host";
 import { planNodeLayout, type EmbeddedNode } from "./node-layout";
 import { findServerProcesses, signalServer } from "./postmaster";
 import { createNodeSandbox, startSupervisor, type NodeSandbox } from "./sandbox";
@@ -56,7 +57,7 @@ export interface EmbeddedCluster {
   readonly knownHostsPath: string;
   readonly identityFile: string;
   readonly sshServers: SshServerKind;
-  /** With `none`, each node sees the processes of all three nodes. */
+  /** With `none`, the nodes are separate hosts only to Evenkeel; see `imitateHost`. */
   readonly seclusion: IsolationMode;
   /** PostgreSQL's major version. */
   readonly major: number;
@@ -99,6 +100,7 @@ interface ClusterResources {
 
 /** Returns null if the embedded cluster can run on this machine, or else a message that describes what is missing. */
 export function describeMissingPrerequisite(): string | null {
+  if (process.platform !== "linux") return "the hosts of the test cluster are this computer, and they must run Linux";
   return findPostgresBinaries() === null ? describeMissingPostgres() : null;
 }
 
@@ -159,10 +161,17 @@ function prepareDirectory(given: string | undefined): string {
     if (readdirSync(given).length > 0)
       throw new Error(`${given} is not empty; the embedded cluster would remove it when it stops`);
   }
-  const directory = realpathSync(given ?? mkdtempSync(join(tmpdir(), "keel-")));
+  const directory = realpathSync(given ?? makeTemporaryDirectory());
   // The nodes' account may differ from the current user and must be able to traverse this directory.
   chmodSync(directory, 0o711);
   return directory;
+}
+
+/** The name is in lower case, because Evenkeel ignores shared records under other paths than those. */
+function makeTemporaryDirectory(): string {
+  const path = join(tmpdir(), `keel-${randomBytes(4).toString("hex")}`);
+  mkdirSync(path, { mode: 0o700 });
+  return path;
 }
 
 async function createResources(
@@ -212,8 +221,16 @@ async function startSshServers(
       const room = getNodeSandbox(resources, node.name);
       const { address, sshPort: port } = node;
       const { account, key } = resources;
+      const forcedCommand = resources.seclusion === "none" ? imitateHost(node, account, room) : null;
       if (sshServers === "in-process") {
-        const server = await startInProcessSshServer({ address, port, authorizedKey: key.publicLine, account, room });
+        const server = await startInProcessSshServer({
+          address,
+          port,
+          authorizedKey: key.publicLine,
+          account,
+          room,
+          forcedCommand,
+        });
         started.push(server);
         return { node, hostKeys: [server.hostKey] };
       }
@@ -222,7 +239,12 @@ async function startSshServers(
         address,
         port,
         authorizedKeys: [key.publicLine],
-        config: ["MaxStartups 100", "PrintMotd no", "PrintLastLog no"],
+        config: [
+          "MaxStartups 100",
+          "PrintMotd no",
+          "PrintLastLog no",
+          ...(forcedCommand === null ? [] : [`ForceCommand ${forcedCommand}`]),
+        ],
         account,
         prefix: room.prefix,
         environment: room.environment,

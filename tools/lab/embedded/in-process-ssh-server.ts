@@ -31,19 +31,24 @@ export async function startInProcessSshServer(options: {
   readonly authorizedKey: string;
   readonly account: NodeAccount;
   readonly room: NodeSandbox;
+  /** Runs instead of the client's command, like sshd's `ForceCommand`. */
+  readonly forcedCommand: string | null;
 }): Promise<InProcessSshServer> {
   const pair = ssh2.utils.generateKeyPairSync("ecdsa", { bits: 256, comment: "" });
   const authorized = parsePublicKey(options.authorizedKey);
   const connections = new Set<Connection>();
   const children = new Set<ChildProcessWithoutNullStreams>();
 
-  function start(argv: readonly string[]): ChildProcessWithoutNullStreams {
+  function start(
+    argv: readonly string[],
+    variables: Readonly<Record<string, string>> = {},
+  ): ChildProcessWithoutNullStreams {
     const { prefix, environment, identity } = options.room;
     const [program = "", ...args] = [...prefix, ...argv];
     const child = spawn(program, args, {
       ...identity,
       cwd: environment["HOME"],
-      env: { ...environment, SHELL: options.account.shell },
+      env: { ...environment, ...variables, SHELL: options.account.shell },
     });
     children.add(child);
     child.once("close", () => children.delete(child));
@@ -53,7 +58,9 @@ export async function startInProcessSshServer(options: {
   }
 
   function execute(channel: ServerChannel, command: string): void {
-    const child = start([options.account.shell, "-c", command]);
+    const child = start([options.account.shell, "-c", options.forcedCommand ?? command], {
+      SSH_ORIGINAL_COMMAND: command,
+    });
     channel.on("error", () => child.kill("SIGKILL"));
     channel.pipe(child.stdin);
     child.stdout.pipe(channel, { end: false });

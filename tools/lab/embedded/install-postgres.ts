@@ -15,6 +15,7 @@ import {
  * afterwards.
  */
 export function ensurePostgresInstalled(): boolean {
+  if (process.platform !== "linux") return false;
   const isRoot = process.getuid?.() === 0;
   const installers = [
     ...(isDebian() ? [isRoot ? () => installPackages(["postgresql"]) : unpackDebianPostgres] : []),
@@ -63,7 +64,7 @@ export function installCondaPostgres(): void {
 
 export function describeMissingPostgres(): string {
   const osRelease = existsSync("/etc/os-release") ? readFileSync("/etc/os-release", "utf8") : "";
-  return `there is no PostgreSQL ${minPostgresMajor} or newer; install it with: ${chooseInstallCommand(process.platform, osRelease)}`;
+  return `there is no PostgreSQL ${minPostgresMajor} or newer; install it with: ${chooseInstallCommand(osRelease)}`;
 }
 
 const installCommands: Readonly<Record<string, string>> = {
@@ -74,12 +75,10 @@ const installCommands: Readonly<Record<string, string>> = {
   alpine: "sudo apk add postgresql",
 };
 
-// Returns the PostgreSQL install command for this platform. Sample `osRelease`:
+// Returns the PostgreSQL install command for this distribution. Sample `osRelease`:
 // ID="rocky"
 // ID_LIKE="rhel centos fedora"
-export function chooseInstallCommand(platform: string, osRelease: string): string {
-  if (platform === "darwin") return "brew install postgresql@18";
-  if (platform === "win32") return "wsl --install Debian (the demo cluster needs Linux or macOS)";
+export function chooseInstallCommand(osRelease: string): string {
   // RHEL 8 and its rebuilds install PostgreSQL 10 unless a newer stream is named.
   if (/^PLATFORM_ID="platform:el8"$/m.test(osRelease)) return "sudo dnf module install postgresql:16";
   const ids = [...osRelease.matchAll(/^ID(?:_LIKE)?="?([^"\n]*)/gm)].flatMap(([, value = ""]) => value.split(" "));

@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { listDescendantPids } from "../sshd";
@@ -19,14 +18,11 @@ export function findServerProcesses(dataDirectory: string): ServerProcesses | nu
   const pidFile = join(dataDirectory, "postmaster.pid");
   if (!existsSync(pidFile)) return null;
   const recordedPid = Number(readFileSync(pidFile, "utf8").split("\n")[0]);
-  const postmaster =
-    process.platform === "linux"
-      ? findPostmasterViaProc(dataDirectory, recordedPid)
-      : findPostmasterViaPs(dataDirectory, recordedPid);
+  const postmaster = findPostmaster(dataDirectory, recordedPid);
   return postmaster === null ? null : { postmaster, children: listDescendantPids(postmaster) };
 }
 
-function findPostmasterViaProc(dataDirectory: string, recordedPid: number): number | null {
+function findPostmaster(dataDirectory: string, recordedPid: number): number | null {
   const realDirectory = realpathSync(dataDirectory);
   for (const entry of readdirSync("/proc")) {
     const pid = Number(entry);
@@ -41,17 +37,6 @@ function findPostmasterViaProc(dataDirectory: string, recordedPid: number): numb
     }
   }
   return null;
-}
-
-function findPostmasterViaPs(dataDirectory: string, recordedPid: number): number | null {
-  try {
-    const line = execFileSync("ps", ["-p", String(recordedPid), "-o", "args="], { encoding: "utf8" });
-    return line.includes(`-D ${dataDirectory}`) ? recordedPid : null;
-  } catch (error) {
-    // ps exits with status 1 if the process does not exist.
-    if ((error as { status?: number }).status === 1) return null;
-    throw error;
-  }
 }
 
 /** Sends a signal to the postmaster and all its children, ignoring processes that have already exited. */
