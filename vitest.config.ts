@@ -1,12 +1,13 @@
 import { defineConfig } from "vitest/config";
 import { SummaryLineReporter } from "./tools/setup/closing-line-reporter";
 import { isolatedPool } from "./tools/setup/isolation/isolated-pool";
-import { findLabFiles, findMockingFiles } from "./tools/setup/test-files";
+import { findLabFiles, findLinuxUnitFiles, findMockingFiles } from "./tools/setup/test-files";
 import { exhaustiveFiles } from "./tools/setup/tiers/exhaustive-tests";
 
 const labFiles = [...findLabFiles()];
 const serverFiles = ["test/integration/**/*.test.ts", "test/app/**/*.test.ts"];
 const mockingFiles = [...findMockingFiles()];
+const unrunnableFiles = process.platform === "linux" ? [] : findLinuxUnitFiles();
 
 /** Set while the test runner lists the scenarios. Nothing runs then, so nothing needs to be built or isolated. */
 const isListing = process.env.EVENKEEL_LIST_ONLY === "true";
@@ -29,7 +30,11 @@ export default defineConfig({
         test: {
           name: "pure",
           include: ["test/unit/**/*.test.{ts,tsx}"],
-          exclude: [...mockingFiles, ...(process.env.EVENKEEL_QUICK_RUN === "true" ? exhaustiveFiles : [])],
+          exclude: [
+            ...mockingFiles,
+            ...unrunnableFiles,
+            ...(process.env.EVENKEEL_QUICK_RUN === "true" ? exhaustiveFiles : []),
+          ],
           maxWorkers: 2,
           // Most files import every engine. Sharing the modules loads them once per worker instead of once per file.
           isolate: false,
@@ -43,6 +48,7 @@ export default defineConfig({
         test: {
           name: "pure with mocks",
           include: mockingFiles,
+          exclude: [...unrunnableFiles],
           maxWorkers: 2,
           sequence: { groupOrder: 1 },
         },

@@ -31,21 +31,14 @@ jobs:
       - run: npm ci --ignore-scripts
       - name: Download the declared Electron, so that the tests cannot use the substitute
         run: node tools/setup/download-electron.mjs
-      - name: Install the system packages, and allow the namespaces of the test cluster
+      # As on a newcomer's computer: no root, and AppArmor denies user namespaces. Without CI, the tests that need root
+      # are skipped instead of failed.
+      - run: env -u CI npm test
+      - name: Check that the window is visible under X11 and Wayland
         if: runner.os == 'Linux'
         run: |
-          sudo "$(command -v node)" tools/setup/prepare.mjs app tests
-          sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - name: Install PostgreSQL
-        if: runner.os == 'macOS'
-        run: |
-          brew install postgresql@18
-          echo "$(brew --prefix postgresql@18)/bin" >> "$GITHUB_PATH"
-      - if: runner.os != 'Windows'
-        run: npm test
-      # The test cluster needs Linux or macOS.
-      - if: runner.os == 'Windows'
-        run: npm run types && npm run test:unit
+          sudo apt-get update && sudo apt-get install --yes weston x11-utils xvfb
+          npx playwright test test/app/visible-window.spec.ts
 
   package:
     strategy:
@@ -62,7 +55,7 @@ jobs:
           cache: npm
       - run: npm ci --ignore-scripts
       - if: runner.os == 'Linux'
-        run: sudo apt-get update && sudo apt-get install --yes rpm xvfb libfuse2t64
+        run: sudo apt-get update && sudo apt-get install --yes rpm xvfb
       - name: Build the installers
         run: npm run package
         env:

@@ -9,15 +9,22 @@ export interface LaunchedApp {
   readonly page: Page;
 }
 
+interface LaunchOptions {
+  readonly args?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  /** A module that runs in the Electron main process before the app does. */
+  readonly preload?: string;
+}
+
 /** Starts the built app with the test's own user data directory and ssh_config. */
 export async function launchApp(
   userDataDirectory: string,
   sshConfigPath: string,
-  { args = [], env = {} }: { readonly args?: readonly string[]; readonly env?: Readonly<Record<string, string>> } = {},
+  { args = [], env = {}, preload }: LaunchOptions = {},
 ): Promise<LaunchedApp> {
   const app = await _electron.launch({
     executablePath: electronProgram(),
-    args: [".", ...args],
+    args: [...(preload === undefined ? [] : ["-r", preload]), ".", ...args],
     env: {
       ...(process.env as Record<string, string>),
       EVENKEEL_USER_DATA: userDataDirectory,

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test, type Page } from "@playwright/test";
 import { runRecoveryInUi } from "../../tools/demo/walkthrough";
+import { findSandboxObstacle } from "../../tools/setup/chromium-sandbox.mjs";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 import { findAccessibilityProblems } from "./accessibility";
 import { saveScreenshot } from "./launch";
@@ -196,7 +197,7 @@ test("the app executable writes a report from the command line without a display
   const { DISPLAY: _display, ...environment } = process.env;
   const { stdout } = await promisify(execFile)(
     electronProgram(),
-    [".", ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []), ...command],
+    [".", ...(findSandboxObstacle(electronProgram()) === null ? [] : ["--no-sandbox"]), ...command],
     { env: { ...environment, EVENKEEL_SSH_CONFIG: lab.sshConfigPath } },
   );
   expect(stdout).toBe(`Written: ${path}\n`);

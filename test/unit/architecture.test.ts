@@ -292,7 +292,7 @@ function sources(directory: string): readonly string[] {
   return readdirSync(directory).flatMap((name) => {
     const path = join(directory, name);
     if (statSync(path).isDirectory()) return sources(path);
-    return /\.tsx?$/.test(name) ? [relative(root, path)] : [];
+    return /(?<!\.d)\.(tsx?|mjs)$/.test(name) ? [relative(root, path)] : [];
   });
 }
 
@@ -333,7 +333,7 @@ function findLayerViolation(file, imported) {
 function listProjectImports(file: string, files: readonly string[]): readonly string[] {
   return [...readFileSync(join(root, file), "utf8").matchAll(/from\s+"(\.[^"]+)"/g)]
     .map((found) => posix.normalize(posix.join(dirname(file), found[1] ?? "")))
-    .flatMap((to) => [`${to}.ts`, `${to}.tsx`].filter((path) => files.includes(path)));
+    .flatMap((to) => [to, `${to}.ts`, `${to}.tsx`].filter((path) => files.includes(path)));
 }
 
 /** Finds files in import cycles by repeatedly removing files that import none of the remaining files. */
@@ -381,7 +381,7 @@ describe("import rules", () => {
   });
 
   it("there are no import cycles", () => {
-    const files = ["contract", "main", "preload", "renderer"].flatMap((top) => sources(join(root, top)));
+    const files = ["contract", "main", "preload", "renderer", "tools"].flatMap((top) => sources(join(root, top)));
     expect(findImportCycles(new Map(files.map((file) => [file, listProjectImports(file, files)])))).toEqual([]);
   });
 

@@ -14,10 +14,9 @@ export async function withGallery(
 ): Promise<void> {
   const served = await serveGallery(false);
   const endDisplay = await ensureDisplay();
-  const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
   const app = await _electron.launch({
     executablePath: electronProgram(),
-    args: ["tools/gallery/window", ...root, "--force-color-profile=srgb"],
+    args: ["tools/gallery/window", "--force-color-profile=srgb"],
   });
   try {
     const page = await app.firstWindow();

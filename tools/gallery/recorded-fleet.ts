@@ -21,6 +21,11 @@ export function getCaseName(clusterId: string): string {
   return clusterId.slice(clusterId.indexOf("/") + 1);
 }
 
+/** Replaces the temporary directories of the recorded test servers with a realistic path. */
+export function replaceTemporaryPaths(text: string): string {
+  return text.replaceAll(/\/tmp\/keel-\w+/g, "/var/lib/postgresql");
+}
+
 /** Realistic cluster names for the cases that appear in most screenshots. */
 const displayNames: Readonly<Record<string, string>> = {
   "postgresql/primary-killed": "orders",

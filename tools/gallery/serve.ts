@@ -6,7 +6,7 @@ import react from "@vitejs/plugin-react";
 import { build } from "vite";
 import { ipcRequests, type RequestName } from "../../contract/ipc/channels";
 import { recordedHandlers, type GalleryOptions, shareHosts } from "./recorded-core";
-import { listRecordedClusterIds } from "./recorded-fleet";
+import { listRecordedClusterIds, replaceTemporaryPaths } from "./recorded-fleet";
 
 const outputDirectory = resolve("out/gallery");
 const contentTypes: Readonly<Record<string, string>> = {
@@ -72,8 +72,7 @@ function serveRecordedRequest(name: string, httpRequest: IncomingMessage, respon
       galleryOptions: GalleryOptions;
     };
     void buildReply(decodeURIComponent(name), taken, galleryOptions).then((reply) => {
-      // Replace the temporary directories of the recorded test servers with a realistic path.
-      const json = JSON.stringify(reply).replaceAll(/\/tmp\/keel-\w+/g, "/var/lib/postgresql");
+      const json = replaceTemporaryPaths(JSON.stringify(reply));
       response.end(name === "cases" ? json : shareHosts(json, galleryOptions));
     });
   });

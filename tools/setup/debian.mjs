@@ -19,7 +19,17 @@ export function isInstalled(name) {
 }
 
 export function formatInstallLine(names) {
-  return `sudo apt-get install --no-install-recommends ${names.join(" ")}`;
+  return `sudo apt-get install --no-install-recommends ${chooseOfferedNames(names).join(" ")}`;
+}
+
+// Prefers a library's "t64" name where apt offers it. The old name then has several providers, and apt refuses to choose.
+// libasound2t64 | 1.2.11-1ubuntu0.1 | http://archive.ubuntu.com/ubuntu noble-updates/main amd64 Packages
+function chooseOfferedNames(names) {
+  const args = ["madison", ...names.map((name) => `${name}t64`)];
+  const inSystemLists = spawnSync("apt-cache", args, { encoding: "utf8" }).stdout;
+  const inPrivateLists = existsSync(join(aptDirectory, "lists")) ? runApt("apt-cache", args) : "";
+  const offered = [...`${inSystemLists}\n${inPrivateLists}`.matchAll(/^ *(\S+) \|/gm)].map(([, name]) => name);
+  return names.map((name) => (offered.includes(`${name}t64`) ? `${name}t64` : name));
 }
 
 /** Installs packages with apt-get. Requires root. */
@@ -39,7 +49,7 @@ export function installPackages(names) {
     writeFileSync(setting, "create_main_cluster = false\n");
   }
   try {
-    execFileSync("apt-get", ["install", "-y", "-q", "--no-install-recommends", ...names], options);
+    execFileSync("apt-get", ["install", "-y", "-q", "--no-install-recommends", ...chooseOfferedNames(names)], options);
   } finally {
     if (hasPostgres) rmSync(setting);
   }
@@ -67,12 +77,13 @@ export function unpackPackages(directory, names, { include = /^$/, adjust = () =
   for (const path of [downloads, join(aptDirectory, "lists/partial"), join(aptDirectory, "archives/partial")])
     mkdirSync(path, { recursive: true });
   runApt("apt-get", ["update", "-q"]);
+  const offeredNames = chooseOfferedNames(names);
   const dependencies = [
-    ...runApt("apt-cache", ["depends", "--recurse", "--important", ...names]).matchAll(/^\w\S*$/gm),
+    ...runApt("apt-cache", ["depends", "--recurse", "--important", ...offeredNames]).matchAll(/^\w\S*$/gm),
   ];
   const wanted = new Set([
     "patchelf",
-    ...listMissing([...names, "patchelf"]).filter((name) => !unneeded.test(name)),
+    ...listMissing([...offeredNames, "patchelf"]).filter((name) => !unneeded.test(name)),
     ...dependencies.map(([name]) => name).filter((name) => include.test(name)),
   ]);
   runApt("apt-get", ["download", "-q", ...wanted], downloads);

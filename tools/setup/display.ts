@@ -5,7 +5,7 @@ import { findUnpacked } from "./unpacked-tools.mjs";
 
 /** Starts a virtual display if there is no display, and returns a function that stops it. */
 export async function ensureDisplay(): Promise<(() => void) | undefined> {
-  if (process.platform !== "linux" || process.env.DISPLAY !== undefined) return undefined;
+  if (process.platform !== "linux" || (process.env.DISPLAY ?? "") !== "") return undefined;
   const xvfb = findUnpacked("/usr/bin/Xvfb");
   const keymaps = findUnpacked("/usr/share/X11/xkb/rules");
   // By default, Xvfb picks display :0 in every network namespace, and the servers then remove each other's socket in

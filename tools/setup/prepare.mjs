@@ -4,6 +4,7 @@
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { formatInstallLine, installPackages, isDebian, isInstalled } from "./debian.mjs";
+import { reportFailuresPlainly, SetupError } from "./failure.mjs";
 import { installNodePackages } from "./npm-packages.mjs";
 import { unpackTools } from "./unpacked-tools.mjs";
 
@@ -34,6 +35,7 @@ const packages = {
     ...["git", "rpm", "man-db"],
     ...["postgresql", "ansible-core", "sudo", "zsh", "mksh", "fish", "tcsh", "busybox", "gnome-keyring", "dbus"],
     ...["redis-server", "krb5-kdc", "krb5-admin-server", "krb5-user", "dbus-tests"],
+    ...["weston", "x11-utils"],
   ],
   // Packages needed to build and run the lab. The lab hosts get their own packages in a root file system that the lab
   // builds. Software that Debian does not package, such as Kafka, comes from Maven Central.
@@ -42,6 +44,7 @@ const packages = {
   lab: ["openssh-client", "mmdebstrap", "lxcfs", "nftables", "iproute2", "e2fsprogs", "mount", "util-linux"],
 };
 
+reportFailuresPlainly();
 // npm and apt run at the same time.
 const nodePackages = installNodePackages();
 try {
@@ -59,13 +62,22 @@ function installSystemPackages(wanted) {
   if (!isDebian()) return;
   const missing = wanted.filter((name) => !isInstalled(name));
   if (missing.length === 0) return;
-  if (process.getuid?.() === 0) return installPackages(missing);
+  if (process.getuid?.() === 0) return installAsRoot(missing);
   // Electron and sshd can also run from unpacked packages. Both groups are unpacked together, so that one directory
   // serves every command.
   const unpackable = [...packages.app, ...packages.tests].filter((name) => !isInstalled(name));
   const isUnpacked = missing.some((name) => unpackable.includes(name)) && tryToUnpack(unpackable);
   const left = missing.filter((name) => !isUnpacked || !unpackable.includes(name));
   if (left.length > 0) console.log(`Some system packages are missing. Install them with: ${formatInstallLine(left)}`);
+}
+
+function installAsRoot(names) {
+  try {
+    installPackages(names);
+  } catch (error) {
+    const remedy = `Correct what it reports above, then run: ${formatInstallLine(names)}`;
+    throw new SetupError(`apt-get could not install the system packages. ${remedy}`, { cause: error });
+  }
 }
 
 function tryToUnpack(names) {

@@ -4,13 +4,15 @@ import { Argument, Command, Option } from "commander";
 import { ensurePostgresInstalled } from "../lab/embedded/install-postgres";
 import { computeEngineCoverage, parseEngineTestTitle, renderCoveragePage } from "./coverage/coverage-table";
 import { electronProgram } from "./electron-runtime.mjs";
+import { reportFailuresPlainly } from "./failure.mjs";
 import { listSkippedTests } from "./skipped-tests";
 import { findLabFiles, findLabSpecs, findMachineFiles } from "./test-files";
-import { saveDurations, sumSeconds } from "./tiers/durations";
+import { sumSeconds } from "./tiers/durations";
 import { addOutcomes, failSkipped, limitRetries } from "./tiers/outcome";
 import { narrowPlan, planAll, planCi, planDefault, planLab, type TestPlan } from "./tiers/plan";
 import { readResults } from "./tiers/results";
 import { runPhases, type RunResults } from "./tiers/run-phases";
+import { saveDurations } from "./tiers/save-durations";
 import { estimateRunSeconds, listStages } from "./tiers/schedule";
 import { getStageId } from "./tiers/stages";
 
@@ -35,6 +37,7 @@ process.env.VITE_CONFIG_NATIVE_IGNORE_WARNING = "true";
 // Loading Vitest sets NODE_ENV and other variables in this process, and the build must not inherit them.
 const originalEnvironment = { ...process.env };
 
+reportFailuresPlainly();
 const command = new Command("run-tests")
   .addArgument(new Argument("<tier>").choices(["default", "lab", "all", "ci"]))
   .argument("[engine]", "lab: run only this engine's scenarios")

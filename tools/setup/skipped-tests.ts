@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { clusterRecipes } from "../lab/clusters/recipes";
@@ -7,6 +6,9 @@ import { checkKeyringRequirements } from "../lab/keyring";
 import { getSshdPath } from "../lab/sshd";
 import { checkLabRequirements } from "../lab/lab-requirements";
 import { electronProgram } from "./electron-runtime.mjs";
+import { SetupError } from "./failure.mjs";
+import { describeMissingLibraries } from "./open-window.mjs";
+import { useUnpackedTools } from "./unpacked-tools.mjs";
 
 /** A category of tests that this machine cannot run, with the reason. */
 export interface SkippedTests {
@@ -38,13 +40,15 @@ export function listSkippedTests(isLabOnly: boolean): readonly SkippedTests[] {
 
 /** Returns null if the app can open a window on a real or virtual display, or else the reason why it cannot. */
 export function checkWindowRequirements(): string | null {
-  if (process.platform !== "linux") return null;
-  const electron = electronProgram();
-  if (process.env.DISPLAY === undefined && checkProgramInstalled("Xvfb") !== null)
-    return "there is no display and no Xvfb";
-  const { stdout } = spawnSync("ldd", [electron], { encoding: "utf8" });
-  const missing = [...stdout.matchAll(/(\S+) => not found/g)].map(([, library]) => library);
-  return missing.length === 0 ? null : `Electron needs ${missing.join(", ")}`;
+  useUnpackedTools();
+  if (process.platform === "linux" && (process.env.DISPLAY ?? "") === "" && checkProgramInstalled("Xvfb") !== null)
+    return "there is no display and no Xvfb; use a desktop, or install Xvfb";
+  try {
+    return describeMissingLibraries(electronProgram());
+  } catch (error) {
+    if (error instanceof SetupError) return error.message;
+    throw error;
+  }
 }
 
 function checkProgramInstalled(program: string): string | null {

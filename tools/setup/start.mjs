@@ -1,13 +1,16 @@
 #!/usr/bin/env node
 // Starts the built app. The host list comes from EVENKEEL_SSH_CONFIG if set, otherwise from the labs that `npm run lab
 // up` started in this checkout, and otherwise from the user's ~/.ssh/config.
-import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { chooseRealUseSandboxSwitches } from "./chromium-sandbox.mjs";
 import { chooseElectronForRealUse } from "./electron-runtime.mjs";
+import { reportFailuresPlainly } from "./failure.mjs";
+import { runElectron } from "./open-window.mjs";
 
 const directoryOfLabs = "/run/evenkeel-lab";
 
+reportFailuresPlainly();
 // Call this first, because it can modify the environment variables.
 const { program: electron, args } = chooseElectronForRealUse(process.argv.slice(2));
 const environment = { ...process.env };
@@ -20,13 +23,8 @@ if (labs.length > 0) {
   );
 }
 
-// Chromium's sandbox does not run as root. It is disabled only in development, never in an installed app.
-const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-const child = spawn(electron, [".", ...root, ...args], {
-  stdio: "inherit",
-  env: environment,
-});
-child.once("exit", (code) => process.exit(code ?? 1));
+const sandboxSwitches = chooseRealUseSandboxSwitches(electron, args, "npm start");
+process.exitCode = await runElectron(electron, [".", ...sandboxSwitches, ...args], environment);
 
 function labsOfThisCheckout() {
   if (!existsSync(directoryOfLabs)) return [];

@@ -64,3 +64,13 @@ export function findMockingFiles(): readonly string[] {
     /\bvi\.(mock|doMock|resetModules)\(/.test(readFileSync(file, "utf8")),
   );
 }
+
+/**
+ * Lists the unit test files that run a host's scripts or other Unix programs, which only Linux is sure to have. The tests
+ * of the store and of the desktop are not among them, because they choose by system themselves.
+ */
+export function findLinuxUnitFiles(): readonly string[] {
+  return findTestFiles(/^test\/unit\/(?!store\/|electron\/).*\.test\.tsx?$/).filter((file) =>
+    readWithHelpers(file).includes('"node:child_process"'),
+  );
+}

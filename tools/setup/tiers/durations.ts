@@ -1,7 +1,5 @@
 // How long a test file takes. The figures are committed, so that a commit selects the same tests on every machine.
-import { writeFileSync } from "node:fs";
 import measured from "./durations.json";
-import type { StageResult } from "./results";
 import { isJvmTestFile } from "./scenario";
 
 export interface FileDuration {
@@ -37,22 +35,4 @@ function guessSeconds(file: string, source: string, sharesCluster: boolean): rea
 export function sumSeconds(tests: readonly (FileDuration & { readonly file: string })[]): number {
   const starts = new Map(tests.map(({ file, startSeconds }) => [file, startSeconds]));
   return [...starts.values(), ...tests.map(({ testSeconds }) => testSeconds)].reduce((sum, one) => sum + one, 0);
-}
-
-/** Updates durations.json from the files that passed without a retry, and returns their number. */
-export function saveDurations(results: readonly StageResult[], files: readonly string[]): number {
-  const clean = results.filter(({ id, outcome }) => files.includes(id) && outcome.notes.length === 0);
-  const lines = files.toSorted().flatMap((file) => {
-    const result = clean.find(({ id }) => id === file);
-    const seconds = result === undefined ? secondsByFile[file] : splitSeconds(result);
-    return seconds === undefined ? [] : [`  "${file}": [${seconds.join(", ")}]`];
-  });
-  if (clean.length > 0) writeFileSync("tools/setup/tiers/durations.json", `{\n${lines.join(",\n")}\n}\n`);
-  return clean.length;
-}
-
-function splitSeconds({ id, seconds, tests }: StageResult): readonly number[] {
-  if (!id.startsWith("test/live/")) return [0, seconds];
-  const inTests = tests.reduce((sum, test) => sum + test.seconds, 0);
-  return [Math.max(0, Math.round(seconds - inTests)), Math.ceil(inTests / tests.length)];
 }

@@ -2,6 +2,7 @@
 import { describeMissingPrerequisite } from "../../lab/embedded/embedded-cluster";
 import { getSshdPath } from "../../lab/sshd";
 import { checkWindowRequirements } from "../skipped-tests";
+import { findLinuxUnitFiles } from "../test-files";
 import { listSelectableTests, needsLab } from "./catalogue";
 import { findChanges } from "./changes";
 import { findRequiredTests, findStaleCoreRows, isCoreScenario } from "./core-scenarios";
@@ -35,24 +36,38 @@ export function planDefault(unit = stages.unitStage): TestPlan {
     // The main job mostly waits, and the static checks use one core.
     phases: [[...runInSequence(unit), ...runInSequence(stages.buildStage, ...stage, ...stages.staticCheckStages)]],
     summary: [],
-    outcomes: skipped.map(countSkipped),
+    outcomes: [...skipped, ...listSkippedUnitFiles()].map(countSkipped),
   };
+}
+
+function listSkippedUnitFiles(): readonly string[] {
+  if (process.platform === "linux") return [];
+  return findLinuxUnitFiles().map((file) => `${file} (it runs Linux programs on this computer)`);
 }
 
 function chooseEndToEndStage(isWhole: boolean): {
   readonly stage: readonly stages.TestStage[];
   readonly skipped: readonly string[];
 } {
-  const noPostgres = describeMissingPrerequisite();
-  if (noPostgres !== null) return { stage: [], skipped: [`the main job (${noPostgres})`] };
-  const noSshd = getSshdPath() === null ? ["the main job over OpenSSH; it uses a stand-in (there is no sshd)"] : [];
+  const noCluster = describeMissingPrerequisite();
   const noWindow = checkWindowRequirements();
+  if (noCluster !== null) {
+    const mainJob = `the main job (${noCluster})`;
+    if (noWindow !== null) return { stage: [], skipped: [mainJob, `the window (${noWindow})`] };
+    return { stage: [stages.recordedDemoStage], skipped: [mainJob] };
+  }
+  const noSshd = getSshdPath() === null ? ["the main job over OpenSSH; it uses a stand-in (there is no sshd)"] : [];
   if (noWindow === null)
-    return { stage: [isWhole ? stages.endToEndStage : stages.shortEndToEndStage], skipped: noSshd };
+    return { stage: [chooseAccount(isWhole ? stages.endToEndStage : stages.shortEndToEndStage)], skipped: noSshd };
   return {
     stage: [stages.headlessEndToEndStage],
     skipped: [...noSshd, `the main job in the real window; it runs without one (${noWindow})`],
   };
+}
+
+function chooseAccount(stage: stages.TestStage): stages.TestStage {
+  if (process.env.EVENKEEL_UNPRIVILEGED_MAIN_JOB !== "true" || process.getuid?.() !== 0) return stage;
+  return { ...stage, isUnprivileged: true };
 }
 
 export async function planLab(engine: string | undefined, engines: readonly string[]): Promise<TestPlan> {

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, delimiter, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { isolateNetwork } from "../isolation/network";
+import { asOrdinaryAccount } from "../isolation/ordinary-account";
 import { buildNpmCommand, buildPackageCommand } from "../package-command.mjs";
 import { evaluateStage } from "./outcome";
 import type { FinishedTest, StageResult } from "./results";
@@ -45,8 +46,13 @@ export async function runStage(stage: TestStage): Promise<StageResult> {
   return { id, seconds, tests, outcome: evaluateStage(stage, exitCode, lines.join("\n")) };
 }
 
-function buildCommand({ name, command: [program, ...words] }: TestStage): readonly [string, ...string[]] {
+function buildCommand({
+  name,
+  isUnprivileged,
+  command: [program, ...words],
+}: TestStage): readonly [string, ...string[]] {
   const [file, args] = program === "npm" ? buildNpmCommand(words) : buildPackageCommand(program, words);
+  if (isUnprivileged === true) return asOrdinaryAccount(args, "denied");
   // For Vitest's lab files, the worker pool isolates the network.
   return name === "app-lab" ? isolateNetwork([file, ...args]) : [file, ...args];
 }

@@ -18,6 +18,8 @@ export interface TestStage {
   readonly expectedTests?: number;
   /** Set if the stage writes `out`, which later stages need. A resumed run repeats it. */
   readonly builds?: true;
+  /** Set if root must run the stage as an ordinary account without user namespaces. */
+  readonly isUnprivileged?: true;
   /** The tests of the one file that this stage runs. */
   readonly tests?: readonly SelectableTest[];
   /** What must run even if time is short. */
@@ -33,7 +35,7 @@ export const buildStage: TestStage = { name: "build", command: ["electron-vite",
 export const npmTestStage: TestStage = {
   name: "npm-test",
   command: ["npm", "test"],
-  environment: { EVENKEEL_WHOLE_MAIN_JOB: "true" },
+  environment: { EVENKEEL_WHOLE_MAIN_JOB: "true", EVENKEEL_UNPRIVILEGED_MAIN_JOB: "true" },
   countsTests: true,
   builds: true,
 };
@@ -79,6 +81,13 @@ export const shortEndToEndStage: TestStage = {
 export const headlessEndToEndStage: TestStage = {
   name: "main-job",
   command: ["vitest", "run", "test/integration/core/main-job.test.ts"],
+  countsTests: true,
+};
+
+/** What `npm test` checks in the real window on systems that cannot run the main job. */
+export const recordedDemoStage: TestStage = {
+  name: "recorded-demo",
+  command: ["playwright", "test", "test/app/recorded-demo.spec.ts"],
   countsTests: true,
 };
 

@@ -1,0 +1,132 @@
+import { copyFileSync, mkdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { formatMessage } from "../../contract/i18n/format-message";
+import type { Message } from "../../contract/i18n/message";
+import { catalogues } from "../../main/core/catalogue";
+import { createCore } from "../../main/core/core";
+import { unavailableKeyStorage } from "../../main/store/secrets";
+import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
+import { ensureDisplay } from "../setup/display";
+import { electronProgram } from "../setup/electron-runtime.mjs";
+import { SetupError } from "../setup/failure.mjs";
+import { describeMissingLibraries, hasDisplay } from "../setup/open-window.mjs";
+import { checkWindowRequirements } from "../setup/skipped-tests";
+import { startEmbeddedCluster, type EmbeddedCluster } from "../lab/embedded/embedded-cluster";
+import { describeMissingPostgres, ensurePostgresInstalled } from "../lab/embedded/install-postgres";
+import { showDemoWindow } from "./demo-window";
+import { runFailoverWalkthrough } from "./walkthrough";
+
+const recordedOffer = "To see recorded clusters instead, run: npm run demo -- --recorded";
+
+/** Opens the app on a real temporary cluster, which is removed when the app closes. Returns the app's exit code. */
+export async function runLiveDemo(directory: string, switches: readonly string[]): Promise<number> {
+  const electron = electronProgram();
+  const noWindow = hasDisplay() ? describeMissingLibraries(electron) : checkWindowRequirements();
+  if (noWindow !== null) throw new SetupError(`The demo cannot start: ${noWindow}.`);
+  if (!ensurePostgresInstalled())
+    throw new SetupError(`The demo cannot start: ${describeMissingPostgres()}\n${recordedOffer}`);
+  console.log("Starting three PostgreSQL servers, each behind its own SSH server on this machine.");
+  const lab = await startEmbeddedCluster().catch(explainClusterFailure);
+  try {
+    await addDemoCluster(lab, directory).catch(explainClusterFailure);
+    if (hasDisplay()) return await runInteractiveDemo(lab, directory, switches);
+    await runHeadlessDemo(lab, directory);
+    return 0;
+  } finally {
+    await lab.stop();
+  }
+}
+
+function explainClusterFailure(error: unknown): never {
+  throw new SetupError(`The demo's cluster did not start: ${(error as Error).message}\n${recordedOffer}`, {
+    cause: error,
+  });
+}
+
+/** Discovers the cluster over SSH and saves it, as a user would in the app. */
+async function addDemoCluster(lab: EmbeddedCluster, directory: string): Promise<void> {
+  const resolveNull = (): Promise<null> => Promise.resolve(null);
+  const core = createCore({
+    userDataDirectory: directory,
+    version: "demo",
+    electron: "none",
+    shell: {
+      keyStorage: unavailableKeyStorage,
+      chooseSavePath: resolveNull,
+      chooseOpenPath: resolveNull,
+      printPdf: null,
+    },
+    sshConfigPath: lab.sshConfigPath,
+    interactive: false,
+    watch: false,
+    mayRecover: false,
+  });
+  const sendRequest = async <N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> => {
+    const reply = await core.handle(name, argument);
+    if (!reply.ok) throw new Error(formatInEnglish(reply.sentence));
+    return reply.value;
+  };
+  try {
+    const found = await sendRequest("discovery:start", { discoveryId: "demo", login: { host: "keel-1" } });
+    const [cluster] = found.clusters;
+    if (cluster === undefined)
+      throw new Error(["it was not discovered.", ...found.problems.map(formatInEnglish)].join(" "));
+    await sendRequest("discovery:keep", { name: "demo", cluster });
+  } finally {
+    await core.close();
+  }
+}
+
+function formatInEnglish(message: Message): string {
+  return formatMessage(catalogues.en, "en", message);
+}
+
+async function runInteractiveDemo(
+  lab: EmbeddedCluster,
+  directory: string,
+  switches: readonly string[],
+): Promise<number> {
+  console.log(
+    "To inject a fault, type a command and press Enter: 1, 2 or 3 kills that server; h1, h2 or h3 suspends it; r1, r2 or r3 resumes it.\nClose the window to quit.",
+  );
+  const keys = createInterface({ input: process.stdin });
+  keys.on("line", (line) => injectTypedFault(lab, line.trim()));
+  try {
+    return await showDemoWindow(".", switches, {
+      EVENKEEL_USER_DATA: directory,
+      EVENKEEL_SSH_CONFIG: lab.sshConfigPath,
+    });
+  } finally {
+    keys.close();
+  }
+}
+
+function injectTypedFault(lab: EmbeddedCluster, line: string): void {
+  const found = /^([hr]?)([123])$/.exec(line);
+  if (found === null) return;
+  const node = `keel-${found[2] ?? ""}`;
+  try {
+    if (found[1] === "h") lab.hang(node);
+    else if (found[1] === "r") lab.resume(node);
+    else lab.kill(node);
+    console.log(`${node}: done`);
+  } catch (error) {
+    console.log(`${node}: ${(error as Error).message}`);
+  }
+}
+
+async function runHeadlessDemo(lab: EmbeddedCluster, directory: string): Promise<void> {
+  console.log("No display was found. Running a failover automatically on a virtual display.");
+  const endDisplay = await ensureDisplay();
+  const artifacts = resolve("artifacts/demo");
+  mkdirSync(artifacts, { recursive: true });
+  try {
+    const report = join(directory, "demo.html");
+    await runFailoverWalkthrough(lab, directory, artifacts, report);
+    copyFileSync(report, join(artifacts, "report.html"));
+    console.log(`The screenshots and the report are in ${artifacts}.`);
+  } finally {
+    endDisplay?.();
+  }
+}
