@@ -11,7 +11,7 @@ const replacements = [
   [/\/proc\/sys\/kernel\/random\/boot_id/g, `${host}/boot_id`],
   [/\/proc\/\[0-9\]\*(?=[;\s])/g, `$(sh ${host}/list-own-processes.sh)`],
   // The servers are in the systemd unit of whatever started them, such as a terminal. No recovery may stop that unit.
-  [/<"[^"\s]+\/cgroup"/g, "</dev/null"],
+  [/"[^"\s]+\/cgroup"/g, "/dev/null"],
   [/(?<![\w/])\/var\/tmp(?=\/evenkeel\.|[\s;])/g, `${host}/var-tmp`],
 ];
 
