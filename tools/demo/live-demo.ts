@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { formatMessage } from "../../contract/i18n/format-message";
 import type { Message } from "../../contract/i18n/message";
-import { catalogues } from "../../main/core/catalogue";
+import { catalogues } from "../../main/catalogue";
 import { createCore } from "../../main/core/core";
 import { unavailableKeyStorage } from "../../main/store/secrets";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
