@@ -2,25 +2,10 @@ import type { Assessment } from "../model/assessment";
 import type { ConsistencyDetailsTable } from "../model/consistency";
 import type { ObservedMetric } from "../model/metric";
 import type { ReplicationLink, Topology } from "../model/topology";
+import { hasTrait, hasRoleTrait, isLeaderChange } from "./traits";
+import type { TraitTable, Trait } from "../model/traits";
 
-const leaderRolePattern = /\/role\.(?:primary|(?:combined-|standby-)?leader|master|active)$/;
-const columnPatterns = {
-  giver: /\.(?:upstream|master)$/,
-  link: /\.(?:receiver|link)$/,
-  lag: /\.(?:lagBytes|lag|behind)$/,
-};
-
-/** Returns true if a member with this role accepts writes or is the replication source. */
-export function isLeaderRole(role: string): boolean {
-  return leaderRolePattern.test(role);
-}
-
-/** Returns true for recoveries that make their target the leader, such as a failover or switchover. */
-export function isLeaderChangeAction(action: string): boolean {
-  return /\/(?:failover|switchover|forced-failover|takeover|move-leader)$/.test(action);
-}
-
-type TopologyInput = Pick<Assessment, "members" | "consistency" | "recoveries" | "drawing">;
+type TopologyInput = Pick<Assessment, "members" | "consistency" | "recoveries" | "drawing" | "traits">;
 
 /**
  * Builds the data for the replication topology diagram. Groups defined by the engine come first. The remaining members
@@ -40,9 +25,7 @@ export function buildTopology(assessment: TopologyInput): Topology {
     links: links.filter(({ to }) => members.includes(to)),
   }));
   const successors = listTakeoverCandidates(assessment);
-  const leaderCount = assessment.members.filter(
-    ({ role }) => role.state === "known" && isLeaderRole(String(role.value)),
-  ).length;
+  const leaderCount = listLeaders(assessment).length;
   const best = successors.length > 1 && leaderCount <= 1 ? successors[0] : undefined;
   return {
     groups: [...parts.filter(({ members }) => members.length > 0), ...joined].map((group) => ({
@@ -58,50 +41,48 @@ export function buildTopology(assessment: TopologyInput): Topology {
 }
 
 function listReplicationLinks(assessment: TopologyInput): readonly ReplicationLink[] {
-  const { tables } = assessment.consistency;
-  const upstreamTable = tables.find(({ columns }) => columns.some(({ name }) => columnPatterns.giver.test(name)));
-  if (upstreamTable !== undefined) return upstreamTable.rows.flatMap((_row, at) => parseLinkRow(upstreamTable, at));
-  const leader = findOnlyLeader(assessment);
-  const behind = tables.find(({ columns }) => columns.some(({ name }) => columnPatterns.lag.test(name)));
-  if (leader === null || behind === undefined) return [];
+  const { traits, consistency } = assessment;
+  const findTable = (trait: Trait): ConsistencyDetailsTable | undefined =>
+    consistency.tables.find(({ columns }) => columns.some(({ name }) => hasTrait(traits, name, trait)));
+  const sources = findTable("link-source");
+  if (sources !== undefined) return sources.rows.flatMap((row) => parseLinkRow(traits, sources, row));
+  const [leader, ...rivals] = listLeaders(assessment);
+  const behind = findTable("link-lag");
+  if (leader === undefined || rivals.length > 0 || behind === undefined) return [];
   return behind.rows
     .filter(({ subject }) => subject !== leader)
     .map((row): ReplicationLink => {
-      const lag = findCell(behind, row, columnPatterns.lag);
+      const lag = findCell(traits, behind, row, "link-lag");
       return { from: leader, to: row.subject, state: lag?.state === "known" ? "flows" : "unknown", lag };
     });
 }
 
-function parseLinkRow(table: ConsistencyDetailsTable, at: number): readonly ReplicationLink[] {
-  const row = table.rows[at];
-  const from = row === undefined ? null : findCell(table, row, columnPatterns.giver);
-  if (row === undefined || from?.state !== "known") return [];
-  const link = findCell(table, row, columnPatterns.link);
-  const isUp = link?.state === "known" && /(?:^streaming|\.up)$/.test(String(link.value));
-  // Draw the replication link as broken if the standby reports that the link is down or that it has no WAL receiver
-  // process. A standby that could not be queried does not count as broken.
-  const isCut = link?.state === "known" ? !isUp : link?.state === "missing" && /no-receiver$/.test(link.reason.code);
-  return [
-    {
-      from: String(from.value),
-      to: row.subject,
-      state: isUp ? "flows" : isCut ? "cut" : "unknown",
-      lag: findCell(table, row, columnPatterns.lag),
-    },
-  ];
+type Row = ConsistencyDetailsTable["rows"][number];
+
+function parseLinkRow(traits: TraitTable | undefined, table: ConsistencyDetailsTable, row: Row): ReplicationLink[] {
+  const from = findCell(traits, table, row, "link-source");
+  if (from?.state !== "known") return [];
+  const state = getLinkState(traits, findCell(traits, table, row, "link-state"));
+  return [{ from: String(from.value), to: row.subject, state, lag: findCell(traits, table, row, "link-lag") }];
 }
 
-function findCell(
+/** A replica that could not be queried does not count as cut off. */
+function getLinkState(traits: TraitTable | undefined, link: ObservedMetric | null): ReplicationLink["state"] {
+  if (link?.state === "known") return hasTrait(traits, String(link.value), "link-up") ? "flows" : "cut";
+  return link?.state === "missing" && hasTrait(traits, link.reason.code, "link-cut") ? "cut" : "unknown";
+}
+
+export function findCell(
+  traits: TraitTable | undefined,
   { columns }: ConsistencyDetailsTable,
-  row: ConsistencyDetailsTable["rows"][number],
-  name: RegExp,
+  row: Row,
+  trait: Trait,
 ): ObservedMetric | null {
-  return row.cells[columns.findIndex((column) => name.test(column.name))] ?? null;
+  return row.cells[columns.findIndex(({ name }) => hasTrait(traits, name, trait))] ?? null;
 }
 
-function findOnlyLeader({ members }: TopologyInput): string | null {
-  const leaders = members.filter(({ role }) => role.state === "known" && leaderRolePattern.test(String(role.value)));
-  return leaders.length === 1 ? (leaders[0]?.member ?? null) : null;
+function listLeaders({ members }: Pick<Assessment, "members">): readonly string[] {
+  return members.filter((one) => hasRoleTrait(one, "leads")).map(({ member }) => member);
 }
 
 /** Lists the servers that could be promoted to leader now, best first. */
@@ -109,12 +90,8 @@ export function listTakeoverCandidates({
   recoveries,
   members,
 }: Pick<Assessment, "recoveries" | "members">): readonly string[] {
-  const offers = recoveries.filter(({ action, objections }) => isLeaderChangeAction(action) && objections.length === 0);
-  const leaders = new Set(
-    members.flatMap(({ member, role }) =>
-      role.state === "known" && leaderRolePattern.test(String(role.value)) ? [member] : [],
-    ),
-  );
+  const offers = recoveries.filter((offer) => isLeaderChange(offer) && offer.objections.length === 0);
+  const leaders = new Set(listLeaders({ members }));
   const possible = offers.flatMap(({ targets }) =>
     targets.filter((one) => one.objections.length === 0 && !leaders.has(one.target)).map(({ target }) => target),
   );

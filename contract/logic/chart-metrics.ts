@@ -4,6 +4,8 @@ import type { ObservedMetric, MetricUnit } from "../model/metric";
 import type { PartitionOrBlockCounts } from "../model/consistency";
 import type { HealthLevel, NamedMetric } from "../model/health";
 import { buildSeriesId } from "../model/history/metric-history";
+import { hasTrait } from "./traits";
+import { type TraitTable, limitedAmounts, chartUnits } from "../model/traits";
 
 export interface MetricChartLine {
   /** The name of the member, host or table row that this chart line represents; empty for a cluster-wide value. */
@@ -15,6 +17,8 @@ export interface MetricChartLine {
 /** A quantity with stored history, such as replication lag, and its chart lines. */
 export interface ChartMetric {
   readonly id: string;
+  /** The code of the metric or column, by which its traits are found. Absent for states and balances. */
+  readonly code?: string;
   /** The message codes that together form the chart's title. */
   readonly labels: readonly string[];
   readonly group: "cluster" | "servers" | "hosts" | "balance";
@@ -29,23 +33,6 @@ export interface ChartMetric {
   readonly level?: HealthLevel;
 }
 
-/** Table columns whose history is stored, one series per row. */
-const storedColumns = new Set([
-  "kafka/column.waiting",
-  "kafka/column.behind",
-  "kafka/column.read",
-  "etcd/column.behind",
-  "etcd/column.unapplied",
-  "flink/column.checkpointAge",
-  "flink/column.backpressure",
-  "flink/column.pendingRecords",
-  "spark/column.inputRate",
-  "spark/column.processingRate",
-  "zookeeper/column.behind",
-  "postgresql/column.retainedBytes",
-  "yarn/table.queues yarn/column.used",
-  "yarn/table.queues yarn/column.wanted",
-]);
 /**
  * History is stored for at most this many rows per table, because the history file has a fixed size. Engines list the
  * worst rows first.
@@ -56,7 +43,10 @@ const maxStoredRows = 20;
  * Lists the cluster-wide metrics that can be charted: partition or block counts by state, and selected table columns
  * such as consumer lag.
  */
-export function listClusterMetrics({ consistency }: Pick<Assessment, "consistency">): readonly ChartMetric[] {
+export function listClusterMetrics({
+  consistency,
+  traits,
+}: Pick<Assessment, "consistency" | "traits">): readonly ChartMetric[] {
   const states = (consistency.states ?? []).flatMap(({ of, counts }) =>
     counts.map(({ state, level, count }): ChartMetric => {
       const id = `state/${of}/${state}`;
@@ -68,14 +58,15 @@ export function listClusterMetrics({ consistency }: Pick<Assessment, "consistenc
   );
   const columns = consistency.tables.flatMap((table) =>
     table.columns.flatMap(({ name, unit }, at): readonly ChartMetric[] => {
-      if (!storedColumns.has(name) && !storedColumns.has(`${table.name} ${name}`)) return [];
+      const isQueueUsage = hasTrait(traits, table.name, "queues") && hasTrait(traits, name, "queue-used");
+      if (!isQueueUsage && !hasTrait(traits, name, "history")) return [];
       const id = `row/${name}`;
-      const labels = name === "postgresql/column.retainedBytes" ? ["report/metric.slot-wal"] : [table.name, name];
+      const labels = hasTrait(traits, name, "retained-log") ? ["report/metric.slot-wal"] : [table.name, name];
       const lines = table.rows.slice(0, maxStoredRows).flatMap(({ subject, cells }) => {
         const metric = cells[at];
         return metric === undefined ? [] : [{ subject, series: `${id}/${subject}`, figure: metric }];
       });
-      return lines.length === 0 ? [] : [{ id, labels, group: "cluster", unit, lines, limit: null }];
+      return lines.length === 0 ? [] : [{ id, code: name, labels, group: "cluster", unit, lines, limit: null }];
     }),
   );
   return [...states, ...columns];
@@ -116,8 +107,8 @@ function buildChartMetrics(assessment: Assessment): readonly ChartMetric[] {
   const hosts = assessment.nodes.map(({ node, figures }) => ({ subject: node, figures }));
   return [
     ...listClusterMetrics(assessment),
-    ...collectMetrics("member", members),
-    ...collectMetrics("node", hosts),
+    ...collectMetrics(assessment.traits, "member", members),
+    ...collectMetrics(assessment.traits, "node", hosts),
     ...assessment.balances.map(({ measure, skew, tolerance }): ChartMetric => {
       const id = buildSeriesId({ kind: "skew", measure });
       const lines = [{ subject: "", series: id, figure: skew }];
@@ -126,53 +117,27 @@ function buildChartMetrics(assessment: Assessment): readonly ChartMetric[] {
   ];
 }
 
-/**
- * Maps the name of a usage metric to the name of the metric that holds its limit. The names omit the engine prefix
- * (such as `postgresql/`), so one map serves all database types.
- */
-const limitNames: Readonly<Record<string, string>> = {
-  connections: "connectionLimit",
-  usedMemory: "memoryLimit",
-  clients: "clientLimit",
-  openFiles: "maxFiles",
-};
+export function isLimitMetric(traits: TraitTable | undefined, name: string): boolean {
+  return limitedAmounts.some((amount) => hasTrait(traits, name, `${amount}-limit`));
+}
 
-/**
- * Chart titles for the replication lag metrics. The metrics' own labels are short table headings, such as "Behind",
- * which would be unclear on a chart.
- */
-const lagLabels: Readonly<Record<string, string>> = {
-  lag: "report/metric.lag",
-  lagBytes: "report/metric.lag",
-  lagTime: "report/metric.lag-time",
-};
+/** Finds among `names` the metric that holds the limit of the metric `name`. */
+export function findLimitName(
+  traits: TraitTable | undefined,
+  name: string,
+  names: readonly string[],
+): string | undefined {
+  const amount = limitedAmounts.find((one) => hasTrait(traits, name, one));
+  return amount && names.find((other) => hasTrait(traits, other, `${amount}-limit`));
+}
 
-/**
- * Fallback units for important metrics. A server that is down reports no value and therefore no unit, but its chart
- * must still be shown.
- */
-const knownUnits: Readonly<Record<string, MetricUnit>> = {
-  "kafka/figure.messages": "per-second",
-  "kafka/figure.bytesIn": "bytes-per-second",
-  "kafka/figure.bytesOut": "bytes-per-second",
-  "kafka/figure.data": "bytes",
-  "cassandra/figure.requests": "per-second",
-  "cassandra/figure.load": "bytes",
-  "hdfs/figure.used": "ratio",
-  "yarn/figure.memoryUsed": "bytes",
-  "zookeeper/figure.latency": "duration",
-  "zookeeper/figure.connections": "count",
-  "etcd/figure.fsync": "duration",
-  ...Object.fromEntries(
-    ["redis-cluster", "redis-sentinel", "redis-replication"].flatMap((engine) => [
-      [`${engine}/figure.lagBytes`, "bytes"],
-      [`${engine}/figure.usedMemory`, "bytes"],
-      [`${engine}/figure.hitRatio`, "ratio"],
-    ]),
-  ),
-};
+function getChartTitle(traits: TraitTable | undefined, name: string): string {
+  if (hasTrait(traits, name, "lag-title")) return "report/metric.lag";
+  return hasTrait(traits, name, "lag-time-title") ? "report/metric.lag-time" : name;
+}
 
 function collectMetrics(
+  traits: TraitTable | undefined,
   kind: "member" | "node",
   rows: readonly { readonly subject: string; readonly figures: readonly NamedMetric[] }[],
 ): readonly ChartMetric[] {
@@ -185,17 +150,17 @@ function collectMetrics(
       group.subjects.push(subject);
     }
   return [...byName].flatMap(([name, { all, subjects }]): readonly ChartMetric[] => {
-    const [prefix = "", short = ""] = name.split("figure.");
-    const unit = findUnit(all) ?? knownUnits[name];
-    if (unit === undefined || Object.values(limitNames).includes(short)) return [];
-    const limits = (byName.get(`${prefix}figure.${limitNames[short] ?? ""}`)?.all ?? [])
+    const unit = findUnit(all) ?? chartUnits.find((one) => hasTrait(traits, name, `in-${one}`));
+    if (unit === undefined || isLimitMetric(traits, name)) return [];
+    const limits = (byName.get(findLimitName(traits, name, [...byName.keys()]) ?? "")?.all ?? [])
       .flatMap(({ figure }) => getNumericMetricValue(figure) ?? [])
       .filter((limit) => limit > 0);
     let lines: readonly MetricChartLine[] | undefined;
     return [
       {
         id: `${kind}/${name}`,
-        labels: [lagLabels[short] ?? name],
+        code: name,
+        labels: [getChartTitle(traits, name)],
         group: kind === "member" ? "servers" : "hosts",
         unit,
         // Built on demand, because most pages show only a few of the metrics.

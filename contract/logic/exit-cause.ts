@@ -1,4 +1,4 @@
-import { getFindingKind } from "./finding-kinds";
+import { getFindingKind } from "./traits";
 import {
   getLineBody,
   isServiceManagerLine,
@@ -67,9 +67,6 @@ const readyPattern =
 /** Errors of one connection, which include Evenkeel's own logins and probes. */
 const sessionPattern =
   /\S@\S{1,80} FATAL: |(?:ERROR|STATEMENT): {2}|FATAL: {2}.{0,200}(?:authentication|pg_hba\.conf (?:entry|rejects)|(?:role|database) "|the database system is|terminating |too many (?:clients|connections)|connection slots|connection to client|frontend protocol|user name|to the primary server|WAL stream|archive command)|Access denied for user|Aborted connection|(?:Replica|Slave) (?:I\/O|SQL)|EndOfStreamException|InvalidReceiveException|in REST handler|\.rest\.handler\.\S{1,100} +\[|Unexpected exception during request|DataXceiver error|rejected connection|^\d+:C /;
-/** Critical states in which a server keeps running. */
-const survivedCodePattern =
-  /\/log\.(?:state-fail|objectively-down|no-majority|no-good-replica|wraparound|no-space|no-replicas|cleaner-failed)$/;
 const errorPattern =
   /\b(?:FATAL|PANIC|ERROR|CRITICAL)\b|^(?:Caused by:|panic:|fatal error:|Error:|Exception in thread|Traceback) |"level":"(?:fatal|panic)"| C \| | # .{0,300}(?:[Ee]xiting\.|aborting|Fatal|Unrecoverable|crashed by signal|Guru Meditation|Can't (?:open|chdir)|Could not create|Out Of Memory|reading the append only file)/;
 const noticePattern =
@@ -135,7 +132,7 @@ function listSuspectEntries<L extends PlainLogLine>(run: readonly L[]): readonly
   const own = splitIntoEntries(recent).filter(
     (entry) =>
       !entry.slice(0, 2).some((line) => sessionPattern.test(getLineBody(line))) &&
-      !survivedCodePattern.test(entry[0].explanation?.code ?? "") &&
+      entry[0].explanation?.keepsRunning !== true &&
       !isPostgresqlChildError(entry[0], run[readyAt], run),
   );
   // A warning can hold the detail of an exit, but only if an error follows it.

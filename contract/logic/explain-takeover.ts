@@ -8,7 +8,7 @@ import {
   type MatchedLogLineEvent,
   type LeaderChangeEvent,
 } from "./timeline";
-import { isLeaderRole } from "./build-topology";
+import { hasRoleTrait } from "./traits";
 
 /** The reasons for a failover, as far as the event history records them. */
 export interface TakeoverExplanation {
@@ -84,7 +84,8 @@ function findFirstDetection(
       noticesLoss === true && member !== old && fromMs > afterMs && fromMs <= takeover.fromMs + maxLogWriteDelayMs,
   );
   const led = history.episodes.findLast(
-    ({ told, fromMs }) => told.kind === "role" && told.member === old && isLeaderRole(told.role) && fromMs < endedMs,
+    ({ told, fromMs }) =>
+      told.kind === "role" && told.member === old && hasRoleTrait(told, "leads") && fromMs < endedMs,
   );
   const nearMs = Math.max(endedMs - maxPollDelayMs, led?.fromMs ?? afterMs);
   return lines.find(({ fromMs }) => fromMs >= nearMs) ?? lines[0] ?? null;

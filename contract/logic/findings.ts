@@ -1,4 +1,4 @@
-import { getFindingKind } from "./finding-kinds";
+import { getFindingKind, isSharedMessage } from "./traits";
 import type { Finding, HealthLevel } from "../model/health";
 import { compareSeverity } from "./level";
 import type { Message } from "../i18n/message";
@@ -108,7 +108,7 @@ export function isFindingSeenOnlyOnce({ reason }: Pick<Finding, "reason">): bool
  * the server is hung.
  */
 function isFirstTimeout({ reason }: Finding): boolean {
-  return reason?.code.endsWith("/silent.once") === true;
+  return reason !== undefined && isSharedMessage(reason, "silent.once");
 }
 
 /**

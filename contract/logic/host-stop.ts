@@ -3,6 +3,7 @@ import type { HealthLevel, MemberHealthAndMetrics } from "../model/health";
 import { compareSeverity, isStale, getMostSevereLevel } from "./level";
 import type { RecoveryRiskLevel } from "../model/recovery";
 import { createMessage, type Message } from "../i18n/message";
+import { hasRoleTrait } from "./traits";
 
 /** The impact of stopping one host on one cluster that has servers on that host. */
 export interface HostShutdownImpact {
@@ -76,18 +77,13 @@ type MemberStopImpact = Omit<HostShutdownImpact["members"][number], "member">;
 
 const staleImpact: MemberStopImpact = { level: "unknown", outcome: createMessage("assess/stop.stale") };
 
-function assessMemberImpact(
-  assessment: Assessment,
-  { member, role }: MemberHealthAndMetrics,
-  isShared: boolean,
-): MemberStopImpact {
-  const impact = (isShared ? assessment.ifHostGone : assessment.ifGone).find((one) => one.member === member);
+function assessMemberImpact(assessment: Assessment, own: MemberHealthAndMetrics, isShared: boolean): MemberStopImpact {
+  const impact = (isShared ? assessment.ifHostGone : assessment.ifGone).find((one) => one.member === own.member);
   if (impact !== undefined) {
     const { level, outcome, notes = [] } = impact;
     return { level, outcome, ...(level === "critical" && notes.length > 0 && { notes }) };
   }
-  const isStopped = role.state === "known" && String(role.value).endsWith("/role.stopped");
-  return isStopped
+  return hasRoleTrait(own, "stopped")
     ? { level: "ok", outcome: createMessage("assess/stop.stopped") }
     : { level: "unknown", outcome: createMessage("assess/stop.unknown") };
 }

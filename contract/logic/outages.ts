@@ -10,6 +10,7 @@ import { type Incident, findPlannedOperationCausingOutage, listIncidents } from 
 import type { RunRecord } from "../model/recovery";
 import { listDownMembers } from "./findings";
 import { listFindingSpans, listLeaderChanges } from "./timeline";
+import { hostUnreachableCode } from "../model/host-codes";
 
 /** One cluster's part of an incident. */
 export interface ClusterOutage extends Incident {
@@ -22,7 +23,7 @@ export const maxAftermathMs = 7 * 86_400_000;
 const takeoverWindowMs = 60_000;
 
 export function isServerFailure(finding: Finding): boolean {
-  return finding.code === "linux/NodeUnreachable" || listDownMembers([finding]).length > 0;
+  return finding.code === hostUnreachableCode || listDownMembers([finding]).length > 0;
 }
 
 /**

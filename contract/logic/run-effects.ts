@@ -1,48 +1,13 @@
 import type { Assessment } from "../model/assessment";
-import type { Finding, FindingCode } from "../model/health";
+import type { Finding } from "../model/health";
 import type { EventActivePeriod } from "../model/history/event-history";
 import type { RunRecord } from "../model/recovery";
-import { isLeaderChangeAction } from "./build-topology";
-import { getFindingKind } from "./finding-kinds";
+import { getFindingKind, hasFindingTrait, isLeaderChange } from "./traits";
 
 /** A poll shows the effect of a step, and its end, up to this much later. */
 const settleMs = 30_000;
 /** A state that lasts longer than this during a run is reported, even if a step began it. */
 const maxHeldMs = 10 * 60_000;
-
-/** The states that steps pass through besides a stopped server: a replica that catches up, or a slot that is not used yet. */
-const intermediateCodes: readonly FindingCode[] = [
-  "postgresql/SlotInactive",
-  "postgresql/SlotLeftOver",
-  "postgresql/SlotSoonLost",
-  "postgresql/StandbyNotStreaming",
-  "postgresql/ReplicaLagging",
-  "postgresql/ReplayBehind",
-  "patroni/SlotSoonLost",
-  "patroni/NotStreaming",
-  "patroni/ReplicaLagging",
-  "patroni/ReplayBehind",
-  "patroni/TimelineBehind",
-  "mysql/ReceiverStopped",
-  "mysql/ApplierStopped",
-  "mysql/ReplicaDetached",
-  "mysql/ReplicaLagging",
-  "redis-cluster/NodeLoading",
-  "redis-cluster/ReplicaCopying",
-  "redis-cluster/ReplicaLinkDown",
-  "redis-sentinel/NodeLoading",
-  "redis-sentinel/ReplicaCopying",
-  "redis-sentinel/ReplicaLinkDown",
-  "redis-replication/NodeLoading",
-  "redis-replication/ReplicaCopying",
-  "redis-replication/ReplicaLinkDown",
-  "redis-cluster/SlotOpen",
-  "kafka/PartitionsLackReplicas",
-  "kafka/PartitionsAtMinimum",
-  "kafka/LeadersNotPreferred",
-  "etcd/MemberBehind",
-  "zookeeper/ServerBehind",
-];
 
 function isDuringRun({ approvedAt, endedAt, state }: RunRecord, atMs: number): boolean {
   const isOnCourse = ["running", "verifying", "done"].includes(state);
@@ -51,9 +16,9 @@ function isDuringRun({ approvedAt, endedAt, state }: RunRecord, atMs: number): b
 
 /** Finds the run whose steps explain a finding that began at `fromMs`. A possible outage is never explained away. */
 function findCausingRun(finding: Finding, fromMs: number, runs: readonly RunRecord[]): RunRecord | undefined {
-  const { code, level, subject, mayBeCritical } = finding;
+  const { level, subject, mayBeCritical } = finding;
   const isStopped = getFindingKind(finding) === "stopped";
-  if (level === "critical" || mayBeCritical || !(isStopped || intermediateCodes.includes(code))) return undefined;
+  if (level === "critical" || mayBeCritical || !(isStopped || hasFindingTrait(finding, "run-effect"))) return undefined;
   const member = "member" in subject ? subject.member : null;
   return runs.find(
     (run) =>
@@ -63,7 +28,7 @@ function findCausingRun(finding: Finding, fromMs: number, runs: readonly RunReco
           return false;
         const isOnMember = [step.turnOf, step.title.facts["member"] ?? step.node].includes(member ?? "");
         if (isStopped) return isOnMember;
-        return member === null || isOnMember || subject.kind === "object" || isLeaderChangeAction(run.action);
+        return member === null || isOnMember || subject.kind === "object" || isLeaderChange(run);
       }),
   );
 }

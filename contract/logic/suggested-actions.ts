@@ -3,8 +3,8 @@ import { listFindingsCausedBy, listDownMembers } from "./findings";
 import type { Finding } from "../model/health";
 import type { Plan, RecoveryActionAvailability } from "../model/recovery";
 import { createMessage, type Message } from "../i18n/message";
-import { isLeaderChangeAction } from "./build-topology";
 import { listBlockersForChosenOptions } from "./recovery-options";
+import { hasRecoveryTrait, isLeaderChange } from "./traits";
 
 /** A recovery suggested for a finding, with its target and anything that blocks it. */
 export interface SuggestedAction {
@@ -90,10 +90,10 @@ function repeatForDownMembers(
   recoveries: readonly RecoveryActionAvailability[],
 ): readonly SuggestedAction[] {
   const down = listDownMembers(listFindingsCausedBy(finding, findings));
-  // Only one of several stopped leaders may be started.
-  const isPlainStart = /\/(?:re)?start(?!.*(?:primary|master))/.test(suggestion.action) && suggestion.risk !== "R3";
-  if (!isPlainStart || !down.includes(suggestion.target ?? "")) return [suggestion];
-  const others = (recoveries.find(({ action }) => action === suggestion.action)?.targets ?? []).filter(
+  const offer = recoveries.find(({ action }) => action === suggestion.action);
+  if (offer === undefined || !hasRecoveryTrait(offer, "start")) return [suggestion];
+  if (suggestion.risk === "R3" || !down.includes(suggestion.target ?? "")) return [suggestion];
+  const others = offer.targets.filter(
     ({ target, objections }) => target !== suggestion.target && down.includes(target) && objections.length === 0,
   );
   return [suggestion, ...others.map(({ target }) => ({ ...suggestion, target }))].slice(0, maxAvailableActions);
@@ -115,15 +115,14 @@ function chooseTarget(
   finding: Finding,
   findings: readonly Finding[],
 ): OfferTarget | undefined {
-  const { action, risk, targets } = offer;
+  const { risk, targets } = offer;
   const pick = (some: readonly OfferTarget[]): OfferTarget | undefined =>
     some.find(({ objections }) => objections.length === 0) ?? some[0];
   if (finding.subject.kind === "cluster" || finding.subject.kind === "node") return pick(targets);
   const own = pick(findOwnTargets(offer, finding));
   // Use the target that the finding itself names (`own`), if there is one. Without such a target, do not guess if the
   // recovery may lose data (risk R3) or could fail over the wrong shard.
-  if (own !== undefined || risk === "R3" || (isLeaderChangeAction(action) && finding.subject.kind === "object"))
-    return own;
+  if (own !== undefined || risk === "R3" || (isLeaderChange(offer) && finding.subject.kind === "object")) return own;
   const affectedTargets = new Set(
     findings.flatMap(({ code, subject }) =>
       code === finding.code && "member" in subject ? ["object" in subject ? subject.object : subject.member] : [],
@@ -132,10 +131,7 @@ function chooseTarget(
   return pick(targets.filter(({ target }) => !affectedTargets.has(target)));
 }
 
-function findOwnTargets(
-  { action, targets }: RecoveryActionAvailability,
-  { subject, facts }: Finding,
-): readonly OfferTarget[] {
+function findOwnTargets(offer: RecoveryActionAvailability, { subject, facts }: Finding): readonly OfferTarget[] {
   if (!("member" in subject)) return [];
   const { member } = subject;
   const object = "object" in subject ? subject.object : null;
@@ -149,11 +145,11 @@ function findOwnTargets(
     ({ target }) => object?.startsWith(`${target}.`) === true,
     // If the finding is about the current leader, match a target that would take over from that leader. `relieves` is
     // the name of the leader that the target would replace.
-    ({ relieves }) => isLeaderChangeAction(action) && relieves === member,
-    ({ target }) => isLeaderChangeAction(action) && replicas.includes(target),
+    ({ relieves }) => isLeaderChange(offer) && relieves === member,
+    ({ target }) => isLeaderChange(offer) && replicas.includes(target),
     ({ target }) => target.split(", ").includes(member),
   ];
-  return tests.map((test) => targets.filter(test)).find(({ length }) => length > 0) ?? [];
+  return tests.map((test) => offer.targets.filter(test)).find(({ length }) => length > 0) ?? [];
 }
 
 /**

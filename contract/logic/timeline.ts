@@ -4,8 +4,8 @@ import { isRunSideEffect } from "./run-effects";
 import { compareSeverity } from "./level";
 import type { EventActivePeriod, EventHistory, TimeInterval, HistoryEvent } from "../model/history/event-history";
 import type { RunRecord } from "../model/recovery";
-import { isLeaderRole } from "./build-topology";
 import { getRunStateKey } from "./run-caveat";
+import { hasRoleTrait } from "./traits";
 
 /**
  * The time span of a finding, from its first occurrence to its last. A finding that clears briefly and returns stays in
@@ -181,7 +181,7 @@ function findResumedRoles(episodes: readonly EventActivePeriod[]): ReadonlySet<E
 
 /** Lists the times at which a member changed from another role to a leader role. */
 export function listLeaderChanges({ episodes }: Pick<EventHistory, "episodes">): readonly LeaderChangeEvent[] {
-  const roles = new Map<string, EventActivePeriod & { readonly role: string }>();
+  const roles = new Map<string, EventActivePeriod & { readonly isLeader: boolean }>();
   /** Each server's most recent period as leader. An entry is removed when another server takes over the role. */
   const leads = new Map<string, EventActivePeriod>();
   const resumed = findResumedRoles(episodes);
@@ -190,12 +190,13 @@ export function listLeaderChanges({ episodes }: Pick<EventHistory, "episodes">):
     if (told.kind !== "role") return [];
     const { member, role } = told;
     const earlier = roles.get(member);
-    roles.set(member, { ...episode, role });
-    if (!isLeaderRole(role)) return [];
+    const isLeader = hasRoleTrait(told, "leads");
+    roles.set(member, { ...episode, isLeader });
+    if (!isLeader) return [];
     leads.delete(member);
     const before = findPreviousLeader(leads, fromMs, resumed);
     leads.set(member, episode);
-    if (earlier === undefined || isLeaderRole(earlier.role)) return [];
+    if (earlier === undefined || earlier.isLeader) return [];
     if (before !== null) leads.delete(before.member);
     return [
       {

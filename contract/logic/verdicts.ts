@@ -2,8 +2,7 @@ import { listSuggestedActions } from "./suggested-actions";
 import type { Assessment } from "../model/assessment";
 import type { ClusterLoadDistribution } from "../model/balance";
 import { findImbalancedMembers } from "./balance-limits";
-import type { ConsistencyDetailsTable } from "../model/consistency";
-import { getFindingKind } from "./finding-kinds";
+import { getFindingKind, hasTrait, isSharedMessage } from "./traits";
 import { describeSoundReplication, describeVerification } from "./verification";
 import { listDownMembers, getFindingMessage } from "./findings";
 import type { Finding, HealthLevel, FindingKind } from "../model/health";
@@ -23,7 +22,10 @@ export interface HealthLevelWithHeadline {
   readonly action: { readonly action: string; readonly target: string } | null;
 }
 
-type VerdictInput = Pick<Assessment, "level" | "members" | "findings" | "balances" | "consistency" | "recoveries">;
+type VerdictInput = Pick<
+  Assessment,
+  "engine" | "traits" | "level" | "members" | "findings" | "balances" | "consistency" | "recoveries"
+>;
 
 /** Returns the status of a cluster at the time of its last poll. */
 export function getStatusAtLastPoll(assessment: VerdictInput): ClusterStatus {
@@ -41,16 +43,6 @@ export function getCurrentClusterStatus(assessment: Assessment, nowMs: number): 
 
 export function getVerdictHeadline({ headline }: HealthLevelWithHeadline, has: (code: string) => boolean): Message {
   return "level" in headline ? getFindingMessage(headline, has) : headline;
-}
-
-/**
- * Returns true if a detail table describes the state of data replicas, as opposed to activity such as slow calls or
- * consumer groups.
- */
-export function isReplicaHealthTable({ name }: Pick<ConsistencyDetailsTable, "name">): boolean {
-  return /\/table\.(?:replicas|roles|raft|partitions|lostFiles|shards|openSlots|hints|repairs|checkpoints)$|^(?:hdfs|zookeeper)\/table\.transactions$/.test(
-    name,
-  );
 }
 
 interface Concern {
@@ -124,7 +116,7 @@ function findMissingShares({ measure, shares, verdict }: ClusterLoadDistribution
   // List the servers that reported no value for this quantity. Leave out a rate that is only waiting for its second
   // sample if the quantity has no limit (`no-goal`), because its value could not change the rating.
   const unknown = shares.flatMap(({ member, amount }) =>
-    amount.state === "missing" && !(verdict === "no-goal" && amount.reason.code.endsWith("needs-two-readings"))
+    amount.state === "missing" && !(verdict === "no-goal" && isSharedMessage(amount.reason, "needs-two-readings"))
       ? [{ member, reason: amount.reason }]
       : [],
   );
@@ -192,7 +184,7 @@ export function evaluateConsistency(assessment: VerdictInput): HealthLevelWithHe
       const details = [createMessage("report/verdict.differs", { claim, members: name(false) })];
       return [{ level: "degraded", headline: createMessage("report/verdict.disagree"), details }];
     }),
-    ...[...tables.filter(isReplicaHealthTable), ...maps]
+    ...[...tables.filter(({ name }) => hasTrait(assessment.traits, name, "copies")), ...maps]
       .filter(({ complete }) => !complete)
       .map(({ name }) => unknown(createMessage("report/verdict.partly-read", { what: name }))),
     // Consistency is unknown if a server's role could not be read, because that server may be a second leader.
@@ -201,11 +193,10 @@ export function evaluateConsistency(assessment: VerdictInput): HealthLevelWithHe
       : []),
     ...(witnesses.length === 0 ? [unknown(createMessage("report/verdict.nothing-compared"))] : []),
   ];
-  // Flink, Spark and YARN keep no copies of their users' data.
-  const storesData = !witnesses.some(({ claim }) => /^(?:flink|spark|yarn)\//.test(claim));
+  const storesData = !hasTrait(assessment.traits, `${assessment.engine}/title`, "no-data");
   const verdict = combineConcerns(concerns, findings, [
     storesData ? describeSoundReplication(verification) : createMessage("report/verdict.consistent"),
-    tables.some(({ name }) => name === "flink/table.checkpoints")
+    tables.some(({ name }) => hasTrait(assessment.traits, name, "checkpoints"))
       ? createMessage("report/verdict.consistent.checkpoints")
       : createMessage(verification === undefined ? "report/verdict.consistent.detail" : "verify/checks-agree", {
           count: witnesses.length,

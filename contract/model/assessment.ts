@@ -11,6 +11,7 @@ import { recoveryActionAvailabilitySchema } from "./recovery";
 import { clusterStatusSchema } from "./status";
 import { failureImpactSchema, faultToleranceSchema } from "./tolerance";
 import { topologyLayoutSchema } from "./topology";
+import { traitTableSchema } from "./traits";
 
 /**
  * Everything known about one cluster after a polling cycle. The views, reports and CLI output are all built from this
@@ -40,6 +41,8 @@ export const assessmentSchema = z.object({
   members: z.array(memberHealthAndMetricsSchema),
   /** The ends of the IDs of the metrics to show first. Without it, the first metrics of the servers are shown. */
   keyMetrics: z.array(z.string()).optional(),
+  /** What the codes of the metrics, tables and tolerances mean. Read it with `hasTrait`. */
+  traits: traitTableSchema.optional(),
   findings: z.array(findingSchema),
   /**
    * Findings that are suppressed because their host is in maintenance. They do not affect the cluster's health level or

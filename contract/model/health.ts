@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { evidenceIdSchema, observedMetricSchema, metricUnitSchema } from "./metric";
 import { messageParamSchema, messageSchema } from "../i18n/message";
+import { traitsSchema } from "./traits";
 
 /**
  * The health level of a cluster, host or member. `unknown` means that required data could not be read, and is never
@@ -35,6 +36,7 @@ export const findingSchema = z.object({
   code: findingCodeSchema,
   /** Absent in findings that earlier versions stored. Read it with `getFindingKind`. */
   kind: findingKindSchema.optional(),
+  traits: traitsSchema.optional(),
   level: healthLevelSchema.exclude(["ok"]),
   subject: findingSubjectSchema,
   facts: z.record(z.string(), messageParamSchema),
@@ -116,6 +118,7 @@ export const memberHealthAndMetricsSchema = z.object({
    * could not be read.
    */
   role: observedMetricSchema,
+  roleTraits: traitsSchema.optional(),
   figures: z.array(namedMetricSchema),
   /** The replication lag at the last poll that could measure it. Absent while it can be measured. */
   lastLag: z.object({ bytes: z.number(), ms: z.number().nullable(), atMs: z.number() }).optional(),

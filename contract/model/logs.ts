@@ -7,6 +7,8 @@ export const logPatternMatchSchema = z.object({
   level: healthLevelSchema,
   /** Set if the line shows that the member has detected the loss of the leader. */
   noticesLoss: z.literal(true).optional(),
+  /** Set on a critical state in which the server keeps running, so that the line is not taken for the cause of an exit. */
+  keepsRunning: z.literal(true).optional(),
 });
 
 /** One line of a member's log. */

@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { Assessment } from "./assessment";
 import { planSchema } from "./recovery";
 import { messageSchema } from "../i18n/message";
+import { hasRoleTrait } from "../logic/traits";
 
 /** A host in maintenance. Findings about the host and its servers trigger no alerts until `untilMs`. */
 export const maintenanceSchema = z.object({
@@ -40,6 +41,7 @@ export interface MemberRoleChange {
    */
   readonly before: string;
   readonly now: string | null;
+  readonly isStopped: boolean;
   readonly act: { readonly action: string; readonly target: string } | null;
 }
 
@@ -58,6 +60,7 @@ export function listMemberRoleChanges(
     const own = assessment?.members.find((one) => one.member === member);
     if (assessment === undefined || own === undefined) return [];
     const now = own.role.state === "known" ? String(own.role.value) : null;
+    const isStopped = hasRoleTrait(own, "stopped");
     return now === before
       ? []
       : [
@@ -67,15 +70,11 @@ export function listMemberRoleChanges(
             member,
             before,
             now,
-            act: findRestoreAction(assessment, member, isStoppedRole(now)),
+            isStopped,
+            act: findRestoreAction(assessment, member, isStopped),
           },
         ];
   });
-}
-
-/** Returns true if the role's message code means that the server is stopped. */
-export function isStoppedRole(role: string | null): boolean {
-  return role?.endsWith("/role.stopped") === true;
 }
 
 /** Finds the recovery that starts or rejoins a stopped server, or that gives a running server its leader role back. */

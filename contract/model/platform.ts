@@ -64,7 +64,3 @@ export const plannedStopSchema = z.object({
   savepoints: z.record(z.string(), z.string()),
 });
 export type PlannedStop = z.infer<typeof plannedStopSchema>;
-
-export function isClusterStop({ action }: { readonly action: string }): boolean {
-  return action.endsWith("/stop-cluster");
-}

@@ -3,6 +3,7 @@ import { autoRecoveryTriggerSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 import { planEffectSchema } from "./plan-effects";
+import { traitsSchema } from "./traits";
 
 /**
  * Risk levels: R0 is read-only, R1 makes a change without interrupting service, R2 briefly interrupts service, and R3
@@ -33,6 +34,7 @@ export type RecoveryOptionValues = Readonly<z.infer<typeof recoveryOptionValuesS
 export const recoveryActionAvailabilitySchema = z.object({
   /** The recovery's ID, in the form `<engine>/<action-name>`. It is also the message code of its title. */
   action: z.string(),
+  traits: traitsSchema.optional(),
   risk: riskSchema,
   /** The findings that this recovery resolves. The UI shows the recovery next to them. */
   answers: z.array(findingCodeSchema),
@@ -334,6 +336,8 @@ export const runRecordSchema = z.object({
   clusterId: z.string(),
   clusterName: z.string(),
   action: z.string(),
+  /** The traits of the recovery when the run was planned. */
+  traits: traitsSchema.optional(),
   target: z.string(),
   risk: riskSchema,
   /** The effects that the approved plan stated. */

@@ -7,6 +7,8 @@ import type { MetricUnit } from "../../contract/model/metric";
 import { healthLevelSchema, type MemberHealthAndMetrics } from "../../contract/model/health";
 import { isStale, downgradeStaleHealthLevel } from "../../contract/logic/level";
 import { getCurrentClusterStatus } from "../../contract/logic/verdicts";
+import { hasTrait } from "../../contract/logic/traits";
+import type { TraitTable } from "../../contract/model/traits";
 
 export interface ClusterMetricsSource {
   readonly summary: ClusterSummary;
@@ -115,7 +117,7 @@ function sampleCluster({ summary, assessment }: ClusterMetricsSource, nowMs: num
       { host: node },
       reachability.state === "reachable",
     ]),
-    ...members.flatMap(sampleLag),
+    ...members.flatMap((member) => sampleLag(assessment.traits, member)),
     ...(assessment.backups === undefined ? [] : sampleBackups(assessment.backups.sources)),
   ];
 }
@@ -147,10 +149,9 @@ const lagMetrics: Partial<Record<MetricUnit, readonly [MetricName, number]>> = {
   count: ["member_lag_entries", 1],
 };
 
-function sampleLag({ member, figures }: MemberHealthAndMetrics): readonly Sample[] {
+function sampleLag(traits: TraitTable | undefined, { member, figures }: MemberHealthAndMetrics): readonly Sample[] {
   return figures.flatMap(({ name, figure }): readonly Sample[] => {
-    if (!/\/figure\.(?:lag|behind)/.test(name) || figure.state !== "known" || typeof figure.value !== "number")
-      return [];
+    if (!hasTrait(traits, name, "lag") || figure.state !== "known" || typeof figure.value !== "number") return [];
     const metric = lagMetrics[figure.unit];
     return metric === undefined ? [] : [[metric[0], { member }, figure.value / metric[1]]];
   });

@@ -19,6 +19,7 @@ import { createMessage } from "../../contract/i18n/message";
 import type { ConfirmedOrSuspectedProblem, HealthRule } from "../engine/api/rules";
 import type { Engine } from "../engine/api/engine";
 import type { EngineMember, MemberProbeResults, SettingFields } from "../engine/api/member";
+import { addRoleTraits } from "../engine/api/traits";
 import type { Probes } from "../probe/probe";
 import { backupRules } from "./backups";
 import { certificateRules } from "./certificates";
@@ -30,6 +31,7 @@ import { trackDataTransferProgress } from "./move-progress";
 import { lostRedundancyRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 import { deriveRiskLevel } from "../../contract/logic/plan-risk";
+import { hostUnreachableCode } from "../../contract/model/host-codes";
 
 export interface AssessmentInput<
   F extends SettingFields,
@@ -93,7 +95,8 @@ export function buildAssessment<
   const entries = engine.members(snapshot);
   const nodeByMember = new Map(entries.map(({ member, node }) => [member, node]));
   const maintained = filterMaintenance(input.cluster, input.inMaintenance ?? new Map());
-  const metrics = { members: entries, nodes: hostEntries, evidence: input.evidence };
+  const traits = { ...host.traits, ...engine.traits };
+  const metrics = { traits, members: entries, nodes: hostEntries, evidence: input.evidence };
   const { past } = input;
   const ruleFindings = [
     ...evaluateRules(engine.health, snapshot),
@@ -126,7 +129,7 @@ export function buildAssessment<
   const checks =
     detected.length > 0
       ? consistency.witnesses
-      : trackUnexplainedDisagreements(consistency.witnesses, input.previous, takenAt);
+      : trackUnexplainedDisagreements(traits, consistency.witnesses, input.previous, takenAt);
   const found = linkFindingCauses(
     [...engine.health, ...host.health, ...anomalyRules] as readonly HealthRule<unknown>[],
     [
@@ -137,6 +140,7 @@ export function buildAssessment<
   )
     .map((finding) => ({
       ...finding,
+      traits: traits[finding.code] ?? [],
       firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
       ...(input.isUpstreamLost === true && isExplainedByLostHost(finding) && { isCorroborated: true as const }),
     }))
@@ -144,7 +148,7 @@ export function buildAssessment<
   const { findings, setAside } = suppressMaintenanceFindings(found, maintained, (member) => nodeByMember.get(member));
   const level = getMostSevereLevel(findings);
   const members = entries.map((entry): MemberHealthAndMetrics => ({
-    ...entry,
+    ...addRoleTraits(traits, entry),
     figures: [...entry.figures],
     // A server whose role could not be read gets the health level "unknown", even if there is no finding about it.
     level: getMostSevereLevel([
@@ -165,6 +169,7 @@ export function buildAssessment<
     nodes: buildNodeViews(input, hostEntries, findings),
     members: carryLastLags(members, input.previous),
     ...(engine.keyMetrics && { keyMetrics: [...engine.keyMetrics] }),
+    traits,
     findings: [...findings],
     setAside: [...setAside],
     balances: [...engine.balance(snapshot)],
@@ -219,7 +224,7 @@ function groupCoLocatedMembers(entries: readonly EngineMember[]): readonly Reado
  * which is all that remains if the cluster has already elected another leader.
  */
 function isExplainedByLostHost({ mayBeCritical, code, reason }: Finding): boolean {
-  return mayBeCritical === true || (code === "linux/NodeUnreachable" && reason?.code === "ssh/lost-to-peers");
+  return mayBeCritical === true || (code === hostUnreachableCode && reason?.code === "ssh/lost-to-peers");
 }
 
 function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonly Finding[] {
@@ -345,11 +350,12 @@ function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(
       }));
     const blockers = [...recovery.blockers(snapshot)];
     if (targets.length === 0 && blockers.length === 0) blockers.push(createMessage("recovery/nobody-to-act-on"));
-    const { action, baseEffect, automatic, options, textOptions } = recovery;
+    const { action, traits = [], baseEffect, automatic, options, textOptions } = recovery;
     const answers = recovery.isSuggested?.(snapshot) === false ? [] : recovery.answers;
     const canPowerOff = recovery.listHostsToPowerOff?.(snapshot) ?? null;
     return {
       ...{ action, risk: deriveRiskLevel(baseEffect), answers: [...answers], targets, objections: blockers },
+      traits: [...traits],
       ...(options !== undefined && { options: [...options] }),
       ...(textOptions !== undefined && { textOptions: [...textOptions] }),
       ...(automatic !== undefined && { byItself: { ...automatic, answers: [...automatic.answers] } }),

@@ -1,5 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { CrossServerAgreementCheck } from "../../contract/model/consistency";
+import { hasTrait } from "../../contract/logic/traits";
+import type { TraitTable } from "../../contract/model/traits";
 import type { HealthRule } from "../engine/api/rules";
 
 /** Members are not read at the same instant, and some readings are cached, so views may differ briefly after a change. */
@@ -7,44 +9,17 @@ const settleMs = 60_000;
 /** A one-shot command has no old readings, and cannot wait a minute. */
 const oneShotSettleMs = 10_000;
 
-/**
- * The compared values on which no healthy cluster disagrees for long. The others have engine rules of their own, because
- * they may differ by design: a cascading standby names another upstream, and one server can have several names.
- */
-const valuesThatMustAgree = new Set([
-  "cassandra/claim.ring",
-  "etcd/claim.term",
-  "etcd/claim.members",
-  "hdfs/claim.epoch",
-  "hdfs/claim.lock",
-  "kafka/claim.brokers",
-  "kafka/claim.leader",
-  "kafka/claim.epoch",
-  "patroni/claim.members",
-  "patroni/claim.paused",
-  "redis-cluster/claim.currentEpoch",
-  "redis-cluster/claim.knownNodes",
-  "redis-sentinel/claim.configEpoch",
-  "redis-sentinel/claim.replicas",
-  "redis-sentinel/claim.sentinels",
-  "spark/claim.leader",
-  "yarn/claim.active",
-  "zookeeper/claim.acceptedEpoch",
-]);
-
-/** These values misdirect clients at once, so a disagreement in the first poll is reported without a wait. */
-const valuesReportedAtOnce = new Set(["kafka/claim.brokers", "cassandra/claim.ring"]);
-
 /** Records since when the members have disagreed on each value. Call it only if the poll has no findings. */
 export function trackUnexplainedDisagreements(
+  traits: TraitTable,
   checks: readonly CrossServerAgreementCheck[],
   previous: Assessment | null,
   takenAt: number,
 ): CrossServerAgreementCheck[] {
   return checks.map((check) => {
-    if (check.verdict !== "broken" || !valuesThatMustAgree.has(check.claim)) return check;
+    if (check.verdict !== "broken" || !hasTrait(traits, check.claim, "must-agree")) return check;
     const before = previous?.consistency.witnesses.find(({ claim }) => claim === check.claim);
-    const isAtOnce = previous === null && valuesReportedAtOnce.has(check.claim);
+    const isAtOnce = previous === null && hasTrait(traits, check.claim, "misdirects");
     return { ...check, unexplainedSince: isAtOnce ? 0 : (before?.unexplainedSince ?? takenAt) };
   });
 }

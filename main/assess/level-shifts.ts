@@ -10,8 +10,6 @@ const widthFraction = 0.25;
 const notableFraction = 0.1;
 /** A new role brings a new level, which takes this long to enter the usual range. */
 const roleSettleMs = 4 * 3_600_000;
-/** Less work can mean that clients are missing. Less lag or latency is never a problem. */
-const workPattern = /\.(?:cpu|connections|clients)$/;
 
 const minDays = 2;
 /** A reported shift lasts at least a third of an hour, so it moves that hour's mean by a third as much. */
@@ -56,7 +54,7 @@ export function findLevelShifts(
   usual: ReadonlyMap<string, UsualLevel | null>,
   samples: RecentMetricSamples,
 ): readonly DetectedProblem[] {
-  const shifts = metrics.flatMap(({ series, name, figure, notableRise, who }) => {
+  const shifts = metrics.flatMap(({ series, name, figure, notableRise, measuresWork, who }) => {
     const { range, daily } = usual.get(series) ?? {};
     const { level, takenAt = 0 } = samples.get(series)?.at(-1) ?? {};
     if (range === undefined || daily === undefined || level === undefined || figure.state !== "known") return [];
@@ -72,7 +70,7 @@ export function findLevelShifts(
     const hourMean = level.steps.reduce((sum, { mean }) => sum + mean, 0) / levelStepCount;
     const hourly = mergeValueRanges([range, daily]);
     const rose = lower > range.high + margin && hourMean > hourly.high + margin / shiftsPerHour;
-    const fell = upper < range.low - margin && hourMean < hourly.low - margin / shiftsPerHour && workPattern.test(name);
+    const fell = upper < range.low - margin && hourMean < hourly.low - margin / shiftsPerHour && measuresWork;
     if (!rose && !fell) return [];
     const facts = {
       who,

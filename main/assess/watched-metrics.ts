@@ -1,6 +1,9 @@
 import type { Evidence, ObservedMetric } from "../../contract/model/metric";
 import type { NamedMetric, AffectedResource } from "../../contract/model/health";
 import { buildSeriesId } from "../../contract/model/history/metric-history";
+import { hasTrait } from "../../contract/logic/traits";
+import { hostMetricNames } from "../../contract/model/host-codes";
+import type { TraitTable } from "../../contract/model/traits";
 import { type RecentLevel, appendToLevel } from "./recent-level";
 
 /**
@@ -8,6 +11,7 @@ import { type RecentLevel, appendToLevel } from "./recent-level";
  * instead of a full `Assessment`, because they run while the assessment is being built.
  */
 export interface ClusterMetrics {
+  readonly traits?: TraitTable | undefined;
   readonly members: readonly {
     readonly member: string;
     readonly node: string;
@@ -35,6 +39,8 @@ export interface ServerOrHostMetric {
    */
   readonly kind: string;
   readonly notableRise: number;
+  /** Less work can mean that clients are missing. Less lag or latency is never a problem. */
+  readonly measuresWork: boolean;
 }
 
 /** Returns the metrics that are checked for unusually high values, which are those that define an anomaly threshold. */
@@ -43,14 +49,12 @@ export function listAnomalyCheckedMetrics(shown: ClusterMetrics): readonly Serve
 }
 
 /** Returns each server's throughput metrics, which are checked for unusually low values. */
-export function listThroughputMetrics({ members }: ClusterMetrics): readonly ServerOrHostMetric[] {
-  return filterMemberAndHostMetrics({ members, nodes: [] }, ({ name }) =>
-    /\/figure\.(?:commandRate|requests|messages|bytesIn|bytesOut|logGrowth|networkSent)$/.test(name),
-  );
+export function listThroughputMetrics({ traits, members }: ClusterMetrics): readonly ServerOrHostMetric[] {
+  return filterMemberAndHostMetrics({ traits, members, nodes: [] }, ({ name }) => hasTrait(traits, name, "throughput"));
 }
 
 export function filterMemberAndHostMetrics(
-  { members, nodes }: ClusterMetrics,
+  { traits, members, nodes }: ClusterMetrics,
   isMarked: (metric: NamedMetric) => boolean,
 ): readonly ServerOrHostMetric[] {
   const toWatchedMetrics = (
@@ -63,6 +67,7 @@ export function filterMemberAndHostMetrics(
       name,
       figure,
       notableRise,
+      measuresWork: name === hostMetricNames.cpu || hasTrait(traits, name, "sessions"),
       ...owner,
     }));
   const rolesOn = new Map<string, string[]>();

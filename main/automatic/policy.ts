@@ -10,6 +10,7 @@ import type { Finding } from "../../contract/model/health";
 import { downgradeStaleHealthLevel } from "../../contract/logic/level";
 import type { RecoveryActionAvailability, RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
+import { hasRoleTrait } from "../../contract/logic/traits";
 import { findNewRunBlocker } from "../recovery/plan/guards";
 import { checkFailoverReadiness, type FailoverReadiness } from "../leaders/failover-readiness";
 
@@ -162,14 +163,9 @@ export function isProblemCleared(
   return isFullyObserved && [...findings, ...setAside].every(({ code }) => code !== finding.code);
 }
 
-/**
- * Lists the cluster's servers whose process is not running. Every database engine reports such a server with the role
- * `role.stopped`.
- */
+/** Lists the cluster's servers whose process is not running. */
 export function listStoppedMembers({ members }: Assessment): readonly string[] {
-  return members
-    .filter(({ role }) => role.state === "known" && String(role.value).endsWith("/role.stopped"))
-    .map(({ member }) => member);
+  return members.filter((one) => hasRoleTrait(one, "stopped")).map(({ member }) => member);
 }
 
 /**

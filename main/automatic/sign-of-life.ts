@@ -5,6 +5,7 @@ import type { PoweredOffHost } from "../engine/api/recovery";
 import { listHostAddressesScript, parseAddresses } from "../engine/shared/network/host-addresses";
 import { isLocalOnlyAddress, isLoopback } from "../engine/shared/network/loopback";
 import { dialFromPeer } from "../probe/dial-from-peer";
+import type { GreetingProtocol } from "../probe/probe";
 import type { SshConnectionPool } from "../ssh/access";
 import { findMemberPort } from "../team/references";
 import { tryConnectToHost } from "../ssh/connect-attempt";
@@ -18,6 +19,7 @@ export async function findSignOfLife(
   access: SshConnectionPool,
   cluster: Cluster,
   { node, address }: PoweredOffHost,
+  greeting?: GreetingProtocol,
 ): Promise<Message | null> {
   const peers = cluster.nodes
     .filter((one) => one.node !== node)
@@ -28,11 +30,7 @@ export async function findSignOfLife(
   async function askPeers(): Promise<string | undefined> {
     if (isLocalOnlyAddress(address)) return undefined;
     const results = await Promise.all(
-      peers
-        .slice(0, maxAskedPeers)
-        .map((peer) =>
-          dialFromPeer(peer, { kind: "tcp", host: address, port }, cluster.engine === "mysql" ? "mysql" : undefined),
-        ),
+      peers.slice(0, maxAskedPeers).map((peer) => dialFromPeer(peer, { kind: "tcp", host: address, port }, greeting)),
     );
     if (!results.includes("reached")) return undefined;
     // A virtual address may have moved to one of the peers.

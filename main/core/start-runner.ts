@@ -39,7 +39,13 @@ export function startRecoveryRunner(
     observer,
     performer,
     facts,
-    findSignOfLife: (cluster, host) => findSignOfLife(access, cluster, host),
+    findSignOfLife: (cluster, host) =>
+      findSignOfLife(
+        access,
+        cluster,
+        host,
+        getEngineForCluster(cluster).open(({ greeting }) => greeting),
+      ),
     newId: randomUUID,
     clock,
     trust,

@@ -14,6 +14,7 @@ export function createUnsupportedEnginePlaceholder(id: string): AnyEngine {
     id,
     settings: {},
     messages: { en: {}, "zh-CN": {} },
+    traits: {},
     discovery: null,
     probes: () => ({}),
     snapshot: (members: readonly MemberProbeResults<SettingFields, Record<string, never>>[]) => members,

@@ -6,7 +6,7 @@ import { readIncidentCharts } from "./charts";
 import { buildIncidentDetails, listHistoryProblems } from "./details";
 import { formatIncidentMarkdown, renderIncidentHtml } from "./export";
 import { groupIncidents } from "./group";
-import { listReplacedLeaders, wayBackPatterns } from "./losses";
+import { listReplacedLeaders } from "./losses";
 import { summarizeIncident } from "./summary";
 import { writeFileAtomically } from "../store/durable-file";
 import { catalogues } from "../catalogue";
@@ -95,7 +95,9 @@ export function createIncidentHandlers(
     },
     "recovery:plan": async (planRequest) => {
       const { clusterId, action, target } = planRequest;
-      if (wayBackPatterns.slice(1).some((pattern) => pattern.test(action))) {
+      const cluster = deps.inventory.read().find((one) => one.clusterId === clusterId);
+      const traits = cluster === undefined ? [] : deps.getEngineForCluster(cluster).listRecoveryTraits(action);
+      if (traits.includes("rewind") || traits.includes("rebuild")) {
         const { incidents } = await listSince(clusterId, deps.clock.nowMs() - maxAftermathMs);
         const incident = incidents.find(({ parts }) =>
           parts.flatMap(listReplacedLeaders).some(({ member }) => member === target),

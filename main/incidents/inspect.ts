@@ -6,13 +6,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import { planWithLookups } from "../recovery/plan/lookups";
 import { selectIncidentLogLines } from "./details";
 import { type GroupedIncident, findIncidentRecord, incidentSpreadMs } from "./group";
-import {
-  findMeasurement,
-  isStillComparable,
-  listReplacedLeaders,
-  wayBackPatterns,
-  type ReplacedLeader,
-} from "./losses";
+import { findMeasurement, isStillComparable, listReplacedLeaders, waysBack, type ReplacedLeader } from "./losses";
 import type { Services } from "../services";
 import type { IpcRequestHandlers } from "../ipc/dispatch";
 import { updateIncidentRecord } from "./read-pasts";
@@ -115,9 +109,9 @@ function measureReplacedLeader(
     };
     if (!findsWayBack) return measured;
     // A plain rejoin cannot work after a loss, even where its own checks cannot read the log.
-    const ways = wayBackPatterns
+    const ways = waysBack
       .slice(loss.lostCount > 0 ? 1 : 0)
-      .flatMap((pattern) => engine.recoveries.filter(({ action }) => pattern.test(action)));
+      .flatMap((way) => engine.recoveries.filter(({ traits }) => traits?.includes(way)));
     for (const { action } of ways) {
       const trial = await deps.runner.rehearse(cluster, action, member, snapshot);
       if (trial.state === "planned") return { ...measured, wayBack: action };

@@ -1,6 +1,5 @@
 import { type MessageCode, createMessage } from "../../contract/i18n/message";
-import { isLeaderRole } from "../../contract/logic/build-topology";
-import { getFindingKind } from "../../contract/logic/finding-kinds";
+import { getFindingKind, hasRoleTrait, hasRecoveryTrait } from "../../contract/logic/traits";
 import { listDownMembers, strandedWritesCode } from "../../contract/logic/findings";
 import { hasLostData, isKnownLoss } from "../../contract/logic/run-caveat";
 import { hasChangedLeader } from "../../contract/logic/statements/client-redirect";
@@ -18,14 +17,14 @@ export interface ReplacedLeader {
 }
 
 /** The recoveries that bring a replaced leader back, least drastic first. */
-export const wayBackPatterns = [/\/rejoin-/, /\/rewind-/, /\/rebuild-/];
+export const waysBack = ["rejoin", "rewind", "rebuild"] as const;
 
 export function listReplacedLeaders({ outage, history }: IncidentPart): readonly ReplacedLeader[] {
   const findLeaderBefore = (atMs: number): string | undefined =>
     history.episodes
       .flatMap(({ told, fromMs, untilMs }) =>
         told.kind === "role" &&
-        isLeaderRole(told.role) &&
+        hasRoleTrait(told, "leads") &&
         fromMs < outage.fromMs &&
         untilMs <= atMs &&
         untilMs >= outage.fromMs - incidentSpreadMs
@@ -44,11 +43,11 @@ export function listReplacedLeaders({ outage, history }: IncidentPart): readonly
 function listReturnRuns({ runs, outage }: IncidentPart, { member }: ReplacedLeader): readonly RunRecord[] {
   return runs
     .filter(
-      ({ action, target, approvedAt, state }) =>
-        target === member &&
-        approvedAt > outage.fromMs &&
-        state !== "refused" &&
-        wayBackPatterns.some((one) => one.test(action)),
+      (run) =>
+        run.target === member &&
+        run.approvedAt > outage.fromMs &&
+        run.state !== "refused" &&
+        hasRecoveryTrait(run, ...waysBack),
     )
     .toSorted((one, other) => one.approvedAt - other.approvedAt);
 }
@@ -57,13 +56,10 @@ function listReturnRuns({ runs, outage }: IncidentPart, { member }: ReplacedLead
 export function isStillComparable(part: IncidentPart, leader: ReplacedLeader): boolean {
   const hasReplicated = part.history.episodes.some(
     ({ told, fromMs }) =>
-      told.kind === "role" &&
-      told.member === leader.member &&
-      fromMs > leader.atMs &&
-      /\.(?:standby|replica)$/.test(told.role),
+      told.kind === "role" && told.member === leader.member && fromMs > leader.atMs && hasRoleTrait(told, "replica"),
   );
   const wasRewritten = listReturnRuns(part, leader).some(
-    ({ action, state }) => state === "done" || !action.includes("/rejoin-"),
+    (run) => run.state === "done" || !hasRecoveryTrait(run, "rejoin"),
   );
   return !hasReplicated && !wasRewritten;
 }
@@ -146,12 +142,12 @@ function describeReplacedLeader(
       ? state("watch", "incident/loss.no-gap")
       : state("ok", "incident/loss.nothing");
   }
-  // These two refuse a server that has anything the primary lacks. Redis rejoins by discarding its data.
+  // A rejoin refuses a server that has anything the primary lacks.
   const [first] = listReturnRuns(part, leader);
   if (
     first?.state === "done" &&
     part.outage.runs.includes(first) &&
-    /^(?:postgresql|mysql)\/rejoin-/.test(first.action) &&
+    hasRecoveryTrait(first, "rejoin") &&
     !part.outage.runs.some(hasLostData)
   )
     return state("ok", "incident/loss.rejoined");

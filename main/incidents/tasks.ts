@@ -1,13 +1,13 @@
 import { createMessage } from "../../contract/i18n/message";
-import { isLeaderRole } from "../../contract/logic/build-topology";
 import { getFindingMessage, getShortFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
 import { findClientRedirect, hasChangedLeader } from "../../contract/logic/statements/client-redirect";
 import { listSuggestedActions, selectTopSuggestedActions } from "../../contract/logic/suggested-actions";
 import { listFindingSpans } from "../../contract/logic/timeline";
 import type { Finding } from "../../contract/model/health";
 import type { IncidentTask } from "../../contract/model/history/incident";
+import { hasRoleTrait, hasRecoveryTrait } from "../../contract/logic/traits";
 import type { IncidentPart } from "./group";
-import { findMeasurement, wayBackPatterns } from "./losses";
+import { findMeasurement, waysBack } from "./losses";
 import { type IncidentContext, getActionFacts } from "./summary";
 
 const maxFindingTasks = 5;
@@ -31,9 +31,11 @@ function listRedirects(
     .toSorted((one, other) => one.approvedAt - other.approvedAt)
     .at(-1);
   if (last === undefined || !outage.runs.includes(last)) return [];
-  const role = current?.members.find(({ member }) => member === last.target)?.role;
+  const promoted = current?.members.find(({ member }) => member === last.target);
   const hasSteppedDown =
-    role?.state === "known" && !isLeaderRole(String(role.value)) && (current?.takenAt ?? 0) > (last.endedAt ?? 0);
+    promoted?.role.state === "known" &&
+    !hasRoleTrait(promoted, "leads") &&
+    (current?.takenAt ?? 0) > (last.endedAt ?? 0);
   const redirect = findClientRedirect(last);
   if (
     redirect === null ||
@@ -97,6 +99,8 @@ function listRepairs(context: IncidentContext, part: IncidentPart): readonly Inc
   );
   const isOwn = ({ code, subject }: Finding): boolean =>
     own.some(({ finding }) => finding.code === code && JSON.stringify(finding.subject) === JSON.stringify(subject));
+  const findWayBack = (action: string | null): (typeof waysBack)[number] | undefined =>
+    waysBack.find((way) => current.recoveries.some((offer) => offer.action === action && hasRecoveryTrait(offer, way)));
   return listRootCauseFindings(current.findings)
     .filter(isOwn)
     .slice(0, maxFindingTasks)
@@ -106,8 +110,8 @@ function listRepairs(context: IncidentContext, part: IncidentPart): readonly Inc
       const suggested = listSuggestedActions(finding, current.findings, current.recoveries);
       const { member: target = "", wayBack } =
         (finding.subject.kind === "member" ? findMeasurement(record, part, finding.subject.member) : undefined) ?? {};
-      if (wayBack !== undefined && suggested.some(({ action }) => wayBackPatterns.some((one) => one.test(action)))) {
-        const way = (["rejoin", "rewind", "rebuild"] as const).find((word) => wayBack?.includes(`/${word}-`)) ?? "none";
+      if (wayBack !== undefined && suggested.some(({ action }) => findWayBack(action) !== undefined)) {
+        const way = findWayBack(wayBack) ?? "none";
         return {
           ...task,
           kind: "way-back",

@@ -7,6 +7,9 @@ import { getMostSevereLevel } from "../../contract/logic/level";
 import type { Mute } from "../../contract/model/mutes";
 import { listSinglePointsOfFailure } from "../../contract/model/tolerance";
 import { getStatusAtLastPoll } from "../../contract/logic/verdicts";
+import { hasTrait, hasRoleTrait } from "../../contract/logic/traits";
+import { hostMetricNames } from "../../contract/model/host-codes";
+import type { TraitTable } from "../../contract/model/traits";
 import { listClusterDependencies, listHostAliases } from "./dependencies";
 
 /** The maximum number of consequences of a cluster's worst finding that are shown on the cluster's card. */
@@ -73,7 +76,7 @@ export function buildClusterSummary(
   };
 }
 
-function summarizeHosts({ nodes, members }: Assessment): NonNullable<ClusterSummary["hosts"]> {
+function summarizeHosts({ nodes, members, traits }: Assessment): NonNullable<ClusterSummary["hosts"]> {
   return nodes.map(({ node, level, reachability, figures }) => {
     const own = members.filter((member) => member.node === node);
     const read = (name: string): number | null =>
@@ -82,11 +85,11 @@ function summarizeHosts({ nodes, members }: Assessment): NonNullable<ClusterSumm
       node,
       level: getMostSevereLevel([{ level }, ...own, { level: reachability.state === "reachable" ? "ok" : "unknown" }]),
       ...(reachability.state === "unreachable" && { isUnreachable: true as const }),
-      roles: [...new Set(own.flatMap(listRoleLabels))],
-      cpu: read("linux/figure.cpu"),
-      memory: read("linux/figure.memoryUsed"),
-      disk: read("linux/figure.fullestDisk"),
-      load: read("linux/figure.load"),
+      roles: [...new Set(own.flatMap((member) => listRoleLabels(traits, member)))],
+      cpu: read(hostMetricNames.cpu),
+      memory: read(hostMetricNames.memory),
+      disk: read(hostMetricNames.disk),
+      load: read(hostMetricNames.load),
     };
   });
 }
@@ -95,9 +98,8 @@ function summarizeHosts({ nodes, members }: Assessment): NonNullable<ClusterSumm
  * Lists a member's role labels. The role of a Hadoop daemon is often just "running", so its service name is used
  * instead.
  */
-function listRoleLabels({ role, figures }: Assessment["members"][number]): readonly string[] {
-  const service = figures.find(({ name }) => name.endsWith("/figure.service"))?.figure;
-  return [service, role]
-    .flatMap((metric) => (metric?.state === "known" ? [String(metric.value)] : []))
-    .filter((name) => service === undefined || !name.endsWith("/role.running"));
+function listRoleLabels(traits: TraitTable | undefined, member: Assessment["members"][number]): readonly string[] {
+  const service = member.figures.find(({ name }) => hasTrait(traits, name, "service"))?.figure;
+  const labels = service !== undefined && hasRoleTrait(member, "plain") ? [service] : [service, member.role];
+  return labels.flatMap((metric) => (metric?.state === "known" ? [String(metric.value)] : []));
 }

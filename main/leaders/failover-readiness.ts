@@ -1,6 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import { defaultMaxLagBytes, type AutoRecoveryPolicy } from "../../contract/model/automatic";
 import { createMessage, type Message } from "../../contract/i18n/message";
+import { hasRoleTrait } from "../../contract/logic/traits";
 
 /**
  * Records the last poll at which a failover would have lost little or no data. Automatic failover relies on this
@@ -67,9 +68,10 @@ export function checkFailoverReadiness(
 ): Message | null {
   // The recorded replica lag applies only if the recorded leader is the server that failed. If that server is now
   // running as a replica, the leader changed while Evenkeel was not running.
-  const role = members.find(({ member }) => member === ready?.member)?.role;
+  const leader = members.find(({ member }) => member === ready?.member);
   const isFailedLeader =
-    role !== undefined && (role.state !== "known" || /\/role\.(stopped|hung)$/.test(String(role.value)));
+    leader !== undefined &&
+    (leader.role.state !== "known" || hasRoleTrait(leader, "stopped") || hasRoleTrait(leader, "hung"));
   const isReady = ready !== null && isFailedLeader && failedAt - ready.seenAt <= maxReadinessAgeMs;
   return isReady ? null : createMessage("recovery/held.loss-unknown", { bytes: maxLagBytes });
 }

@@ -45,6 +45,7 @@ export function parseLogLines(
                 code: found.code,
                 level: found.level,
                 ...((found.noticesLoss === true || found.noticesLoss?.test(line)) && { noticesLoss: true }),
+                ...(found.keepsRunning && { keepsRunning: true }),
               },
       };
     });

@@ -1,12 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import { assessHostShutdownImpact, decideIfHostCanStop } from "../../contract/logic/host-stop";
 import type { Cluster } from "../../contract/model/inventory";
-import {
-  listMemberRoleChanges,
-  isStoppedRole,
-  type HostMaintenancePlan,
-  type Maintenance,
-} from "../../contract/model/maintenance";
+import { listMemberRoleChanges, type HostMaintenancePlan, type Maintenance } from "../../contract/model/maintenance";
 import type { Plan, RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
@@ -72,7 +67,7 @@ export function listPostMaintenanceActions(
   maintenance: Maintenance,
 ): readonly HostAction[] {
   const changed = listMemberRoleChanges(maintenance, assessments) ?? [];
-  const down = changed.filter(({ now }) => now === null || isStoppedRole(now));
+  const down = changed.filter(({ now, isStopped }) => now === null || isStopped);
   // Start at most one stopped server per cluster. All plans are made up front, so a plan for a second server would be
   // based on the first server still being down.
   const next =

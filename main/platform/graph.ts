@@ -1,5 +1,7 @@
 import { groupRelatedClusters, listRequiredClusters, type ClusterDependency } from "../../contract/logic/platform";
 import type { Cluster } from "../../contract/model/inventory";
+import { defaultStartRank } from "../engine/api/engine";
+import { findEngine } from "../engine/find-engine";
 import { listClusterDependencies, listHostAliases } from "../inventory/dependencies";
 
 export interface PlatformGraph {
@@ -8,9 +10,6 @@ export interface PlatformGraph {
   listRequired(clusterId: string): readonly Cluster[];
   listDependents(clusterId: string): readonly Cluster[];
 }
-
-/** The settings of Spark and Flink do not name the databases and topics that their jobs use, so they start last and stop first. */
-const engineOrder = ["zookeeper", "etcd", "hdfs", "yarn", "kafka", "patroni", "*", "spark", "flink"];
 
 const graphsByInventory = new WeakMap<readonly Cluster[], readonly PlatformGraph[]>();
 
@@ -40,7 +39,8 @@ function buildGraphs(inventory: readonly Cluster[]): readonly PlatformGraph[] {
 }
 
 function buildGraph(members: readonly Cluster[], dependencies: readonly ClusterDependency[]): PlatformGraph {
-  const getRank = ({ engine }: Cluster): number => engineOrder.indexOf(engineOrder.includes(engine) ? engine : "*");
+  const getRank = (cluster: Cluster): number =>
+    findEngine(cluster).open(({ startRank = defaultStartRank }) => startRank);
   const ranked = members.toSorted((one, other) => getRank(one) - getRank(other));
   const required = new Map(members.map(({ clusterId }) => [clusterId, listRequiredClusters(dependencies, clusterId)]));
   const listRequired = (clusterId: string): readonly Cluster[] =>

@@ -1,16 +1,14 @@
 // Puts the findings of clusters that depend on each other under one cause.
-import { getFindingKind } from "../../contract/logic/finding-kinds";
+import { getFindingKind, hasRoleTrait } from "../../contract/logic/traits";
 import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
 import { getMostSevereLevel } from "../../contract/logic/level";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Finding } from "../../contract/model/health";
-import { isStoppedRole } from "../../contract/model/maintenance";
 import type { PlannedStop } from "../../contract/model/platform";
+import { hostUnreachableCode } from "../../contract/model/host-codes";
 
 export function listStoppedMembers({ members }: Assessment): readonly string[] {
-  return members
-    .filter(({ role }) => role.state === "known" && isStoppedRole(String(role.value)))
-    .map(({ member }) => member);
+  return members.filter((one) => hasRoleTrait(one, "stopped")).map(({ member }) => member);
 }
 
 /** Returns the share of the members that are stopped, or whose hosts are unreachable. */
@@ -61,7 +59,7 @@ export function addOutageCause(assessment: Assessment, { required, dependentName
   const isConsequence = (one: Finding): boolean =>
     isAboutService(assessment, one) || (isAllAbsent && one.code.startsWith(`${assessment.engine}/`))
       ? one.level !== "watch"
-      : one.code === "linux/NodeUnreachable" || one.code.startsWith("safety/");
+      : one.code === hostUnreachableCode || one.code.startsWith("safety/");
   const isCertain = fault.level === "critical" || listStoppedMembers(assessment).length === assessment.members.length;
   const cause: Finding = {
     code,

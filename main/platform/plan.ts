@@ -4,11 +4,12 @@ import type { Assessment } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
 import type { PlatformDirection, PlatformPlan, PlatformStage } from "../../contract/model/platform";
 import type { Plan, PlanResponse, PlanStep, RecoveryOptionValues, RunRecord } from "../../contract/model/recovery";
+import { hasRecoveryTrait, findOffer } from "../../contract/logic/traits";
 import { findServiceFault, listStoppedMembers, measureAbsence } from "./outage";
 import { findNewRunBlocker } from "../recovery/plan/guards";
 import type { RecoveryRunner } from "../recovery/runner";
 import type { PlatformGraph } from "./graph";
-import { buildResumeOptions, hasTarget, isStartOrStop, resumeJobsAction } from "./planned-stops";
+import { buildResumeOptions, isStartOrStop } from "./planned-stops";
 import type { PlatformStore } from "./store";
 
 export interface PlatformDeps {
@@ -83,23 +84,24 @@ export async function planPlatform(
 
 async function planStage(
   deps: PlatformDeps,
-  { clusterId, name, engine }: Cluster,
+  { clusterId, name }: Cluster,
   direction: PlatformDirection,
   hasDependencies: boolean,
 ): Promise<Omit<PlatformStage, "after">> {
   const assessment = await deps.poll(clusterId);
   const stage = { clusterId, name, plans: [], isLeftOut: false, acknowledges: [] };
-  const action = `${engine}/${direction}-cluster`;
+  const offer = findOffer(assessment, `cluster-${direction}`);
   // What a cluster relies on must not be stopped while that cluster keeps running.
   const blocksStop = direction === "stop" && hasDependencies && measureAbsence(assessment) < 1;
-  if (!assessment.recoveries.some((one) => one.action === action))
+  if (offer === undefined)
     return { ...stage, isLeftOut: blocksStop, notes: [createMessage(`platform/unsupported.${direction}`)] };
   const savepoints = direction === "start" ? buildResumeOptions(deps.platforms.findStop(clusterId)) : undefined;
+  const resume = findOffer(assessment, "resumes-jobs")?.action;
   const responses = [
-    ...(hasTarget(assessment, action) ? [await deps.plan(clusterId, action)] : []),
-    ...(savepoints === undefined ? [] : [await deps.plan(clusterId, resumeJobsAction, savepoints)]),
+    ...(offer.targets.length > 0 ? [await deps.plan(clusterId, offer.action)] : []),
+    ...(savepoints === undefined || resume === undefined ? [] : [await deps.plan(clusterId, resume, savepoints)]),
   ].filter((one) => !isNeedless(one));
-  const isResumed = responses.some((one) => one.state === "refused" || one.plan.action === resumeJobsAction);
+  const isResumed = responses.some((one) => one.state === "refused" || one.plan.action === resume);
   const unresumed =
     savepoints === undefined || isResumed ? [] : [createMessage("platform/jobs-not-resumed", savepoints)];
   if (responses.length === 0) {
@@ -142,7 +144,7 @@ async function planStage(
 function isAcknowledgedByApproval(run: RunRecord): boolean {
   const isJobInDoubt =
     run.state === "in-doubt" &&
-    (run.action === resumeJobsAction ||
+    (hasRecoveryTrait(run, "resumes-jobs") ||
       run.steps.some(({ step, state }) => "savesJob" in step.title.facts && state === "unknown"));
   return (
     isStartOrStop(run) &&

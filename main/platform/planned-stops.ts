@@ -1,22 +1,22 @@
 import type { Assessment } from "../../contract/model/assessment";
-import { isClusterStop, type PlannedStop } from "../../contract/model/platform";
+import type { PlannedStop } from "../../contract/model/platform";
 import type { RecoveryOptionValues, RunRecord } from "../../contract/model/recovery";
+import { hasRecoveryTrait, findOffer } from "../../contract/logic/traits";
+import type { RecoveryTrait } from "../../contract/model/traits";
 import { findServiceFault, listStoppedMembers } from "./outage";
 import { wasStepSent } from "../recovery/journal/run-state";
 
-export const resumeJobsAction = "flink/resume-jobs";
-
-export function isStartOrStop({ action }: Pick<RunRecord, "action">): boolean {
-  return action === resumeJobsAction || /\/(?:start|stop)-cluster$/.test(action);
+export function isStartOrStop(run: RunRecord): boolean {
+  return hasRecoveryTrait(run, "cluster-start", "cluster-stop", "resumes-jobs");
 }
 
 /** Returns a cluster's planned stop as it is after a change to one of the cluster's runs. */
 export function applyRunToStop(stop: PlannedStop | undefined, run: RunRecord): PlannedStop | undefined {
   // An acknowledgement repeats an old run, whose effect may have ended long ago.
   if (!isStartOrStop(run) || run.acknowledgement !== null) return stop;
-  if (!isClusterStop(run)) {
+  if (!hasRecoveryTrait(run, "cluster-stop")) {
     if (stop === undefined || run.state !== "done") return stop;
-    return run.action === resumeJobsAction || Object.keys(stop.savepoints).length === 0
+    return hasRecoveryTrait(run, "resumes-jobs") || Object.keys(stop.savepoints).length === 0
       ? undefined
       : { ...stop, members: [] };
   }
@@ -35,8 +35,8 @@ export function applyRunToStop(stop: PlannedStop | undefined, run: RunRecord): P
   };
 }
 
-export function hasTarget({ recoveries }: Assessment, action: string): boolean {
-  return recoveries.some((one) => one.action === action && one.targets.length > 0);
+export function hasTarget(assessment: Assessment, trait: RecoveryTrait): boolean {
+  return (findOffer(assessment, trait)?.targets.length ?? 0) > 0;
 }
 
 /** Servers often start at boot, or by hand. The stop must not outlast that, or automatic recovery would stay off. */
@@ -45,7 +45,7 @@ export function hasStopEnded({ members, savepoints }: PlannedStop, assessment: A
     findServiceFault(assessment) === undefined &&
     assessment.members.some(({ role }) => role.state === "known") &&
     !listStoppedMembers(assessment).some((member) => members.includes(member)) &&
-    (Object.keys(savepoints).length === 0 || !hasTarget(assessment, resumeJobsAction))
+    (Object.keys(savepoints).length === 0 || !hasTarget(assessment, "resumes-jobs"))
   );
 }
 

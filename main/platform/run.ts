@@ -2,10 +2,12 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import { findSuccessCaveat } from "../../contract/logic/run-caveat";
 import type { PlatformPlan, PlatformRun, PlatformStage, StageProgress } from "../../contract/model/platform";
 import type { Plan, RunRecord } from "../../contract/model/recovery";
+import { hostUnreachableCode } from "../../contract/model/host-codes";
+import { findOffer } from "../../contract/logic/traits";
 import { findServiceFault, listStoppedMembers, measureAbsence } from "./outage";
 import { describeRecoveryError } from "../recovery/execute/check-step";
 import { findUnapprovedChange, isNeedless, type PlatformDeps } from "./plan";
-import { hasTarget, resumeJobsAction } from "./planned-stops";
+import { hasTarget } from "./planned-stops";
 
 export interface PlatformExecution {
   readonly started: PlatformRun;
@@ -92,9 +94,9 @@ async function runStage(deps: PlatformDeps, turn: Turn): Promise<StageOutcome> {
   for (const approved of stage.plans) {
     report({ state: "running" });
     // After a suspend, the runner plans nothing until the cluster has been polled.
-    await deps.poll(stage.clusterId);
+    const assessment = await deps.poll(stage.clusterId);
     const fresh = await deps.plan(stage.clusterId, approved.action, approved.options);
-    if (isNeedless(fresh) && approved.action === resumeJobsAction)
+    if (isNeedless(fresh) && approved.action === findOffer(assessment, "resumes-jobs")?.action)
       return fail(createMessage("platform/jobs-not-resumed", approved.options));
     if (isNeedless(fresh)) continue;
     if (fresh.state === "refused") return fail(...fresh.objections);
@@ -141,7 +143,7 @@ async function awaitService(deps: PlatformDeps, { stage, signal, report }: Turn)
       const notes = [
         ...(members === "" ? [] : [createMessage("platform/still-stopped", { members })]),
         ...assessment.findings
-          .filter(({ level, code }) => level === "critical" || code === "linux/NodeUnreachable")
+          .filter(({ level, code }) => level === "critical" || code === hostUnreachableCode)
           .map(({ code, facts }) => ({ code, facts })),
       ];
       return { state: notes.length === 0 ? "done" : "partly", notes };
@@ -155,10 +157,9 @@ async function awaitService(deps: PlatformDeps, { stage, signal, report }: Turn)
 
 async function confirmStop(deps: PlatformDeps, { stage }: Turn): Promise<StageOutcome> {
   const assessment = await deps.poll(stage.clusterId);
-  const action = `${assessment.engine}/stop-cluster`;
-  if (!assessment.recoveries.some((one) => one.action === action) && measureAbsence(assessment) < 1)
+  if (findOffer(assessment, "cluster-stop") === undefined && measureAbsence(assessment) < 1)
     return { state: "partly", notes: stage.notes };
-  if (hasTarget(assessment, action)) return fail(createMessage("platform/still-running"));
+  if (hasTarget(assessment, "cluster-stop")) return fail(createMessage("platform/still-running"));
   const members = assessment.nodes
     .filter(({ reachability }) => reachability.state !== "reachable")
     .map(({ node }) => node)

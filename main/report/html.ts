@@ -14,7 +14,7 @@ import type { Finding, HealthLevel, NamedMetric } from "../../contract/model/hea
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Report } from "../../contract/model/history/report";
 import { createMessage, type Catalogue } from "../../contract/i18n/message";
-import { isReplicaHealthTable } from "../../contract/logic/verdicts";
+import { hasTrait } from "../../contract/logic/traits";
 import { buildReportSummary } from "./summary";
 import { renderSummaryPage, renderSummaryAppendix } from "./summary-html";
 import {
@@ -265,7 +265,9 @@ function renderDetailTable(page: ReportHtmlContext, table: ConsistencyDetailsTab
     return `<h3>${page.buildMessage(table.name)}</h3>${incomplete}${table.complete ? renderNote(page, `${table.name}.empty`) : ""}`;
   const headers = table.columns.map(({ name }) => `<th>${page.buildMessage(name)}</th>`).join("");
   const { cell, notes } = createCellRenderer(page);
-  const problems = mapDataFindingsByMember(isReplicaHealthTable(table) ? page.report.assessment.findings : []);
+  const problems = mapDataFindingsByMember(
+    hasTrait(page.report.assessment.traits, table.name, "copies") ? page.report.assessment.findings : [],
+  );
   const rows = table.rows.map(({ subject, cells }) => {
     const problem = problems.get(subject);
     const note =
@@ -306,7 +308,7 @@ function summarizeConsistency(page: ReportHtmlContext): string {
       `<tr><td>${page.buildMessage(claim)}</td><td>${page.buildMessage(`report/verdict.${verdict}`)}</td></tr>`,
   );
   const replicas = tables
-    .filter((table) => isReplicaHealthTable(table) && table.rows.length > 0)
+    .filter((table) => hasTrait(page.report.assessment.traits, table.name, "copies") && table.rows.length > 0)
     .map(
       (table) =>
         renderDetailTable(page, { ...table, rows: table.rows.slice(0, maxSummaryRows) }) +

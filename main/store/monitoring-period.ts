@@ -98,10 +98,10 @@ function listObservedStates({ level, findings, members, takenAt }: Assessment): 
       told: { kind: "finding", finding: { ...finding, evidence: finding.evidence.slice(0, maxEvidencePerFinding) } },
       sinceMs: finding.firstSeenAt,
     });
-  for (const { member, role } of members)
+  for (const { member, role, roleTraits } of members)
     if (role.state === "known")
       shown.set(`role ${member} ${String(role.value)}`, {
-        told: { kind: "role", member, role: String(role.value) },
+        told: { kind: "role", member, role: String(role.value), ...(roleTraits && { roleTraits }) },
         sinceMs: takenAt,
       });
   return shown;

@@ -5,6 +5,7 @@ import type { Finding, FindingCode } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import type { Maintenance } from "../../contract/model/maintenance";
 import type { RunRecord } from "../../contract/model/recovery";
+import { hasRoleTrait } from "../../contract/logic/traits";
 import { type OldLeaderAwaitingFencing, listPendingFences, mayHavePromoted } from "../recovery/journal/deferred-fences";
 import { cooldownMs } from "../recovery/plan/guards";
 import { type ClusterFacts, type HostFact, type HostFactOf, listFactsOfAnyAccount, listOpenFacts } from "./fact-model";
@@ -192,8 +193,7 @@ export function listRejoinedFacts(
 ): readonly HostFact[] {
   return listOpenFacts(facts.trusted, "stranded").filter(({ content }) => {
     const name = resolveMemberReference(cluster, machines, content.member)?.member;
-    const role = members.find(({ member }) => member === name)?.role;
-    return role?.state === "known" && /\/role\.(standby|replica)$/.test(String(role.value));
+    return members.some((one) => one.member === name && hasRoleTrait(one, "replica"));
   });
 }
 

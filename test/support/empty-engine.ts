@@ -3,6 +3,7 @@ export const emptyEngineDefaults = {
   id: "fake",
   settings: {},
   messages: { en: {}, "zh-CN": {} },
+  traits: {},
   discovery: null,
   probes: () => ({}),
   snapshot: () => ({}),

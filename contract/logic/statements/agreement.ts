@@ -1,28 +1,11 @@
 import type { Assessment } from "../../model/assessment";
 import type { CrossServerAgreementCheck } from "../../model/consistency";
-import type { Finding, FindingCode } from "../../model/health";
+import type { Finding } from "../../model/health";
 import type { ObservedMetric } from "../../model/metric";
-import { isLeaderRole } from "../build-topology";
-import { getFindingKind } from "../finding-kinds";
+import { getFindingKind, hasRoleTrait, hasFindingTrait } from "../traits";
 import { compareSeverity } from "../level";
 
 type KnownMetric = ObservedMetric & { readonly state: "known" };
-
-const splitBrainCodes: readonly FindingCode[] = [
-  "etcd/TwoLeaders",
-  "zookeeper/TwoLeaders",
-  "zookeeper/ServesAlone",
-  "hdfs/TwoActiveNameNodes",
-  "yarn/TwoActiveResourceManagers",
-  "postgresql/TwoPrimaries",
-  "patroni/TwoPrimaries",
-  "mysql/TwoPrimaries",
-  "mysql/ClusterSplit",
-  "mysql/WriterOutsideCluster",
-  "redis-cluster/SplitView",
-  "redis-sentinel/SplitView",
-  "redis-replication/SeveralMasters",
-];
 
 /** Returns the value that more than half of the responding members report. A tie or a mere plurality has none. */
 export function findMajorityReport(reports: readonly { readonly says: ObservedMetric }[]): KnownMetric | null {
@@ -33,7 +16,7 @@ export function findMajorityReport(reports: readonly { readonly says: ObservedMe
 }
 
 export function findSplitBrain(findings: readonly Finding[]): Finding | undefined {
-  return findings.find(({ code }) => splitBrainCodes.includes(code));
+  return findings.find((one) => hasFindingTrait(one, "split-brain"));
 }
 
 /**
@@ -59,9 +42,7 @@ export function listRivalLeaders({
 }: Pick<Assessment, "findings" | "members">): Assessment["members"] {
   // A sharded cluster has many leaders, so only those that the finding names are rivals.
   const named = Object.values(findSplitBrain(findings)?.facts ?? {}).flatMap((fact) => String(fact).split(", "));
-  const rivals = members.filter(
-    ({ member, role }) => named.includes(member) && role.state === "known" && isLeaderRole(String(role.value)),
-  );
+  const rivals = members.filter((one) => named.includes(one.member) && hasRoleTrait(one, "leads"));
   return rivals.length > 1 ? rivals : [];
 }
 

@@ -1,8 +1,11 @@
 import { getNumericMetricValue } from "../balance-limits";
 import type { ChartMetric } from "../chart-metrics";
 import type { Assessment } from "../../model/assessment";
+import { hasTrait } from "../traits";
+import { hostMetricNames } from "../../model/host-codes";
+import type { TraitTable } from "../../model/traits";
 
-const hostKeyMetrics = ["linux/figure.cpu", "linux/figure.fullestDisk"];
+const hostKeyMetrics = [hostMetricNames.cpu, hostMetricNames.disk];
 
 function findBySuffixes(metrics: readonly ChartMetric[], suffixes: readonly string[]): readonly ChartMetric[] {
   return suffixes.flatMap((end) => metrics.find(({ id }) => id.endsWith(end)) ?? []);
@@ -19,21 +22,18 @@ export function pickKeyMetrics(
 }
 
 /** Returns the metric that best shows replica or consumer lag. */
-export function pickLagMetric(metrics: readonly ChartMetric[]): ChartMetric | undefined {
-  return findBySuffixes(metrics, [
-    "figure.lagBytes",
-    "patroni/figure.lag",
-    "kafka/column.waiting",
-    "etcd/column.behind",
-    "zookeeper/column.behind",
-    "/under-replicated",
-    "figure.hintFiles",
-  ])[0];
+export function pickLagMetric(
+  traits: TraitTable | undefined,
+  metrics: readonly ChartMetric[],
+): ChartMetric | undefined {
+  return (
+    metrics.find(({ code = "" }) => hasTrait(traits, code, "lag-chart")) ??
+    findBySuffixes(metrics, ["/under-replicated"])[0]
+  );
 }
 
-/** Matches the metrics that are summarised as a total over all servers instead of the highest value. */
-const additiveMetricPattern =
-  /figure\.(?:messages|bytesIn|bytesOut|logGrowth|networkSent|requests|commandRate|connections|clients|load)$/;
+/** These are summarised as a total over all servers instead of the highest value. */
+const summedTraits = ["throughput", "sessions", "additive"] as const;
 
 export interface MetricSummary {
   /** Null if no server has a value. */
@@ -44,7 +44,7 @@ export interface MetricSummary {
   readonly missingCount: number;
 }
 
-export function summarizeMetric({ id, lines }: ChartMetric): MetricSummary {
+export function summarizeMetric(traits: TraitTable | undefined, { code = "", lines }: ChartMetric): MetricSummary {
   let highest: { readonly subject: string; readonly value: number } | undefined;
   let total = 0;
   for (const { subject, figure } of lines) {
@@ -53,7 +53,7 @@ export function summarizeMetric({ id, lines }: ChartMetric): MetricSummary {
     total += value;
     if (highest === undefined || value > highest.value) highest = { subject, value };
   }
-  const isTotal = additiveMetricPattern.test(id);
+  const isTotal = summedTraits.some((trait) => hasTrait(traits, code, trait));
   return {
     value: highest === undefined ? null : isTotal ? total : highest.value,
     isTotal,

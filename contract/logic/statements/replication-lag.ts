@@ -1,6 +1,8 @@
 import type { Assessment } from "../../model/assessment";
 import type { NamedMetric } from "../../model/health";
 import type { MetricHistory } from "../../model/history/metric-history";
+import { hasTrait } from "../traits";
+import type { TraitTable } from "../../model/traits";
 
 export interface ReplicationLag {
   readonly bytes: number;
@@ -10,14 +12,14 @@ export interface ReplicationLag {
 
 /**
  * Returns a replica's lag metrics: the lag in bytes, then the lag in time. Returns an empty list if there is no metric
- * for the lag in bytes. Redis's time metric is excluded, because it measures the time since the last contact with the
- * master and grows while there are no writes.
+ * for the lag in bytes.
  */
-export function selectLagMetrics(metrics: readonly NamedMetric[]): readonly NamedMetric[] {
-  const bytes = metrics.find(
-    ({ name, charted }) => name.endsWith(".lagBytes") || (name.endsWith(".lag") && charted === "bytes"),
-  );
-  const times = metrics.filter(({ name, charted }) => name.endsWith(".lagTime") && charted === "duration");
+export function selectLagMetrics(
+  traits: TraitTable | undefined,
+  metrics: readonly NamedMetric[],
+): readonly NamedMetric[] {
+  const bytes = metrics.find(({ name }) => hasTrait(traits, name, "lag-bytes"));
+  const times = metrics.filter(({ name }) => hasTrait(traits, name, "lag-time"));
   return bytes === undefined ? [] : [bytes, ...times];
 }
 
@@ -58,8 +60,8 @@ export function carryLastLags(members: Assessment["members"], previous: Assessme
   const earlier = new Map(previous.members.map((one) => [one.member, one]));
   return members.map((one) => {
     const before = earlier.get(one.member);
-    if (before === undefined || getCurrentLag(selectLagMetrics(one.figures)) !== null) return one;
-    const measured = getCurrentLag(selectLagMetrics(before.figures));
+    if (before === undefined || getCurrentLag(selectLagMetrics(previous.traits, one.figures)) !== null) return one;
+    const measured = getCurrentLag(selectLagMetrics(previous.traits, before.figures));
     const lastLag = measured === null ? before.lastLag : { ...measured, atMs: previous.takenAt };
     return lastLag === undefined ? one : { ...one, lastLag };
   });

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { findingSchema, healthLevelSchema } from "../health";
 import { logPatternMatchSchema } from "../logs";
 import { messageSchema } from "../../i18n/message";
+import { traitsSchema } from "../traits";
 
 /** One entry in a cluster's history: a health level, a detected problem, a server's role or a log line. */
 export const historyEventSchema = z.discriminatedUnion("kind", [
@@ -16,7 +17,7 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
    * separately by ID.
    */
   z.object({ kind: z.literal("finding"), finding: findingSchema }),
-  z.object({ kind: z.literal("role"), member: z.string(), role: z.string() }),
+  z.object({ kind: z.literal("role"), member: z.string(), role: z.string(), roleTraits: traitsSchema.optional() }),
   /** A running setting or a version was found to have changed. */
   z.object({ kind: z.literal("configuration"), member: z.string(), message: messageSchema }),
   /**

@@ -13,7 +13,7 @@ import {
 } from "./event-history";
 import { runRecordSchema, type RunRecord } from "../recovery";
 import { listFindingSpans, listLeaderChanges } from "../../logic/timeline";
-import { isLeaderChangeAction } from "../../logic/build-topology";
+import { hasRecoveryTrait, isLeaderChange } from "../../logic/traits";
 
 const endSchema = eventActivePeriodSchema.shape.end;
 
@@ -203,16 +203,14 @@ export function findPlannedOperationCausingOutage(
   { episodes }: Pick<EventHistory, "episodes">,
   outage: Incident,
 ): RunRecord | undefined {
-  return outage.runs.find(({ action, state, isAutomatic, approvedAt, endedAt }) => {
+  return outage.runs.find((run) => {
+    const { state, isAutomatic, approvedAt, endedAt } = run;
     if (state !== "done" || isAutomatic === true || endedAt === null || approvedAt > outage.fromMs) return false;
     if (outage.end !== "over" || outage.untilMs > endedAt + pollDelayMs) return false;
-    if (/\/switchover$|^(?:postgresql|patroni)\/rolling-restart$/.test(action)) return true;
+    if (hasRecoveryTrait(run, "pauses-writes")) return true;
     const before = episodes.findLast(({ told, fromMs }) => told.kind === "level" && fromMs <= approvedAt)?.told;
     const wasHealthy = before?.kind === "level" && (before.level === "ok" || before.level === "watch");
-    return (
-      wasHealthy &&
-      (isLeaderChangeAction(action) || /^(?:postgresql|patroni)\/restart-server$|\/move-leadership$/.test(action))
-    );
+    return wasHealthy && (isLeaderChange(run) || hasRecoveryTrait(run, "restarts-leader"));
   });
 }
 

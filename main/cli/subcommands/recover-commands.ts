@@ -2,6 +2,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { listBlockersForChosenOptions, listRecoveryOptionErrors } from "../../../contract/logic/recovery-options";
 import type { RecoveryActionAvailability, RecoveryOptionValues } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import {
   approvalOptions,
   approveAndRunPlan,
@@ -16,23 +17,15 @@ import { findClusterRecoveryBlockers } from "../read-runs";
 import { stripEnginePrefix } from "../run-text";
 import { suggestCorrections } from "../suggest";
 
-/**
- * The recovery actions behind the `failover` and `switchover` commands, in order of preference. A command can map to an
- * action with a different name, because Redis, HDFS and YARN call a planned switchover "failover".
- */
-const shortcutActions = {
-  failover: ["failover-after-loss", "forced-failover", "make-active", "failover"],
-  switchover: ["switchover", "move-leader", "move-leadership", "demote-broker", "failover"],
-} as const;
-type Shortcut = keyof typeof shortcutActions;
+type Shortcut = "failover" | "switchover";
 
+/** Goes by traits, because Redis, HDFS and YARN call a planned switchover "failover". */
 export function findFailoverOrSwitchover(
   offers: readonly RecoveryActionAvailability[],
   shortcut: Shortcut,
 ): RecoveryActionAvailability | undefined {
-  return shortcutActions[shortcut]
-    .flatMap((name) => offers.filter(({ action }) => stripEnginePrefix(action) === name))
-    .find(({ risk }) => shortcut === "failover" || risk !== "R3");
+  if (shortcut === "failover") return offers.find((offer) => hasRecoveryTrait(offer, "failover"));
+  return offers.find((offer) => hasRecoveryTrait(offer, "switchover", "demotion") && offer.risk !== "R3");
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import { redactAll } from "../../../contract/logic/redact";
 import { createMessage } from "../../../contract/i18n/message";
+import { hostMetricNames } from "../../../contract/model/host-codes";
 import { findEngineById } from "../../engine/registry";
 import { readProcessExit } from "../../engine/shared/process/read-exit";
 import { readLogs } from "../../logs/read-logs";
@@ -93,7 +94,7 @@ export function createClusterDataHandlers(
  */
 function getClockOffsetMs(assessment: Assessment | null, node: string): number | null {
   const metrics = assessment?.nodes.find((one) => one.node === node)?.figures ?? [];
-  const offset = metrics.find(({ name }) => name === "linux/figure.clockOffset")?.figure;
+  const offset = metrics.find(({ name }) => name === hostMetricNames.clockOffset)?.figure;
   // The state "none" means that the clock offset was too small to measure, so treat it as zero.
   if (offset?.state === "none") return 0;
   return offset?.state === "known" && typeof offset.value === "number" ? offset.value : null;

@@ -1,7 +1,7 @@
 import type { IpcRequestHandlers } from "../../ipc/dispatch";
 import { runPreflight } from "../../preflight/preflight";
 import { addDependencyWarning } from "../../platform/handlers";
-import { buildResumeOptions, resumeJobsAction } from "../../platform/planned-stops";
+import { buildResumeOptions } from "../../platform/planned-stops";
 import { addBackupsToPlan } from "../../backups/handlers";
 import type { HandlerDeps } from "./handler-deps";
 import type { SharedHandlerFunctions } from "../../inventory/request-helpers";
@@ -20,7 +20,8 @@ export function createRecoveryHandlers(
     },
     "recovery:plan": async ({ clusterId, action, target, command, options }) => {
       deps.fleet.syncLogins();
-      const usesPlannedStop = action === resumeJobsAction && !options?.["savepoints"];
+      const traits = deps.getEngineForCluster(getCluster(clusterId)).listRecoveryTraits(action);
+      const usesPlannedStop = traits.includes("resumes-jobs") && !options?.["savepoints"];
       const chosen = usesPlannedStop ? buildResumeOptions(deps.platforms.findStop(clusterId)) : options;
       const response = await deps.runner.plan(getCluster(clusterId), action, target, command?.trim(), chosen);
       return addBackupsToPlan(deps, addDependencyWarning(deps, response));

@@ -4,7 +4,8 @@ import type { FindingCode } from "../../../contract/model/health";
 import type { Catalogue, Language, Message } from "../../../contract/i18n/message";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
 import type { TopologyLayout } from "../../../contract/model/topology";
-import type { Probes } from "../../probe/probe";
+import type { RecoveryTrait, TraitTable } from "../../../contract/model/traits";
+import type { GreetingProtocol, Probes } from "../../probe/probe";
 import { customStopStartCommandSettings } from "../shared/control/service-control";
 import type { EnginePreflightConfig } from "../shared/plans/preflight";
 import { createVersionRule, addVersionChecksToRecovery, type EngineVersionPolicy } from "../shared/versions";
@@ -32,6 +33,15 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   readonly id: string;
   readonly settings: F;
   readonly messages: Readonly<Record<Language, Catalogue>>;
+  /** What the engine's findings, roles, metrics and tables mean. Create it with `declareTraits`. */
+  readonly traits: TraitTable;
+  /**
+   * Orders the clusters of a platform where no dependency does: lower ranks start first and stop last. The default is that
+   * of a database. Engines that run jobs come after it, because their settings do not name the databases that the jobs use.
+   */
+  readonly startRank?: number;
+  /** Set if a server holds it against a host when a connection closes before this protocol's greeting is complete. */
+  readonly greeting?: GreetingProtocol;
   /**
    * How to discover this engine's clusters. Null for an engine that is not a cluster type, such as the one that
    * monitors the hosts themselves.
@@ -113,6 +123,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
  */
 export type MemberDependencies = Readonly<Record<string, string>>;
 
+export const defaultStartRank = 70;
+
 export interface EngineMemory {
   /** Plain data, which is stored as JSON. */
   readonly value: unknown;
@@ -129,6 +141,7 @@ export interface AnyEngine {
   readonly findings: readonly FindingCode[];
   readonly logCodes: readonly string[];
   readonly recoveries: readonly string[];
+  listRecoveryTraits(action: string): readonly RecoveryTrait[];
   open<R>(use: <F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>) => R): R;
 }
 
@@ -143,6 +156,7 @@ export function defineEngine<const F extends SettingFields, P extends Probes, S>
     findings: engine.health.map((rule) => rule.code),
     logCodes: engine.logs?.patterns.map(({ code }) => code) ?? [],
     recoveries: engine.recoveries.map((recovery) => recovery.action),
+    listRecoveryTraits: (action) => engine.recoveries.find((one) => one.action === action)?.traits ?? [],
     open: (use) => use(gated),
   };
 }

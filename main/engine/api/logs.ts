@@ -48,4 +48,6 @@ export interface LogPattern {
    * it for lines that repeat throughout an outage. If the value is a RegExp, only lines that also match it count.
    */
   readonly noticesLoss?: true | RegExp;
+  /** Set on a critical state that does not end the server. */
+  readonly keepsRunning?: true;
 }

@@ -2,6 +2,7 @@ import type { AutoRecoveryKind } from "../../../contract/model/automatic";
 import type { FindingCode } from "../../../contract/model/health";
 import type { PlanEffect, PlanEffectKind } from "../../../contract/model/plan-effects";
 import type { ServerAwaitingFencing, RecoveryOptionValues, RecoveryOption } from "../../../contract/model/recovery";
+import type { RecoveryTrait } from "../../../contract/model/traits";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type {
   HadoopCall,
@@ -300,6 +301,8 @@ export interface RecoveryTarget extends RoleChange {
 export interface RecoveryAction<S> {
   /** The recovery's ID, in the form `<engine>/<action-name>`. */
   readonly action: string;
+  /** What kind of recovery this is, for the views, the reports and the `failover` and `switchover` commands. */
+  readonly traits?: readonly RecoveryTrait[];
   /** What every plan of this recovery does. Together with a plan's own effects, it determines the risk level. */
   readonly baseEffect: PlanEffectKind | "none";
   /**

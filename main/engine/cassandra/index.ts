@@ -32,6 +32,7 @@ import { assessCassandraFailureImpact } from "./failure-impact";
 import { assessCassandraTolerance } from "./tolerance";
 import { cassandraVersions } from "./versions";
 import { cassandraSafety } from "./safety";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages("cassandra", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -44,6 +45,7 @@ export const cassandra = defineEngine(
     id: "cassandra",
     settings: cassandraSettings,
     messages,
+    traits,
     discovery: cassandraDiscovery,
     keyMetrics: ["figure.requests", "figure.readLatency", "figure.compactionsWaiting", "figure.load"],
     versions: cassandraVersions,

@@ -33,6 +33,7 @@ import { assessEtcdFailureImpact } from "./failure-impact";
 import { computeEtcdTolerance } from "./tolerance";
 import { etcdVersions } from "./versions";
 import { etcdSafety } from "./safety";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages("etcd", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -42,6 +43,8 @@ export const etcd = defineEngine(
     id: "etcd",
     settings: etcdSettings,
     messages,
+    traits,
+    startRank: 20,
     discovery: etcdDiscovery,
     keyMetrics: ["figure.requests", "figure.quotaUsed", "figure.fsync"],
     versions: etcdVersions,

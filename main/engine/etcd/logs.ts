@@ -25,6 +25,7 @@ export const etcdLogs: EngineLogs<typeof etcdSettings> = {
   patterns: [
     {
       code: "etcd/log.no-space",
+      keepsRunning: true,
       level: "critical",
       pattern: /message exceeded backend quota|alarm raised.*NOSPACE|database space exceeded/,
     },

@@ -24,6 +24,7 @@ import { assessFlinkFaultTolerance } from "./tolerance";
 import { flinkSupportedVersions } from "./versions";
 import { getJobManagerGroup } from "./safety/candidates";
 import { listFlinkStartChecks } from "./safety/configuration";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages(
   "flink",
@@ -37,6 +38,8 @@ export const flink = defineEngine(
     id: "flink",
     settings: flinkSettings,
     messages,
+    traits,
+    startRank: 90,
     discovery: flinkDiscovery,
     keyMetrics: ["figure.checkpointAge", "figure.backpressure", "figure.runningJobs", "figure.freeSlots"],
     versions: flinkSupportedVersions,

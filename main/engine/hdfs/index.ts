@@ -46,6 +46,7 @@ import { describeHdfsStart } from "./safety/start";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { describeOutage } from "./lost-name-node";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages(
   "hdfs",
@@ -64,6 +65,8 @@ export const hdfs = defineEngine(
     id: "hdfs",
     settings: hdfsSettings,
     messages,
+    traits,
+    startRank: 30,
     discovery: hdfsDiscovery,
     keyMetrics: ["figure.used", "blocks/under-replicated", "blocks/missing", "figure.callTime"],
     versions: hdfsVersions,

@@ -36,9 +36,10 @@ export const hdfsLogs: EngineLogs<typeof hdfsSettings> = {
       pattern: /flush failed for required journal|Got too many exceptions to achieve quorum/,
     },
     { code: "hdfs/log.superseded", level: "critical", pattern: /IPC's epoch \d+ is less than the last promised epoch/ },
-    { code: "hdfs/log.no-space", level: "critical", pattern: /low on available disk space/ },
+    { code: "hdfs/log.no-space", keepsRunning: true, level: "critical", pattern: /low on available disk space/ },
     {
       code: "hdfs/log.no-replicas",
+      keepsRunning: true,
       level: "degraded",
       pattern: /could only be (?:written to \d+ of the \d+|replicated to \d+ nodes instead of) minReplication/,
     },

@@ -36,6 +36,7 @@ import { assessKafkaFailureImpact } from "./failure-impact";
 import { kafkaVersions } from "./supported-versions";
 import { assessKafkaTolerance } from "./tolerance";
 import { kafkaSafety } from "./safety";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages("kafka", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -45,6 +46,8 @@ export const kafka = defineEngine(
     id: "kafka",
     settings: kafkaSettings,
     messages,
+    traits,
+    startRank: 50,
     discovery: kafkaDiscovery,
     keyMetrics: ["figure.messages", "column.waiting", "partitions/under-replicated", "partitions/offline"],
     versions: kafkaVersions,

@@ -47,6 +47,7 @@ export const kafkaLogs: EngineLogs<typeof kafkaSettings> = {
     { code: "kafka/log.no-zookeeper", level: "critical", pattern: /ZooKeeperClientTimeoutException/ },
     {
       code: "kafka/log.cleaner-failed",
+      keepsRunning: true,
       level: "degraded",
       pattern:
         /kafka-log-cleaner-thread-\d+\]:? (?:Error due to|Unexpected exception)|Uncaught exception in thread 'kafka-log-cleaner/,

@@ -14,6 +14,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { linuxProbes, type FileSystem } from "./probes";
 import { getClockOffsetMs, buildHostsSnapshot, type HostSnapshot } from "./snapshot";
+import { traits } from "./traits";
 
 const messages = { en, "zh-CN": zhCN };
 
@@ -22,6 +23,7 @@ export const linuxEngine = defineEngine({
   id: "linux",
   settings: {},
   messages,
+  traits,
   discovery: null,
   probes: () => linuxProbes,
   snapshot: buildHostsSnapshot,

@@ -32,6 +32,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import recoveryEn from "./recovery/messages.en.json";
 import recoveryZhCN from "./recovery/messages.zh-CN.json";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages(
   "mysql",
@@ -53,6 +54,8 @@ export const mysql = defineEngine(
         id: "mysql",
         settings: mysqlSettings,
         messages,
+        traits,
+        greeting: "mysql",
         discovery: mysqlDiscovery,
         keyMetrics: ["figure.lagTime", "figure.queue", "figure.requests", "figure.connections"],
         probes: createMysqlProbes,

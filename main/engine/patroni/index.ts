@@ -41,6 +41,7 @@ import { patroniSafety } from "./safety/index";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages(
   "patroni",
@@ -60,6 +61,8 @@ export const patroni = defineEngine(
       id: "patroni",
       settings: patroniSettings,
       messages,
+      traits,
+      startRank: 60,
       discovery: patroniDiscovery,
       keyMetrics: ["figure.lag", "figure.connections", "figure.lockWaits"],
       probes: createPatroniProbes,

@@ -41,6 +41,7 @@ import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
 import { startCheckActions } from "./recovery/fencing/start-check";
 import { rememberPrimary } from "./safety/rivals";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages(
   "postgresql",
@@ -55,6 +56,7 @@ export const postgresql = defineEngine(
     id: "postgresql",
     settings: postgresqlSettings,
     messages,
+    traits,
     discovery: postgresqlDiscovery,
     keyMetrics: ["figure.lagBytes", "figure.connections", "figure.longestTransaction"],
     probes: createPostgresqlProbes,

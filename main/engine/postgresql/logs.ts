@@ -39,7 +39,12 @@ export const postgresqlLogs: EngineLogs<typeof postgresqlSettings> = {
     { code: "postgresql/log.disk-full", level: "critical", pattern: /No space left on device/ },
     { code: "postgresql/log.corruption", level: "critical", pattern: /invalid page in block|page verification failed/ },
     { code: "postgresql/log.could-not-fsync", level: "critical", pattern: /could not fsync file/ },
-    { code: "postgresql/log.wraparound", level: "critical", pattern: /is not accepting commands .{0,80}wraparound/ },
+    {
+      code: "postgresql/log.wraparound",
+      keepsRunning: true,
+      level: "critical",
+      pattern: /is not accepting commands .{0,80}wraparound/,
+    },
     { code: "postgresql/log.killed", level: "degraded", pattern: /was terminated by signal/ },
     {
       code: "postgresql/log.wal-removed",

@@ -39,6 +39,7 @@ import { assessRedisClusterTolerance } from "./tolerance";
 import { clusterSafety } from "./safety";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages(
   "redis-cluster",
@@ -53,7 +54,12 @@ export const redisClusterEngine = defineEngine(
     id: "redis-cluster",
     settings: redisClusterSettings,
     messages,
-    versions: createRedisVersionPolicy<ClusterSnapshot>(({ nodes }) => nodes, "redis-cluster/start-node"),
+    traits,
+    versions: createRedisVersionPolicy<ClusterSnapshot>(
+      ({ nodes }) => nodes,
+      "redis-cluster/start-node",
+      "redis-cluster/restart-node",
+    ),
     discovery: redisClusterDiscovery,
     keyMetrics: ["figure.commandRate", "figure.usedMemory", "figure.lagBytes", "figure.clients"],
     probes: createRedisClusterProbes,

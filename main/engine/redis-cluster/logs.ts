@@ -20,7 +20,7 @@ export const redisClusterLogs: EngineLogs<typeof redisClusterSettings> = {
       noticesLoss: true,
     },
     createLogPattern("peer-back", "ok", /Clear FAIL state for node/),
-    createLogPattern("state-fail", "critical", /Cluster state changed: fail/),
+    { ...createLogPattern("state-fail", "critical", /Cluster state changed: fail/), keepsRunning: true },
     createLogPattern("state-ok", "ok", /Cluster state changed: ok/),
     createLogPattern("vote-denied", "watch", /Failover auth denied to/),
     createLogPattern("vote-granted", "watch", /Failover auth granted to/),

@@ -30,6 +30,7 @@ import { startServerAction } from "./recovery/start";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { rememberMaster } from "./leadership";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages(
   "redis-replication",
@@ -47,9 +48,11 @@ export const redisReplicationEngine = defineEngine(
       id: "redis-replication",
       settings: replicationSettings,
       messages,
+      traits,
       versions: createRedisVersionPolicy<ReplicationSnapshot>(
         ({ servers }) => servers,
         "redis-replication/start-server",
+        "redis-replication/restart-server",
       ),
       discovery: replicationDiscovery,
       keyMetrics: ["figure.commandRate", "figure.usedMemory", "figure.lagBytes", "figure.clients"],

@@ -34,6 +34,7 @@ import { emergencyFailoverAction } from "./recovery/emergency-failover";
 import { sentinelSafety } from "./safety/facts";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages(
   "redis-sentinel",
@@ -51,7 +52,12 @@ export const redisSentinelEngine = defineEngine(
       id: "redis-sentinel",
       settings: redisSentinelSettings,
       messages,
-      versions: createRedisVersionPolicy<SentinelSnapshot>(({ members }) => members, "redis-sentinel/start-member"),
+      traits,
+      versions: createRedisVersionPolicy<SentinelSnapshot>(
+        ({ members }) => members,
+        "redis-sentinel/start-member",
+        "redis-sentinel/restart-member",
+      ),
       discovery: redisSentinelDiscovery,
       keyMetrics: ["figure.commandRate", "figure.usedMemory", "figure.lagBytes", "figure.clients"],
       probes: createSentinelProbes,

@@ -12,14 +12,14 @@ export const redisSentinelLogs: EngineLogs<typeof redisSentinelSettings> = {
   parseTime: parseRedisLogTime,
   patterns: [
     createLogPattern("switched", "watch", /\+switch-master /),
-    createLogPattern("objectively-down", "critical", /\+odown master /),
+    { ...createLogPattern("objectively-down", "critical", /\+odown master /), keepsRunning: true },
     {
       ...createLogPattern("subjectively-down", "watch", /\+sdown (?:master|slave|sentinel) /),
       noticesLoss: /\+sdown master /,
     },
     createLogPattern("back", "ok", /-[so]down /),
-    createLogPattern("no-majority", "critical", /-failover-abort-not-elected /),
-    createLogPattern("no-good-replica", "critical", /-failover-abort-no-good-slave /),
+    { ...createLogPattern("no-majority", "critical", /-failover-abort-not-elected /), keepsRunning: true },
+    { ...createLogPattern("no-good-replica", "critical", /-failover-abort-no-good-slave /), keepsRunning: true },
     createLogPattern("failover-stuck", "degraded", /-failover-abort-slave-timeout |\+failover-end-for-timeout /),
     createLogPattern("failover-begun", "watch", /\+try-failover |\+elected-leader /),
     createLogPattern("promoted", "watch", /\+promoted-slave /),

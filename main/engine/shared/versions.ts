@@ -1,6 +1,7 @@
 import type { RecoveryOptionValues } from "../../../contract/model/recovery";
 import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { RecoveryTrait } from "../../../contract/model/traits";
 
 /**
  * An inclusive range of versions. Each bound covers all of its sub-versions: `["3.4", "3.6"]` contains 3.6.12, and
@@ -103,6 +104,7 @@ export function createVersionRule<S>(support: EngineVersionPolicy<S>) {
 interface GatedRecovery<S> {
   readonly ordersStarts?: true;
   readonly action: string;
+  readonly traits?: readonly RecoveryTrait[];
   targets(snapshot: S): readonly { readonly target: string; readonly blockers: readonly Message[] }[];
   blockers(snapshot: S, options?: RecoveryOptionValues): readonly Message[];
 }
@@ -117,7 +119,7 @@ export function addVersionChecksToRecovery<S, R extends GatedRecovery<S>>(
   recovery: R,
 ): R {
   // A start is the same in every version, and servers without a quorum may report none.
-  if (recovery.action.endsWith("/start-cluster")) return recovery;
+  if (recovery.traits?.includes("cluster-start") === true) return recovery;
   const isDependent = (snapshot: S, { target }: { readonly target: string }): boolean =>
     !(recovery.ordersStarts && isUnknown(snapshot)) && !support.isVersionIndependent(recovery.action, target, snapshot);
   const isUnknown = (snapshot: S): boolean => support.reported(snapshot).length === 0;

@@ -23,6 +23,7 @@ import { assessSparkBalance } from "./views/balance";
 import { assessSparkConsistency } from "./views/consistency";
 import { listSparkMembers } from "./views/members";
 import { assessSparkFailureImpact, assessSparkTolerance } from "./views/redundancy";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages("spark", { en, "zh-CN": zhCN }, daemonMessages);
 
@@ -31,6 +32,8 @@ export const spark = defineEngine({
   id: "spark",
   settings: sparkSettings,
   messages,
+  traits,
+  startRank: 80,
   discovery: sparkDiscovery,
   keyMetrics: ["figure.running", "figure.waiting", "figure.freeCores", "figure.freeMemory"],
   probes: createSparkProbes,

@@ -32,6 +32,7 @@ import { getResourceManagerGroup } from "./safety/candidates";
 import { yarnFileChecks } from "./safety/start-files";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages(
   "yarn",
@@ -56,6 +57,8 @@ export const yarn = defineEngine(
     id: "yarn",
     settings: yarnSettings,
     messages,
+    traits,
+    startRank: 40,
     discovery: yarnDiscovery,
     keyMetrics: ["figure.memoryUsed", "figure.running", "figure.applicationsWaiting", "figure.nodeManagers"],
     versions: yarnSupportedVersions,

@@ -28,6 +28,7 @@ import { assessZookeeperFailureImpact } from "./failure-impact";
 import { assessZookeeperFaultTolerance } from "./tolerance";
 import { zookeeperSupportedVersions } from "./versions";
 import { zookeeperSafety } from "./safety";
+import { traits } from "./traits";
 
 const messages = mergeWithSharedMessages("zookeeper", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -37,6 +38,8 @@ export const zookeeper = defineEngine(
     id: "zookeeper",
     settings: zookeeperSettings,
     messages,
+    traits,
+    startRank: 10,
     discovery: zookeeperDiscovery,
     keyMetrics: ["figure.latency", "figure.waiting", "figure.connections"],
     versions: zookeeperSupportedVersions,

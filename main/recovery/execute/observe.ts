@@ -1,8 +1,9 @@
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { isLeaderRole } from "../../../contract/logic/build-topology";
+import { hasRoleTrait } from "../../../contract/logic/traits";
 import type { Clock } from "../../clock";
 import type { AnyEngine, Engine } from "../../engine/api/engine";
+import { addRoleTraits } from "../../engine/api/traits";
 import type { Condition } from "../../engine/api/recovery";
 import type { SettingFields } from "../../engine/api/member";
 import type { Probes } from "../../probe/probe";
@@ -65,21 +66,18 @@ export function createSnapshotConditionChecker<F extends SettingFields, P extend
   engine: Engine<F, P, S>,
   snapshot: S,
 ): SnapshotConditionChecker {
+  const listMembers = () => engine.members(snapshot).map((one) => addRoleTraits(engine.traits, one));
   return {
     missing: (conditions) =>
       conditions.map((condition) => engine.evaluateCondition(snapshot, condition)).find((reason) => reason !== null) ??
       null,
     describeSuccess: () => describeSuccessfulRun(engine.health, snapshot),
-    listLeaders: () =>
-      engine
-        .members(snapshot)
-        .flatMap(({ member, role }) => (role.state === "known" && isLeaderRole(String(role.value)) ? member : [])),
+    listLeaders: () => listMembers().flatMap((one) => (hasRoleTrait(one, "leads") ? one.member : [])),
     listProcesses: () =>
-      engine.members(snapshot).map(({ member, node, role }) => ({
-        member,
-        node,
-        state:
-          role.state !== "known" ? "unknown" : String(role.value).endsWith("/role.stopped") ? "stopped" : "running",
+      listMembers().map((one) => ({
+        member: one.member,
+        node: one.node,
+        state: one.role.state !== "known" ? "unknown" : hasRoleTrait(one, "stopped") ? "stopped" : "running",
       })),
   };
 }

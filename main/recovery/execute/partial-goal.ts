@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { isClusterStop } from "../../../contract/model/platform";
 import { findSuccessCaveat } from "../../../contract/logic/run-caveat";
 import type { RunRecord } from "../../../contract/model/recovery";
+import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import type { Condition } from "../../engine/api/recovery";
 
 export function listFailedParts({ steps }: RunRecord): readonly string[] {
@@ -34,7 +34,7 @@ export function getRemainingGoal(run: RunRecord): readonly Condition[] {
  */
 export function concludeRun(run: RunRecord, success: Message): readonly ["done" | "failed", Message] {
   // A stopped cluster is critical by intent.
-  if (isClusterStop(run)) return ["done", createMessage("recovery/verified")];
+  if (hasRecoveryTrait(run, "cluster-stop")) return ["done", createMessage("recovery/verified")];
   if (listFailedParts(run).length === 0) return ["done", success];
   const isServing = findSuccessCaveat({ verdict: success }) === null;
   return [

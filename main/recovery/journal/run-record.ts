@@ -25,7 +25,7 @@ export function createOperatorAuditEntry(
 
 export function createRunRecord(
   context: OperatorNameAndClock,
-  { plan, cluster, resumeData }: Pick<PlanDraft, "plan" | "cluster" | "resumeData">,
+  { plan, cluster, traits, resumeData }: Pick<PlanDraft, "plan" | "cluster" | "traits" | "resumeData">,
   runId: string,
   by: RunApproval,
 ): RunRecord {
@@ -34,6 +34,7 @@ export function createRunRecord(
     clusterId: cluster.clusterId,
     clusterName: cluster.name,
     action: plan.action,
+    ...(traits !== undefined && { traits }),
     target: plan.target,
     risk: plan.risk,
     ...(plan.effects !== undefined && plan.effects.length > 0 && { effects: plan.effects }),

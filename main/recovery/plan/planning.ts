@@ -59,6 +59,8 @@ export interface PlanDraft {
   readonly cluster: Cluster;
   readonly effects: readonly RecoveryStepCommand[];
   readonly verifyWithinMs: number;
+  /** For the journal. A plan does not carry them, because an older window refuses a plan with a key that it does not know. */
+  readonly traits?: RunRecord["traits"];
   /** For each step, what the journal keeps so that the run can be resumed. */
   readonly resumeData?: readonly Pick<RunStep, "promotes" | "effect">[];
 }
@@ -156,6 +158,7 @@ export function draftRecoveryPlan(
     const recentRunCount = listRecentRuns(runs, action, target, deps.clock.nowMs()).length;
     return buildPlanDraft(deps, cluster, steps, recovery.verifyWithinMs, {
       action,
+      traits: [...(recovery.traits ?? [])],
       target,
       risk,
       effects: [...effects],
@@ -294,7 +297,7 @@ export async function buildPlanDraft(
   cluster: Cluster,
   steps: readonly Step[],
   verifyWithinMs: number,
-  metadata: PlanMetadata,
+  { traits, ...metadata }: PlanMetadata & Pick<PlanDraft, "traits">,
 ): Promise<PlanDraftResult> {
   const checked = await verifySteps(deps, steps);
   const unverified = checked.filter(({ isWarning }) => isWarning !== true);
@@ -321,6 +324,7 @@ export async function buildPlanDraft(
       cluster,
       effects: steps.map(({ effect }) => effect),
       verifyWithinMs,
+      traits,
       resumeData: listResumeData(steps),
     },
   };

@@ -37,9 +37,9 @@ export async function draftResumePlan(
   ];
   const missing = (await observeCluster(deps, cluster)).missing(assumptions);
   if (missing !== null) return { objections: [missing] };
-  const { action, target, risk } = run;
+  const { action, traits, target, risk } = run;
   return buildPlanDraft(deps, cluster, steps, verifyWithinMs, {
-    ...{ action, target, risk, assumptions, undoes: null, command: null, watchMs: 0 },
+    ...{ action, traits, target, risk, assumptions, undoes: null, command: null, watchMs: 0 },
     warnings: [createMessage("team/resume.warning", { at: run.approvedAt })],
     goal: [...getRemainingGoal(run)],
     confirmation: buildConfirmation(risk, 0, cluster, "continue", target),

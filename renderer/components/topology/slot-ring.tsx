@@ -3,6 +3,7 @@ import { useId, type ReactElement } from "react";
 import type { SlotMap } from "../../../contract/model/consistency";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { MemberHealthAndMetrics } from "../../../contract/model/health";
+import { hasRoleTrait } from "../../../contract/logic/traits";
 import { useTranslator } from "../../i18n/translator";
 import { useOpenEvidenceDrawer } from "../evidence-drawer";
 import { MetricValueText } from "../metric-value-text";
@@ -13,7 +14,7 @@ const markColours = { unowned: "red", contested: "red", migrating: "yellow", imp
 
 interface SlotRingProps {
   readonly map: SlotMap;
-  readonly members: readonly Pick<MemberHealthAndMetrics, "member" | "role">[];
+  readonly members: readonly Pick<MemberHealthAndMetrics, "member" | "role" | "roleTraits">[];
 }
 
 /** Shows slot ownership as a ring chart, with a table of the same data. */
@@ -24,11 +25,11 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
   const ring = buildSlotRing(map);
   const [evidence] = map.evidence;
   const isShare = map.isShare === true;
-  const roles = new Map(members.map(({ member, role }) => [member, role]));
+  const membersByName = new Map(members.map((one) => [one.member, one]));
   const readState = (owner: string): "down" | "unread" | "up" => {
-    const role = roles.get(owner);
-    if (role?.state !== "known") return "unread";
-    return /\.(?:stopped|hung)$/.test(String(role.value)) ? "down" : "up";
+    const member = membersByName.get(owner);
+    if (member?.role.state !== "known") return "unread";
+    return hasRoleTrait(member, "stopped") || hasRoleTrait(member, "hung") ? "down" : "up";
   };
   const getOwnerFill = (owner: string, patternIndex: number): string =>
     ({ down: "var(--critical)", unread: "var(--line2)", up: `url(#${id}-${patternIndex})` })[readState(owner)];
@@ -116,7 +117,7 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
                     {owner}
                   </Table.Th>
                   <Table.Td className={readState(owner) === "down" ? "told" : ""} data-level="critical">
-                    <Role role={roles.get(owner)} />
+                    <Role role={membersByName.get(owner)?.role} />
                   </Table.Td>
                   <Table.Td>{formatSlotAmount(slotCount)}</Table.Td>
                   {!isShare && (

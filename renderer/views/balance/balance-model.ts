@@ -1,3 +1,4 @@
+import { findCell } from "../../../contract/logic/build-topology";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { ClusterLoadDistribution, BalancePlan, RunningTransferProgress } from "../../../contract/model/balance";
 import {
@@ -8,9 +9,9 @@ import {
 } from "../../../contract/logic/balance-limits";
 import type { ConsistencyDetailsTable } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
-import type { RunRecord } from "../../../contract/model/recovery";
 import { compareSeverity } from "../../../contract/logic/level";
 import { getBalanceHealthLevel } from "../../../contract/logic/verdicts";
+import type { TraitTable } from "../../../contract/model/traits";
 
 export interface BalanceBar {
   readonly member: string;
@@ -62,15 +63,13 @@ export interface QueueUsage {
 }
 
 /** Lists the YARN queues that have a guaranteed capacity, ordered by the share of it that they use. */
-export function listQueueUsage({ columns, rows }: ConsistencyDetailsTable): readonly QueueUsage[] {
-  return rows
-    .flatMap(({ subject: queue, cells }) => {
-      const [usedBytes = null, guaranteedBytes = null] = ["yarn/column.used", "yarn/column.share"].map((code) => {
-        const cell = cells[columns.findIndex(({ name }) => name === code)];
-        return cell === undefined ? null : getNumericMetricValue(cell);
-      });
+export function listQueueUsage(traits: TraitTable | undefined, table: ConsistencyDetailsTable): readonly QueueUsage[] {
+  return table.rows
+    .flatMap((row) => {
+      const usedBytes = getNumericMetricValue(findCell(traits, table, row, "queue-used") ?? undefined);
+      const guaranteedBytes = getNumericMetricValue(findCell(traits, table, row, "queue-share") ?? undefined);
       if (usedBytes === null || guaranteedBytes === null || guaranteedBytes === 0) return [];
-      return [{ queue, usedBytes, guaranteedBytes, share: usedBytes / guaranteedBytes }];
+      return [{ queue: row.subject, usedBytes, guaranteedBytes, share: usedBytes / guaranteedBytes }];
     })
     .sort((one, other) => other.share - one.share);
 }
@@ -140,14 +139,6 @@ export function estimateRebalanceDurationMs({ moves }: BalancePlan, bytesPerSeco
 export function computeTransferProgress({ leftBytes, totalBytes, first }: RunningTransferProgress): number | null {
   const capacityBytes = totalBytes ?? first?.leftBytes ?? 0;
   return leftBytes === null || capacityBytes === 0 ? null : Math.max(0, 1 - leftBytes / capacityBytes);
-}
-
-/**
- * Returns true if a recovery run is a Kafka or Redis Cluster rebalance, where the run's own steps move the data. HDFS
- * is excluded, because its run only starts the balancer, which then continues in the background.
- */
-export function isRebalanceRun({ action }: Pick<RunRecord, "action">): boolean {
-  return /^kafka\/(?:spread-partitions|empty-broker|relieve-broker)$|^redis-cluster\/rebalance-/.test(action);
 }
 
 /** Returns the total bytes that a rebalancing plan moves, or null if the size of any move is unknown. */

@@ -7,6 +7,7 @@ import type { RecoveryOptionValues, RecoveryActionAvailability } from "../../../
 import { buildSeriesId } from "../../../contract/model/history/metric-history";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { evaluateBalance } from "../../../contract/logic/verdicts";
+import { hasTrait } from "../../../contract/logic/traits";
 import { formatCompactValue } from "../../charts/axis-model";
 import { MetricCard } from "../../charts/metric-card";
 import { useTranslator } from "../../i18n/translator";
@@ -38,7 +39,7 @@ const maxListed = 10;
  * The Balance tab: the overall verdict, a bar chart of the selected measure, and the estimated effect of rebalancing.
  */
 export function BalancePage({ assessment }: { readonly assessment: Assessment }): ReactElement {
-  const { balances } = assessment;
+  const { balances, traits } = assessment;
   const [measure, setMeasure] = useState(() => pickDefaultBalanceMetric(balances)?.measure);
   const [inspected, setInspected] = useState<string | null>(null);
   const member = inspected === null ? undefined : findBarServer(assessment, inspected);
@@ -49,8 +50,8 @@ export function BalancePage({ assessment }: { readonly assessment: Assessment })
   const skewId = buildSeriesId({ kind: "skew", measure: shown?.measure ?? "" });
   const metrics = listChartMetrics({ ...assessment, members: [], nodes: [] });
   const skew = metrics.find(({ id }) => id === skewId);
-  const retainedWal = metrics.find(({ id }) => id.endsWith("column.retainedBytes"));
-  const queues = assessment.consistency.tables.find(({ name }) => name === "yarn/table.queues");
+  const retainedWal = metrics.find(({ code = "" }) => hasTrait(traits, code, "retained-log"));
+  const queues = assessment.consistency.tables.find(({ name }) => hasTrait(traits, name, "queues"));
   const span = (assessment.moves ?? []).length > 0 ? "hour" : "week";
   const byDisk = balances.find(({ disks }) => disks !== undefined);
   return (
@@ -75,7 +76,7 @@ export function BalancePage({ assessment }: { readonly assessment: Assessment })
       )}
       <div className="pair">
         {byDisk !== undefined && <DiskUsageHeatMap balance={byDisk} assessment={assessment} />}
-        {queues !== undefined && <QueueUsageCard table={queues} />}
+        {queues !== undefined && <QueueUsageCard table={queues} traits={traits} />}
         {retainedWal !== undefined && <MetricCard assessment={assessment} metric={retainedWal} span="week" />}
         {skew !== undefined && <MetricCard assessment={assessment} metric={skew} span={span} />}
       </div>

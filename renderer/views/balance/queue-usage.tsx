@@ -1,5 +1,6 @@
 import { memo, type ReactElement } from "react";
 import type { ConsistencyDetailsTable } from "../../../contract/model/consistency";
+import type { TraitTable } from "../../../contract/model/traits";
 import { useTranslator } from "../../i18n/translator";
 import { listQueueUsage } from "./balance-model";
 
@@ -8,11 +9,13 @@ const maxQueues = 8;
 /** Draws the memory that each YARN queue uses against its guaranteed capacity, the busiest queue first. */
 export const QueueUsageCard = memo(function QueueUsageCard({
   table,
+  traits,
 }: {
+  readonly traits: TraitTable | undefined;
   readonly table: ConsistencyDetailsTable;
 }): ReactElement | null {
   const { t } = useTranslator();
-  const all = listQueueUsage(table);
+  const all = listQueueUsage(traits, table);
   if (all.length === 0) return null;
   const top = Math.max(1, ...all.map(({ share }) => share));
   return (

@@ -4,6 +4,7 @@ import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RunningTransferProgress } from "../../../contract/model/balance";
 import type { RunRecord } from "../../../contract/model/recovery";
+import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import { request } from "../../api";
 import { useIsPollDataStale } from "../../components/level-icon";
 import { useActionLabels } from "../../i18n/action-labels";
@@ -11,7 +12,7 @@ import { useTranslator } from "../../i18n/translator";
 import { useHistoricalViewTime } from "../../state/clock";
 import type { RecoveryActionAndTarget } from "../../state/route";
 import { navigate, acknowledgeRunAndOpenPlan, storeRun, unwrapOrShowError, useStore } from "../../state/store";
-import { computeTransferProgress, isRebalanceRun } from "./balance-model";
+import { computeTransferProgress } from "./balance-model";
 
 /** Shows the running data transfers with their progress, and a rebalancing run that is active or paused. */
 export function DataTransferProgress({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
@@ -24,9 +25,12 @@ export function DataTransferProgress({ assessment }: { readonly assessment: Asse
     .sort((one, other) => other.approvedAt - one.approvedAt);
   // Find the latest recovery run, skipping runs that only remove a Kafka throttle. Removing the throttle is the first
   // step in resuming a paused rebalance, and the rebalance must stay on screen meanwhile.
-  const last = runs.find(({ action }) => action !== removeThrottleAction);
+  const last = runs.find((run) => !hasRecoveryTrait(run, "removes-throttle"));
   const isShown =
-    isNow && last !== undefined && isRebalanceRun(last) && ["approved", "running", "stopped"].includes(last.state);
+    isNow &&
+    last !== undefined &&
+    hasRecoveryTrait(last, "moves-data") &&
+    ["approved", "running", "stopped"].includes(last.state);
   const run =
     isShown && (last.state !== "stopped" || moves.length > 0 || findResumeStep(last, assessment) !== null)
       ? last
@@ -42,8 +46,6 @@ export function DataTransferProgress({ assessment }: { readonly assessment: Asse
   );
 }
 
-const removeThrottleAction = "kafka/remove-throttle";
-
 /**
  * Returns the next action for resuming a paused rebalance, or null if none is available. Normally this is the original
  * rebalance action. If a leftover Kafka throttle blocks the rebalance, it is the action that removes the throttle.
@@ -56,12 +58,10 @@ function findResumeStep({ action, target }: RunRecord, { recoveries }: Assessmen
         offer.objections.length === 0 &&
         offer.targets.some((one) => one.target === requested.target && one.objections.length === 0),
     );
-  return (
-    [
-      { action, target },
-      { action: removeThrottleAction, target: "all" },
-    ].find(isOpen) ?? null
-  );
+  const throttleRemovals = recoveries
+    .filter((offer) => hasRecoveryTrait(offer, "removes-throttle"))
+    .map((offer) => ({ action: offer.action, target: "all" }));
+  return [{ action, target }, ...throttleRemovals].find(isOpen) ?? null;
 }
 
 interface RebalanceRunProps {

@@ -3,6 +3,7 @@ import type { Message } from "../../../contract/i18n/message";
 import type { Assessment } from "../../../contract/model/assessment";
 import { compareSeverity } from "../../../contract/logic/level";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
+import { isSharedMessage } from "../../../contract/logic/traits";
 import { useTranslator } from "../../i18n/translator";
 import { useAutoRecoveryLabel } from "../../components/automatic-tag";
 import { useLastRunDuration } from "../recovery/last-run-duration";
@@ -41,7 +42,7 @@ export const FailureImpactCard = memo(function FailureImpactCard({
               </span>
               <span className={level === "ok" ? undefined : "told"} data-level={level}>
                 {translateMessage(
-                  isAutomatic && outcome.code.endsWith("/gone.by-hand")
+                  isAutomatic && isSharedMessage(outcome, "gone.by-hand")
                     ? { ...outcome, code: "ui/gone.automatic" }
                     : outcome,
                 )}

@@ -7,6 +7,7 @@ import { useTranslator } from "../../i18n/translator";
 import { useHistoricalViewTime } from "../../state/clock";
 import { navigate } from "../../state/store";
 import { pickKeyMetrics, summarizeMetric } from "../../../contract/logic/statements/key-metrics";
+import { hasTrait, isSharedMessage } from "../../../contract/logic/traits";
 
 /** Shows the engine's key metrics as tiles. Clicking a tile opens the metric's history. */
 export function KeyMetricTiles({ assessment }: { readonly assessment: Assessment }): ReactElement {
@@ -14,26 +15,29 @@ export function KeyMetricTiles({ assessment }: { readonly assessment: Assessment
   return (
     <div className="tiles" role="group" aria-label={t("ui/key-figures")}>
       {pickKeyMetrics(assessment, listChartMetrics(assessment)).map((metric) => (
-        <MetricTile key={metric.id} metric={metric} clusterId={assessment.clusterId} />
+        <MetricTile key={metric.id} metric={metric} traits={assessment.traits} clusterId={assessment.clusterId} />
       ))}
     </div>
   );
 }
 
-function MetricTile({ metric, clusterId }: { readonly metric: ChartMetric; readonly clusterId: string }): ReactElement {
+interface MetricTileProps extends Pick<Assessment, "clusterId" | "traits"> {
+  readonly metric: ChartMetric;
+}
+
+function MetricTile({ metric, clusterId, traits }: MetricTileProps): ReactElement {
   const { t, translateMessage, language } = useTranslator();
   const label = useMetricLabel()(metric);
   const timeFields = useHistoricalViewTime();
-  const { value, isTotal, subject, missingCount } = summarizeMetric(metric);
+  const { value, isTotal, subject, missingCount } = summarizeMetric(traits, metric);
   const { labels, lines, level } = metric;
   const isMeasuring =
     value === null &&
     missingCount > 0 &&
-    lines.every(({ figure }) => figure.state !== "missing" || figure.reason.code.endsWith("needs-two-readings"));
+    lines.every(({ figure }) => figure.state !== "missing" || isSharedMessage(figure.reason, "needs-two-readings"));
   const describeValue = (): string => {
     if (isMeasuring) return t("ui/key-figures.next-poll");
-    // Every NameNode reports the space of the whole file system.
-    if (value !== null && metric.id.endsWith("hdfs/figure.used")) return t("ui/key-figures.cluster");
+    if (value !== null && hasTrait(traits, metric.code ?? "", "cluster-wide")) return t("ui/key-figures.cluster");
     if (value === null && (missingCount === 0 || lines.length === 1)) {
       const { figure } = lines.find((line) => line.figure.state === "missing") ?? lines[0] ?? {};
       return figure === undefined || figure.state === "known" ? "" : translateMessage(figure.reason);

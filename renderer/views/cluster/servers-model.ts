@@ -1,7 +1,11 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { HealthLevel, NamedMetric } from "../../../contract/model/health";
+import { findLimitName, isLimitMetric } from "../../../contract/logic/chart-metrics";
 import type { Message } from "../../../contract/i18n/message";
+import { hasTrait } from "../../../contract/logic/traits";
+import { hostMetricNames, isHostMetric } from "../../../contract/model/host-codes";
+import type { TraitTable } from "../../../contract/model/traits";
 
 /**
  * A row of the server table: one database or service instance, with its own metrics and those of the host that it runs
@@ -38,69 +42,40 @@ function getMissingReason(metric: ObservedMetric | undefined): Message | null {
   return metric === undefined || metric.state === "known" ? null : metric.reason;
 }
 
-const isHostMetric = (name: string): boolean => name.startsWith("linux/");
-
 /**
  * Lists the metric names that can be columns of the server table, with database or service metrics before host metrics.
  */
-export function listServerTableColumns(rows: readonly ServerRow[]): readonly string[] {
+export function listServerTableColumns(traits: TraitTable | undefined, rows: readonly ServerRow[]): readonly string[] {
   const names = new Set<string>();
   for (const { metrics } of rows) for (const { name } of metrics) names.add(name);
   return [...names]
-    .filter((name) => !Object.values(limitMetricNames).some((limit) => name.endsWith(limit)))
+    .filter((name) => !isLimitMetric(traits, name))
     .toSorted((one, other) => Number(isHostMetric(one)) - Number(isHostMetric(other)));
 }
 
-/**
- * The database or service metrics preferred as default columns, most useful first. If a database engine reports none of
- * these, the first metrics that it does report are used.
- */
-const preferredMetrics = [
-  "hdfs/figure.stored",
-  "hdfs/figure.free",
-  "yarn/figure.containers",
-  "yarn/figure.heap",
-  "mysql/figure.pairSide",
-  "mysql/figure.pairInbound",
-  "figure.lagBytes",
-  "figure.lag",
-  "figure.usedMemory",
-  "figure.connections",
-  "figure.clients",
-  "figure.commandRate",
-  "figure.requests",
-  "figure.latency",
-  "figure.quotaUsed",
-  "figure.usable",
-  "figure.compactionsWaiting",
-];
-const defaultHostMetrics = ["linux/figure.cpu", "linux/figure.memoryUsed", "linux/figure.fullestDisk"];
+const defaultHostMetrics: readonly string[] = [hostMetricNames.cpu, hostMetricNames.memory, hostMetricNames.disk];
 const maxEngineColumns = 2;
 
 /** Returns the default columns: up to two engine metrics, plus host CPU, memory and disk usage. */
-export function getDefaultServerColumns(all: readonly string[]): readonly string[] {
+export function getDefaultServerColumns(traits: TraitTable | undefined, all: readonly string[]): readonly string[] {
   const own = all.filter((name) => !isHostMetric(name));
-  const chosen = preferredMetrics.flatMap((end) => own.filter((name) => name.endsWith(end))).slice(0, maxEngineColumns);
+  const chosen = (["first-column", "column"] as const)
+    .flatMap((trait) => own.filter((name) => hasTrait(traits, name, trait)))
+    .slice(0, maxEngineColumns);
   const first = chosen.length > 0 ? chosen : own.slice(0, maxEngineColumns);
   return all.filter((name) => first.includes(name) || defaultHostMetrics.includes(name));
 }
 
-/** Returns true if the metric is a utilisation ratio, where higher is worse (unlike a cache hit ratio). */
-export function isUtilisationMetric(name: string): boolean {
-  return /\.(?:cpu|memoryUsed|fullestDisk|quotaUsed|filesUsed)$/.test(name);
-}
-
-const limitMetricNames: Readonly<Record<string, string>> = {
-  "figure.connections": "figure.connectionLimit",
-  "figure.usedMemory": "figure.memoryLimit",
-  "figure.clients": "figure.clientLimit",
-};
-
 /** Returns the configured limit for a metric, such as the connection limit, or null if it has none. */
-export function findMetricLimit(name: string, row: ServerRow): number | null {
-  const end = Object.keys(limitMetricNames).find((one) => name.endsWith(one));
-  if (end === undefined) return null;
-  const limit = findServerMetric(row, name.replace(end, limitMetricNames[end] ?? ""));
+export function findMetricLimit(traits: TraitTable | undefined, name: string, row: ServerRow): number | null {
+  const limit = findServerMetric(
+    row,
+    findLimitName(
+      traits,
+      name,
+      row.metrics.map((one) => one.name),
+    ) ?? "",
+  );
   return limit?.state === "known" && typeof limit.value === "number" && limit.value > 0 ? limit.value : null;
 }
 

@@ -1,8 +1,10 @@
 import { Button, Menu } from "@mantine/core";
 import { IconCheck, IconChevronDown, IconChevronUp, IconColumns3 } from "@tabler/icons-react";
-import { memo, useState, type CSSProperties, type ReactElement } from "react";
+import { memo, useCallback, useState, type CSSProperties, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { ObservedMetric } from "../../../contract/model/metric";
+import { hasTrait } from "../../../contract/logic/traits";
+import type { TraitTable } from "../../../contract/model/traits";
 import { useTranslator } from "../../i18n/translator";
 import { MetricValueText } from "../../components/metric-value-text";
 import { HealthLevelIcon } from "../../components/level-icon";
@@ -13,7 +15,6 @@ import { useStableValue } from "../../state/use-stable-value";
 import { matchesSearch } from "../fleet/fleet-model";
 import {
   listServerTableColumns,
-  isUtilisationMetric,
   findMetricLimit,
   findServerMetric,
   sortServerRows,
@@ -35,8 +36,10 @@ export function ServerTable({ assessment }: { readonly assessment: Assessment })
     text === ""
       ? rows
       : rows.filter(({ member, role }) => matchesSearch(text, [member, role.state === "known" ? known(role) : ""]));
-  const all = useStableValue(listServerTableColumns(rows));
-  const [columns, saveColumns] = useSavedColumns(assessment.engine, all, getDefaultServerColumns);
+  const { traits } = useStableValue({ traits: assessment.traits });
+  const all = useStableValue(listServerTableColumns(traits, rows));
+  const getDefaults = useCallback((names: readonly string[]) => getDefaultServerColumns(traits, names), [traits]);
+  const [columns, saveColumns] = useSavedColumns(assessment.engine, all, getDefaults);
   const [order, setOrder] = useState<SortOrder | null>(null);
   const turn = (column: string | null): void =>
     setOrder(order?.column === column && !order.isFalling ? { column, isFalling: true } : { column, isFalling: false });
@@ -66,7 +69,7 @@ export function ServerTable({ assessment }: { readonly assessment: Assessment })
           </div>
           <VirtualRows
             rows={sortServerRows(found, order)}
-            renderRow={(row) => <ServerTableRow key={row.member} row={row} columns={columns} />}
+            renderRow={(row) => <ServerTableRow traits={traits} key={row.member} row={row} columns={columns} />}
           />
         </div>
       </div>
@@ -98,7 +101,9 @@ function SortableHeader(props: {
 const ServerTableRow = memo(function ServerTableRow({
   row,
   columns,
+  traits,
 }: {
+  readonly traits: TraitTable | undefined;
   readonly row: ServerRow;
   readonly columns: readonly string[];
 }): ReactElement {
@@ -123,8 +128,8 @@ const ServerTableRow = memo(function ServerTableRow({
           <span key={name} role="cell">
             <MetricCell
               figure={findServerMetric(row, name)}
-              isUse={isUtilisationMetric(name)}
-              limit={findMetricLimit(name, row)}
+              isUse={hasTrait(traits, name, "utilisation")}
+              limit={findMetricLimit(traits, name, row)}
             />
           </span>
         ))

@@ -6,6 +6,9 @@ import { compareSeverity } from "../../../contract/logic/level";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { getDateFormat } from "../../../contract/i18n/format";
 import type { Language } from "../../../contract/i18n/message";
+import { hasTrait } from "../../../contract/logic/traits";
+import { hostMetricNames } from "../../../contract/model/host-codes";
+import type { Trait } from "../../../contract/model/traits";
 import type { TimeSpan } from "../../charts/history-model";
 import { formatLocalTime } from "../../charts/time-model";
 
@@ -16,8 +19,6 @@ export interface WorkloadMetric {
   readonly series: readonly string[];
 }
 
-/** Workload metrics in order of preference: a request rate, then a count of connections or containers, then CPU. */
-const workloadPatterns = [/\.(?:commandRate|requests|commits|messages)$/, /\.(?:connections|containers)$/, /\.cpu$/];
 /**
  * The maximum number of series summed for the workload chart. One history request can fetch 200 series, and one of
  * those is needed for the cluster's health level.
@@ -30,9 +31,11 @@ const maxLoadSeries = 199;
  */
 export function selectWorkloadMetric(assessment: Assessment): WorkloadMetric | null {
   const metrics = listChartMetrics(assessment).filter(({ group }) => group === "servers" || group === "hosts");
-  const first = workloadPatterns
-    .flatMap((pattern) => metrics.filter(({ id }) => pattern.test(id)))
-    .find(({ lines }) => lines.length <= maxLoadSeries);
+  const listWith = (trait: Trait) => metrics.filter(({ code = "" }) => hasTrait(assessment.traits, code, trait));
+  const cpu = metrics.filter(({ code }) => code === hostMetricNames.cpu);
+  const first = [...listWith("workload"), ...listWith("sessions"), ...cpu].find(
+    ({ lines }) => lines.length <= maxLoadSeries,
+  );
   if (first === undefined) return null;
   return { figure: first.labels[0] ?? "", unit: first.unit, series: first.lines.map(({ series }) => series) };
 }

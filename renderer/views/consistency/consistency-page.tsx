@@ -4,7 +4,7 @@ import { listShownAgreementChecks, mapDataFindingsByMember } from "../../../cont
 import type { Assessment } from "../../../contract/model/assessment";
 import type { ConsistencyDetailsTable } from "../../../contract/model/consistency";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
-import { isReplicaHealthTable, evaluateConsistency } from "../../../contract/logic/verdicts";
+import { evaluateConsistency } from "../../../contract/logic/verdicts";
 import type { Finding } from "../../../contract/model/health";
 import { MetricCard } from "../../charts/metric-card";
 import { useTranslator } from "../../i18n/translator";
@@ -18,11 +18,15 @@ import { ClusterStatusBanner } from "../../components/verdict-banner";
 import { useStableValue } from "../../state/use-stable-value";
 import { separateEmptyTables } from "../cluster/consistency-tables";
 import { pickLagMetric } from "../../../contract/logic/statements/key-metrics";
+import { hasTrait } from "../../../contract/logic/traits";
+import type { Trait } from "../../../contract/model/traits";
 import { ValuesAcrossMembersTable } from "./agreement";
 import { PartitionMapPanel } from "./partitions";
 import { RivalLeaders } from "./rival-leaders";
 import { PartitionOrBlockCountsPanel } from "./state-counts";
 import { TopicTable } from "./topics";
+
+const noProblems: ReadonlyMap<string, Finding> = new Map();
 
 /** The Consistency tab: the state of the data, the agreement between servers, and the engine's detail tables. */
 export function ConsistencyPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
@@ -32,18 +36,17 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
   const hasDisagreement = witnesses.some(({ verdict }) => verdict === "broken");
   const problems = useMemo(() => mapDataFindingsByMember(assessment.findings), [assessment.findings]);
   const { full, empty } = separateEmptyTables(tables);
-  // Pick out the tables about data integrity (lost files, replicas and repairs), which are shown before the other
-  // tables.
-  const integrityTables = full.filter(({ name }) => /\.(?:lostFiles|replicas|repairs)$/.test(name));
+  const is = ({ name }: ConsistencyDetailsTable, trait: Trait): boolean => hasTrait(assessment.traits, name, trait);
+  const integrityTables = full.filter((table) => is(table, "integrity"));
   const others = full
-    .filter(
-      (table) => !integrityTables.includes(table) && !(partitions !== undefined && table.name.endsWith(".partitions")),
-    )
-    .toSorted((one, other) => Number(isReplicaHealthTable(other)) - Number(isReplicaHealthTable(one)));
+    .filter((table) => !is(table, "integrity") && !(partitions !== undefined && is(table, "partitions")))
+    .toSorted((one, other) => Number(is(other, "copies")) - Number(is(one, "copies")));
   const { clusterId } = assessment;
   const isLive = useHistoricalViewTime().atMs === undefined;
-  const lag = pickLagMetric(listChartMetrics(assessment));
-  const members = useStableValue(assessment.members.map(({ member, role }) => ({ member, role })));
+  const lag = pickLagMetric(assessment.traits, listChartMetrics(assessment));
+  const members = useStableValue(
+    assessment.members.map(({ member, role, roleTraits }) => ({ member, role, roleTraits })),
+  );
   return (
     <>
       <ClusterStatusBanner verdict={evaluateConsistency(assessment)} assessment={assessment} />
@@ -63,7 +66,7 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
         <SlotRing key={map.name} map={map} members={members} />
       ))}
       {integrityTables.map((table) => (
-        <DetailTable key={table.name} table={table} problems={problems} />
+        <DetailTable key={table.name} table={table} problems={is(table, "copies") ? problems : noProblems} />
       ))}
       {isLive && <VerificationCard key={`data ${clusterId}`} clusterId={clusterId} />}
       {isLive && <DriftCard key={`settings ${clusterId}`} clusterId={clusterId} />}
@@ -71,7 +74,7 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
       {witnesses.length > 0 && !hasDisagreement && <ValuesAcrossMembersTable tables={witnesses} />}
       {partitions !== undefined && partitions.topics.length > 0 && <TopicTable topics={partitions.topics} />}
       {others.map((table) => (
-        <DetailTable key={table.name} table={table} problems={problems} />
+        <DetailTable key={table.name} table={table} problems={is(table, "copies") ? problems : noProblems} />
       ))}
       {empty.length > 0 && (
         <section className="card pad">
@@ -99,7 +102,7 @@ const DetailTable = memo(function DetailTable({
   readonly problems: ReadonlyMap<string, Finding>;
 }): ReactElement {
   const { t, known, translateMessage, has } = useTranslator();
-  const hasProblems = isReplicaHealthTable(table) && table.rows.some(({ subject }) => problems.has(subject));
+  const hasProblems = table.rows.some(({ subject }) => problems.has(subject));
   const columns = useMemo(
     (): readonly DataColumn<DetailRow>[] => [
       { label: t("ui/name"), value: ({ subject }) => subject },

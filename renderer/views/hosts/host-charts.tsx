@@ -1,9 +1,10 @@
 import type { ReactElement } from "react";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
+import { hostMetricNames } from "../../../contract/model/host-codes";
 import { MetricCard } from "../../charts/metric-card";
 import { useStore } from "../../state/store";
 
-const chartedMetricIds = ["node/linux/figure.cpu", "node/linux/figure.memoryUsed"];
+const chartedMetricIds = [`node/${hostMetricNames.cpu}`, `node/${hostMetricNames.memory}`];
 
 /**
  * Charts a host's CPU and memory usage over the last hour. Every cluster on the host stores the same host metrics, so

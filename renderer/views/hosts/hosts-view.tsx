@@ -4,6 +4,7 @@ import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { MetricUnit } from "../../../contract/model/metric";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { compareSeverity, isStale } from "../../../contract/logic/level";
+import { hostMetricNames } from "../../../contract/model/host-codes";
 import { useTranslator } from "../../i18n/translator";
 import { useTimeDerivedValue } from "../../state/clock";
 import { DataTable, type DataColumn } from "../../components/data-table";
@@ -116,10 +117,10 @@ function useColumns(): readonly DataColumn<HostRow>[] {
           </div>
         ),
       },
-      createMetricColumn("cpu", "linux/figure.cpu", "ratio"),
-      createMetricColumn("memory", "linux/figure.memoryUsed", "ratio"),
-      createMetricColumn("disk", "linux/figure.fullestDisk", "ratio"),
-      createMetricColumn("load", "linux/figure.load", "count"),
+      createMetricColumn("cpu", hostMetricNames.cpu, "ratio"),
+      createMetricColumn("memory", hostMetricNames.memory, "ratio"),
+      createMetricColumn("disk", hostMetricNames.disk, "ratio"),
+      createMetricColumn("load", hostMetricNames.load, "count"),
       {
         label: t("ui/maintenance"),
         value: ({ node }) => active.get(node)?.untilMs,

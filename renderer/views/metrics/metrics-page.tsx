@@ -12,6 +12,7 @@ import { useStableValue } from "../../state/use-stable-value";
 import { matchesSearch } from "../fleet/fleet-model";
 import { MetricCharts } from "./charts";
 import { pickKeyMetrics, summarizeMetric } from "../../../contract/logic/statements/key-metrics";
+import type { TraitTable } from "../../../contract/model/traits";
 
 /** The maximum number of charts shown at once on the Metrics tab. More would take too long to render between polls. */
 const maxCharts = 4;
@@ -50,7 +51,7 @@ export function MetricsPage({ assessment, metric }: MetricsPageProps): ReactElem
   const members = useStableValue(assessment.members.map(({ member }) => member));
   return (
     <div className="metrics-page">
-      <MetricList metrics={metrics} ids={ids} toggle={toggle} />
+      <MetricList traits={assessment.traits} metrics={metrics} ids={ids} toggle={toggle} />
       {/* The charts must end at the present even when other tabs show a past time, so reset the viewed time to null (live). */}
       <ViewedTimeContext.Provider value={null}>
         <NoValueReasonsContext value={reasons}>
@@ -66,11 +67,12 @@ function hasValue({ lines }: ChartMetric): boolean {
 }
 
 function MetricList(props: {
+  readonly traits: TraitTable | undefined;
   readonly metrics: readonly ChartMetric[];
   readonly ids: readonly string[];
   readonly toggle: (id: string) => void;
 }): ReactElement {
-  const { metrics, ids, toggle } = props;
+  const { traits, metrics, ids, toggle } = props;
   const { t, language } = useTranslator();
   const label = useMetricLabel();
   const [text, setText] = useState("");
@@ -86,7 +88,7 @@ function MetricList(props: {
               <div key={group} role="group" aria-label={t(`ui/metrics.${group}`)}>
                 <div className="side-head">{t(`ui/metrics.${group}`)}</div>
                 {own.map((metric) => {
-                  const { value } = summarizeMetric(metric);
+                  const { value } = summarizeMetric(traits, metric);
                   const name = group === "balance" ? t(metric.labels[0] ?? "") : label(metric);
                   return (
                     <label key={metric.id} title={label(metric)}>

@@ -2,7 +2,6 @@ import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { buildSeriesId } from "../../../contract/model/history/metric-history";
-import { isLeaderChangeAction } from "../../../contract/logic/build-topology";
 import { useTranslator } from "../../i18n/translator";
 import { formatLocalTime } from "../../charts/time-model";
 import type { RecoveryActionAndTarget } from "../../state/route";
@@ -13,6 +12,7 @@ import {
   getCurrentLag,
   type ReplicationLag,
 } from "../../../contract/logic/statements/replication-lag";
+import { hasRecoveryTrait, isLeaderChange } from "../../../contract/logic/traits";
 
 const lookbackMs = 86_400_000;
 
@@ -27,16 +27,17 @@ export function useFailoverTargetLagText(
 ): string | null {
   const { t, language } = useTranslator();
   const { figures: own = [], lastLag } = assessment.members.find((one) => one.member === member) ?? {};
-  const metrics = isLeaderChangeAction(action) ? selectLagMetrics(own) : [];
+  const offer = assessment.recoveries.find((one) => one.action === action);
+  const metrics = offer !== undefined && isLeaderChange(offer) ? selectLagMetrics(assessment.traits, own) : [];
   const series = metrics.map(({ name }) => buildSeriesId({ kind: "member", name: member, figure: name }));
   const history = useMetricHistory(assessment.clusterId, series, lookbackMs);
-  if (metrics.length === 0) return null;
+  if (offer === undefined || metrics.length === 0) return null;
   const formatLag = ({ bytes, ms }: ReplicationLag): string =>
     ms === null ? formatValueWithUnit(bytes, "bytes", language) : t("ui/lag-both", { bytes, ms });
   const now = untilMs >= assessment.takenAt ? getCurrentLag(metrics) : null;
   if (now !== null) return t("ui/lag-now", { member, lag: formatLag(now) });
   // A working leader hands over all of its writes, so an earlier lag says nothing about the result.
-  if (/\/(?:switchover|move-leader)$/.test(action)) return null;
+  if (!hasRecoveryTrait(offer, "failover")) return null;
   const formatTime = (atMs: number): string => formatLocalTime(atMs, untilMs, language, true);
   if (lastLag !== undefined && lastLag.atMs <= untilMs) {
     const params = { member, lag: formatLag(lastLag), at: formatTime(lastLag.atMs) };

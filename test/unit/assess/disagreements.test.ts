@@ -24,7 +24,7 @@ it("lets views differ for a minute after a change", () => {
   const { witnesses } = assessStaleBroker().consistency;
   let previous = editCase(kafka, "healthy").assess();
   const counts = [5_000, 64_000, 65_000].map((takenAt) => {
-    const checks = trackUnexplainedDisagreements(witnesses, previous, takenAt);
+    const checks = trackUnexplainedDisagreements(previous.traits!, witnesses, previous, takenAt);
     previous = { ...previous, consistency: { ...previous.consistency, witnesses: checks } };
     return disagreementRules.flatMap((rule) => rule.find({ checks, takenAt })).length;
   });
@@ -42,7 +42,7 @@ it("reports a sentinel that has lacked one of the replicas for a minute", () => 
   const seen = editCase(redisSentinelEngine, "healthy", (raw, probe, member) =>
     probe === "master" && member === "s2" ? raw.replace('"num-slaves","2"', '"num-slaves","1"') : raw,
   ).assess();
-  const checks = trackUnexplainedDisagreements(seen.consistency.witnesses, null, 1_000);
+  const checks = trackUnexplainedDisagreements(seen.traits!, seen.consistency.witnesses, null, 1_000);
   expect(disagreementRules.flatMap((rule) => rule.find({ checks, takenAt: 61_000 }))).toMatchObject([
     { facts: { claim: "redis-sentinel/claim.replicas", members: "s2" } },
   ]);

@@ -112,10 +112,9 @@ describe("key metrics", () => {
   );
 
   it("count the servers that are missing from a total", () => {
-    const metric = listChartMetrics(read("postgresql/standby-stopped")).find(({ id }) =>
-      id.endsWith("figure.connections"),
-    );
-    expect(summarizeMetric(metric!)).toMatchObject({ isTotal: true, missingCount: 1 });
+    const assessment = read("postgresql/standby-stopped");
+    const metric = listChartMetrics(assessment).find(({ id }) => id.endsWith("figure.connections"));
+    expect(summarizeMetric(assessment.traits, metric!)).toMatchObject({ isTotal: true, missingCount: 1 });
   });
 });
 
@@ -156,8 +155,9 @@ describe("the Balance tab", () => {
   });
 
   it("compares each YARN queue with its guaranteed capacity", () => {
-    const table = read("yarn/leader-killed").consistency.tables.find(({ name }) => name === "yarn/table.queues");
-    expect(listQueueUsage(table!).map(({ queue, share }) => [queue, share])).toEqual([
+    const { consistency, traits } = read("yarn/leader-killed");
+    const table = consistency.tables.find(({ name }) => name === "yarn/table.queues");
+    expect(listQueueUsage(traits, table!).map(({ queue, share }) => [queue, share])).toEqual([
       ["root.default", 1 / 3],
       ["root.reports", 0],
     ]);

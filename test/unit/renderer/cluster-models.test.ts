@@ -25,14 +25,19 @@ describe("the server table", () => {
   });
 
   it("shows a limit next to its metric, not in a separate column", () => {
-    const rows = buildServerRows(recorded("postgresql", "connections-near-limit"));
-    expect(findMetricLimit("postgresql/figure.connections", rows[0]!)).toBe(60);
-    expect(listServerTableColumns(rows)).not.toContain("postgresql/figure.connectionLimit");
+    const assessment = recorded("postgresql", "connections-near-limit");
+    const rows = buildServerRows(assessment);
+    expect(findMetricLimit(assessment.traits, "postgresql/figure.connections", rows[0]!)).toBe(60);
+    expect(listServerTableColumns(assessment.traits, rows)).not.toContain("postgresql/figure.connectionLimit");
   });
 
   it("has few default columns for every engine", () => {
     for (const { id } of engines) {
-      const chosen = getDefaultServerColumns(listServerTableColumns(buildServerRows(recorded(id, "healthy"))));
+      const assessment = recorded(id, "healthy");
+      const chosen = getDefaultServerColumns(
+        assessment.traits,
+        listServerTableColumns(assessment.traits, buildServerRows(assessment)),
+      );
       expect([id, chosen.length > 0 && chosen.length <= 5]).toEqual([id, true]);
     }
   });

@@ -13,8 +13,8 @@ import { assessCase } from "../../../tools/record/evaluate-case";
 
 it("reports PostgreSQL's lag as a time, and does not treat a Redis master's idle time as lag", () => {
   const times = [postgresql, redisClusterEngine].map((engine) => {
-    const { members } = engine.open((opened) => assessCase(opened, "healthy"));
-    return members.flatMap(({ figures }) => getCurrentLag(selectLagMetrics(figures)) ?? []).map(({ ms }) => ms);
+    const { members, traits } = engine.open((opened) => assessCase(opened, "healthy"));
+    return members.flatMap(({ figures }) => getCurrentLag(selectLagMetrics(traits, figures)) ?? []).map(({ ms }) => ms);
   });
   expect(times).toEqual([
     [0, 0],

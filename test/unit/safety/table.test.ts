@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { getFindingKind } from "../../../contract/logic/finding-kinds";
+import { getFindingKind } from "../../../contract/logic/traits";
 import { engines } from "../../../main/engine/registry";
 import { listLockReplacementBlockers } from "../../../main/engine/shared/safety/leader-lock";
 import { listReplacementBlockers } from "../../../main/engine/shared/safety/leader-replacement";

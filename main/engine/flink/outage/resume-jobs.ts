@@ -20,6 +20,7 @@ export function getResumeCommand({ members }: FlinkSnapshot): string {
  */
 export const resumeJobs: RecoveryAction<FlinkSnapshot> = {
   action: "flink/resume-jobs",
+  traits: ["resumes-jobs"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,

@@ -28,6 +28,7 @@ const deadlineMs = 60_000;
  */
 export const failover = defineMemberAction<HdfsSnapshot, NameNode>({
   action: "hdfs/failover",
+  traits: ["switchover"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 90_000,

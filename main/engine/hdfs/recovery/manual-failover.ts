@@ -18,6 +18,7 @@ const deadlineMs = 60_000;
  */
 export const makeNameNodeActive = defineMemberAction<HdfsSnapshot, NameNode>({
   action: "hdfs/make-active",
+  traits: ["failover"],
   baseEffect: "interruption",
   answers: ["hdfs/NoActiveNameNode"],
   verifyWithinMs: 60_000,
@@ -56,6 +57,7 @@ export const makeNameNodeActive = defineMemberAction<HdfsSnapshot, NameNode>({
  */
 export const forceNameNodeActive = defineMemberAction<HdfsSnapshot, NameNode>({
   action: "hdfs/force-active",
+  traits: ["failover"],
   baseEffect: "possible-loss",
   answers: ["hdfs/NoActiveNameNode"],
   verifyWithinMs: 60_000,

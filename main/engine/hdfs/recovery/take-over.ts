@@ -28,6 +28,7 @@ const fencedWithinMs = 120_000;
  */
 export const promoteStandbyWithoutFencing = defineMemberAction<HdfsSnapshot, NameNode>({
   action: "hdfs/take-over",
+  traits: ["failover"],
   baseEffect: "possible-loss",
   answers: ["hdfs/NobodyTookOver"],
   verifyWithinMs: 90_000,

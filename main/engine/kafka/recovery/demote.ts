@@ -16,6 +16,7 @@ import { buildPreferredElectionStep } from "./steps";
  */
 export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/demote-broker",
+  traits: ["demotion"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,

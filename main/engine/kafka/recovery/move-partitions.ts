@@ -32,6 +32,7 @@ export const allPartitionsTargetName = "all";
  */
 export const drainBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/empty-broker",
+  traits: ["moves-data"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,
@@ -60,6 +61,7 @@ const overloadFactor = 1.2;
 /** Moves data off a broker whose disk is filling up while other brokers have space. */
 export const moveDataOffBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/relieve-broker",
+  traits: ["moves-data"],
   baseEffect: "interruption",
   answers: ["kafka/LogDirectoryFull"],
   verifyWithinMs: 60_000,
@@ -100,6 +102,7 @@ export const moveDataOffBroker: RecoveryAction<KafkaSnapshot> = {
  */
 export const rebalancePartitions: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/spread-partitions",
+  traits: ["moves-data"],
   baseEffect: "interruption",
   answers: ["kafka/BrokerEmpty", "kafka/PartitionsShareRack"],
   verifyWithinMs: 60_000,

@@ -17,6 +17,7 @@ const requestTimeoutMs = 60_000;
  */
 export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/remove-throttle",
+  traits: ["removes-throttle"],
   baseEffect: "change",
   answers: ["kafka/ThrottleLeft"],
   verifyWithinMs: 30_000,

@@ -19,6 +19,7 @@ export function isOutsideGroup(server: MysqlServer): boolean {
 /** Starts a stopped member, or has a running one join its group again. It never founds a cluster. */
 export const startMember = defineMemberAction<MysqlSnapshot, MysqlServer>({
   action: "mysql/start-member",
+  traits: ["start"],
   // The donor of a full state transfer may block its own clients.
   baseEffect: "interruption",
   answers: ["mysql/ServerStopped", "mysql/MemberCutOff", "mysql/WriterOutsideCluster"],

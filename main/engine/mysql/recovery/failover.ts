@@ -53,6 +53,7 @@ export const attestedFailover = createFailover("mysql/failover-on-attestation", 
 function createFailover(action: string, isAttested: boolean): RecoveryAction<MysqlSnapshot> {
   return defineMemberAction<MysqlSnapshot, RunningServer>({
     action,
+    traits: ["failover", "needs-redirect"],
     baseEffect: isAttested ? "second-leader" : "interruption",
     answers: ["mysql/NoPrimary"],
     verifyWithinMs: 60_000,

@@ -62,6 +62,7 @@ const maxLagMs = 15_000;
 /** Moves the primary role to a replica without losing a transaction. The old primary keeps running. */
 export const switchover = defineMemberAction<MysqlSnapshot, MysqlServer>({
   action: "mysql/switchover",
+  traits: ["switchover", "needs-redirect", "pauses-writes"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,

@@ -20,6 +20,7 @@ import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
  */
 export const failoverAction = defineMemberAction<PatroniSnapshot, PatroniMember>({
   action: "patroni/failover",
+  traits: ["failover", "needs-redirect"],
   baseEffect: "possible-loss",
   answers: ["patroni/NoLeader"],
   verifyWithinMs: 120_000,

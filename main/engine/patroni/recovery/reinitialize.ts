@@ -23,6 +23,7 @@ import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
  */
 export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/reinitialize",
+  traits: ["rebuild"],
   baseEffect: "possible-loss",
   answers: ["patroni/TimelineBehind", "patroni/NotStreaming", "patroni/ServerNotRunning", "verify/DataDiffers"],
   verifyWithinMs: 120_000,

@@ -21,6 +21,7 @@ import { listServerStartChecks } from "../safety/start";
  */
 export const restartPostgresAction: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/restart-server",
+  traits: ["restarts-leader"],
   baseEffect: "interruption",
   answers: ["patroni/PendingRestart", "patroni/ConnectionsNearLimit"],
   verifyWithinMs: 60_000,

@@ -18,6 +18,7 @@ import { patroniSafety } from "../safety/index";
 /** Restarts PostgreSQL on each member in turn, with the leader last. */
 export const postgresRollingRestartAction = createRollingRestartAction<PatroniSnapshot>({
   action: "patroni/rolling-restart",
+  traits: ["pauses-writes"],
   turns: (snapshot) => {
     const leader = findSoleLeader(snapshot);
     return planRollingRestartPerMember(restartPostgresAction, snapshot, [

@@ -29,6 +29,7 @@ import { listSuccessorWarnings } from "../safety/takeover";
  */
 export const switchoverAction = defineMemberAction<PatroniSnapshot, PatroniMember>({
   action: "patroni/switchover",
+  traits: ["switchover", "needs-redirect", "pauses-writes"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 120_000,

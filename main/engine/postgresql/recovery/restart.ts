@@ -35,6 +35,7 @@ type RestartedServer = PostgresServerSnapshot & { readonly upstream: PostgresSer
 export const restartServerAction = createRestartAction<PostgresClusterSnapshot, RestartedServer>({
   engine: "postgresql",
   action: "postgresql/restart-server",
+  traits: ["start", "restarts-leader"],
   answers: ["postgresql/ConnectionsNearLimit", "postgresql/ServerHung"],
   verifyWithinMs: 60_000,
   steps: { stop: buildStopStep, endHung: buildKillStep, start: buildStartAgainStep },

@@ -11,6 +11,7 @@ import { restartServerAction } from "./restart";
  */
 export const rollingRestart = createRollingRestartAction<PostgresClusterSnapshot>({
   action: "postgresql/rolling-restart",
+  traits: ["pauses-writes"],
   between: { holds: conditions.allStream, check: checks.allStream },
   turns: (snapshot) => {
     const primary = findSolePrimary(snapshot);

@@ -16,6 +16,7 @@ import { defineMemberAction } from "../../shared/plans/member-action";
  */
 export const startStandby = defineMemberAction<PostgresClusterSnapshot, PostgresServerSnapshot>({
   action: "postgresql/start-standby",
+  traits: ["start"],
   baseEffect: "interruption",
   answers: ["postgresql/ServerStopped"],
   verifyWithinMs: 60_000,

@@ -41,6 +41,7 @@ const maxSwitchoverLagBytes = 16 << 20;
 /** Moves the primary role to the chosen standby in a healthy cluster, without data loss. */
 export const switchoverAction = defineMemberAction<PostgresClusterSnapshot, PostgresServerSnapshot>({
   action: "postgresql/switchover",
+  traits: ["switchover", "needs-redirect", "pauses-writes"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 60_000,

@@ -51,6 +51,7 @@ const failoverTimeoutMs = 20_000;
  */
 export const clusterFailoverAction = defineMemberAction<ClusterSnapshot, ClusterNode>({
   action: "redis-cluster/failover",
+  traits: ["switchover"],
   baseEffect: "interruption",
   answers: ["redis-cluster/VotesOnOneHost"],
   verifyWithinMs: 30_000,
@@ -224,6 +225,7 @@ function createEmergencyFailover(
   });
   return {
     action,
+    traits: ["failover"],
     answers: ["redis-cluster/ShardWithoutMaster", "redis-cluster/ClusterDown"],
     verifyWithinMs: 30_000,
     targets: (snapshot) =>

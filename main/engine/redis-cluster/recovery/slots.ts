@@ -205,6 +205,7 @@ export const rebalanceByBytesAction = createRebalanceAction("bytes");
 function createRebalanceAction(balanceBy: SlotBalanceCriterion): RecoveryAction<ClusterSnapshot> {
   return {
     action: `redis-cluster/rebalance-by-${balanceBy}`,
+    traits: ["moves-data"],
     baseEffect: "interruption",
     answers: [],
     verifyWithinMs: 60_000,

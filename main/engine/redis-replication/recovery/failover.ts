@@ -44,6 +44,7 @@ import {
 /** Promotes the most advanced replica when no master is left, after fencing every stopped server that would start as a master. */
 export const replicationFailoverAction = defineMemberAction<ReplicationSnapshot, ReplicationServer>({
   action: "redis-replication/failover",
+  traits: ["failover", "needs-redirect"],
   baseEffect: "interruption",
   answers: ["redis-replication/NoMaster"],
   automatic: { kind: "fail-over", answers: ["redis-replication/NoMaster"] },

@@ -129,6 +129,7 @@ function describeMaster(server: ReplicationServer): Message {
  */
 export const rejoinAsReplicaAction = defineMemberAction<ReplicationSnapshot, ReplicationServer>({
   action: "redis-replication/rejoin",
+  traits: ["rebuild"],
   baseEffect: "interruption",
   answers: ["redis-replication/ServerFenced", "redis-replication/ReplicaAstray"],
   automatic: { kind: "rejoin", answers: ["redis-replication/ReplicaAstray"] },

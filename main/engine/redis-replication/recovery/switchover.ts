@@ -41,6 +41,7 @@ const blockingReplicaCount = 9_999;
 /** Exchanges the roles of the master and one replica without losing an acknowledged write. */
 export const switchoverAction = defineMemberAction<ReplicationSnapshot, ReplicationServer>({
   action: "redis-replication/switchover",
+  traits: ["switchover", "needs-redirect", "pauses-writes"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: resyncTimeoutMs,

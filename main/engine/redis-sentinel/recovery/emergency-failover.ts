@@ -36,6 +36,7 @@ import {
  */
 export const emergencyFailoverAction = defineMemberAction<SentinelSnapshot, RedisDataServer>({
   action: "redis-sentinel/failover-after-loss",
+  traits: ["failover"],
   baseEffect: "possible-loss",
   answers: ["redis-sentinel/NoMaster", "redis-sentinel/NoQuorum"],
   verifyWithinMs: 60_000,

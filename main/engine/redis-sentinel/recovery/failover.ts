@@ -58,6 +58,7 @@ const failoverStartWindowMs = 8_000;
  */
 export const sentinelFailoverAction = defineMemberAction<SentinelSnapshot, RedisDataServer>({
   action: "redis-sentinel/failover",
+  traits: ["switchover"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 120_000,

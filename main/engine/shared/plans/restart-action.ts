@@ -55,6 +55,7 @@ export function createRestartAction<S, M extends MemberWithProcess>({
   ...action
 }: RestartDefinition<S, M>): RecoveryAction<S> {
   return defineMemberAction<S, M>({
+    traits: ["start"],
     ...action,
     baseEffect,
     describeTarget: (_snapshot, { member }) => ({ starts: member }),

@@ -20,7 +20,7 @@ export interface MemberRollingRestartPlan {
 }
 
 export interface RollingRestartDefinition<S> extends Partial<
-  Pick<RecoveryAction<S>, "answers" | "verifyWithinMs" | "targets">
+  Pick<RecoveryAction<S>, "traits" | "answers" | "verifyWithinMs" | "targets">
 > {
   readonly action: string;
   /** Returns each member's part of the rolling operation, in order, with the leader last. */

@@ -31,6 +31,7 @@ export function createStopClusterAction<S, M extends MemberWithProcess>(
   };
   return {
     action: `${engine}/stop-cluster`,
+    traits: ["cluster-stop"],
     baseEffect: "interruption",
     answers: [],
     verifyWithinMs: 60_000,

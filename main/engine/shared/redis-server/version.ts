@@ -16,11 +16,12 @@ const products = {
 
 /**
  * Declares which Redis and Valkey versions Evenkeel can monitor and recover. Starting a stopped server (`startAction`)
- * and restarting a server that is down are allowed on any version.
+ * and restarting a server that is down (`restartAction`) are allowed on any version.
  */
 export function createRedisVersionPolicy<S>(
   listServers: (snapshot: S) => readonly RedisServer[],
   startAction: string,
+  restartAction: string,
 ): EngineVersionPolicy<S> {
   return {
     products,
@@ -32,6 +33,6 @@ export function createRedisVersionPolicy<S>(
       ),
     isVersionIndependent: (action, target, snapshot) =>
       action === startAction ||
-      (action.includes("/restart-") && listServers(snapshot).some((one) => one.member === target && isServerDown(one))),
+      (action === restartAction && listServers(snapshot).some((one) => one.member === target && isServerDown(one))),
   };
 }

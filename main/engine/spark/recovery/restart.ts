@@ -148,6 +148,7 @@ export const restartDaemon = createRestartAction<SparkSnapshot, SparkMember>({
 /** Spark has no command that hands over the leadership. */
 export const failoverMaster = defineMemberAction<SparkSnapshot, SparkMember>({
   action: "spark/failover",
+  traits: ["failover", "switchover"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: takeoverMs,

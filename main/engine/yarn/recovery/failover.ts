@@ -28,6 +28,7 @@ const { stop, start } = createStopStartStepBuilders("yarn", conditions, { stopMs
  */
 export const failover = defineMemberAction<YarnSnapshot, ResourceManager>({
   action: "yarn/failover",
+  traits: ["failover", "switchover"],
   baseEffect: "interruption",
   answers: [],
   verifyWithinMs: 90_000,

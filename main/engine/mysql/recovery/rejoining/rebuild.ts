@@ -43,6 +43,7 @@ const unloggedStatement = "SET SESSION sql_log_bin = 0";
 /** Replaces a server's data with a copy of the primary's. The old data is kept, and is moved only once the copy is complete. */
 export const rebuildFromPrimary = defineMemberAction<MysqlSnapshot, MysqlServer>({
   action: "mysql/rebuild-from-primary",
+  traits: ["rebuild"],
   baseEffect: "possible-loss",
   preparesMembers: true,
   answers: [

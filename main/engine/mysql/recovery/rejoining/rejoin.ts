@@ -30,6 +30,7 @@ import { warnOfPrivilegedWriters } from "../switchover";
 /** Makes a former primary a replica with the data that it has, provided that the primary has all of its transactions. */
 export const rejoinAsReplica = defineMemberAction<MysqlSnapshot, MysqlServer>({
   action: "mysql/rejoin-as-replica",
+  traits: ["rejoin"],
   baseEffect: "change",
   answers: ["mysql/ServerStopped", "mysql/ReplicaDetached"],
   verifyWithinMs: 60_000,

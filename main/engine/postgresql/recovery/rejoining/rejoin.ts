@@ -22,6 +22,7 @@ import { checkSameSystemId } from "../../history/system-identifiers";
 /** Starts a stopped server as a standby of the current primary. */
 export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/rejoin-as-standby",
+  traits: ["rejoin"],
   baseEffect: "interruption",
   answers: ["postgresql/ServerStopped"],
   verifyWithinMs: 60_000,

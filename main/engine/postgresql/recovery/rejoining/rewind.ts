@@ -55,6 +55,7 @@ function createResyncAction(
   const isRewind = action === "postgresql/rewind-to-primary";
   return {
     action,
+    traits: [action === "postgresql/rewind-to-primary" ? "rewind" : "rebuild"],
     baseEffect: "possible-loss",
     preparesMembers: true,
     answers: [

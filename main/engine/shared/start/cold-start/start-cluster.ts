@@ -42,6 +42,7 @@ export function createStartClusterAction<S, M extends MemberWithProcess>(
       .length;
   return {
     action: `${engine}/start-cluster`,
+    traits: ["cluster-start"],
     baseEffect: "interruption",
     ordersStarts: true,
     answers,

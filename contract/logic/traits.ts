@@ -1,0 +1,72 @@
+// Reads what the engines declared. Data that was stored without traits is read through `stored-names.ts`.
+import type { Assessment } from "../model/assessment";
+import type { Finding, FindingKind, MemberHealthAndMetrics } from "../model/health";
+import type { RecoveryActionAvailability } from "../model/recovery";
+import type { FindingTrait, RecoveryTrait, RoleTrait, Trait, TraitTable } from "../model/traits";
+import { inferStoredKind, isStoredWithTrait } from "./stored-names";
+
+/** For the code of a metric, table, column, compared value or tolerance. `table` is an assessment's `traits`. */
+export function hasTrait(table: TraitTable | undefined, code: string, trait: Trait): boolean {
+  if (table === undefined) return isStoredWithTrait(code, trait);
+  return Object.hasOwn(table, code) && table[code]?.includes(trait) === true;
+}
+
+function carriesTrait(traits: readonly string[] | undefined, code: string, trait: Trait): boolean {
+  return traits?.includes(trait) ?? isStoredWithTrait(code, trait);
+}
+
+export function getFindingKind({ kind, code }: Pick<Finding, "kind" | "code">): FindingKind {
+  return kind ?? inferStoredKind(code);
+}
+
+export function hasFindingTrait({ code, traits }: Pick<Finding, "code" | "traits">, trait: FindingTrait): boolean {
+  return carriesTrait(traits, code, trait);
+}
+
+/** For a member, or for a role in the event history. A role that could not be read has no traits. */
+export function hasRoleTrait(
+  holder: {
+    readonly role: MemberHealthAndMetrics["role"] | string;
+    readonly roleTraits?: readonly string[] | undefined;
+  },
+  trait: RoleTrait,
+): boolean {
+  const { role, roleTraits } = holder;
+  if (typeof role === "string") return carriesTrait(roleTraits, role, trait);
+  return role.state === "known" && carriesTrait(roleTraits, String(role.value), trait);
+}
+
+/** An offer or a run. */
+interface Recovery {
+  readonly action: string;
+  readonly traits?: readonly string[] | undefined;
+}
+
+/** Returns true if the recovery has any of the traits. */
+export function hasRecoveryTrait({ action, traits }: Recovery, ...wanted: readonly RecoveryTrait[]): boolean {
+  return wanted.some((trait) => carriesTrait(traits, action, trait));
+}
+
+export function isLeaderChange(recovery: Recovery): boolean {
+  return hasRecoveryTrait(recovery, "failover", "switchover");
+}
+
+export function findOffer(
+  { recoveries }: Pick<Assessment, "recoveries">,
+  trait: RecoveryTrait,
+): RecoveryActionAvailability | undefined {
+  return recoveries.find((offer) => hasRecoveryTrait(offer, trait));
+}
+
+/** The messages that shared code raises under each engine's prefix, and that other parts act on. */
+type SharedMessageName =
+  | "gone.by-hand"
+  | "holds.clients-reach-leader"
+  | "needs-two-readings"
+  | "silent.once"
+  | "step.after-promotion"
+  | "tolerance.hosts";
+
+export function isSharedMessage({ code }: { readonly code: string }, name: SharedMessageName): boolean {
+  return code.endsWith(`/${name}`);
+}

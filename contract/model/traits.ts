@@ -1,0 +1,137 @@
+// What an engine's codes mean to the rest of Evenkeel. Engines declare it; no other code reads meaning from a name.
+import { z } from "zod";
+
+export type FindingTrait =
+  /** Several servers, or groups of them, accept writes independently. */
+  | "split-brain"
+  /** A state that a recovery's steps pass through, such as a replica that catches up. It raises no alert during the run. */
+  | "run-effect";
+
+export type RoleTrait =
+  | "leads"
+  /** Receives a leader's writes and can be promoted. */
+  | "replica"
+  | "stopped"
+  | "hung"
+  /** Says no more than that the process runs, so a list of a host's roles shows its service instead. */
+  | "plain";
+
+export type RecoveryTrait =
+  /** Replaces a leader that has failed. The `failover` command runs the engine's first such recovery. */
+  | "failover"
+  /** Replaces a working leader. The `switchover` command runs the first such recovery. */
+  | "switchover"
+  /** Takes every lead from its target, in a cluster without a single leader. It stands in for a switchover. */
+  | "demotion"
+  /** A leader change that clients do not discover by themselves. */
+  | "needs-redirect"
+  /** Writes always pause while it runs, so that outage is planned whatever the cluster's state. */
+  | "pauses-writes"
+  /** Its target may be the leader, which is an outage. That counts as planned if the cluster was healthy. */
+  | "restarts-leader"
+  /** Starts one server, and may be suggested for several at once. A start that decides who leads does not qualify. */
+  | "start"
+  /** Makes a replaced leader a replica, and refuses one that has anything its successor lacks. */
+  | "rejoin"
+  /** Makes it a replica by discarding those writes. */
+  | "rewind"
+  /** Makes it a replica by replacing all of its data. */
+  | "rebuild"
+  | "cluster-start"
+  | "cluster-stop"
+  /** Submits the jobs that a planned stop saved. */
+  | "resumes-jobs"
+  /** Its own steps rebalance data, so stopping the run pauses the transfer. */
+  | "moves-data"
+  | "removes-throttle";
+
+export type MetricTrait =
+  /** How far a replica is behind. Prometheus gets it in the metric's unit. */
+  | "lag"
+  /** The lag in bytes and in time, as they are shown for the target of a failover. */
+  | "lag-bytes"
+  | "lag-time"
+  /** Charted under the title "Replication lag", or its counterpart for time, instead of a short table heading. */
+  | "lag-title"
+  | "lag-time-title"
+  /** The metric or column that the Consistency tab charts. */
+  | "lag-chart"
+  /** A rate of work. It is summed over the servers, and a drop is an anomaly. */
+  | "throughput"
+  /** Another amount that is summed over the servers. */
+  | "additive"
+  /** Every server reports the value of the whole cluster. */
+  | "cluster-wide"
+  /** Drawn behind the timeline. */
+  | "workload"
+  /** A ratio of which more is worse. */
+  | "utilisation"
+  /** Names the kind of daemon. */
+  | "service"
+  /** A default column of the server table. Two are shown, and `first-column` takes precedence. */
+  | "column"
+  | "first-column"
+  /** An amount, and the metric that holds its limit. */
+  | LimitedAmount
+  | `${LimitedAmount}-limit`
+  /** Keeps the metric's chart while no server reports a value, and thus a unit. */
+  | `in-${(typeof chartUnits)[number]}`;
+
+export const limitedAmounts = ["sessions", "memory", "files"] as const;
+type LimitedAmount = (typeof limitedAmounts)[number];
+export const chartUnits = ["bytes", "bytes-per-second", "per-second", "count", "ratio", "duration"] as const;
+
+export type TableTrait =
+  /** Describes the copies of the data. Consistency is unknown while it is incomplete. */
+  | "copies"
+  /** Shown before the other tables. */
+  | "integrity"
+  /** Left out if there is a partition map. */
+  | "partitions"
+  | "checkpoints"
+  /** Drawn on the Balance tab, from the columns `queue-used` and `queue-share`. */
+  | "queues";
+
+export type ColumnTrait =
+  /** Each row's values are stored and charted. */
+  | "history"
+  /** The log that is kept for a replica. */
+  | "retained-log"
+  | "queue-used"
+  | "queue-share"
+  /** The topology's arrows come from these: a row's source, the state of its link, and its lag. */
+  | "link-source"
+  | "link-state"
+  | "link-lag"
+  /** The value of a `link-state` cell that means that it works, and the reason for a missing value that means that it does not. */
+  | "link-up"
+  | "link-cut";
+
+export type ClaimTrait =
+  /**
+   * No healthy cluster disagrees on this value for long. Other values need a rule of their own, because they may differ by
+   * design: a cascading standby names another upstream, and one server can have several names.
+   */
+  | "must-agree"
+  /** A disagreement misdirects clients, so the first poll reports it without a wait. */
+  | "misdirects";
+
+export type Trait =
+  | FindingTrait
+  | RoleTrait
+  | RecoveryTrait
+  | MetricTrait
+  | TableTrait
+  | ColumnTrait
+  | ClaimTrait
+  /** A tolerance that counts the leader with its successors, and falls to zero without a sole leader. */
+  | "leadership"
+  /** On an engine's title: its clusters keep no copies of their users' data. */
+  | "no-data";
+
+/** Not an enum, so that a trait from a later version is ignored. Read it with the functions in `logic/traits.ts`. */
+export const traitsSchema = z.array(z.string());
+
+/** Traits by message code. */
+export const traitTableSchema = z.record(z.string(), traitsSchema);
+export type TraitTable = z.infer<typeof traitTableSchema>;

@@ -1,0 +1,16 @@
+import { declareTraits } from "../api/traits";
+
+export const traits = declareTraits("cassandra", {
+  "split-brain": ["cassandra/Split", "cassandra/RingOfItsOwn"],
+  // A drain stops gossip and closes the client port, and a node that starts opens that port last.
+  "run-effect": ["cassandra/GossipStopped", "cassandra/ClientPortClosed", "cassandra/NodeNotHeard"],
+  "lag-chart": ["cassandra/figure.hintFiles"],
+  additive: ["cassandra/figure.load"],
+  column: ["cassandra/figure.requests", "cassandra/figure.compactionsWaiting"],
+  "in-per-second": ["cassandra/figure.requests"],
+  "in-bytes": ["cassandra/figure.load"],
+  copies: ["cassandra/table.hints", "cassandra/table.repairs"],
+  integrity: ["cassandra/table.repairs"],
+  "must-agree": ["cassandra/claim.ring"],
+  misdirects: ["cassandra/claim.ring"],
+});

@@ -1,0 +1,14 @@
+import { declareTraits } from "../api/traits";
+
+export const traits = declareTraits("etcd", {
+  "split-brain": ["etcd/TwoLeaders"],
+  "run-effect": ["etcd/MemberBehind"],
+  utilisation: ["etcd/figure.quotaUsed", "etcd/figure.filesUsed"],
+  column: ["etcd/figure.requests", "etcd/figure.quotaUsed"],
+  "in-duration": ["etcd/figure.fsync"],
+  copies: ["etcd/table.raft"],
+  history: ["etcd/column.behind", "etcd/column.unapplied"],
+  "lag-chart": ["etcd/column.behind"],
+  "link-lag": ["etcd/column.behind"],
+  "must-agree": ["etcd/claim.term", "etcd/claim.members"],
+});

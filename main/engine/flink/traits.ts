@@ -1,0 +1,19 @@
+import { declareTraits } from "../api/traits";
+
+export const traits = declareTraits("flink", {
+  "no-data": ["flink/title"],
+  "run-effect": [
+    "flink/NoStandby",
+    "flink/TaskManagerNotRegistered",
+    "flink/NoFreeSlots",
+    "flink/JobNotRunning",
+    "flink/JobScaledDown",
+  ],
+  replica: ["flink/role.standby"],
+  plain: ["flink/role.running"],
+  service: ["flink/figure.service"],
+  copies: ["flink/table.checkpoints"],
+  checkpoints: ["flink/table.checkpoints"],
+  history: ["flink/column.checkpointAge", "flink/column.backpressure", "flink/column.pendingRecords"],
+  leadership: ["flink/tolerance.jobManagers"],
+});

@@ -1,0 +1,30 @@
+import { declareTraits, type TraitDeclarations } from "../api/traits";
+import { daemonTraits } from "../shared/daemons/traits";
+
+const own: TraitDeclarations = {
+  "split-brain": ["hdfs/TwoActiveNameNodes"],
+  "run-effect": [
+    "hdfs/StillStarting",
+    "hdfs/StandbyNotReady",
+    "hdfs/StandbyLacksDataNodes",
+    "hdfs/StandbyBehind",
+    "hdfs/JournalNodesSkipped",
+    "hdfs/DataNodeSilent",
+    "hdfs/DataNodeNotRegistered",
+    "hdfs/DataNodeInMaintenance",
+    "hdfs/DataNodeEmptying",
+    "hdfs/BlocksUnderReplicated",
+  ],
+  lag: ["hdfs/figure.lag"],
+  "lag-title": ["hdfs/figure.lag"],
+  "cluster-wide": ["hdfs/figure.used"],
+  "first-column": ["hdfs/figure.stored", "hdfs/figure.free"],
+  column: ["hdfs/figure.lag"],
+  "in-ratio": ["hdfs/figure.used"],
+  copies: ["hdfs/table.transactions", "hdfs/table.lostFiles"],
+  integrity: ["hdfs/table.lostFiles"],
+  "must-agree": ["hdfs/claim.epoch", "hdfs/claim.lock"],
+  leadership: ["hdfs/tolerance.nameNodes"],
+};
+
+export const traits = declareTraits("hdfs", own, daemonTraits);

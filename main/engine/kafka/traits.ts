@@ -1,0 +1,25 @@
+import { declareTraits } from "../api/traits";
+
+export const traits = declareTraits("kafka", {
+  "run-effect": ["kafka/PartitionsLackReplicas", "kafka/PartitionsAtMinimum", "kafka/LeadersNotPreferred"],
+  leads: ["kafka/role.combined-leader"],
+  throughput: [
+    "kafka/figure.messages",
+    "kafka/figure.bytesIn",
+    "kafka/figure.bytesOut",
+    "kafka/figure.logGrowth",
+    "kafka/figure.networkSent",
+  ],
+  workload: ["kafka/figure.messages"],
+  files: ["kafka/figure.openFiles"],
+  "files-limit": ["kafka/figure.maxFiles"],
+  "in-per-second": ["kafka/figure.messages"],
+  "in-bytes-per-second": ["kafka/figure.bytesIn", "kafka/figure.bytesOut"],
+  "in-bytes": ["kafka/figure.data"],
+  copies: ["kafka/table.partitions"],
+  partitions: ["kafka/table.partitions"],
+  history: ["kafka/column.waiting", "kafka/column.behind", "kafka/column.read"],
+  "lag-chart": ["kafka/column.waiting"],
+  "must-agree": ["kafka/claim.brokers", "kafka/claim.leader", "kafka/claim.epoch"],
+  misdirects: ["kafka/claim.brokers"],
+});

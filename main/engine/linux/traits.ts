@@ -1,0 +1,6 @@
+import { declareTraits } from "../api/traits";
+
+export const traits = declareTraits("linux", {
+  utilisation: ["linux/figure.cpu", "linux/figure.memoryUsed", "linux/figure.fullestDisk"],
+  additive: ["linux/figure.load"],
+});

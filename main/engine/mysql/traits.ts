@@ -1,0 +1,17 @@
+import { declareTraits } from "../api/traits";
+
+export const traits = declareTraits("mysql", {
+  "split-brain": ["mysql/TwoPrimaries", "mysql/ClusterSplit", "mysql/WriterOutsideCluster"],
+  "run-effect": ["mysql/ReceiverStopped", "mysql/ApplierStopped", "mysql/ReplicaDetached", "mysql/ReplicaLagging"],
+  lag: ["mysql/figure.lagTime", "mysql/figure.lagTransactions"],
+  "lag-time": ["mysql/figure.lagTime"],
+  "lag-time-title": ["mysql/figure.lagTime"],
+  workload: ["mysql/figure.commits"],
+  "first-column": ["mysql/figure.pairSide", "mysql/figure.pairInbound"],
+  column: ["mysql/figure.requests"],
+  copies: ["mysql/table.roles"],
+  "link-source": ["mysql/column.upstream"],
+  "link-state": ["mysql/column.link"],
+  "link-lag": ["mysql/column.lagBytes"],
+  "link-up": ["mysql/link.up"],
+});

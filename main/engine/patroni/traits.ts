@@ -1,0 +1,21 @@
+import { declareTraits } from "../api/traits";
+
+export const traits = declareTraits("patroni", {
+  "split-brain": ["patroni/TwoPrimaries"],
+  "run-effect": [
+    "patroni/SlotSoonLost",
+    "patroni/NotStreaming",
+    "patroni/ReplicaLagging",
+    "patroni/ReplayBehind",
+    "patroni/TimelineBehind",
+  ],
+  leads: ["patroni/role.standby-leader"],
+  lag: ["patroni/figure.lag"],
+  "lag-bytes": ["patroni/figure.lag"],
+  "lag-title": ["patroni/figure.lag"],
+  "lag-chart": ["patroni/figure.lag"],
+  column: ["patroni/figure.lag"],
+  copies: ["patroni/table.roles"],
+  "link-lag": ["patroni/column.lag"],
+  "must-agree": ["patroni/claim.members", "patroni/claim.paused"],
+});

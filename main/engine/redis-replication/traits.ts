@@ -1,0 +1,8 @@
+import { declareTraits, type TraitDeclarations } from "../api/traits";
+import { redisServerTraits } from "../shared/redis-server/traits";
+
+const own: TraitDeclarations = {
+  "split-brain": ["redis-replication/SeveralMasters"],
+};
+
+export const traits = declareTraits("redis-replication", own, redisServerTraits);

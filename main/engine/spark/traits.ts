@@ -1,0 +1,19 @@
+import { declareTraits, type TraitDeclarations } from "../api/traits";
+import { daemonTraits } from "../shared/daemons/traits";
+
+const own: TraitDeclarations = {
+  "no-data": ["spark/title"],
+  "split-brain": ["spark/TwoActiveMasters"],
+  "run-effect": [
+    "spark/WorkerNotRegistered",
+    "spark/WorkerHeartbeatOld",
+    "spark/WorkerDecommissioned",
+    "spark/ExecutorsLost",
+  ],
+  column: ["spark/figure.usedMemory"],
+  history: ["spark/column.inputRate", "spark/column.processingRate"],
+  "must-agree": ["spark/claim.leader"],
+  leadership: ["spark/tolerance.masters"],
+};
+
+export const traits = declareTraits("spark", own, daemonTraits);

@@ -1,0 +1,19 @@
+import { declareTraits, type TraitDeclarations } from "../api/traits";
+import { daemonTraits } from "../shared/daemons/traits";
+
+const own: TraitDeclarations = {
+  "no-data": ["yarn/title"],
+  "split-brain": ["yarn/TwoActiveResourceManagers"],
+  "run-effect": ["yarn/StillStarting", "yarn/NodeManagerNotRegistered", "yarn/NodeManagerEmptying"],
+  workload: ["yarn/figure.containers"],
+  "first-column": ["yarn/figure.containers", "yarn/figure.heap"],
+  "in-bytes": ["yarn/figure.memoryUsed"],
+  queues: ["yarn/table.queues"],
+  "queue-used": ["yarn/column.used"],
+  "queue-share": ["yarn/column.share"],
+  history: ["yarn/column.wanted"],
+  "must-agree": ["yarn/claim.active"],
+  leadership: ["yarn/tolerance.resourceManagers"],
+};
+
+export const traits = declareTraits("yarn", own, daemonTraits);

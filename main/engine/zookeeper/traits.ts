@@ -1,0 +1,14 @@
+import { declareTraits } from "../api/traits";
+
+export const traits = declareTraits("zookeeper", {
+  "split-brain": ["zookeeper/TwoLeaders", "zookeeper/ServesAlone"],
+  "run-effect": ["zookeeper/ServerBehind"],
+  column: ["zookeeper/figure.latency"],
+  "in-duration": ["zookeeper/figure.latency"],
+  "in-count": ["zookeeper/figure.connections"],
+  copies: ["zookeeper/table.transactions"],
+  history: ["zookeeper/column.behind"],
+  "lag-chart": ["zookeeper/column.behind"],
+  "link-lag": ["zookeeper/column.behind"],
+  "must-agree": ["zookeeper/claim.acceptedEpoch"],
+});
