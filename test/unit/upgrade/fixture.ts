@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { onTestFinished, vi } from "vitest";
 import { runCommand } from "../../../main/cli/command";
@@ -9,18 +9,26 @@ import { createCore } from "../../../main/core/core";
 import { buildHashChainedLine, initialChainDigest } from "../../../main/files/hash-chain";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
 
-export const releasedFormats = [1, 2, 3];
+/** A format, followed by a commit if a later release stored more in the same format. */
+type Release = number | string;
 
-const fixtureFile = (format: number, ...names: string[]) =>
+export const releases: readonly Release[] = [1, 2, 3, "3-9f25ed58"];
+
+const fixtureFile = (format: Release, ...names: string[]) =>
   join(import.meta.dirname, "../../fixtures", `format-${format}`, ...names);
 
+/** Lists the data directories of a fixture. */
+export function listParts(format: Release): string[] {
+  return readdirSync(fixtureFile(format)).filter((name) => statSync(fixtureFile(format, name)).isDirectory());
+}
+
 /** Returns the output that the released build printed when the fixture was recorded. */
-export function readReleased(format: number) {
+export function readReleased(format: Release) {
   return JSON.parse(readFileSync(fixtureFile(format, "released.json"), "utf8"));
 }
 
 /** Each message code of a released build, with its parameter names. */
-export function readReleasedCodes(format: number): [string, string[]][] {
+export function readReleasedCodes(format: Release): [string, string[]][] {
   const text = gunzipSync(readFileSync(fixtureFile(format, "message-codes.txt.gz"))).toString();
   return text
     .trimEnd()
@@ -30,13 +38,16 @@ export function readReleasedCodes(format: number): [string, string[]][] {
 }
 
 /** Unpacks a fixture for one test. The clock is set to just after the recording, and every host is a closed port on loopback. */
-export function openFixture(format: number) {
+export function openFixture(format: Release, part = "data") {
   const work = mkdtempSync(join(tmpdir(), "evenkeel-upgrade-"));
   const data = join(work, "data");
   const sshConfigPath = join(work, "ssh_config");
-  mkdirSync(data);
-  for (const name of readdirSync(fixtureFile(format, "data")))
-    writeFileSync(join(data, name.replace(/\.gz$/, "")), gunzipSync(readFileSync(fixtureFile(format, "data", name))));
+  for (const name of readdirSync(fixtureFile(format, part), { recursive: true, encoding: "utf8" })) {
+    if (!name.endsWith(".gz")) continue;
+    const path = join(data, name.slice(0, -".gz".length));
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, gunzipSync(readFileSync(fixtureFile(format, part, name))));
+  }
   writeFileSync(sshConfigPath, "Host *\n  HostName 127.0.0.1\n  Port 9\n  IdentityAgent none\n", { mode: 0o600 });
   const shiftMs = Number(readReleased(format).recordedAt) + 60_000 - Date.now();
   const realNow = Date.now;

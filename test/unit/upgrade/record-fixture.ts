@@ -1,24 +1,34 @@
 /**
- * Records the fixture of a released format: `tsx test/unit/upgrade/record-fixture.ts FORMAT CHECKOUT`.
- * CHECKOUT is the built commit of that release. Its own core and command line write the data, against a real PostgreSQL cluster.
+ * Records the fixture of a release: `tsx test/unit/upgrade/record-fixture.ts NAME CHECKOUT`.
+ * NAME is its format, followed by its commit if that format already has a fixture, as in `3-9f25ed58`.
+ * CHECKOUT is the built commit of that release. Its own core and command line write the data, against real clusters.
  */
 import { execFileSync, fork, spawnSync } from "node:child_process";
 import { EventEmitter, once } from "node:events";
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import type { RequestOutput, RequestReply, RequestName, RequestInput } from "../../../contract/ipc/channels";
 import type { RunRecord } from "../../../contract/model/recovery";
 import type { MessageToElectron } from "../../../main/ipc/process-protocol";
-import { startEmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
+import { startEmbeddedCluster, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
+import { superuser } from "../../../tools/lab/embedded/streaming";
+import { startLab } from "../../../tools/lab/start-lab";
+import { isolateNetwork } from "../../../tools/setup/isolation/network";
 import { listKeys } from "./json-keys";
 import { recordFlags, recordScript } from "./record-script";
 
-const format = Number(process.argv[2]);
-const checkout = process.argv[3];
-if (!Number.isInteger(format) || checkout === undefined) throw new Error("usage: record-fixture.ts FORMAT CHECKOUT");
+const [fixtureName = "", checkout] = process.argv.slice(2);
+const format = Number.parseInt(fixtureName);
+if (!Number.isInteger(format) || checkout === undefined) throw new Error("usage: record-fixture.ts NAME CHECKOUT");
+if (process.env.EVENKEEL_FIXTURE_NETWORK === undefined) {
+  const [program, ...args] = isolateNetwork([process.execPath, ...process.execArgv, ...process.argv.slice(1)]);
+  const env = { ...process.env, EVENKEEL_FIXTURE_NETWORK: "own" };
+  process.exit(spawnSync(program, args, { env, stdio: "inherit" }).status ?? 1);
+}
 const build = resolve(checkout, "out/main");
+const fixture = join(import.meta.dirname, "../../fixtures", `format-${fixtureName}`);
 const preload = ["--require", join(import.meta.dirname, "released-process.cjs")];
 // A fixed path, because it becomes part of the inventory and the journal.
 const work = "/tmp/evenkeel-fixture";
@@ -77,8 +87,54 @@ function evenkeel(...argv: readonly string[]): string {
   return stdout;
 }
 
+/** Stores a verification, an accepted difference between settings, a backup source and a report schedule. */
+async function recordRoutineWork(cluster: EmbeddedCluster): Promise<void> {
+  await cluster.psql("keel-1", "CREATE TABLE orders (id int PRIMARY KEY); INSERT INTO orders VALUES (1), (2)");
+  await cluster.psql("keel-3", "ALTER SYSTEM SET work_mem = '12MB'");
+  await cluster.psql("keel-3", "SELECT pg_reload_conf()");
+  evenkeel("verify", "orders", "--unthrottled");
+  evenkeel("verify", "orders", "--schedule", "30d");
+  const { entries } = JSON.parse(runCommand("drift", "orders", "--json").stdout);
+  const { code } = entries.find(({ setting }) => setting === "work_mem");
+  evenkeel("drift", "orders", "--accept-difference", code, "--reason", "serves reports");
+
+  const { binDirectory, socketDirectory, postgresPort } = cluster.nodes[1];
+  const dump = `${binDirectory}/pg_dump -h ${socketDirectory} -p ${postgresPort} -U ${superuser} postgres`;
+  execFileSync("ssh", ["-F", sshConfigPath, "keel-2", `${dump} >${socketDirectory}/orders-1.sql`]);
+  evenkeel("backups", "add", "orders", "dump", "keel-2", `${socketDirectory}/orders-*.sql`, "--every", "12h");
+  evenkeel("alerts", "add", "managers", "webhook", "--url", "env:FIXTURE_PAGER_URL", "--report", "weekly");
+}
+
+/** PostgreSQL has no planned stop, so this uses the lab's etcd and a data directory of its own. */
+async function recordPlannedStop(): Promise<void> {
+  const cluster = await startLab("etcd");
+  try {
+    cpSync(cluster.sshConfigPath, sshConfigPath);
+    evenkeel("add", "e1", "--name", "locks");
+    const { plan } = JSON.parse(evenkeel("platform", "stop", "locks", "--dry-run", "--json"));
+    evenkeel("platform", "stop", "locks", "--fingerprint", plan.fingerprint, "--reason", "power work");
+  } finally {
+    await cluster.stop();
+  }
+  saveDataDirectory("planned-stop");
+  rmSync(data, { recursive: true });
+}
+
+function saveDataDirectory(part: string): void {
+  rmSync(join(fixture, part), { recursive: true, force: true });
+  for (const name of readdirSync(data, { recursive: true, encoding: "utf8" })) {
+    if (!statSync(join(data, name)).isFile()) continue;
+    const path = join(fixture, part, `${name}.gz`);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, gzipSync(readFileSync(join(data, name)), { level: 9 }));
+  }
+}
+
 rmSync(work, { recursive: true, force: true });
 mkdirSync(work, { mode: 0o755 });
+// Verification, backups, incidents and platforms came in one release, which kept format 3.
+const hasPlatforms = /^ {2}platform\b/m.test(runCommand("--help").stdout);
+if (hasPlatforms) await recordPlannedStop();
 const lab = await startEmbeddedCluster({ directory: join(work, "hosts") });
 try {
   cpSync(lab.sshConfigPath, sshConfigPath);
@@ -95,6 +151,7 @@ try {
     await core.ask("automatic:allow", { clusterId, kind: "start", mode: "dry-run" });
     await core.ask("settings:change", { clusterId, members: ["keel-3"], change: { serverName: "keel-3.example" } });
   }
+  if (hasPlatforms) await recordRoutineWork(lab);
   await pause(6_000);
   await lab.killPrimary();
   for (let poll = 0; poll < 3; poll += 1) await pause(1_500).then(() => core.ask("cluster:refresh", { clusterId }));
@@ -111,6 +168,7 @@ try {
   if (format >= 2)
     await core.ask("cluster:mute", { clusterId, untilMs: Date.now() + 3_600_000, reason: "failover drill" });
   await core.end("close");
+  if (hasPlatforms) evenkeel("incidents", "note", "last", "电源故障: the power supply failed");
 
   // Creates the in-doubt run: the core is killed after it sends a step, and the hosts are down when it restarts.
   core = startCore(false);
@@ -155,14 +213,10 @@ const released = {
   reportKeys: listKeys(report),
 };
 
-const fixture = join(import.meta.dirname, "../../fixtures", `format-${format}`);
-rmSync(join(fixture, "data"), { recursive: true, force: true });
-mkdirSync(join(fixture, "data"), { recursive: true });
-for (const name of readdirSync(data))
-  writeFileSync(join(fixture, "data", `${name}.gz`), gzipSync(readFileSync(join(data, name)), { level: 9 }));
+saveDataDirectory("data");
 const answers = format >= 3 && {
   flagsByCommand: recordFlags(runCommand),
-  script: recordScript(runCommand, runs[0]!.runId, runs[1]!.runId),
+  script: recordScript(runCommand, runs[0]!.runId, runs[1]!.runId, hasPlatforms),
 };
 writeFileSync(join(fixture, "released.json"), `${JSON.stringify({ ...released, ...answers }, null, 2)}\n`);
 

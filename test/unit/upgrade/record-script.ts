@@ -9,9 +9,12 @@ const storedLines = ["list", "login orders", "automatic orders", "maintenance", 
 const dropWording = (key: string, value: unknown) => (key === "text" ? undefined : value);
 
 /** Changes the data directory, and ends by removing the cluster. */
-export function recordScript(run: RunCommand, doneRunId: string, openRunId: string) {
+export function recordScript(run: RunCommand, doneRunId: string, openRunId: string, hasPlatforms: boolean) {
   return [
     ...storedLines,
+    ...(hasPlatforms
+      ? ["verify orders --last", "incidents", "incidents show last", "platform orders", "backups orders"]
+      : []),
     ...["status", "check", "doctor", "actions", "runs", "settings", "certificates", "dismiss"].map(
       (name) => `${name} orders`,
     ),

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { DatabaseSync } from "@photostructure/sqlite";
@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest";
 import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/catalogue";
 import { currentFormatVersion } from "../../../main/files/format-version";
-import { openFixture, readReleased, readReleasedCodes, releasedFormats } from "./fixture";
+import { listParts, openFixture, readReleased, readReleasedCodes, releases } from "./fixture";
 import { listKeys } from "./json-keys";
 
 function listMessages(value) {
@@ -23,7 +23,7 @@ function readRows(path: string) {
   return rows;
 }
 
-describe.each(releasedFormats)("data written by format %i", (format) => {
+describe.each(releases)("data written by format %s", (format) => {
   const released = readReleased(format);
   const exportReport = async (fixture, ...flags: string[]) => {
     const path = join(fixture.work, "report");
@@ -151,9 +151,10 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
     }
   });
 
-  it("contains no key, password or path from the machine that recorded it", () => {
-    const fixture = openFixture(format);
-    const text = readdirSync(fixture.data)
+  it.each(listParts(format))("contains no key, password or path from the machine that recorded it, in %s", (part) => {
+    const fixture = openFixture(format, part);
+    const text = readdirSync(fixture.data, { recursive: true, encoding: "utf8" })
+      .filter((name) => statSync(join(fixture.data, name)).isFile())
       .flatMap((name) =>
         name.endsWith(".sqlite")
           ? readRows(join(fixture.data, name))
@@ -163,7 +164,7 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
           : fixture.read(name),
       )
       .join("\n");
-    expect(text).toContain("keel-2");
+    expect(text).toContain(fixture.readJson("inventory.json")[0].nodes[1].node);
     expect(text.match(/PRIVATE KEY|password=[^*\s]|(?<![\w-])\/(?:home|root|srv|work|Users)\/\S*/g)).toBeNull();
   });
 
@@ -185,7 +186,7 @@ describe.each(releasedFormats)("data written by format %i", (format) => {
   });
 });
 
-describe.each(releasedFormats.slice(1))("data that format %i has and format 1 lacked", (format) => {
+describe.each(releases.slice(1))("data that format %s has and format 1 lacked", (format) => {
   it("loads: environment, mute, permissions, maintenance, incident and past assessments", async () => {
     const fixture = openFixture(format);
     const [{ clusterId, addedAt }] = fixture.readJson("inventory.json");
@@ -215,4 +216,34 @@ it("keeps the last leader that format 3 stored in leaders.json, although no host
   const fixture = openFixture(3);
   await fixture.evenkeel("status", "orders");
   expect(fixture.readJson("engine-memory.json")).toMatchObject([{ value: { member: "keel-2", timeline: 2 } }]);
+});
+
+describe.each(releases.slice(3))("data that format %s added to format 3", (format) => {
+  it("loads: verification, accepted difference, backup source, report schedule and incident note", async () => {
+    const fixture = openFixture(format);
+    const [{ clusterId }] = fixture.readJson("inventory.json");
+    const { ask } = fixture.openCore();
+    expect(await ask("verify:read", { clusterId })).toMatchObject({
+      everyMs: 30 * 86_400_000,
+      current: { state: "done", result: "equal" },
+    });
+    // A drift report needs the servers, so this checks that the acceptance survives a rewrite of its file.
+    await ask("verify:schedule", { clusterId, everyMs: null });
+    expect(fixture.readJson("comparisons.json")).toMatchObject([
+      { everyMs: null, accepted: [{ reason: "serves reports" }] },
+    ]);
+    expect((await fixture.evenkeel("backups", "orders", "--json")).out).toContain("/orders-1.sql");
+    expect((await fixture.evenkeel("alerts", "--json")).out).toContain('"weekly"');
+    expect((await fixture.evenkeel("incidents", "show", "last")).out).toContain("电源故障: the power supply failed");
+    expect(await ask("damage:read")).toEqual([]);
+  });
+
+  it("knows that a platform was stopped on purpose", async () => {
+    const fixture = openFixture(format, "planned-stop");
+    const platform = await fixture.evenkeel("platform", "locks", "--json");
+    expect(JSON.parse(platform.out).run).toMatchObject({ direction: "stop", state: "done" });
+    expect(platform.err).toBe("");
+    const { clusters } = JSON.parse((await fixture.evenkeel("status", "--json")).out);
+    expect(clusters[0].findings.map(({ code }) => code)).toContain("platform/PlannedStop");
+  });
 });

@@ -1,9 +1,9 @@
 // Replays what a released command line answered. Formats before 3 had neither `--json` nor help for each command.
 import { describe, expect, it } from "vitest";
-import { openFixture, readReleased, releasedFormats } from "./fixture";
+import { openFixture, readReleased, releases } from "./fixture";
 import { listTypedKeys } from "./json-keys";
 
-describe.each(releasedFormats.filter((format) => format >= 3))("a script written for format %i", (format) => {
+describe.each(releases.slice(2))("a script written for format %s", (format) => {
   const { script, flagsByCommand } = readReleased(format);
 
   it("gets the same exit codes, JSON keys and types, and stored values", async () => {
