@@ -2,7 +2,7 @@ import { pathToFileURL } from "node:url";
 import type { Plugin } from "vite";
 import { loadScript } from "../main/ssh/script";
 
-const scriptCall = /loadScript\(\s*new URL\(\s*"([^"]+)",\s*import\.meta\.url,?\s*\),?\s*\)/g;
+export const scriptCall = /loadScript\(\s*new URL\(\s*"([^"]+)",\s*import\.meta\.url,?\s*\),?\s*\)/g;
 
 /**
  * Puts the text of each host script into the bundle. Vite's `?raw` suffix would do the same, but the tools and the

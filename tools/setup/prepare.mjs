@@ -32,7 +32,7 @@ const packages = {
   tests: ["openssh-server", "openssh-client", "putty-tools", "libpam-oath", "procps", "util-linux"],
   // Only CI installs these packages. Elsewhere, a test that needs a missing one is skipped with the reason.
   ci: [
-    ...["git", "rpm", "man-db"],
+    ...["git", "rpm", "man-db", "shellcheck"],
     ...["postgresql", "ansible-core", "sudo", "zsh", "mksh", "fish", "tcsh", "busybox", "gnome-keyring", "dbus"],
     ...["redis-server", "krb5-kdc", "krb5-admin-server", "krb5-user", "dbus-tests"],
     ...["weston", "x11-utils"],

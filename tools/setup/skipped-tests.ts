@@ -51,7 +51,7 @@ export function checkWindowRequirements(): string | null {
   }
 }
 
-function checkProgramInstalled(program: string): string | null {
+export function checkProgramInstalled(program: string): string | null {
   const directories = [...(process.env.PATH ?? "").split(delimiter), "/usr/sbin"];
   return directories.some((directory) => existsSync(join(directory, program))) ? null : `no ${program}`;
 }

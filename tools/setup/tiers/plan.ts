@@ -1,7 +1,8 @@
 // The phases to run for a test tier and its options.
 import { describeMissingPrerequisite } from "../../lab/embedded/embedded-cluster";
 import { getSshdPath } from "../../lab/sshd";
-import { checkWindowRequirements } from "../skipped-tests";
+import { listHostScripts } from "../host-scripts";
+import { checkProgramInstalled, checkWindowRequirements } from "../skipped-tests";
 import { findLinuxUnitFiles } from "../test-files";
 import { listSelectableTests, needsLab } from "./catalogue";
 import { findChanges } from "./changes";
@@ -32,11 +33,17 @@ export function planDefault(unit = stages.unitStage): TestPlan {
   const { stage, skipped } = chooseEndToEndStage(
     unit === stages.longUnitStage || process.env.EVENKEEL_WHOLE_MAIN_JOB === "true",
   );
+  const shellLint = chooseShellLintStage();
   return {
     // The main job mostly waits, and the static checks use one core.
-    phases: [[...runInSequence(unit), ...runInSequence(stages.buildStage, ...stage, ...stages.staticCheckStages)]],
+    phases: [
+      [
+        ...runInSequence(unit),
+        ...runInSequence(stages.buildStage, ...stage, ...stages.staticCheckStages, ...shellLint.stage),
+      ],
+    ],
     summary: [],
-    outcomes: [...skipped, ...listSkippedUnitFiles()].map(countSkipped),
+    outcomes: [...skipped, ...shellLint.skipped, ...listSkippedUnitFiles()].map(countSkipped),
   };
 }
 
@@ -45,10 +52,20 @@ function listSkippedUnitFiles(): readonly string[] {
   return findLinuxUnitFiles().map((file) => `${file} (it runs Linux programs on this computer)`);
 }
 
-function chooseEndToEndStage(isWhole: boolean): {
+/** What this machine can run of a check, and the names of what it cannot. */
+interface StageChoice {
   readonly stage: readonly stages.TestStage[];
   readonly skipped: readonly string[];
-} {
+}
+
+function chooseShellLintStage(): StageChoice {
+  const whyNot = checkProgramInstalled("shellcheck");
+  if (whyNot !== null) return { stage: [], skipped: [`ShellCheck on the host scripts (${whyNot})`] };
+  const scripts = listHostScripts();
+  return { stage: scripts.length === 0 ? [] : [stages.defineShellLintStage(scripts)], skipped: [] };
+}
+
+function chooseEndToEndStage(isWhole: boolean): StageChoice {
   const noCluster = describeMissingPrerequisite();
   const noWindow = checkWindowRequirements();
   if (noCluster !== null) {

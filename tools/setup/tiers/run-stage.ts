@@ -51,6 +51,7 @@ function buildCommand({
   isUnprivileged,
   command: [program, ...words],
 }: TestStage): readonly [string, ...string[]] {
+  if (program === "shellcheck") return [program, ...words];
   const [file, args] = program === "npm" ? buildNpmCommand(words) : buildPackageCommand(program, words);
   if (isUnprivileged === true) return asOrdinaryAccount(args, "denied");
   // For Vitest's lab files, the worker pool isolates the network.

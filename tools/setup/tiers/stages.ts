@@ -6,7 +6,7 @@ import { exhaustiveFiles } from "./exhaustive-tests";
 
 export interface TestStage {
   readonly name: string;
-  /** The command line. Its first element is npm or a program in node_modules/.bin. */
+  /** The command line. Its first element is npm, shellcheck or a program in node_modules/.bin. */
   readonly command: readonly [string, ...string[]];
   readonly environment?: Readonly<Record<string, string>>;
   /**
@@ -49,6 +49,10 @@ export const staticCheckStages: readonly TestStage[] = [
   { name: "lint", command: ["oxlint"] },
   { name: "formatting", command: ["oxfmt", "--check", "."] },
 ];
+
+export function defineShellLintStage(scripts: readonly string[]): TestStage {
+  return { name: "shell-lint", command: ["shellcheck", ...scripts] };
+}
 
 export const typedLintStage: TestStage = {
   name: "typed-lint",
