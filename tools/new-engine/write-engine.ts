@@ -49,12 +49,6 @@ export function writeEngine(root: string, name: string): readonly string[] {
     [/export const engines: readonly AnyEngine\[\] = \[/, `${variable}, `],
   );
   insertIntoFile(
-    "main/core/message-codes.d.ts",
-    [/^/, `import type ${variable} from "../engine/${name}/messages.en.json";\n`],
-    [/type OfEngines = /, `typeof ${variable} & `],
-  );
-  insertIntoFile("main/engine/shared/messages.ts", [/export type ServerEngineId =(?:\n {2}\|)?/, ` "${name}" |`]);
-  insertIntoFile(
     "tools/lab/clusters/recipes.ts",
     [/import type \{ ClusterRecipe \} from "\.\/cluster-recipe";\n/, `import { ${variable} } from "./${name}";\n`],
     [/export const clusterRecipes: readonly ClusterRecipe\[\] = \[/, `${variable}, `],

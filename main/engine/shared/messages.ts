@@ -3,24 +3,12 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
 /**
- * The IDs of the engines whose members are server processes. These engines share common messages, each under its own
- * prefix.
+ * The engines whose members are server processes. They share common messages, each under its own prefix. An engine adds its
+ * ID in its `codes.d.ts`.
  */
-export type ServerEngineId =
-  | "etcd"
-  | "flink"
-  | "spark"
-  | "kafka"
-  | "hdfs"
-  | "yarn"
-  | "mysql"
-  | "patroni"
-  | "postgresql"
-  | "redis-cluster"
-  | "redis-replication"
-  | "redis-sentinel"
-  | "zookeeper"
-  | "cassandra";
+// oxlint-disable-next-line typescript/no-empty-object-type -- filled by the engines
+export interface ServerEngines {}
+export type ServerEngineId = keyof ServerEngines;
 /** The engines whose members decide by majority vote. */
 export type QuorumEngineId = "etcd" | "kafka" | "zookeeper";
 

@@ -1,0 +1,15 @@
+import type own from "./messages.en.json";
+import type recovery from "./recovery/messages.en.json";
+
+type Codes = typeof own & typeof recovery;
+
+declare module "../../../contract/i18n/message" {
+  // oxlint-disable-next-line typescript/no-empty-object-type -- adds to the registry
+  interface MessageCodeRegistry extends Codes {}
+}
+
+declare module "../shared/messages" {
+  interface ServerEngines {
+    flink: true;
+  }
+}
