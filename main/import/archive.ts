@@ -21,7 +21,8 @@ export function unpackArchive(bytes: Buffer, wantedName: RegExp): Record<string,
         if (!wantedName.test(name)) return false;
         unpackedBytes += originalSize;
         fileCount += 1;
-        if (unpackedBytes > maxUnpackedBytes || fileCount > maxFiles) throw new ImportLimitError();
+        if (unpackedBytes > maxUnpackedBytes) throw new ImportLimitError({ of: "unpacked", most: maxUnpackedBytes });
+        if (fileCount > maxFiles) throw new ImportLimitError({ of: "files", most: maxFiles });
         return true;
       },
     });

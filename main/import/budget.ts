@@ -1,4 +1,25 @@
-import type { FilePosition } from "./parse-result";
+import type { ImportProblem } from "../../contract/model/hosts";
+import { createImportProblem, type FilePosition } from "./parse-result";
+
+/** One of the size limits. `most` is in the unit that its message `import/limit.*` names. */
+export interface ImportLimit {
+  readonly of:
+    | "rows"
+    | "columns"
+    | "sheet"
+    | "hosts"
+    | "entries"
+    | "groups"
+    | "files"
+    | "unpacked"
+    | "yaml"
+    | "inventory";
+  readonly most: number;
+}
+
+export function describeExceededLimit(at: FilePosition, { of, most }: ImportLimit): ImportProblem {
+  return createImportProblem(at, "import/too-much", { limit: `import/limit.${of}`, most });
+}
 
 /**
  * Thrown when an import exceeds its size limits. A file of a few lines can expand to more hosts, groups and variables
@@ -6,7 +27,10 @@ import type { FilePosition } from "./parse-result";
  */
 export class ImportLimitError extends Error {
   /** `at` is the file position at which the limit was exceeded, or null if no single position applies. */
-  constructor(readonly at: FilePosition | null = null) {
+  constructor(
+    readonly limit: ImportLimit,
+    readonly at: FilePosition | null = null,
+  ) {
     super("import/too-much");
     this.name = "ImportLimitError";
   }
@@ -46,20 +70,22 @@ export const importCostPerProblem = 100;
  */
 export const importCostPerGroupTraversal = 10;
 
+export const inventoryLimit: ImportLimit = { of: "inventory", most: maxSteps / importCostPerHost };
+
 export function createImportWorkLimit(): ImportWorkLimit {
   let left = maxSteps;
   return {
     spend: (steps, at) => {
       left -= steps;
-      if (left < 0) throw new ImportLimitError(at);
+      if (left < 0) throw new ImportLimitError(inventoryLimit, at);
     },
   };
 }
 
 /** Throws `ImportLimitError` if the global pattern matches too often. Counting takes a fraction of the time of parsing. */
-export function limitMatches(text: string, pattern: RegExp, maxCount: number): void {
+export function limitMatches(text: string, pattern: RegExp, limit: ImportLimit, maxCount = limit.most): void {
   const matches = text.matchAll(pattern);
-  for (let count = 1; matches.next().done !== true; count += 1) if (count > maxCount) throw new ImportLimitError();
+  for (let count = 1; matches.next().done !== true; count += 1) if (count > maxCount) throw new ImportLimitError(limit);
 }
 
 /** An inventory with more keys that open a host, a group or one of its three sections cannot fit the budget. */

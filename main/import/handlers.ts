@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { ImportLimitError } from "./budget";
-import { maxHostRows } from "./tables/table-hosts";
+import { hostLimit, maxHostRows } from "./tables/table-hosts";
 import { readHostsFromFile } from "./read-hosts";
 import { listInvalidSshConfigLines, listSshConfigAliases, listSshConfigHosts } from "../ssh/config/resolve-login";
 import { createSshConfigError } from "../ssh/config/ssh-config";
@@ -28,7 +28,7 @@ export function createHostHandlers(
           path: deps.sshConfigPath,
           read: async () => {
             const config = await deps.config();
-            if (listSshConfigAliases(config).length > maxHostRows) throw new ImportLimitError();
+            if (listSshConfigAliases(config).length > maxHostRows) throw new ImportLimitError(hostLimit);
             const refusedLines = listInvalidSshConfigLines(config).map(
               ({ at, problem, facts }) => createSshConfigError(at, problem, facts).sentence,
             );

@@ -1,7 +1,7 @@
 // The maximum number of host names that one node set may expand to. A node set is a host range in the notation of pdsh,
 // ClusterShell and Slurm, such as `db[01-03,07]` or `node[0-10/2]`.
 
-const maxNames = 10_000;
+export const maxNames = 10_000;
 const maxSetLength = 1_000;
 
 /** Splits text at whitespace, commas and semicolons, except inside brackets. */
@@ -23,11 +23,24 @@ export function expandNodeSet(set: string): readonly string[] | null {
     : all.flatMap((number) => tails.map((rest) => head + number + rest));
 }
 
-function expandRange(range: string): readonly string[] | null {
+/** Tells a node set that is too large from one that is malformed. */
+export function exceedsRangeLimit(set: string): boolean {
+  const countNames = (ranges: string): number =>
+    ranges.split(",").reduce((sum, range) => sum + (parseRange(range)?.count ?? Number.NaN), 0);
+  const brackets = [...set.slice(0, maxSetLength).matchAll(/\[([\d,/-]+)\]/g)];
+  return brackets.reduce((product, [, ranges = ""]) => product * countNames(ranges), 1) > maxNames;
+}
+
+/** Parses `7`, `01-03` or `0-10/2`. */
+function parseRange(range: string): { readonly first: string; readonly step: number; readonly count: number } | null {
   const [, first, last = first, step = "1"] = /^(\d+)(?:-(\d+)(?:\/([1-9]\d*))?)?$/.exec(range) ?? [];
   const count = Math.floor((Number(last) - Number(first)) / Number(step)) + 1;
-  if (first === undefined || count < 1 || count > maxNames) return null;
-  return Array.from({ length: count }, (_, at) =>
-    String(Number(first) + at * Number(step)).padStart(first.length, "0"),
-  );
+  return first === undefined || count < 1 ? null : { first, step: Number(step), count };
+}
+
+function expandRange(range: string): readonly string[] | null {
+  const parsed = parseRange(range);
+  if (parsed === null || parsed.count > maxNames) return null;
+  const { first, step, count } = parsed;
+  return Array.from({ length: count }, (_, at) => String(Number(first) + at * step).padStart(first.length, "0"));
 }

@@ -4,12 +4,13 @@ import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
 import { isHostAddress, parseSshAddress } from "./address";
 import { buildValidatedSshLogin } from "./ansible/hosts";
 import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
-import { expandNodeSet, splitNodeSets } from "./node-set";
+import { exceedsRangeLimit, expandNodeSet, maxNames, splitNodeSets } from "./node-set";
 import { maskPasswordInAddress } from "./tables/secret-cells";
-import { collectHostsFromRows, maxHostRows, type ParsedHostRow } from "./tables/table-hosts";
+import { collectHostsFromRows, maxHostRows, rowLimit, type ParsedHostRow } from "./tables/table-hosts";
 import { ImportLimitError, limitMatches } from "./budget";
 
 const maxEntries = 2 * maxHostRows;
+const entryLimit = { of: "entries", most: maxEntries } as const;
 const contentLinePattern = /^[ \t]*[^\s#;]/gm;
 
 export interface NumberedLine {
@@ -44,11 +45,13 @@ function readEntry(written: string, at: FilePosition): ParsedHostRow {
 function createExpander(): (sets: readonly string[], at: FilePosition) => readonly ParsedHostRow[] {
   let count = 0;
   return (sets, at) => {
-    if (sets.length > maxEntries) throw new ImportLimitError(at);
+    if (sets.length > maxEntries) throw new ImportLimitError(entryLimit, at);
     return sets.flatMap((set) => {
       const names = expandNodeSet(set);
       count += names?.length ?? 1;
-      if (count > maxEntries) throw new ImportLimitError(at);
+      if (count > maxEntries) throw new ImportLimitError(entryLimit, at);
+      if (names === null && exceedsRangeLimit(set))
+        return [{ at, name: "", problem: createImportProblem(at, "import/too-wide-range", { set, most: maxNames }) }];
       return (names ?? [set]).map((name) => readEntry(name, at));
     });
   };
@@ -95,7 +98,7 @@ export const psshLinePattern = /^([^\s@,;]+:\d+)\s+([A-Za-z_][\w-]*)$/;
  */
 export function readHostList(text: string, file: string): ParsedHosts {
   const expand = createExpander();
-  limitMatches(text, isJsonArray(text) ? /"\s*[,\]]/g : contentLinePattern, maxEntries);
+  limitMatches(text, isJsonArray(text) ? /"\s*[,\]]/g : contentLinePattern, entryLimit);
   const lines = isJsonArray(text) ? listJsonEntries(text) : listContentLines(text);
   if (lines === null) return createFailedImport(createImportProblem({ file, line: null }, "import/json-array"));
   // If any line has the form `host:port user`, read every two-word line in the file as a host and a user.
@@ -117,7 +120,7 @@ export function readHostList(text: string, file: string): ParsedHosts {
  * is repeated, the first line wins, as in the resolver.
  */
 export function readEtcHosts(text: string, file: string): ParsedHosts {
-  limitMatches(text, contentLinePattern, maxHostRows);
+  limitMatches(text, contentLinePattern, rowLimit);
   const lines = listContentLines(text);
   const hosts = new Map<string, ImportedHost>();
   const unreadable: ImportProblem[] = [];
@@ -133,7 +136,7 @@ export function readEtcHosts(text: string, file: string): ParsedHosts {
 
 /** Reads a ClusterShell group file with lines such as `db: db[01-03]`. `@other` includes the hosts of another group. */
 export function readClusterShellGroups(text: string, file: string): ParsedHosts {
-  limitMatches(text, contentLinePattern, maxEntries);
+  limitMatches(text, contentLinePattern, entryLimit);
   const expand = createExpander();
   const unreadable: ImportProblem[] = [];
   const definitions = new Map<string, { readonly sets: string[]; readonly at: FilePosition }>();

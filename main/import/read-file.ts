@@ -70,7 +70,7 @@ export async function listInventoryFiles(
     ({ name }) => !skippedNamePattern.test(name),
   );
   seen.count += entries.length;
-  if (seen.count > maxDirectoryFiles) throw new ImportLimitError();
+  if (seen.count > maxDirectoryFiles) throw new ImportLimitError({ of: "files", most: maxDirectoryFiles });
   for (const entry of entries.sort((one, other) => (one.name < other.name ? -1 : 1)))
     if (entry.isDirectory()) await listInventoryFiles(join(directory, entry.name), files, seen);
     else files.push(join(directory, entry.name));

@@ -11,7 +11,7 @@ import { readClusterShellGroups, readEtcHosts, readHostList } from "./plain-list
 import { describeReadError, readImportFile } from "./read-file";
 import { readInventories, readInventoryFile } from "./read-inventories";
 import { importSshConfigHosts, type SshConfigHosts } from "./ssh-config-hosts";
-import { ImportLimitError } from "./budget";
+import { describeExceededLimit, ImportLimitError } from "./budget";
 import { isUnrecognisedFile, isUnrecognisedTable } from "./unrecognised";
 import { readWorkbookHosts } from "./tables/workbook-hosts";
 
@@ -157,7 +157,7 @@ async function readWithLimits(path: string, read: () => Promise<ParsedHosts>): P
     };
   } catch (error) {
     if (error instanceof ImportLimitError)
-      return createFailedImport(createImportProblem(error.at ?? { file: path, line: null }, "import/too-much"));
+      return createFailedImport(describeExceededLimit(error.at ?? { file: path, line: null }, error.limit));
     if (error instanceof BrokenArchiveError)
       return createFailedImport(
         createImportProblem({ file: path, line: null }, "import/workbook-broken", { problem: error.message }),

@@ -6,7 +6,7 @@ import { resolveAnsibleHosts } from "./ansible/hosts";
 import { readAnsibleIni } from "./ansible/ini";
 import { createAnsibleInventory, type GroupAndHostVars, type AnsibleInventory } from "./ansible/inventory";
 import { readAnsibleYaml } from "./ansible/yaml";
-import { limitMatches, maxInventoryKeys } from "./budget";
+import { inventoryLimit, limitMatches, maxInventoryKeys } from "./budget";
 import { detectHostFileFormat } from "./detect-format";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "./parse-result";
 import { describeReadError, listInventoryFiles, readImportFile } from "./read-file";
@@ -69,8 +69,9 @@ function addInventory(
   inventory: AnsibleInventory,
 ): ImportProblem | null {
   const filePosition = { file: path, line: null };
-  if (format === "ansible-toml") limitMatches(text, /^\[/gm, maxInventoryKeys);
-  if (format === "ansible-yaml" && text.length <= maxYamlBytes) limitMatches(text, /:\r?$/gm, maxInventoryKeys);
+  if (format === "ansible-toml") limitMatches(text, /^\[/gm, inventoryLimit, maxInventoryKeys);
+  if (format === "ansible-yaml" && text.length <= maxYamlBytes)
+    limitMatches(text, /:\r?$/gm, inventoryLimit, maxInventoryKeys);
   if (format === "ansible-ini") readAnsibleIni(text, path, inventory);
   else if (format === "ansible-toml") readAnsibleToml(text, path, inventory);
   else if (format !== "ansible-yaml") return createImportProblem(filePosition, "import/no-inventory");

@@ -1,5 +1,5 @@
 // Several host formats are so loose that almost any text parses as one. These rules tell when a detected format is a guess.
-import { basename } from "node:path";
+import { basename, dirname } from "node:path";
 import type { ImportFormat } from "../../contract/model/hosts";
 import { isChinesePhrase } from "./address";
 import type { ParsedHosts } from "./parse-result";
@@ -15,7 +15,10 @@ export function isUnrecognisedFile(path: string, text: string, format: ImportFor
   if (unreadable.some(({ what }) => /^import\/too-/.test(what.code))) return false;
   const sample = text.slice(0, 64 << 10);
   if (foreignText.test(sample) || /^nameserver\s/m.test(sample)) return true;
-  if (format.startsWith("ansible") && ansibleMarker.test(text)) return false;
+  const hasForeignKeys = unreadable.some(({ what }) => /^import\/yaml-(?:section|no-group)$/.test(what.code));
+  const isForeignJson = sample.trimStart().startsWith("{") && hasForeignKeys && hosts.length === 0;
+  if (format.startsWith("ansible") && ansibleMarker.test(text) && !isForeignJson) return false;
+  if (isWordList(path, format, found)) return true;
   const lines = listContentLines(sample).map((line) => line.text);
   const faultCount = unreadable.some(({ file }) => file === path) ? Math.max(unreadable.length, unreadHosts.length) : 0;
   const isMostlyFaults = faultCount > Math.min(1, hosts.length) && 2 * faultCount >= hosts.length;
@@ -28,8 +31,30 @@ export function isUnrecognisedFile(path: string, text: string, format: ImportFor
     return isDoubtful || (areMostlyWords && lines.some((line) => /\p{L} \p{L}|\p{sc=Han}/u.test(line)));
   if (format === "clush-groups") return !/groups|\.cfg$/.test(basename(path)) && (isMostlyFaults || areMostlyWords);
   if (format === "csv") return isUnrecognisedTable(found);
-  const hasForeignKeys = unreadable.some(({ what }) => /^import\/yaml-(?:section|no-group)$/.test(what.code));
   return format.startsWith("ansible") && faultCount > 0 && (hosts.length > 0 || hasForeignKeys);
+}
+
+/** The names that people and tools, such as Hadoop with `workers`, give to a list of hosts. */
+const hostFileName =
+  /host|inventor|node|server|machine|cluster|worker|slave|master|target|prod|stag|pssh|pdsh|主机|服务器|节点|机器/i;
+/** Lists of packages, in which names such as `boto3` and `ruamel.yaml` pass for hosts. */
+const packageFileName = /requirements|constraints|packages|dependencies|^\.\w*ignore$/i;
+const fileExtension =
+  /\.(?:txt|md|py|[jt]s|java|[ch]|go|sh|json|ya?ml|xml|html|conf|log|csv|sql|png|jpg|pdf|gz|zip|jar)$/i;
+
+/** Any word is a valid host name, so a list of bare names needs numbers or domains in most, or a file name that says so. */
+function isWordList(path: string, format: ImportFormat, { hosts, columns = [] }: ParsedHosts): boolean {
+  const isBareList =
+    ["ansible-ini", "host-list", "csv"].includes(format) &&
+    columns.every(({ heading }) => heading === "") &&
+    hosts.every(
+      ({ name, login, groups }) => name === login.host && Object.keys(login).length === 1 && groups.length === 0,
+    );
+  if (!isBareList || hosts.length === 0) return false;
+  if (packageFileName.test(basename(path))) return true;
+  if (hostFileName.test(basename(path)) || /^inventor(?:y|ies)$/.test(basename(dirname(path)))) return false;
+  const wordCount = hosts.filter(({ name }) => !/[\d:]|\.\w/.test(name) || fileExtension.test(name)).length;
+  return wordCount > hosts.length / 2;
 }
 
 function areMostlyPlainWords(hosts: ParsedHosts["hosts"]): boolean {

@@ -51,7 +51,7 @@ function readGroups(groups: object, at: FilePosition, inventory: AnsibleInventor
     getOrCreateGroup(inventory, group);
     if (!isRecord(body) && !Array.isArray(body)) addInventoryProblem(inventory, at, "import/yaml-no-group", { group });
     for (const [section, content] of Array.isArray(body) ? [["hosts", body] as const] : listEntries(body)) {
-      if (typeof content !== "object" || !["vars", "hosts", "children"].includes(section))
+      if (typeof content !== "object" || isListOfRecords(content) || !["vars", "hosts", "children"].includes(section))
         addInventoryProblem(inventory, at, "import/yaml-section", { section, group });
       else
         for (const [name, value] of listEntries(content)) {
@@ -76,6 +76,11 @@ function addHost(
   if (found === null) return addInventoryProblem(inventory, at, "import/host-pattern-broken", { pattern });
   const values = listEntries(variables).map(([name, value]) => [name, toValue(value, at)] as const);
   addHostsToGroup(inventory, group, { ...found, variables: new Map(values), at });
+}
+
+/** Other tools, such as Ambari, describe each host by a record. Ansible lists only names. */
+function isListOfRecords(value: unknown): boolean {
+  return Array.isArray(value) && value.some((entry) => typeof entry === "object" && entry !== null);
 }
 
 /** Returns the entries of a mapping. A list of names is treated as a mapping without values. */

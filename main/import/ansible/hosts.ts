@@ -2,6 +2,7 @@ import type { MessageCode } from "../../../contract/i18n/message";
 import type { ImportedHost, ImportProblem } from "../../../contract/model/hosts";
 import { loginSchema, type Login } from "../../../contract/model/inventory";
 import { isHostAddress, parseSshAddress } from "../address";
+import { maskPort } from "../tables/secret-cells";
 import { createInventoryLookup, type GroupAndHostVars, type AnsibleInventory } from "./inventory";
 import type { AnsibleValue, AnsibleVariables } from "./value";
 import { formatHostNames, createImportProblem, type ParsedHosts, type FilePosition } from "../parse-result";
@@ -135,7 +136,9 @@ function resolveLogin(
     unreadable.push({
       at: host?.at ?? port?.at ?? user?.at ?? at,
       code: "import/login-wrong",
-      facts: { login: [draft.user, draft.host, draft.port].filter((one) => one !== null).join(" ") },
+      facts: {
+        login: [draft.user, draft.host, draft.port && maskPort(draft.port)].filter((one) => one !== null).join(" "),
+      },
     });
   return { login, unread: unreadable, notTaken };
 }

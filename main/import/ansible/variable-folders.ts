@@ -87,7 +87,8 @@ function createReader(budget: ImportWorkLimit): Reader {
     // Limit the total number of directory entries visited, because symbolic links can make the traversal arbitrarily
     // long.
     leftNames -= 1 + names.length;
-    if (leftNames < 0) throw new ImportLimitError({ file: path, line: null });
+    if (leftNames < 0)
+      throw new ImportLimitError({ of: "files", most: maxDirectoryEntries }, { file: path, line: null });
     for (const name of names) {
       if (name.startsWith(".") || name.endsWith("~")) continue;
       const below = join(path, name);

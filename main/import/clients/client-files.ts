@@ -28,7 +28,8 @@ export async function readClientDirectory(root: string): Promise<ClientFiles> {
     entryCount += entries.length;
     for (const entry of entries) {
       const { name } = entry;
-      if (entryCount > maxFiles || textLength > maxUnpackedBytes) throw new ImportLimitError();
+      if (entryCount > maxFiles) throw new ImportLimitError({ of: "files", most: maxFiles });
+      if (textLength > maxUnpackedBytes) throw new ImportLimitError({ of: "unpacked", most: maxUnpackedBytes });
       const file = join(root, ...folder, name);
       if (entry.isDirectory()) folders.push([...folder, name]);
       // PuTTY's session files have no extension.

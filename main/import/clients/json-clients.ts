@@ -1,7 +1,7 @@
 // The clients that keep their connections as JSON or YAML.
 import { parse } from "yaml";
 import { ImportLimitError } from "../budget";
-import { maxHostRows } from "../tables/table-hosts";
+import { hostLimit, maxHostRows } from "../tables/table-hosts";
 import { toFields, toList, toText, type Fields } from "../untyped";
 import { maxYamlBytes } from "../yaml-reader";
 import { maxFolderDepth, type ClientReader, type Endpoint } from "./connection";
@@ -70,7 +70,7 @@ export const electerm: ClientReader = {
   read: (files) =>
     files.flatMap(({ at, text }) => {
       const { bookmarks, bookmarkGroups } = toFields(JSON.parse(text));
-      if (Array.isArray(bookmarks) && bookmarks.length > maxHostRows) throw new ImportLimitError();
+      if (Array.isArray(bookmarks) && bookmarks.length > maxHostRows) throw new ImportLimitError(hostLimit);
       const groups = toList(bookmarkGroups).filter(({ id }) => id !== "default");
       const parentIds = new Map(
         groups.flatMap(({ id, bookmarkIds, bookmarkGroupIds }) =>
@@ -133,7 +133,7 @@ export const tabby: ClientReader = {
 };
 
 function parseYaml(text: string): Fields {
-  if (text.length > maxYamlBytes) throw new ImportLimitError();
+  if (text.length > maxYamlBytes) throw new ImportLimitError({ of: "yaml", most: maxYamlBytes });
   try {
     return toFields(parse(text, { uniqueKeys: false, logLevel: "error" }));
   } catch (error) {

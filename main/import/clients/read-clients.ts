@@ -2,7 +2,7 @@ import type { SshClientFormat } from "../../../contract/model/hosts";
 import { sshClientFormats } from "../../../contract/model/choices";
 import { ImportLimitError, limitMatches } from "../budget";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "../parse-result";
-import { maxHostRows } from "../tables/table-hosts";
+import { hostLimit, maxHostRows } from "../tables/table-hosts";
 import type { ClientFile, ClientReader } from "./connection";
 import { mobaXterm, putty, remmina, winScp, xshell } from "./ini-clients";
 import { electerm, finalShell, tabby, windTerm } from "./json-clients";
@@ -37,13 +37,13 @@ export function readClientHosts(format: SshClientFormat, files: readonly ClientF
   const reader = readers[format];
   const at = { file: source, line: null };
   const isOwn = ({ text }: ClientFile): boolean => files.length === 1 || reader.signature.test(text);
-  if (reader.entry !== undefined) for (const { text } of files) limitMatches(text, reader.entry, maxHostRows);
+  if (reader.entry !== undefined) for (const { text } of files) limitMatches(text, reader.entry, hostLimit);
   try {
     const connections = reader.read(
       files.filter(isOwn),
       files.filter((file) => !isOwn(file)),
     );
-    if (connections.length > maxHostRows) throw new ImportLimitError();
+    if (connections.length > maxHostRows) throw new ImportLimitError(hostLimit);
     return connections.length === 0
       ? createFailedImport(createImportProblem(at, "import/no-connections"))
       : convertConnections(connections, source);

@@ -3,7 +3,7 @@ import type { ImportColumnMapping, ImportProblem } from "../../../contract/model
 import { parseSshAddress } from "../address";
 import { createImportProblem, type ParsedHosts } from "../parse-result";
 import { countKnownHeadings, findHeadingRow, maxRowsBeforeHeadings } from "./table-columns";
-import { maxHostRows, readHostTable, type TableRow } from "./table-hosts";
+import { columnLimit, maxHostRows, readHostTable, rowLimit, type TableRow } from "./table-hosts";
 import { ImportLimitError, limitMatches } from "../budget";
 
 const maxRows = maxHostRows + maxRowsBeforeHeadings + 1;
@@ -149,10 +149,10 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
   const separator = declared?.[1] ?? detectSeparator(written).separator;
   const body = written.slice(declared?.[0].length ?? 0);
   const blanks = blankRuns[separator];
-  if (blanks !== undefined) limitMatches(body, /^[ \t]*[^\s#]/gm, maxRows);
+  if (blanks !== undefined) limitMatches(body, /^[ \t]*[^\s#]/gm, rowLimit, maxRows);
   for (const [line] of body.matchAll(/.+/g))
     if (line.length > maxCellsPerLine && line.split(blanks ?? separator, maxCellsPerLine + 1).length > maxCellsPerLine)
-      throw new ImportLimitError();
+      throw new ImportLimitError(columnLimit);
   const isDrawn = separator === "|" || separator === "│";
   const text = isDrawn ? removeMarkup(body) : blanks === undefined ? body : separateAlignedCells(body, blanks);
   const parsed: unknown = parse(text, {
@@ -169,7 +169,7 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
     skip_records_with_error: true,
     on_skip: (error) => {
       skipped += 1;
-      if (skipped > maxRows) throw new ImportLimitError();
+      if (skipped > maxRows) throw new ImportLimitError(rowLimit);
       const line = typeof error?.lines === "number" ? error.lines : null;
       // Report only the first quoting error on each line.
       if (brokenRows.at(-1)?.line !== line || line === null)
@@ -183,7 +183,7 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
     readonly record: readonly string[];
     readonly info: { readonly lines: number };
   }[];
-  if (records.length > maxRows) throw new ImportLimitError();
+  if (records.length > maxRows) throw new ImportLimitError(rowLimit);
   // Returns true for a row to skip: a `#` comment, or a line of dashes as in a Markdown table. A comment that contains
   // two or more column headings is kept, because some tools write the header row as a comment.
   const isDecoration = (cells: readonly string[]): boolean =>

@@ -6,6 +6,9 @@ const secretHeadingPattern =
   /pass|pwd|\bpw\b|psw|secret|token|credential|kennwort|enable|community|密[码碼]|口令|凭[据证]|憑證/i;
 /** As in a connection string or a remark. */
 const labelledSecretPattern = /(?:pass(?:word|wd)?|pwd|密[码碼]|口令) ?[=:：]/i;
+const protocolPattern =
+  /^(?:ssh[12]?|s?ftps?|scp|mosh|tcp|rdp|vnc|telnet|rlogin|raw|serial|https?|winrm|ica|intapp|powershell|spice|x2go)(?:\/\d+)?$/i;
+const hiddenCell = "•••";
 const keyHeadingPattern = /key|[密私][钥鑰]/i;
 
 /**
@@ -27,17 +30,46 @@ export function maskPasswordInAddress(address: string): string {
   const at = address.lastIndexOf("@");
   const start = address.startsWith("ssh://") ? "ssh://".length : 0;
   const end = start + address.slice(start).search(/[:/]/);
-  if (end >= start && end < at) return `${address.slice(0, end + 1)}…${address.slice(at)}`;
-  // Replace everything after the second colon with "…", because text such as `host:port:user:password` contains a
-  // secret. Text that looks like a mistyped IPv6 address is shown in full.
-  return /^[\da-f:.[\]/]*$/i.test(address) ? address : address.replace(/^([^:]*:[^:]*):.*/s, "$1:…");
+  if (end >= start && end < at) {
+    // In `192.0.2.7:P@ssword`, what follows the @ is the rest of the password and not a host.
+    const endsInHost = !holdsIp(address.slice(start, end)) && /^@[\w.:[\]-]*$/.test(address.slice(at));
+    return `${address.slice(0, end + 1)}…${endsInHost ? address.slice(at) : ""}`;
+  }
+  // Text that looks like a mistyped IP address is shown in full.
+  if (/^[\da-f:.[\]/]*$/i.test(address) && /[.:].*[.:]/.test(address)) return address;
+  // A secret may follow the host, as in `host:port:user:password`, `host:password` and `192.0.2.7 root password`.
+  const shown = address
+    .replace(/^([^:]*:\d*):.*/s, "$1:…")
+    .replace(/^([^:[]*):(?!\d*(?::…)?$).*/s, "$1:…")
+    .replace(/^(\d+(?:\.\d+){3})[\s/,;]+.*[a-z].*/is, "$1 …");
+  return /[!$%^&*?~+=]/.test(shown) ? hiddenCell : shown;
 }
 
-/** Returns what the preview may show of a cell. Nothing tells whether an unused column without a heading holds passwords. */
-export function maskExample(cell: string, heading: string, meaning: HostImportColumnType, index: number): string {
+/** In a row whose cells have slipped, the password stands where a port or a protocol should. */
+export function maskPort(cell: string): string {
+  return /^\d{1,5}(?:[.,]0+)?$/.test(cell) ? cell : hiddenCell;
+}
+
+export function maskProtocol(cell: string): string {
+  return protocolPattern.test(cell) ? cell : hiddenCell;
+}
+
+/** Mixed case with digits, or a symbol, is rare in a host's name and required by most password policies. */
+export function resemblesPassword(cell: string): boolean {
+  return /[@!$%^&*?~+=#]/.test(cell) || /^(?=.*[a-z])(?=.*[A-Z])(?=.*\d)[A-Za-z\d]{8,}$/.test(cell);
+}
+
+/**
+ * Returns what the preview may show of a cell. No heading proves that an unused column holds no passwords, so of such a
+ * column only an IP address or one of the usual SSH ports is shown.
+ */
+export function maskExample(cell: string, heading: string, meaning: HostImportColumnType): string {
   if (cell === "" || secretHeadingPattern.test(heading) || labelledSecretPattern.test(cell)) return "";
-  if (meaning === "key" || keyHeadingPattern.test(heading)) return isKeyPath(cell) ? cell : "";
-  if (meaning === "user" || /user|login|用户|[账帐][号户]/i.test(heading)) return removePasswordFromUser(cell);
-  const isUnknown = meaning === "ignore" && heading === "" && index > 0;
-  return isUnknown && !holdsIp(cell) && !/^\d{1,5}$/.test(cell) ? "•••" : maskPasswordInAddress(cell);
+  if (meaning === "key" || (meaning === "ignore" && keyHeadingPattern.test(heading)))
+    return isKeyPath(cell) && /^[~/]|^[a-z]:|\.\w+$|^id_/i.test(cell) ? cell : "";
+  if (meaning === "user") return removePasswordFromUser(cell);
+  if (meaning === "port") return maskPort(cell);
+  if (meaning === "protocol") return maskProtocol(cell);
+  if (meaning !== "ignore") return maskPasswordInAddress(cell);
+  return (holdsIp(cell) && !cell.includes("@")) || /^(?:\d{0,3}22)$/.test(cell) ? cell : hiddenCell;
 }

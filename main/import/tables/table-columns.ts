@@ -1,6 +1,7 @@
 // Maps the columns of a table to host fields.
 import type { ImportColumnMapping, HostImportColumnType } from "../../../contract/model/hosts";
 import { holdsIp, isBlankCell, normalizeCell, parseSshAddress } from "../address";
+import { resemblesPassword } from "./secret-cells";
 
 /**
  * The kind of data that a column heading indicates. The kind `host` is ambiguous: such a column supplies the host's
@@ -287,6 +288,7 @@ export function guessHeaderlessColumns(
   // Do not guess if the column next to the IP addresses has duplicates or invalid host names, because it probably holds
   // users or ports.
   if (new Set(names).size < names.length || !names.every((name) => parseSshAddress(name) !== null)) return [];
+  if (names.some(resemblesPassword)) return [];
   return containsIps.map((isAddress, index) => ({
     column: String(index + 1),
     meaning: isAddress ? "address" : "name",

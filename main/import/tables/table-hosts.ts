@@ -10,7 +10,7 @@ import type {
 } from "../../../contract/model/hosts";
 import { holdsIp, isBlankCell, isChinesePhrase, isHeadingLine, normalizeCell, parseSshAddress } from "../address";
 import { isHostName, buildValidatedSshLogin } from "../ansible/hosts";
-import { ImportLimitError } from "../budget";
+import { describeExceededLimit, ImportLimitError } from "../budget";
 import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "../parse-result";
 import {
   areServicePorts,
@@ -20,7 +20,7 @@ import {
   findMappingForMissingColumn,
   guessHeaderlessColumns,
 } from "./table-columns";
-import { isKeyPath, maskExample, maskPasswordInAddress, removePasswordFromUser } from "./secret-cells";
+import { isKeyPath, maskExample, maskPasswordInAddress, maskProtocol, removePasswordFromUser } from "./secret-cells";
 import { hasOtherRoute, isFolderRow, routeHeadingPattern, startsAnotherTable, unwrapNetworks } from "./table-body";
 import { joinHeadingRows } from "./two-row-headings";
 
@@ -31,6 +31,9 @@ export interface TableRow {
 
 export const maxHostRows = 50_000;
 export const maxColumns = 200;
+export const rowLimit = { of: "rows", most: maxHostRows } as const;
+export const columnLimit = { of: "columns", most: maxColumns } as const;
+export const hostLimit = { of: "hosts", most: maxHostRows } as const;
 const maxGroupsPerHost = 1_000;
 
 /** Reads hosts from table rows. `brokenRows` lists the rows that the caller could not split into cells. */
@@ -42,8 +45,8 @@ export function readHostTable(
 ): ParsedHosts {
   const { headings, body, line } = splitHeadings(rows, mappings);
   const at = { file, line };
-  if (body.length > maxHostRows || headings.length > maxColumns)
-    return createFailedImport(createImportProblem({ file, line: null }, "import/too-much"));
+  if (body.length > maxHostRows) return createFailedImport(describeExceededLimit({ file, line: null }, rowLimit));
+  if (headings.length > maxColumns) return createFailedImport(describeExceededLimit({ file, line: null }, columnLimit));
   const hasHeadings = headings.some((heading) => heading !== "");
   const guessed = hasHeadings
     ? []
@@ -106,7 +109,13 @@ export function readHostTable(
         notTaken.push(createImportProblem(parsed.at, "import/key-elsewhere", facts));
     }
     if (isBlankCell(protocol) || /ssh(?!1)|sftp|scp|mosh|tcp|^\d+$/i.test(protocol)) sshRows.push(parsed);
-    else notTaken.push(createImportProblem(parsed.at, "import/other-protocol", { name: parsed.name, protocol }));
+    else
+      notTaken.push(
+        createImportProblem(parsed.at, "import/other-protocol", {
+          name: parsed.name,
+          protocol: maskProtocol(protocol),
+        }),
+      );
   }
   const found = collectHostsFromRows(sshRows);
   const unread =
@@ -176,7 +185,7 @@ function describeColumn(
   return {
     heading: heading.slice(0, 100),
     meaning,
-    example: maskExample(example.trim(), heading, meaning, index).slice(0, 100),
+    example: maskExample(example.trim(), heading, meaning).slice(0, 100),
   };
 }
 
@@ -242,7 +251,7 @@ function readRow(
   const port =
     normalizeCell(read("port")).replace(/[.,]0+$/, "") || /ssh\/(\d+)/i.exec(read("protocol"))?.[1] || address.port;
   if (port !== null && !(/^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535))
-    return refuse("import/port-invalid", { port });
+    return refuse("import/port-invalid", { name });
   const user = removePasswordFromUser(normalizeCell(read("user"))) || address.user;
   if (Number(address.port ?? port) !== Number(port) || (address.user ?? user) !== user)
     return refuse("import/address-conflict", { address: written });
@@ -266,7 +275,7 @@ function mergeHosts(before: ImportedHost | undefined, host: ImportedHost): Impor
   if (before === undefined) return host;
   const login = { ...before.login, ...host.login };
   if (!isDeepStrictEqual(login, { ...host.login, ...before.login })) return null;
-  if (before.groups.length > maxGroupsPerHost) throw new ImportLimitError();
+  if (before.groups.length > maxGroupsPerHost) throw new ImportLimitError({ of: "groups", most: maxGroupsPerHost });
   return { ...host, login, groups: [...new Set([...before.groups, ...host.groups])].sort() };
 }
 

@@ -1,5 +1,6 @@
 import type { ImportColumnMapping } from "../../../contract/model/hosts";
 import { holdsIp } from "../address";
+import { describeExceededLimit } from "../budget";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "../parse-result";
 import { countKnownHeadings, findHeadingRow, maxRowsBeforeHeadings } from "./table-columns";
 import { collectHostsFromRows, readHostTable } from "./table-hosts";
@@ -13,7 +14,9 @@ export async function readWorkbookHosts(
   names: readonly string[],
 ): Promise<ParsedHosts> {
   const at = { file, line: null };
-  const sheets = (await readSheets(bytes)).filter(({ rows, isTooLarge }) => isTooLarge || rows.length > 0);
+  const sheets = (await readSheets(bytes)).filter(
+    ({ rows, exceededLimit }) => exceededLimit !== null || rows.length > 0,
+  );
   const missing = names.find((one) => !sheets.some(({ name }) => name === one));
   if (missing !== undefined)
     return createFailedImport(
@@ -31,18 +34,20 @@ export async function readWorkbookHosts(
     rows.slice(0, maxRowsBeforeHeadings + 1).some(({ cells }) => countKnownHeadings(cells, choices) > 1);
   // A list of changes may have "Name" and "User", but no host below them.
   const hasHosts = (sheet: Sheet): boolean =>
-    sheet.isTooLarge ||
+    sheet.exceededLimit !== null ||
     readHostTable(sheet.rows.slice(0, 100), file, choices).hosts.length > 0 ||
     sheet.rows.slice(0, 100).some(({ cells }) => cells.some(holdsIp));
   const headed = tables.filter(hasSeveralHeadings);
   const likeliest = [...headed.filter(hasHosts), ...headed, ...tables, ...sheets].find(({ isHidden }) => !isHidden);
   const chosen = sheets.filter((sheet) => (names.length === 0 ? sheet === likeliest : names.includes(sheet.name)));
   const others = sheets.filter((sheet) => !chosen.includes(sheet));
-  const found = chosen.some(({ isTooLarge }) => isTooLarge)
-    ? createFailedImport(createImportProblem(at, "import/too-much"))
-    : chosen.length > 1
-      ? mergeSheets(chosen, file, choices)
-      : readHostTable(chosen[0]?.rows ?? [], file, choices);
+  const [limit] = chosen.flatMap(({ exceededLimit }) => exceededLimit ?? []);
+  const found =
+    limit !== undefined
+      ? createFailedImport(describeExceededLimit(at, limit))
+      : chosen.length > 1
+        ? mergeSheets(chosen, file, choices)
+        : readHostTable(chosen[0]?.rows ?? [], file, choices);
   const filtered = chosen.filter(({ hiddenRowCount }) => hiddenRowCount > 0);
   // Importing one sheet must not remove the hosts that were imported from another, whichever columns that used.
   const elsewhere = others.flatMap(({ rows }) => [
@@ -53,7 +58,7 @@ export async function readWorkbookHosts(
     ...found,
     sheets: sheets.map((sheet) => ({ name: sheet.name, isRead: chosen.includes(sheet) })),
     unreadHosts: [...found.unreadHosts, ...elsewhere],
-    isPartial: found.isPartial || filtered.length > 0 || others.some(({ isTooLarge }) => isTooLarge),
+    isPartial: found.isPartial || filtered.length > 0 || others.some(({ exceededLimit }) => exceededLimit !== null),
     notTaken: [
       ...others
         .filter((sheet) => tables.includes(sheet))

@@ -4,9 +4,9 @@ import { strFromU8, strToU8, zipSync } from "fflate";
 import readWorkbook from "read-excel-file/node";
 import { holdsIp } from "../address";
 import { BrokenArchiveError, unpackArchive } from "../archive";
-import { createImportWorkLimit, ImportLimitError } from "../budget";
+import { createImportWorkLimit, ImportLimitError, type ImportLimit } from "../budget";
 import { countKnownHeadings, maxRowsBeforeHeadings } from "./table-columns";
-import { maxColumns, maxHostRows, type TableRow } from "./table-hosts";
+import { columnLimit, maxColumns, maxHostRows, rowLimit, type TableRow } from "./table-hosts";
 import { parseXml, toFields, toList, toText } from "../untyped";
 
 export interface Sheet {
@@ -16,7 +16,7 @@ export interface Sheet {
   readonly hiddenRowCount: number;
   readonly hiddenColumnCount: number;
   /** If set, `rows` holds only the top of the sheet. */
-  readonly isTooLarge: boolean;
+  readonly exceededLimit: ImportLimit | null;
 }
 
 /** Throws `ImportLimitError` or `BrokenArchiveError`. */
@@ -24,12 +24,13 @@ export async function readSheets(bytes: Buffer): Promise<readonly Sheet[]> {
   // The library has no limit on unpacked size, so the archive is first unpacked here and then repacked.
   const parts = unpackArchive(bytes, /\.(?:xml|rels)$/);
   const readPart = (path: string): string => strFromU8(parts[path] ?? new Uint8Array());
-  const tooLarge = new Set<string>();
+  const exceeded = new Map<string, ImportLimit>();
   for (const path of Object.keys(parts).filter((one) => /worksheets\/[^/]+\.xml$/.test(one))) {
     // Cells that have only a style can reach to the end of the sheet.
     const xml = readPart(path).replace(/<(?:\w+:)?c\sr=[^<>]*\/>/g, "");
-    if (exceedsLimits(xml)) tooLarge.add(path);
-    parts[path] = strToU8(tooLarge.has(path) ? keepTopRows(xml) : xml);
+    const limit = findExceededLimit(xml);
+    if (limit !== null) exceeded.set(path, limit);
+    parts[path] = strToU8(limit !== null ? keepTopRows(xml) : xml);
   }
   try {
     const sheets = await readWorkbook(Buffer.from(zipSync(parts, { level: 0 })));
@@ -46,7 +47,7 @@ export async function readSheets(bytes: Buffer): Promise<readonly Sheet[]> {
       return {
         name,
         isHidden: state !== "visible",
-        isTooLarge: tooLarge.has(path),
+        exceededLimit: exceeded.get(path) ?? null,
         ...applyLayout(rows, readPart(path)),
       };
     });
@@ -58,15 +59,16 @@ export async function readSheets(bytes: Buffer): Promise<readonly Sheet[]> {
 const maxRows = maxHostRows + maxRowsBeforeHeadings + 2;
 
 /** The library fills the whole rectangle up to the last cell, so one stray cell far away can exhaust the memory. */
-function exceedsLimits(xml: string): boolean {
+function findExceededLimit(xml: string): ImportLimit | null {
   const lines = new Set<number>();
   let [width, height] = [0, 0];
   for (const [, letters = "", digits] of xml.matchAll(/<(?:\w+:)?c\s(?:[^<>]*\s)?r=["']([A-Z]{1,3})(\d+)/g)) {
     [width, height] = [Math.max(width, toColumnIndex(letters) + 1), Math.max(height, Number(digits))];
-    if (lines.add(Number(digits)).size > maxRows || width > maxColumns || width * height > maxRows * maxColumns)
-      return true;
+    if (lines.add(Number(digits)).size > maxRows) return rowLimit;
+    if (width > maxColumns) return columnLimit;
+    if (width * height > maxRows * maxColumns) return { of: "sheet", most: maxHostRows * maxColumns };
   }
-  return false;
+  return null;
 }
 
 /** Keeps the rows that may hold the headings, which decide whether the sheet is the one to import. */

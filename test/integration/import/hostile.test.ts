@@ -80,7 +80,7 @@ describe("a malicious import file", () => {
 
   it("is rejected at the line where aliases or ranges expand to too many variables", async () => {
     const variables = Array.from({ length: 20_000 }, (_, at) => `a${at}: 1`).join(", ");
-    const refused = { code: "import/too-much", facts: {} };
+    const refused = { code: "import/too-much", facts: { limit: "import/limit.inventory", most: 100_000 } };
     const groups = `g0: {vars: &v {${variables}}}\n${lines(300, (at) => `g${at + 1}: {vars: *v}`)}\n`;
     // The budget is 50 million steps. Each entry uses 400,000, plus one or two thousand of overhead.
     const ofGroups = put("groups.yml", groups);
