@@ -137,7 +137,10 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
           // In the simulated crash, the process check reports "not running". Leave the check unchanged if it failed on
           // the real host, because a real crash would then go undetected too.
           if (name === "liveness" && reading.kind === "value")
-            return { ...reading, value: Object.assign({}, reading.value, liveness, { kind: "not-running" }) };
+            return {
+              ...reading,
+              value: Object.assign({}, reading.value, liveness, { kind: "not-running", isSimulated: true }),
+            };
           const kind = probes[name]?.ask.kind;
           return kind === "read" || kind === "run" ? reading : { kind: "failed", reason, evidence: reading.evidence };
         });

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
 import * as cassandra from "./cells/cassandra";
 import * as etcd from "./cells/etcd";
@@ -119,4 +119,29 @@ it.each([
 ])("reads the position in a log of %s", (id, situation, expected) => {
   const seen = observeIn(id, { ...situation, action: undefined });
   expect(seen.engine.safety.describeStart(seen.snapshot, seen.target, situation.lookUp).data).toMatchObject(expected);
+});
+
+describe("a voter whose log has grown since the leader was polled", () => {
+  function listBlockers(id: string, member: string, isSimulated: boolean) {
+    const situation = setups[id]({}, { stopped: [member] });
+    const alter = ({ readings, ...one }) => {
+      const { liveness, status } = readings;
+      if (one.memberConfig.member === member)
+        return {
+          ...one,
+          readings: { ...readings, liveness: { ...liveness, value: { ...liveness.value, isSimulated } } },
+        };
+      const earlier = id === "etcd" && { status: { ...status, value: { ...status.value, index: 5 } } };
+      return { ...one, readings: { ...readings, ...earlier } };
+    };
+    return observeIn(id, { ...situation, alterMembers: (all) => situation.alterMembers(all).map(alter) }).blockers;
+  }
+
+  it.each([
+    ["etcd", "e3"],
+    ["zookeeper", "z1"],
+  ])("blocks the start in %s only if the crash is real", (id, member) => {
+    expect(listBlockers(id, member, false)).toHaveLength(1);
+    expect(listBlockers(id, member, true)).toEqual([]);
+  });
 });

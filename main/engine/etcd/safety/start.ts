@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlanLookup } from "../../api/recovery";
 import type { StartFacts, StartPeer } from "../../api/safety";
-import { countMajority, getPeerState, wereCreatedAfter } from "../../shared/quorum/voter-start";
+import { countMajority, describeDataAtStart, getPeerState, wereCreatedAfter } from "../../shared/quorum/voter-start";
 import {
   findEtcdLeader,
   getQuorumSize,
@@ -19,6 +19,7 @@ export function describeEtcdStart(snapshot: EtcdSnapshot, target: EtcdMember, lo
   if (damage.isServing && faults.length === 0 && ["present", "unread"].includes(listWal(target, lookUp).data.kind))
     return null;
   const own = readWal(target, lookUp);
+  const ownData = describeDataAtStart(target, own.data);
   const leader = findEtcdLeader(snapshot);
   const follower = { kind: "follower", isOverwritten: true } as const;
   // A member that was added and has never started is listed without a name, and is meant to be empty.
@@ -30,7 +31,7 @@ export function describeEtcdStart(snapshot: EtcdSnapshot, target: EtcdMember, lo
     const data = { kind: "present", clusterId, end: memberState.kind === "stopped" ? [index] : undefined } as const;
     return {
       member,
-      data: own.data,
+      data: ownData,
       damage,
       role: follower,
       peers: [{ member: leader.member, state: "leading", data, hasOtherHistory: wereCreatedAfter(own, running) }],
@@ -53,7 +54,7 @@ export function describeEtcdStart(snapshot: EtcdSnapshot, target: EtcdMember, lo
   const emptyBlocker = members === "" ? undefined : createMessage("etcd/empty-without-quorum", { member, members });
   return {
     member,
-    data: own.data,
+    data: ownData,
     damage,
     role: voters.includes(target)
       ? { kind: "voter", quorumSize: getQuorumSize(snapshot) ?? countMajority(voters.length) }

@@ -1,6 +1,12 @@
 import type { PlanLookup } from "../../api/recovery";
 import type { StartFacts, StartPeer } from "../../api/safety";
-import { countMajority, getPeerState, hasProcess, wereCreatedAfter } from "../../shared/quorum/voter-start";
+import {
+  countMajority,
+  describeDataAtStart,
+  getPeerState,
+  hasProcess,
+  wereCreatedAfter,
+} from "../../shared/quorum/voter-start";
 import { listControllers, type KafkaServer, type KafkaSnapshot } from "../snapshot";
 import { describeBrokerStart } from "./broker-start";
 import { readMetadataLog } from "./storage";
@@ -31,7 +37,7 @@ function describeControllerStart(snapshot: KafkaSnapshot, server: KafkaServer, l
     );
   return {
     member: server.member,
-    data: own.data,
+    data: describeDataAtStart(server, own.data),
     role:
       quorum === null
         ? { kind: "voter", quorumSize: countMajority(controllers.length) }

@@ -7,7 +7,11 @@ import { parseServiceControl } from "../control/service-control";
 
 /** Whether a member's process is running according to its host, regardless of whether the service responds. */
 export type ProcessRunningState =
-  | { readonly kind: "not-running" }
+  | {
+      readonly kind: "not-running";
+      /** Set by the preflight check, which only pretends that the process was killed. */
+      readonly isSimulated?: true;
+    }
   | {
       readonly kind: "running";
       readonly pid: number;

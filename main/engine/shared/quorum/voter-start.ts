@@ -10,6 +10,18 @@ export function hasProcess({ liveness }: MemberWithProcess): boolean {
   return liveness.kind === "value" && liveness.value.kind === "running";
 }
 
+export function isCrashSimulated({ liveness }: MemberWithProcess): boolean {
+  return liveness.kind === "value" && liveness.value.kind === "not-running" && liveness.value.isSimulated === true;
+}
+
+/**
+ * Returns the data that a member would start with. In a simulated crash its log keeps growing, and is read at another
+ * moment than its peers', so under writes it would seem ahead of the leader or behind the other voters.
+ */
+export function describeDataAtStart(member: MemberWithProcess, data: MemberData): MemberData {
+  return isCrashSimulated(member) && data.kind === "present" ? { kind: "present", clusterId: data.clusterId } : data;
+}
+
 /** A voter that waits for a quorum may answer no client, so its process decides whether it is running. */
 export function getPeerState(peer: MemberWithProcess, isLeading: boolean): StartPeer["state"] {
   if (isLeading) return "leading";

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { PlanLookup } from "../../api/recovery";
 import type { StartFacts, StartPeer } from "../../api/safety";
-import { countMajority, getPeerState } from "../../shared/quorum/voter-start";
+import { countMajority, describeDataAtStart, getPeerState, isCrashSimulated } from "../../shared/quorum/voter-start";
 import {
   findLeader,
   hasHierarchicalQuorum,
@@ -26,7 +26,7 @@ export function describeZookeeperStart(
   const damage = { faults: listDataFaults(server, lookUp), isServing: "served" in server.memberState };
   if (damage.isServing && damage.faults.length === 0 && !hasLostFiles(server, lookUp)) return null;
   const own = readServerHistory(server, lookUp);
-  const facts = { member: server.member, data: own.data, damage };
+  const facts = { member: server.member, data: describeDataAtStart(server, own.data), damage };
   const leader = findLeader(snapshot);
   const follower = { kind: "follower", isOverwritten: true } as const;
   if (leader !== null)
@@ -43,7 +43,7 @@ export function describeZookeeperStart(
         member: peer.member,
         state: getPeerState(peer, false),
         data: isIncomparable ? { kind: "present" } : history.data,
-        hasOtherHistory: haveConflictingHistories(own, history, lookUp),
+        hasOtherHistory: !isCrashSimulated(server) && haveConflictingHistories(own, history, lookUp),
       };
     });
   const unmonitored = (listed.length > voters.length ? listed : [])
