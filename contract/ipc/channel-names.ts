@@ -38,6 +38,7 @@ export const requestNames = [
   "hosts:preview-import",
   "hosts:accept-import",
   "discovery:start",
+  "discovery:preview",
   "discovery:keep",
   "discovery:again",
   "discovery:apply",

@@ -129,8 +129,8 @@ export const discoveryProgressSchema = z.object({ discoveryId: z.string(), line:
 export type DiscoveryProgress = z.infer<typeof discoveryProgressSchema>;
 
 /**
- * A cluster that discovery has found but that the user has not saved yet. `problems` lists the hosts that could not be
- * read.
+ * A cluster that discovery has found but that the user has not saved yet. `problems` lists those of the
+ * discovery's problems that may have left this cluster incomplete.
  */
 export const discoveredClusterSchema = z.object({
   engine: z.string(),
@@ -138,6 +138,8 @@ export const discoveredClusterSchema = z.object({
   nodes: z.array(nodeSchema),
   members: z.array(memberSchema),
   problems: z.array(messageSchema),
+  /** The name of the saved cluster that already has one of these members. */
+  savedAs: z.string().optional(),
 });
 export type DiscoveredCluster = z.infer<typeof discoveredClusterSchema>;
 

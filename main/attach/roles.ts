@@ -44,6 +44,7 @@ export const requestRoles: Readonly<Record<RequestName, TeamRole | "client">> = 
   "hosts:preview-import": "admin",
   "hosts:accept-import": "admin",
   "discovery:start": "admin",
+  "discovery:preview": "admin",
   "discovery:keep": "admin",
   "discovery:again": "admin",
   "discovery:apply": "admin",

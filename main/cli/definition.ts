@@ -17,6 +17,8 @@ export interface OptionDefinition {
    */
   readonly choices?: readonly string[];
   readonly isRepeatable?: true;
+  /** Set for a flag whose `no-` form is defined after it. That form gives it the value false. */
+  readonly isNegatable?: true;
 }
 
 /** All options, keyed by name without the leading dashes. An option's help text is the message cli/option.NAME. */
@@ -34,6 +36,8 @@ export const optionDefinitions = {
   transport: { value: "transport", choices: ["auto", "builtin", "system"] },
   user: { value: "user" },
   port: { value: "port" },
+  relay: { isNegatable: true },
+  "no-relay": {},
   "host-for": { value: "address=host", isRepeatable: true },
   add: { value: "host", isRepeatable: true },
   remove: { value: "member", isRepeatable: true },
@@ -110,7 +114,9 @@ type OptionValue<D> = D extends { isRepeatable: true }
   ? readonly string[]
   : D extends { value: string }
     ? string
-    : true;
+    : D extends { isNegatable: true }
+      ? boolean
+      : true;
 /** The parsed options of a command line. */
 export type ParsedCliOptions = { readonly [N in OptionName]?: OptionValue<(typeof optionDefinitions)[N]> };
 

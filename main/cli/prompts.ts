@@ -8,7 +8,7 @@ import { toOneLine } from "./output";
 /**
  * Creates the CLI's handler for host key and password prompts, which are handled one at a time. A host key is accepted
  * only if it was passed with --accept-host-key. A secret is read from the terminal if `canPrompt` is set. Any other
- * prompt is declined with an explanation.
+ * prompt is declined with an explanation, except during a discovery, whose result names the cause.
  */
 export function createPromptHandler(
   core: BackendApi,
@@ -19,7 +19,9 @@ export function createPromptHandler(
   const { deps, translate } = output;
   const input = canPrompt && deps.input?.isTerminal === true ? deps.input : null;
   const open = new Map<string, AbortController>();
+  let isDiscovering = false;
   core.onEvent((name, payload) => {
+    isDiscovering ||= name === "discovery:progress";
     if (name === "question:settled") open.get((payload as Pick<UserPrompt, "questionId">).questionId)?.abort();
   });
 
@@ -27,9 +29,11 @@ export function createPromptHandler(
     if (prompt.kind === "host-key-unknown") {
       if (acceptedHostKeys.includes(prompt.fingerprint)) return { kind: "accept" };
     } else if (input !== null) return promptOperator(input, output, prompt, signal);
+    if (isDiscovering) return { kind: "refuse" };
     const params = {
       node: prompt.node,
       ...("fingerprint" in prompt && { fingerprint: prompt.fingerprint }),
+      ...("engine" in prompt && { service: prompt.engine }),
       ...("user" in prompt && { user: prompt.user }),
     };
     deps.err(translate(createMessage(`cli/asked.${prompt.kind}`, params)));
@@ -54,11 +58,12 @@ type SecretPrompt = Exclude<UserPrompt, { kind: "host-key-unknown" }>;
 
 async function promptOperator(
   input: PromptInput,
-  { translate }: CommandOutput,
+  { deps, translate }: CommandOutput,
   prompt: SecretPrompt,
   signal: AbortSignal,
 ): Promise<PromptResponse> {
   if (prompt.kind !== "prompts") {
+    if (prompt.attempt > 1) deps.err(translate(createMessage("cli/prompt.again")));
     const secret = await input.read(toOneLine(`${translate(describePrompt(prompt))} `), { isSecret: true, signal });
     return secret === null ? { kind: "refuse" } : { kind: "secret", secret, keep: false };
   }
@@ -74,7 +79,11 @@ async function promptOperator(
 function describePrompt(prompt: Exclude<SecretPrompt, { kind: "prompts" }>): Message {
   return prompt.kind === "passphrase"
     ? createMessage("cli/prompt.passphrase", { file: prompt.identityFile })
-    : createMessage(`cli/prompt.${prompt.kind}`, { user: prompt.user, node: prompt.node });
+    : createMessage(`cli/prompt.${prompt.kind}`, {
+        user: prompt.user,
+        node: prompt.node,
+        ...("engine" in prompt && { service: prompt.engine }),
+      });
 }
 
 /** Returns true if the desktop app has saved the requested secret. The CLI cannot decrypt saved secrets. */

@@ -47,6 +47,10 @@ export interface ConnectionsAndCredentials extends Pick<Services, "access" | "wi
    * close a connection that a later one is using.
    */
   readonly walks: Map<string, string>;
+  /** For each host that is being discovered, the name of the cluster to be saved, which the password file may use. */
+  readonly pendingNames: Map<string, string>;
+  /** Gives a newly saved cluster the passwords that worked during the discovery of one of its hosts. */
+  readonly adoptPasswords: (node: string, clusterId: string) => void;
   readonly config: () => Promise<SshConfig>;
   readonly sshConfigPath: string;
   readonly resolve: (login: Login) => Promise<ResolvedLogin>;
@@ -80,10 +84,11 @@ export function createConnectionsAndCredentials(
   });
   const findClusterId = (node: string, target: string): string | null =>
     findClusterByAddress(inventory.read(), { node, target })?.clusterId ?? null;
+  const pendingNames = new Map<string, string>();
   const fromFile = createPasswordFilePrompter(
     prompts,
     process.env,
-    (node, target) => listClusterNamesByAddress(inventory.read(), node, target),
+    (node, target) => listClusterNamesByAddress(inventory.read(), node, target).concat(pendingNames.get(node) ?? []),
     (problem) => console.error(formatMessage(catalogues.en, "en", problem)),
   );
   const savedSecretPrompter = createSavedSecretPrompter(
@@ -118,9 +123,10 @@ export function createConnectionsAndCredentials(
   // Maps each host name to the ID of the discovery run that found the host. The servers of a cluster share cached
   // passwords by cluster ID, and the discovery ID stands in for that until the cluster is saved.
   const walks = new Map<string, string>();
+  const getDiscoveryRealm = (node: string): string => `discovery ${walks.get(node) ?? node}`;
   const passwords = createPasswordCache(
     savedSecretPrompter,
-    (node, target) => findClusterId(node, target) ?? `discovery ${walks.get(node) ?? node}`,
+    (node, target) => findClusterId(node, target) ?? getDiscoveryRealm(node),
   );
   const certificates = createCertificateStore({
     clock,
@@ -151,6 +157,8 @@ export function createConnectionsAndCredentials(
     hostKeys,
     certificates,
     walks,
+    pendingNames,
+    adoptPasswords: (node, clusterId) => passwords.copyRealm(getDiscoveryRealm(node), clusterId),
     config,
     access,
     wire,

@@ -15,6 +15,10 @@ const maxRejections = 2;
 export interface PasswordCache extends ServicePasswordProvider {
   /** Re-enables all password prompts. Called only at the user's request. */
   askAgain(): void;
+  /** Copies the passwords that have worked to another group of servers. */
+  copyRealm(from: string, to: string): void;
+  /** Returns how often the servers of a service on a host have rejected a password. */
+  countRejections(node: string, service: string): number;
 }
 
 interface CachedPassword {
@@ -27,6 +31,9 @@ interface CachedPassword {
 
 /** The cached passwords and failed-login count of one database user in one cluster. */
 interface ServiceAccount {
+  readonly service: string;
+  readonly user: string;
+  readonly realm: string;
   /** The account's passwords, newest first. There is more than one only if the servers use different passwords. */
   secrets: readonly CachedPassword[];
   refusals: number;
@@ -49,13 +56,22 @@ export function createPasswordCache(
   getRealm: (node: string, target: string) => string,
 ): PasswordCache {
   const accounts = new Map<string, ServiceAccount>();
+  const rejectionCounts = new Map<string, number>();
   const waitEndedAt = new Map<string, number>();
 
-  function getAccount(node: string, { service, user, target }: ServiceLogin): ServiceAccount {
-    const key = JSON.stringify([service, user, getRealm(node, formatDialTarget(target))]);
+  function getAccount({ service, user }: Omit<ServiceLogin, "target">, realm: string): ServiceAccount {
+    const key = JSON.stringify([service, user, realm]);
     const known = accounts.get(key);
     if (known !== undefined) return known;
-    const created: ServiceAccount = { secrets: [], refusals: 0, isDeclined: false, last: Promise.resolve() };
+    const created: ServiceAccount = {
+      service,
+      user,
+      realm,
+      secrets: [],
+      refusals: 0,
+      isDeclined: false,
+      last: Promise.resolve(),
+    };
     accounts.set(key, created);
     return created;
   }
@@ -120,7 +136,7 @@ export function createPasswordCache(
 
   function createAttempt(
     account: ServiceAccount,
-    serverKey: string,
+    { serverKey, node, service }: { readonly serverKey: string; readonly node: string; readonly service: string },
     secret: CachedPassword | null,
     done: () => void,
   ): ServicePasswordAttempt {
@@ -128,19 +144,29 @@ export function createPasswordCache(
       secret: secret?.text ?? null,
       settle: (isRight) => {
         if (secret !== null && isRight !== null) recordAttempt(account, serverKey, secret, isRight);
+        if (secret !== null && isRight === false)
+          rejectionCounts.set(`${service} ${node}`, countRejections(node, service) + 1);
         done();
       },
     };
   }
 
+  const countRejections = (node: string, service: string): number => rejectionCounts.get(`${service} ${node}`) ?? 0;
+
   return {
+    countRejections,
+    copyRealm: (from, to) => {
+      for (const account of [...accounts.values()].filter(({ realm }) => realm === from))
+        getAccount(account, to).secrets = account.secrets.filter(({ rightAt }) => rightAt.size > 0);
+    },
     take: async (node, login) => {
-      const account = getAccount(node, login);
+      const account = getAccount(login, getRealm(node, formatDialTarget(login.target)));
       const serverKey = JSON.stringify([node, login.service, login.user, formatDialTarget(login.target)]);
+      const server = { serverKey, node, service: login.service };
       const isVerified = (secret: CachedPassword | null): secret is CachedPassword =>
         secret !== null && secret.rightAt.size > 0;
       const known = findPassword(account, serverKey);
-      if (isVerified(known)) return createAttempt(account, serverKey, known, () => undefined);
+      if (isVerified(known)) return createAttempt(account, server, known, () => undefined);
       const before = account.last;
       let done: () => void = () => undefined;
       account.last = new Promise((resolve) => (done = resolve));
@@ -148,12 +174,12 @@ export function createPasswordCache(
       waitEndedAt.set(node, performance.now());
       const now = findPassword(account, serverKey);
       if (isVerified(now)) done();
-      if (now !== null) return createAttempt(account, serverKey, now, done);
+      if (now !== null) return createAttempt(account, server, now, done);
       const canPrompt = !account.isDeclined && account.refusals < maxRejections;
       try {
         return createAttempt(
           account,
-          serverKey,
+          server,
           canPrompt ? await promptForPassword(account, serverKey, node, login) : null,
           done,
         );

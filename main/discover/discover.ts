@@ -1,6 +1,7 @@
 import type { Discovery, Login, Node } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { groupMembersIntoClusters } from "./group";
+import { classifyRemarks } from "./remarks";
 import { resolveHostNamesRemotely } from "../engine/shared/network/host-addresses";
 import { hasAddress, findHostsByAddress } from "./match-address";
 import {
@@ -36,7 +37,7 @@ interface UnreachableAddress {
   readonly reason: Message;
 }
 
-export type DiscoveryOutcome = Omit<Discovery, "notes" | "survey">;
+export type DiscoveryOutcome = Omit<Discovery, "survey">;
 
 /**
  * Discovers the clusters on the starting host (`seed`), then connects to every other host that their servers report as
@@ -80,7 +81,7 @@ export async function discoverClusters(
     round = [...new Map(targets.map((target) => [target.node.node, target])).values()];
   }
   const open = listUnresolved();
-  const problems = [
+  const ofWalk = [
     ...walk.problems,
     ...open.flatMap(({ reason, address, peer }) => [
       ...(isAddressError(reason) ? [createMessage("discover/address-unresolved", { address, by: peer.by })] : []),
@@ -91,8 +92,13 @@ export async function discoverClusters(
   ];
   return {
     discoveryId,
-    clusters: groupMembersIntoClusters(walk),
-    problems: [...new Map(problems.map((problem) => [JSON.stringify(problem), problem])).values()],
+    ...classifyRemarks({
+      engines: deps.engines,
+      clusters: groupMembersIntoClusters(walk),
+      discovered: walk.discovered,
+      namedHosts: [first, ...others.map(({ node }) => node)],
+      ofWalk,
+    }),
     tried: [...walk.tried].map(([node, isReached]) => ({ node, isReached })),
     unresolved: open.map(({ address, peer }) => ({ address, reportedBy: peer.by })),
   };

@@ -2,6 +2,7 @@ import type { PinnedTlsCertificate } from "../../contract/model/certificates";
 import type { RequestOutput, RequestInput } from "../../contract/ipc/channels";
 import type {
   AddressToHostMap,
+  DiscoveredCluster,
   Discovery,
   KnownHost,
   Login,
@@ -10,11 +11,14 @@ import type {
 } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { discoverClusters } from "./discover";
+import { findSavedCluster } from "./merge";
+import { createPasswordRetry } from "./password-retry";
 import { inspectProcesses } from "./processes";
 import { describeHostProgramsAndPorts } from "./survey";
 import type { AnyEngine } from "../engine/api/engine";
 import { engines } from "../engine/registry";
 import { describeProbeError } from "../probe/run-probes";
+import { getServiceAddress } from "../probe/wire/service-login";
 import { resolveSshConfigAlias, listSshConfigHosts, resolveLogin } from "../ssh/config/resolve-login";
 import type { SshConfig } from "../ssh/config/ssh-config";
 import { applyImportedLogin, getSavedLogins, rejectConflictingLogin } from "../inventory/logins";
@@ -39,6 +43,8 @@ export function listKnownHosts(deps: DiscoveryServices, config: SshConfig): read
 
 interface DiscoveryRequest {
   readonly discoveryId: string;
+  /** The name under which the cluster is saved, or will be. */
+  readonly name?: string | undefined;
   readonly engines: readonly AnyEngine[];
   /**
    * The SSH login of the host where discovery starts. It is also the default for other hosts that have no login
@@ -64,7 +70,8 @@ export async function handleDiscoveryRequest(
   const request = { ...connectionInput, service, addressHosts, engines, saved: [], added: [] };
   const { added: _added, ...found } = await runDiscovery(deps, request);
   const first = found.tried.find(({ isReached }) => isReached);
-  if (found.clusters.length > 0 || first === undefined) return found;
+  if (found.clusters.length > 0) return { ...found, clusters: found.clusters.map((one) => markIfSaved(deps, one)) };
+  if (found.problems.length > 0 || first === undefined) return found;
   const titles = engines.map(({ id, messages }) => messages.en[`${id}/title`] ?? id);
   const searchedMessage = createMessage("discover/looked-for", {
     engines: titles.join(", "),
@@ -74,6 +81,12 @@ export async function handleDiscoveryRequest(
     describeProbeError(error, first.node),
   );
   return { ...found, survey: [searchedMessage, seen] };
+}
+
+function markIfSaved(deps: DiscoveryServices, cluster: DiscoveredCluster): DiscoveredCluster {
+  const scoreMatch = engines.find(({ id }) => id === cluster.engine)?.discovery?.scoreMatch;
+  const saved = findSavedCluster(deps.inventory.read(), cluster, scoreMatch);
+  return saved === undefined ? cluster : { ...cluster, savedAs: saved.name };
 }
 
 /**
@@ -109,6 +122,7 @@ export async function runDiscovery(
     return { node: alias ?? login.host, login: { ...inherited, ...login, host: alias ?? login.host } };
   });
   const rightsProblems = new Map<string, readonly Message[]>();
+  const passwords = createPasswordRetry((node, name) => deps.passwords.countRejections(node, name), describeProbeError);
   const releases: (() => void)[] = [];
   const found = await discoverClusters(
     {
@@ -117,6 +131,8 @@ export async function runDiscovery(
         const login = applyImportedLogin(deps.hosts.read(), findSavedLogin(node.node) ?? node.login);
         releases.push(deps.prompts.hold(node.node));
         deps.walks.set(node.node, discoveryId);
+        if (request.name !== undefined) deps.pendingNames.set(node.node, request.name);
+        releases.push(() => void deps.pendingNames.delete(node.node));
         deps.access.know(node.node, login);
         // Reconnect immediately, without backoff, because the operator may have fixed the cause of the last connection
         // failure.
@@ -138,7 +154,12 @@ export async function runDiscovery(
           rightsProblems.set(access.node, problems);
           return processes;
         }),
-        call: (call) => deps.wire.call(access, call, discoveryCallMs),
+        call: (call) => {
+          const send = (): Promise<string> => deps.wire.call(access, call, discoveryCallMs);
+          return call.kind === "certificate"
+            ? send()
+            : passwords.call(access.node, getServiceAddress(call).service, send);
+        },
         describeReason: (error) => describeProbeError(error, access.node),
       }),
       describeReason: describeProbeError,
@@ -159,9 +180,15 @@ export async function runDiscovery(
     [...rightsProblems].flatMap(([node, problems]) => (withMembers.has(node) === hasMembers ? problems : []));
   // Report missing privileges as a problem for hosts where no server was found, because they may be the reason. For
   // hosts where a server was found anyway, report them only as an informational note.
-  const problems = [...listRights(false), ...found.problems];
-  const notes = [...listRights(true), ...deps.certificates.since(startedAt).map(describeNewCertificate)];
-  return { ...found, problems, notes, survey: [], added: added.map(({ node }) => node) };
+  const explain = (remarks: readonly Message[]): Message[] => remarks.map((one) => passwords.explain(one));
+  const problems = [...listRights(false), ...explain(found.problems)];
+  const certificates = deps.certificates.since(startedAt).map(describeNewCertificate);
+  const notes = [...listRights(true), ...explain(found.notes), ...certificates];
+  const clusters = found.clusters.map((one) => ({
+    ...one,
+    problems: [...listRights(false), ...explain(one.problems)],
+  }));
+  return { ...found, clusters, problems, notes, survey: [], added: added.map(({ node }) => node) };
 }
 
 function describeNewCertificate({ node, service, certificate }: PinnedTlsCertificate): Message {

@@ -69,6 +69,15 @@ export function mergeDiscovery(
   return { cluster: { ...saved, nodes, members }, changes, problems };
 }
 
+/** Finds the saved cluster that already has one of the discovered servers. */
+export function findSavedCluster(
+  saved: readonly Cluster[],
+  { engine, members }: DiscoveredCluster,
+  scoreByEngine?: MatchScorer,
+): Cluster | undefined {
+  return saved.find((one) => one.engine === engine && pairMembers(one.members, members, scoreByEngine).size > 0);
+}
+
 /**
  * Maps each saved member to the newly discovered member that is the same server, based on host, port and settings.
  * Generated names are unreliable, because they depend on which servers were running.

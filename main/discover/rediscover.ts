@@ -33,6 +33,7 @@ export function createRediscoveryHandlers(
     const assigned = saved.nodes.flatMap(({ node, addresses = [] }) => addresses.map((one) => [one, node] as const));
     const { clusters, added, ...found } = await runDiscovery(deps, {
       discoveryId: connectionInput.discoveryId,
+      name: saved.name,
       engines: [engine],
       login: template,
       saved: saved.nodes,

@@ -55,6 +55,7 @@ export interface DiscoveryState {
   readonly hosts: Map<string, HostIdentity>;
   readonly connections: Map<string, ConnectedHost>;
   readonly discovered: { readonly engine: string; readonly node: string; readonly seen: HostDiscoveryResult }[];
+  /** The SSH logins that failed. What an engine could not read is in `discovered`. */
   readonly problems: Message[];
 }
 
@@ -117,7 +118,6 @@ export async function discoverMembersOnHost(
     }),
   );
   walk.discovered.push(...engineResults);
-  walk.problems.push(...engineResults.flatMap(({ seen }) => seen.problems));
   const memberCount = engineResults.reduce((sum, { seen }) => sum + seen.members.length, 0);
   deps.progress(createMessage("discover/found", { node, memberCount }));
   return engineResults.flatMap(({ seen }) => seen.peers.map(({ names }) => ({ by: node, names })));

@@ -20,7 +20,9 @@ test("an incomplete cluster is not green, and is completed by naming the host of
     await page.getByRole("button", { name: "Add a cluster" }).click();
     await page.getByLabel("Any host in the cluster").fill("prod-1");
     await page.keyboard.press("Enter");
-    await expect(page.getByText(/searched for running .*PostgreSQL/)).toBeVisible(patient);
+    await expect(page.getByRole("alert")).toContainText("No supported server is running on prod-1.", patient);
+    await page.getByText("Details").click();
+    await expect(page.getByText(/searched for running .*PostgreSQL/)).toBeVisible();
     await saveScreenshot(page, "discovery-1-nothing");
 
     await installOnSecondAddresses(site);
@@ -30,7 +32,6 @@ test("an incomplete cluster is not green, and is completed by naming the host of
     await page.getByLabel("Name", { exact: true }).fill("demo");
     await saveScreenshot(page, "discovery-2-incomplete");
     await page.getByRole("button", { name: "Save", exact: true }).click();
-    await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
     await expect(page.getByText(/which Evenkeel does not monitor/).first()).toBeVisible(patient);
     await saveScreenshot(page, "discovery-3-finding");
 

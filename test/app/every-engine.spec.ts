@@ -58,10 +58,6 @@ for (const { title, seed, members } of clusters)
     const found = page.getByRole("group", { name: new RegExp(`^Found ${title} with these members`) });
     await found.getByLabel("Name", { exact: true }).fill(`every ${title}`);
     await found.getByRole("button", { name: "Save", exact: true }).click();
-    await page
-      .getByRole("row", { name: new RegExp(`every ${title}`) })
-      .getByRole("button")
-      .click();
     // Waits until every member's role is known before checking the page. A busy test machine can cause a finding of its
     // own.
     const rows = page.getByRole("table", { name: "Servers" }).getByRole("rowheader").locator("..");

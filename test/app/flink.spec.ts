@@ -73,11 +73,6 @@ async function addCluster(page: Page): Promise<void> {
   await found.getByLabel("Name", { exact: true }).fill("streams", patient);
   await saveScreenshot(page, "flink-found");
   await found.getByRole("button", { name: "Save", exact: true }).click();
-  await page
-    .getByRole("row", { name: /streams/ })
-    .getByRole("button")
-    .first()
-    .click();
 }
 
 async function readEveryPage(page: Page): Promise<void> {

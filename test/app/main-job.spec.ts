@@ -36,10 +36,14 @@ test("a cluster is added from one host", async () => {
   await page.getByLabel("Any host in the cluster").fill("keel-1");
   await page.getByRole("button", { name: "Discover cluster" }).click();
   await expect(page.getByText("Found PostgreSQL with these members: keel-1, keel-2, keel-3")).toBeVisible();
+  await expect(page.getByRole("dialog").locator(".member")).toContainText([
+    /keel-1primary/,
+    /keel-2standby/,
+    /keel-3standby/,
+  ]);
   await page.getByLabel("Name", { exact: true }).fill("demo");
   await saveScreenshot(page, "2-found");
   await page.getByRole("button", { name: "Save", exact: true }).click();
-  await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
   // Does not wait for an empty list of findings, because a busy test machine can cause a finding.
   await expect(page.getByRole("button", { name: "primary", exact: true })).toBeVisible();
   await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);

@@ -31,7 +31,6 @@ test("Debian's MariaDB through a sudo account: add, see every view, kill the pri
       await page.getByLabel("Name", { exact: true }).fill("demo");
       await capture("1-found");
       await page.getByRole("button", { name: "Save", exact: true }).click();
-      await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
       await expect(replicas).toHaveCount(2, patient);
       for (const name of ["Balance", "Consistency", "Health"]) {
         await page.getByRole("tab", { name }).click();

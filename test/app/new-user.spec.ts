@@ -50,7 +50,6 @@ for (const { name, title, install, kill } of setups)
         await addCluster(page, second.name, capture);
         await checkPreflight(page, capture);
 
-        await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
         await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, patient);
         await capture("4-healthy");
         await kill(cluster);

@@ -4,7 +4,7 @@ import { expect, test } from "@playwright/test";
 import type { Cluster } from "../../contract/model/inventory";
 import { saveScreenshot } from "./launch";
 import { checkAllAppearances } from "./appearance";
-import { setUpAppFixture, openDemoCluster } from "./world";
+import { setUpAppFixture } from "./world";
 
 const world = setUpAppFixture();
 
@@ -31,7 +31,6 @@ test("a cluster is added over a manually chosen transport, which is saved for ea
 
 test("each host shows which SSH client connects to it and why", async () => {
   const { page } = world();
-  await openDemoCluster(page);
   await page.getByRole("tab", { name: "Servers" }).click();
   await expect(page.getByText("Uses the system ssh client (selected manually)")).toHaveCount(3);
   await page.getByText("Uses the system ssh client (selected manually)").last().scrollIntoViewIfNeeded();
@@ -51,7 +50,7 @@ test("a saved host's login settings can be changed in place using only the keybo
   await page.keyboard.press("ArrowUp");
   await expect(client).toHaveValue("built-in");
   await expect(page.getByText("Always uses the built-in client")).toBeVisible();
-  for (let tabs = 0; tabs < 4; tabs += 1) await page.keyboard.press("Tab");
+  for (let tabs = 0; tabs < 5; tabs += 1) await page.keyboard.press("Tab");
   await expect(page.getByRole("button", { name: "Save and reconnect" })).toBeFocused();
   await page.keyboard.press("Enter");
   await expect(page.getByRole("dialog")).toHaveCount(0);

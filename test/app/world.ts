@@ -36,14 +36,14 @@ export function setUpAppFixture(): () => AppFixture {
   };
 }
 
-/** Starting from an empty fleet, discovers the cluster from keel-1, saves it as "demo" and opens its page. */
+/** Starting from an empty fleet, discovers the cluster from keel-1, and saves it as "demo", which opens its page. */
 export async function addDemoCluster(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Add a cluster" }).click();
   await page.getByLabel("Any host in the cluster").fill("keel-1");
   await page.getByRole("button", { name: "Discover cluster" }).click();
   await page.getByLabel("Name", { exact: true }).fill("demo", { timeout: 80_000 });
   await page.getByRole("button", { name: "Save", exact: true }).click();
-  await openDemoCluster(page);
+  await expect(page.getByRole("heading", { name: "demo" })).toBeVisible();
 }
 
 export async function openDemoCluster(page: Page): Promise<void> {

@@ -56,7 +56,8 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
 
   it("live: kafka / A: finds all brokers and controllers from one broker", async () => {
     const found = await console.discover("k2");
-    expect(found.problems.map(({ code }) => code)).toEqual(Array(3).fill("kafka/begin-at-a-broker"));
+    expect(found.problems).toEqual([]);
+    expect((await console.discover("q1")).problems.map(({ code }) => code)).toEqual(["kafka/begin-at-a-broker"]);
     const [cluster] = found.clusters;
     expect(cluster?.members.map(({ member }) => member)).toEqual(["k1", "k2", "k3", "q1", "q2", "q3"]);
     expect(cluster?.members[0]?.settings).toMatchObject({ port: 9092, nodeId: 1, control: "systemd:kafka.service" });

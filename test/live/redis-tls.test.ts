@@ -56,6 +56,6 @@ describe.skipIf(why !== null).each(sets)(`$recipe on the lab, with TLS only ${wh
   it("reports what is missing if discovery uses the wrong user", async () => {
     const found = await find("");
     expect(found.clusters).toEqual([]);
-    expect([...new Set(found.problems.map(({ code }) => code))]).toEqual(["wire/login-refused"]);
+    expect([...new Set(found.problems.map(({ code }) => code))]).toEqual(["discover/password-rejected"]);
   });
 });

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { assessmentSchema } from "../../model/assessment";
 import { hostKeysSchema, suspendedPasswordLoginSchema } from "../../model/ssh/host-keys";
 import {
   importColumnMappingSchema,
@@ -56,6 +57,8 @@ export const hostRequests = {
       .object({
         discoveryId: z.string().max(64),
         login: loginSchema.strict(),
+        /** The name that the cluster is to get. It selects lines of the password file. */
+        name: clusterNameSchema.optional(),
         service: serviceCredentialsSchema.strict().optional(),
         addressHosts: addressToHostMapSchema.optional(),
       })
@@ -85,6 +88,8 @@ export const hostRequests = {
     z.object({ discoveryId: z.string().max(64), remove: z.array(z.string().max(255)).max(10_000) }).strict(),
     voidSchema,
   ]),
+  /** Polls a discovered cluster once, without saving it, so that its topology can be shown. */
+  "discovery:preview": defineRequest(() => [z.object({ cluster: discoveredClusterSchema }).strict(), assessmentSchema]),
   "discovery:keep": defineRequest(() => [
     z.object({ name: clusterNameSchema, cluster: discoveredClusterSchema }).strict(),
     clusterId,

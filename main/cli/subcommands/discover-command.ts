@@ -1,14 +1,13 @@
 import { randomUUID } from "node:crypto";
 import type {
   AddressToHostMap,
-  Discovery,
-  DiscoveryProgress,
   MemberChangeSinceDiscovery,
   ServiceLoginCredentials,
 } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
 import { sendCoreRequest, resolveClusterId, failCommand, type CommandContext } from "../context";
 import type { CliCommandUsingBackend, ParsedCliOptions } from "../definition";
+import { followDiscovery, printDiscoveryRemarks } from "../discovery-output";
 import { addTranslatedText } from "../output";
 
 export const discoverCommand: CliCommandUsingBackend = {
@@ -17,6 +16,7 @@ export const discoverCommand: CliCommandUsingBackend = {
   options: ["add", "remove", "user", "host-for", "service-user", "client-cert", "client-key", "dry-run"],
   examples: ["discover orders --dry-run", "discover orders --add db-4 --remove db-1"],
   access: "read",
+  promptsForSecrets: true,
   run: (context, [name = ""], options) => rediscoverCluster(context, name, options),
 };
 
@@ -34,7 +34,7 @@ async function rediscoverCluster(context: CommandContext, name: string, options:
   const service = readServiceCredentialsFromOptions(options);
   const discoveryId = randomUUID();
   const addressHosts = parseAddressHostPairs(context, options["host-for"] ?? []);
-  printHostsBeingScanned(context, discoveryId);
+  const events = followDiscovery(context, discoveryId);
   const found = await sendCoreRequest(context, "discovery:again", {
     discoveryId,
     clusterId: await resolveClusterId(context, name),
@@ -42,7 +42,7 @@ async function rediscoverCluster(context: CommandContext, name: string, options:
     addressHosts,
     ...(Object.values(service).some((value) => value !== "") && { service }),
   });
-  printDiscoveryProblems(context, found);
+  await printDiscoveryRemarks(context, found, events, name);
   const hasChanges = remove.length > 0 || found.changes.some(({ kind }) => kind === "added" || kind === "updated");
   if (!isDryRun) await sendCoreRequest(context, "discovery:apply", { discoveryId, remove: [...remove] });
   const problems = found.problems.map((one) => addTranslatedText(context, one));
@@ -75,22 +75,4 @@ export function parseAddressHostPairs(context: CommandContext, values: readonly 
     return failCommand(context, createMessage("discover/host-for-invalid", { value }));
   });
   return Object.fromEntries(pairs);
-}
-
-/** Prints to standard error each host that discovery found on its own, before connecting to that host. */
-export function printHostsBeingScanned({ core, deps, translate }: CommandContext, discoveryId: string): void {
-  core.onEvent((name, payload) => {
-    if (name !== "discovery:progress") return;
-    const progress = payload as DiscoveryProgress;
-    if (
-      progress.discoveryId === discoveryId &&
-      ["discover/asking-reported", "discover/asking-candidate"].includes(progress.line.code)
-    )
-      deps.err(translate(progress.line));
-  });
-}
-
-export function printDiscoveryProblems({ deps, translate }: CommandContext, found: Omit<Discovery, "clusters">): void {
-  const hints = found.unresolved.map(({ address }) => createMessage("discover/host-for-hint", { address }));
-  for (const line of [...found.notes, ...found.problems, ...hints, ...found.survey]) deps.err(translate(line));
 }

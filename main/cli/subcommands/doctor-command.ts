@@ -81,9 +81,29 @@ export async function printPreflightSummary(context: CommandContext, clusterId: 
   if (!reply.ok) return deps.err(translate(reply.sentence));
   const { name, recoveries, problems } = reply.value;
   deps.err(translate(createMessage("discover/preflight.summary", { name, ...countPreflightResults(reply.value) })));
-  const blocked = recoveries.filter(({ status }) => status === "blocked" || status === "partly");
-  for (const line of [...problems.map(translate), ...blocked.flatMap((one) => formatRecovery(context, one))])
-    deps.err(line);
+  const lines = [...problems.map(translate), ...formatBlockersOnce(context, name, recoveries)];
+  for (const line of lines.flatMap((text) => text.split("\n"))) deps.err(`  ${line}`);
+}
+
+/** One missing privilege or setting usually blocks several recoveries on several servers, so each kind is printed once. */
+function formatBlockersOnce(
+  { translate }: CommandContext,
+  name: string,
+  recoveries: readonly RecoveryActionPreflightResult[],
+): readonly string[] {
+  const kinds = new Map<string, { readonly texts: Set<string>; readonly actions: Set<string> }>();
+  for (const recovery of recoveries.filter(({ status }) => status === "blocked" || status === "partly")) {
+    const blockers = groupPreflightBlockers(recovery).map(({ blocker }) => blocker);
+    for (const cause of blockers.length > 0 ? blockers : recovery.reasons) {
+      const kind = kinds.get(cause.code) ?? { texts: new Set(), actions: new Set() };
+      kind.texts.add(translate(cause));
+      kind.actions.add(recovery.action.replace(/^.*\//, ""));
+      kinds.set(cause.code, kind);
+    }
+  }
+  const lines = [...kinds.values()].map(({ texts: [first], actions }) => `${[...actions].join(", ")}: ${first}`);
+  const isShortened = [...kinds.values()].some(({ texts }) => texts.size > 1);
+  return isShortened ? [...lines, translate(createMessage("cli/add.see-doctor", { name }))] : lines;
 }
 
 function formatRecovery({ translate }: CommandContext, recovery: RecoveryActionPreflightResult): readonly string[] {

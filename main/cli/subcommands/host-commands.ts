@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import {
   hostImportColumnTypes,
@@ -6,101 +5,14 @@ import {
   type ImportColumnMapping,
   type ImportProblem,
 } from "../../../contract/model/hosts";
-import { loginSchema, type Login, type SshLoginUpdate, type SshClientType } from "../../../contract/model/inventory";
+import type { SshLoginUpdate } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
-import {
-  sendCoreRequest,
-  parseChoice,
-  rejectInvalidValue,
-  resolveClusterId,
-  failCommand,
-  CommandAborted,
-  type CommandContext,
-} from "../context";
+import { sendCoreRequest, parseChoice, rejectInvalidValue, resolveClusterId, failCommand } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { describeImportFormat, formatImportDiff } from "../import-diff";
-import {
-  parseAddressHostPairs,
-  printHostsBeingScanned,
-  printDiscoveryProblems,
-  readServiceCredentialsFromOptions,
-} from "./discover-command";
-import { printPreflightSummary } from "./doctor-command";
+import { parsePort, parseTransport, transportsByOption } from "../login-options";
 import { addTranslatedText } from "../output";
-
-/** Maps the values of `--transport` to the stored transport names. */
-const transportsByOption: Readonly<Record<string, SshClientType>> = {
-  auto: "auto",
-  builtin: "built-in",
-  system: "system",
-};
-
-export const addHostCliCommand: CliCommandUsingBackend = {
-  name: "add",
-  arguments: "<host>",
-  options: ["name", "user", "port", "transport", "host-for", "service-user", "client-cert", "client-key"],
-  examples: ["add db-1 --name orders", "add 192.0.2.11 --user ops --port 2222 --accept-host-key SHA256:FINGERPRINT"],
-  access: "read",
-  createsDirectory: true,
-  run: async (context, [host = ""], options) => {
-    const { deps, translate } = context;
-    const { name, user, port } = options;
-    const transport = parseTransport(context, options.transport ?? "auto");
-    const login: Login = {
-      host,
-      ...(user && { user }),
-      ...(port && { port: parsePort(context, port) }),
-      ...(transport !== "auto" && { transport }),
-    };
-    const addressHosts = parseAddressHostPairs(context, options["host-for"] ?? []);
-    const discoveryId = randomUUID();
-    printHostsBeingScanned(context, discoveryId);
-    const service = readServiceCredentialsFromOptions(options);
-    const found = await sendCoreRequest(context, "discovery:start", { discoveryId, login, service, addressHosts });
-    printDiscoveryProblems(context, found);
-    // Fail if discovery found no cluster. Report the first discovery error, such as a service that could not be
-    // queried, or "nothing found" if there was no error.
-    if (found.clusters.length === 0)
-      return failCommand(context, found.problems[0] ?? createMessage("discover/nothing", { node: host }));
-    const added: { clusterId: string; name: string; engine: string; members: string[] }[] = [];
-    for (const cluster of found.clusters) {
-      const clusterName = chooseUnusedName(
-        name ?? cluster.suggestedName,
-        added.map((one) => one.name),
-      );
-      const { clusterId } = await sendCoreRequest(context, "discovery:keep", { name: clusterName, cluster });
-      const members = cluster.members.map(({ member }) => member);
-      added.push({ clusterId, name: clusterName, engine: cluster.engine, members });
-      deps.out(translate(createMessage("cli/added", { name: clusterName, members: members.join(", ") })));
-    }
-    context.data({ clusters: added, problems: found.problems.map((one) => addTranslatedText(context, one)) });
-    const count = found.problems.length;
-    if (count > 0) deps.out(translate(createMessage("cli/added-in-part", { count })));
-    for (const { clusterId } of added) await printPreflightSummary(context, clusterId);
-    return count > 0 ? 1 : 0;
-  },
-};
-
-/** Numbers the clusters of one discovery that would otherwise have the same name. */
-export function chooseUnusedName(wanted: string, used: readonly string[]): string {
-  let name = wanted;
-  for (let number = 2; used.includes(name); number += 1) name = `${wanted}-${number}`;
-  return name;
-}
-
-function parseTransport({ deps, translate }: CommandContext, name: string): SshClientType {
-  const transport = Object.hasOwn(transportsByOption, name) ? transportsByOption[name] : undefined;
-  if (transport !== undefined) return transport;
-  deps.err(translate(createMessage("cli/transport-unknown", { transport: name })));
-  throw new CommandAborted();
-}
-
-function parsePort({ deps, translate }: CommandContext, port: string): number {
-  if (/^\d+$/.test(port) && loginSchema.shape.port.safeParse(Number(port)).success) return Number(port);
-  deps.err(translate(createMessage("cli/port-unknown", { port })));
-  throw new CommandAborted();
-}
 
 /**
  * Lists SSH logins and optionally changes them for one host or all hosts. An empty value restores the ssh_config
@@ -109,15 +21,16 @@ function parsePort({ deps, translate }: CommandContext, port: string): number {
 export const loginCommand: CliCommandUsingBackend = {
   name: "login",
   arguments: "<cluster> [host]",
-  options: ["user", "port", "transport"],
-  examples: ["login orders", "login orders db-2 --user ops --port 2222"],
+  options: ["user", "port", "transport", "relay", "no-relay"],
+  examples: ["login orders", "login orders db-2 --user ops --port 2222", "login orders --relay"],
   access: "read",
-  run: async (context, [name = "", host], { user, port, transport }) => {
+  run: async (context, [name = "", host], { user, port, transport, relay }) => {
     const clusterId = await resolveClusterId(context, name);
     const change: SshLoginUpdate = {
       ...(user !== undefined && { user: user === "" ? null : user }),
       ...(port !== undefined && { port: port === "" ? null : parsePort(context, port) }),
       ...(transport !== undefined && { transport: parseTransport(context, transport) }),
+      ...(relay !== undefined && { relay }),
     };
     const stored = await sendCoreRequest(context, "logins:read", { clusterId });
     const nodes = host === undefined ? stored.map(({ node }) => node) : [host];
@@ -129,11 +42,12 @@ export const loginCommand: CliCommandUsingBackend = {
       user: login.user ?? null,
       port: login.port ?? null,
       transport: Object.keys(transportsByOption).find((one) => transportsByOption[one] === (login.transport ?? "auto")),
+      relay: login.relay === true,
     }));
     context.data({ logins });
-    for (const row of logins)
+    for (const { relay: isRelayed, ...row } of logins)
       context.deps.out(
-        Object.values(row)
+        [...Object.values(row), ...(isRelayed ? ["relay"] : [])]
           .map((value) => escapeInvisibleChars(String(value ?? "-")))
           .join("\t"),
       );

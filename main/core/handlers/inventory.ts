@@ -6,10 +6,17 @@ import { replaceMute } from "../../alerts/mutes";
 import { getSavedLogins } from "../../inventory/logins";
 import { getOperatorName } from "../../ipc/caller";
 import { handleDiscoveryRequest } from "../../discover/find-cluster";
+import { previewCluster } from "../../discover/preview-cluster";
 import type { HandlerDeps } from "./handler-deps";
 import type { SharedHandlerFunctions } from "../../inventory/request-helpers";
 
-type RequestName = "cluster:forget" | "cluster:set-environment" | "cluster:mute" | "discovery:start" | "discovery:keep";
+type RequestName =
+  | "cluster:forget"
+  | "cluster:set-environment"
+  | "cluster:mute"
+  | "discovery:start"
+  | "discovery:preview"
+  | "discovery:keep";
 
 /** Creates the handlers that add, label, mute and remove clusters. */
 export function createInventoryHandlers(
@@ -59,6 +66,7 @@ export function createInventoryHandlers(
       deps.fleet.publish();
     },
     "discovery:start": (argument) => handleDiscoveryRequest(deps, argument),
+    "discovery:preview": ({ cluster }) => previewCluster(deps, cluster),
     "discovery:keep": async ({ name, cluster }) => {
       const { engine, members } = cluster;
       const logins = getSavedLogins(deps.inventory.read());
@@ -69,6 +77,7 @@ export function createInventoryHandlers(
           throw new RequestError("refused", createMessage("request/cluster-name-taken", { name }));
         return [...now, added];
       });
+      deps.adoptPasswords(nodes[0]?.node ?? "", added.clusterId);
       // A concurrent `fleet:read` request may already have started polling the new cluster.
       if (!deps.fleet.isPolled(added.clusterId)) deps.fleet.startPolling(added);
       deps.fleet.publish();

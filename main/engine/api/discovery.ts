@@ -15,6 +15,8 @@ export interface EngineDiscovery {
    * servers. Returning null, or omitting this, matches them by port and data directory.
    */
   readonly scoreMatch?: (saved: Member, found: Member, isSame: (setting: string) => boolean) => number | null;
+  /** Names what a cluster lacks once every host has been searched, which no single host can tell. */
+  readonly listGaps?: (members: readonly Member[]) => readonly Message[];
 }
 
 /**
@@ -84,5 +86,8 @@ export interface HostDiscoveryResult {
    * name that appears in ssh_config.
    */
   readonly peers: readonly { readonly names: readonly string[] }[];
+  /** Reasons why a server may be missing from the result, or cannot be monitored. */
   readonly problems: readonly Message[];
+  /** Remarks that leave the clusters found complete. If no cluster is found, they explain why. */
+  readonly notes?: readonly Message[];
 }

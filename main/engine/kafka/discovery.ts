@@ -126,6 +126,11 @@ export function parseListeners({ setting }: Pick<DiscoveredKafkaConfig, "setting
 
 export const kafkaDiscovery: EngineDiscovery = {
   processNames: ["java"],
+  // A controller does not report the brokers' addresses.
+  listGaps: (members) =>
+    members.some(({ settings }) => settings.isBroker === true)
+      ? []
+      : members.slice(0, 1).map(({ node }) => createMessage("kafka/begin-at-a-broker", { node })),
   detect: async (access, context) => {
     const processes = (await context.processes()).filter(({ argv }) => argv.includes(kafkaMainClass));
     return mergeDiscoveryResults(
@@ -184,8 +189,6 @@ async function discoverProcess(
       return [];
     }
   };
-  // Tell the user to start discovery at a broker, because a controller does not report the brokers' addresses.
-  if (!settings.isBroker) problems.push(createMessage("kafka/begin-at-a-broker", { node }));
   const brokers = settings.isBroker ? await fetchBrokerHosts() : [];
   return {
     members: [{ clusterKeys: [configured.clusterId], clusterName: "kafka", member: { node, settings } }],

@@ -10,6 +10,7 @@ import { isLoopback } from "../shared/network/loopback";
 import { isAccountSwitchRefused } from "../shared/control/host-access";
 import { serializeServiceControl } from "../shared/control/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/network/tls";
+import { isPatroni } from "../shared/postgresql-server/patroni-process";
 import { parseClusterResponse, parseMemberStatus, type DcsMemberEntry } from "./parsers";
 import { readPatroniConfigScript, parsePatroniConfig, type PatroniConfiguration } from "./configuration";
 import { buildRestRequest, buildPostgresLogin, type PatroniMemberConfig } from "./settings";
@@ -26,18 +27,6 @@ export const patroniDiscovery: EngineDiscovery = {
     return mergeDiscoveryResults(discovered);
   },
 };
-
-/**
- * Matches `python3 /usr/bin/patroni /etc/patroni/config.yml` and `python3 -m patroni …`. Does not match patronictl,
- * patroni_aws, or a PostgreSQL process with "patroni" in its data directory path.
- */
-function isPatroni({ name, argv }: HostProcess): boolean {
-  const [, first = "", second = ""] = argv;
-  return (
-    name === "patroni" ||
-    (name.startsWith("python") && (/\/patroni(\.py)?$/.test(first) || (first === "-m" && second === "patroni")))
-  );
-}
 
 async function inspectPatroniProcess(
   access: HostSshClient,
@@ -84,16 +73,18 @@ async function inspectPatroniProcess(
       postgresHost: own?.host ?? settings.postgresHost,
       postgresPort: own?.port ?? settings.postgresPort,
     };
+    const login = await detectLoginMethod(context, access, found);
     return {
       members: [
         {
           clusterKeys: buildClusterKeys(found, access.node, context.address, members),
           clusterName: scope,
-          member: { node: access.node, settings: await detectLoginMethod(context, access, found) },
+          member: { node: access.node, settings: login.settings },
         },
       ],
       peers: members.filter((one) => one !== own).map((one) => ({ names: listHostNames(one) })),
       problems,
+      notes: login.failures,
     };
   } catch (error) {
     problems.push(context.describeReason(error));
@@ -274,7 +265,7 @@ async function detectLoginMethod(
   context: DiscoveryContext,
   access: HostSshClient,
   settings: PatroniMemberConfig["settings"],
-): Promise<PatroniMemberConfig["settings"]> {
+): Promise<{ readonly settings: PatroniMemberConfig["settings"]; readonly failures: readonly Message[] }> {
   const testLogin = async (tried: PatroniMemberConfig["settings"]): Promise<PatroniMemberConfig["settings"]> => {
     const login = buildPostgresLogin({ member: "", node: access.node, settings: tried });
     await context.call({ kind: "postgres", login, statement: "SELECT 1" });
@@ -294,9 +285,12 @@ async function detectLoginMethod(
         () => false,
       )
     )
-      return tried;
+      return { settings: tried, failures: [] };
   }
-  return tryPlaintextThenTls(context, (postgresTls) => testLogin({ ...overTcp, postgresTls })).catch(() => overTcp);
+  return tryPlaintextThenTls(context, (postgresTls) => testLogin({ ...overTcp, postgresTls })).then(
+    (working) => ({ settings: working, failures: [] }),
+    (error: unknown) => ({ settings: overTcp, failures: [context.describeReason(error)] }),
+  );
 }
 
 function isLocalMember(listed: DcsMemberEntry, settings: PatroniMemberConfig["settings"], address: string): boolean {

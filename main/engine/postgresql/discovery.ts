@@ -7,6 +7,8 @@ import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/network/loopback";
 import { serializeServiceControl, type ProcessLaunchContext } from "../shared/control/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/network/tls";
+import { chooseLoginFailure } from "../shared/login-failure";
+import { isPatroni } from "../shared/postgresql-server/patroni-process";
 import { parseConninfo, buildRedactedConninfoSql } from "./conninfo";
 import {
   findServers,
@@ -29,24 +31,43 @@ export const postgresqlDiscovery: EngineDiscovery = {
     // Skip servers that Patroni manages, because a recovery would conflict with Patroni's own promotions and demotions.
     // The Patroni engine discovers them.
     const own = servers.filter(({ isManagedByPatroni }) => !isManagedByPatroni);
-    const underPatroni = servers
-      .filter(({ isManagedByPatroni }) => isManagedByPatroni)
-      .map(({ dataDirectory }) => createMessage("postgresql/left-to-patroni", { node, dataDirectory }));
+    const withoutPatroni = processes.some(isPatroni)
+      ? []
+      : servers
+          .filter(({ isManagedByPatroni }) => isManagedByPatroni)
+          .map(({ dataDirectory }) => createMessage("postgresql/left-to-patroni", { node, dataDirectory }));
     const closed = closedSockets.filter((socket) => !isStartedByPatroni(socket, processes));
-    const together = mergeDiscoveryResults(
-      await Promise.all([
-        ...own.map((server) => inspectServer(access, context, server, processes)),
-        ...closed.map((socket) => inspectUnreadableServer(access, context, socket, processes)),
-      ]),
-    );
-    const onlyPatroni = closed.length === 0 && closedSockets.length > 0;
-    const missingRights = (onlyPatroni ? [] : refusals).flatMap(({ account, reason }) => [
-      reason,
-      describeMissingRights(access, account),
+    const [readable, unreadable] = await Promise.all([
+      Promise.all(own.map((server) => inspectServer(access, context, server, processes))),
+      Promise.all(closed.map((socket) => inspectUnreadableServer(access, context, socket, processes))),
     ]);
-    return { ...together, problems: [...missingRights, ...underPatroni, ...together.problems] };
+    const onlyPatroni = closed.length === 0 && closedSockets.length > 0;
+    return mergeDiscoveryResults([
+      ...readable,
+      explainRefusals(access, onlyPatroni ? [] : refusals, unreadable),
+      { members: [], peers: [], problems: withoutPatroni },
+    ]);
   },
 };
+
+/** Adds what sudo refused to the results for the servers whose files could therefore not be read. */
+function explainRefusals(
+  access: HostSshClient,
+  refusals: PostgresHostScanResult["refusals"],
+  unreadable: readonly HostDiscoveryResult[],
+): HostDiscoveryResult {
+  const merged = mergeDiscoveryResults(unreadable);
+  const [refusal] = refusals;
+  if (refusal === undefined) return merged;
+  const { account: runAs, reason } = refusal;
+  const rights = describeMissingRights(access, runAs);
+  if (unreadable.length > 0 && unreadable.every(({ members }) => members.length > 0))
+    return { ...merged, notes: [createMessage("postgresql/monitored-only", rights.facts)] };
+  // Another sudoers line would not help if sudo only wants a password or a terminal.
+  const cause = /^ssh\/sudo-(?:not-allowed|refused)$/.test(reason.code) ? rights : reason;
+  const others = merged.problems.filter(({ code }) => code !== "wire/login-refused");
+  return { ...merged, problems: [...others, cause] };
+}
 
 function readLoginAccount(access: HostSshClient): string {
   const state = access.state();
@@ -223,7 +244,7 @@ async function identifyServer(
     const login = buildPostgresLogin({ member: "", node, settings });
     return parseSqlRows("the server's identity", await context.call({ kind: "postgres", login, statement }));
   };
-  const problems: Message[] = [];
+  const failures: Message[] = [];
   for (const login of logins)
     try {
       const { settings, identity } = await tryPlaintextThenTls(context, async (tls) => {
@@ -248,9 +269,10 @@ async function identifyServer(
         problems: dataDirectory === null ? [grant] : [],
       };
     } catch (error) {
-      problems.push(context.describeReason(error));
+      failures.push(context.describeReason(error));
     }
-  return { members: [], peers: [], problems };
+  const cause = chooseLoginFailure(failures);
+  return { members: [], peers: [], problems: cause === undefined ? [] : [cause] };
 }
 
 /**

@@ -32,7 +32,7 @@ async function inspectClusterServer(
   const isMarked = server.process.argv.join(" ").includes("[cluster]");
   try {
     const found = await detectConnectionOptions(access, context, server, false);
-    const { info, settings, problems } = await inspectRedisServer(access, context, found, false);
+    const { info, settings, notes } = await inspectRedisServer(access, context, found, false);
     if (info.mode !== "cluster") return emptyDiscovery;
     const known = parseClusterNodes(await context.call(buildRedisDiscoveryCommand(found, ["CLUSTER", "NODES"])));
     const own = known.find(({ isMyself }) => isMyself);
@@ -49,7 +49,8 @@ async function inspectClusterServer(
       peers: known
         .filter((node) => !node.isMyself && node.host !== "" && !local.includes(node.host))
         .map(({ host, hostName }) => ({ names: [hostName, host].filter((name) => name !== "") })),
-      problems,
+      problems: [],
+      notes,
     };
   } catch (error) {
     // Report the error only if the process is known to run in cluster mode (`isMarked`). Errors from any other Redis

@@ -43,7 +43,7 @@ async function inspectServer(
   const found = await tryOptionalQuery(() => detectConnectionOptions(access, context, server, false));
   if (found === null) return emptyDiscovery;
   try {
-    const { info, settings, problems } = await inspectRedisServer(access, context, found, false);
+    const { info, settings, notes } = await inspectRedisServer(access, context, found, false);
     const { replication } = info;
     if (info.mode !== "standalone" || replication === null) return emptyDiscovery;
     if ((await findSentinelManagedServer(context, { endpoint: found, info })) !== null) return emptyDiscovery;
@@ -83,7 +83,8 @@ async function inspectServer(
       peers: [...new Set(related.map(({ host }) => host))]
         .filter((host) => !isLoopback(host) && !local.includes(host))
         .map((host) => ({ names: [host] })),
-      problems,
+      problems: [],
+      notes,
     };
   } catch (error) {
     return { ...emptyDiscovery, problems: [context.describeReason(error)] };

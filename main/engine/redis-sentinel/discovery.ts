@@ -54,8 +54,9 @@ export const redisSentinelDiscovery: EngineDiscovery = {
     return {
       members: results.flatMap(({ members }) => members),
       peers: results.flatMap(({ peers }) => peers).filter(({ names }) => !names.some((name) => local.includes(name))),
-      problems: [
-        ...results.flatMap(({ problems }) => problems),
+      problems: results.flatMap(({ problems }) => problems),
+      notes: [
+        ...results.flatMap(({ notes = [] }) => notes),
         ...warnAboutUnknownListenAddresses(access.node, await context.processes()),
       ],
     };
@@ -69,7 +70,7 @@ async function inspectSentinel(
 ): Promise<{ readonly views: readonly SentinelView[]; readonly discovered: HostDiscoveryResult }> {
   try {
     const found = await detectConnectionOptions(access, context, server, true);
-    const { info, settings, configFile, problems } = await inspectRedisServer(access, context, found, true);
+    const { info, settings, configFile, notes } = await inspectRedisServer(access, context, found, true);
     if (info.mode !== "sentinel") return { views: [], discovered: emptyDiscovery };
     const views = await readSentinelViews(context, found);
     const files = await readConfiguredFilePaths(access, configFile);
@@ -89,7 +90,7 @@ async function inspectSentinel(
     const idle = views.length > 0 ? [] : [createMessage("redis-sentinel/monitors-nothing", { node: access.node })];
     return {
       views,
-      discovered: mergeDiscoveryResults([...discovered, { ...emptyDiscovery, problems: [...problems, ...idle] }]),
+      discovered: mergeDiscoveryResults([...discovered, { ...emptyDiscovery, notes: [...notes, ...idle] }]),
     };
   } catch (error) {
     return { views: [], discovered: { ...emptyDiscovery, problems: [context.describeReason(error)] } };
@@ -104,7 +105,7 @@ async function inspectDataServer(
 ): Promise<HostDiscoveryResult> {
   try {
     const found = await detectConnectionOptions(access, context, server, false);
-    const { info, settings, problems } = await inspectRedisServer(access, context, found, false);
+    const { info, settings, notes } = await inspectRedisServer(access, context, found, false);
     if (info.mode !== "standalone") return emptyDiscovery;
     const local = findView(own, info.runId) ?? findViewByAddress(own, context, found);
     const managed = local === undefined ? await findSentinelManagedServer(context, { endpoint: found, info }) : null;
@@ -120,7 +121,7 @@ async function inspectDataServer(
     const replicaHosts = info.replication?.replicas.map(({ host }) => host) ?? [];
     return mergeDiscoveryResults([
       buildDiscoveredMember(view ?? { name: "redis-sentinel", data, sentinels: [] }, access.node, member),
-      { members: [], peers: listPeers([...sentinelHosts, ...replicaHosts], context.addresses), problems },
+      { ...emptyDiscovery, peers: listPeers([...sentinelHosts, ...replicaHosts], context.addresses), notes },
     ]);
   } catch (error) {
     // Ignore the error if the process title shows a Redis Cluster node, because Redis Cluster discovery reports the

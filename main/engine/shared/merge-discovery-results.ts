@@ -10,5 +10,6 @@ export function mergeDiscoveryResults(all: readonly HostDiscoveryResult[]): Host
     members: all.flatMap(({ members }) => members).sort((one, other) => getPort(one) - getPort(other)),
     peers: all.flatMap(({ peers }) => peers),
     problems: all.flatMap(({ problems }) => problems),
+    notes: all.flatMap(({ notes = [] }) => notes),
   };
 }

@@ -1,5 +1,7 @@
 import { Alert, Autocomplete, Button, Stack, Text } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
+import type { Message } from "../../../contract/i18n/message";
+import { isForwardingRefused, joinAcrossHosts } from "../../../contract/model/discovery-remarks";
 import type { AddressToHostMap, Discovery, KnownHost } from "../../../contract/model/inventory";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
@@ -28,35 +30,63 @@ export function DiscoveryProgress(): ReactElement {
   );
 }
 
+/** Restates a problem whose general text refers to the settings of a saved cluster. */
+function adviseWindow(problem: Message): Message {
+  const { code, facts } = problem;
+  if (code === "wire/password-missing") return { code: "discover/ui.password-missing", facts };
+  if (code === "wire/client-certificate-missing") return { code: "discover/ui.client-certificate", facts };
+  return problem;
+}
+
+function Remark({ message }: { readonly message: Message }): ReactElement {
+  const { translateMessage } = useTranslator();
+  return (
+    <Text size="sm" style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}>
+      {translateMessage(adviseWindow(message))}
+    </Text>
+  );
+}
+
 interface OutcomeProps {
   readonly found: Omit<Discovery, "clusters">;
+  /** The host on which no cluster was found. One cause is then shown, and everything else is folded. */
+  readonly emptyHost?: string | undefined;
   readonly hosts: readonly KnownHost[];
   /** Runs the discovery again with the hosts that the operator entered. */
   readonly retry: (chosenHosts: AddressToHostMap) => void;
+  /** Omitted for saved hosts, whose login is changed on the Servers tab. */
+  readonly retryWithRelay?: (() => void) | undefined;
 }
 
 /**
- * Shows the hosts that cluster discovery tried and the errors that occurred. For each server address that could not be
- * matched to an SSH host, asks the user which host to use.
+ * Shows what kept a discovery from being complete. For each server address that could not be matched to an SSH host,
+ * asks the user which host to use.
  */
-export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactElement {
-  const { t, translateMessage } = useTranslator();
+export function DiscoveryOutcome({ found, emptyHost, hosts, retry, retryWithRelay }: OutcomeProps): ReactElement {
+  const { t } = useTranslator();
   const [chosenHosts, setChosenHosts] = useState<AddressToHostMap>({});
   const entered = Object.entries(chosenHosts).flatMap(([address, host]) =>
     host.trim() === "" ? [] : [[address, host.trim()] as const],
   );
   const tried = found.tried.map(({ node, isReached }) => (isReached ? node : t("discover/ui.host-failed", { node })));
+  const problems = joinAcrossHosts(found.problems);
+  const shown =
+    emptyHost === undefined ? problems : [problems[0] ?? { code: "discover/nothing", facts: { node: emptyHost } }];
+  const folded = [...problems.slice(shown.length), ...found.survey];
+  const offersRelay = retryWithRelay !== undefined && shown.some(isForwardingRefused);
   return (
     <>
-      <Text size="sm">{t("discover/tried", { hosts: tried.join(", ") })}</Text>
-      {found.problems.length > 0 && (
+      {shown.length > 0 && (
         <Alert color="orange">
-          <Stack gap="xs">
-            {found.problems.map((problem, at) => (
-              <Text key={at} size="sm" style={{ whiteSpace: "pre-wrap", overflowWrap: "anywhere" }}>
-                {translateMessage(problem)}
-              </Text>
+          <Stack gap="xs" align="start">
+            {shown.map((problem, at) => (
+              <Remark key={at} message={problem} />
             ))}
+            {offersRelay && (
+              <Button variant="default" size="xs" onClick={retryWithRelay}>
+                {t("discover/ui.use-relay")}
+              </Button>
+            )}
           </Stack>
         </Alert>
       )}
@@ -76,11 +106,16 @@ export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactEl
           {t("discover/ui.retry")}
         </Button>
       )}
-      {found.notes.map((note, at) => (
-        <Text key={at} size="sm">
-          {translateMessage(note)}
-        </Text>
+      {joinAcrossHosts(found.notes).map((note, at) => (
+        <Remark key={at} message={note} />
       ))}
+      <details>
+        <summary className="small dim">{t("discover/ui.details")}</summary>
+        <Text size="sm">{t("discover/tried", { hosts: tried.join(", ") })}</Text>
+        {folded.map((remark, at) => (
+          <Remark key={at} message={remark} />
+        ))}
+      </details>
     </>
   );
 }

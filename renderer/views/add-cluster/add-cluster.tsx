@@ -7,11 +7,13 @@ import type {
   ServiceLoginCredentials,
   SshClientType,
 } from "../../../contract/model/inventory";
+import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
+import { RelayCheckbox } from "../../components/relay-checkbox";
 import { ServiceCredentialFields } from "../../components/service-access-fields";
 import { SshClientSelect } from "../../components/transport-select";
-import { unwrapOrShowError, useStore } from "../../state/store";
+import { useStore } from "../../state/store";
 import { DiscoveryOutcome, DiscoveryProgress, useHostSuggestions } from "./add-cluster-outcome";
 import { DiscoveredClusterList } from "./found-clusters";
 
@@ -50,14 +52,19 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
   const [user, setUser] = useState("");
   const [port, setPort] = useState<number | string>("");
   const [transport, setTransport] = useState<SshClientType>("auto");
+  const [relay, setRelay] = useState(false);
   const [service, setService] = useState<ServiceLoginCredentials>({ user: "", certFile: "", keyFile: "" });
   const [chosenHosts, setChosenHosts] = useState<AddressToHostMap>({});
   const [isRunning, setRunning] = useState(false);
   const [found, setFound] = useState<Discovery | null>(null);
+  const [refusal, setRefusal] = useState<Message | null>(null);
+  const [isFormFolded, setFormFolded] = useState(false);
 
-  async function find(addressHosts: AddressToHostMap): Promise<void> {
+  async function find(addressHosts: AddressToHostMap, usesRelay = relay): Promise<void> {
     useStore.setState({ progress: [] });
     setFound(null);
+    setRefusal(null);
+    setRelay(usesRelay);
     setChosenHosts(addressHosts);
     setRunning(true);
     const login: Login = {
@@ -65,12 +72,12 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
       ...(user.trim() !== "" && { user: user.trim() }),
       ...(typeof port === "number" && { port }),
       ...(transport !== "auto" && { transport }),
+      ...(usesRelay && { relay: true }),
     };
-    setFound(
-      await unwrapOrShowError(
-        request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts }),
-      ),
-    );
+    const reply = await request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts });
+    if (reply.ok) setFound(reply.value);
+    else setRefusal(reply.sentence);
+    setFormFolded(reply.ok && reply.value.clusters.length > 0 && reply.value.problems.length === 0);
     setRunning(false);
   }
 
@@ -81,7 +88,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
 
   return (
     <Stack>
-      <form onSubmit={submit}>
+      <form onSubmit={submit} hidden={isFormFolded}>
         <Stack>
           <TextInput
             label={t("ui/host")}
@@ -103,6 +110,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
             <NumberInput label={t("ui/port")} value={port} onChange={setPort} min={1} max={65535} />
           </Group>
           <SshClientSelect value={transport} change={setTransport} isFirst={false} />
+          <RelayCheckbox value={relay} change={setRelay} />
           <ServiceCredentialFields value={service} change={setService} />
           {found === null && <Text size="xs">{t("discover/ui.scope")}</Text>}
           <Button
@@ -116,30 +124,27 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
         </Stack>
       </form>
       {isRunning && <DiscoveryProgress />}
+      {refusal !== null && <Alert color="orange">{translateMessage(refusal)}</Alert>}
       {found !== null && (
         <>
           <DiscoveryOutcome
             found={found}
+            emptyHost={found.clusters.length === 0 ? found.tried[0]?.node : undefined}
             hosts={hosts}
             retry={(newHosts) => void find({ ...chosenHosts, ...newHosts })}
+            retryWithRelay={() => void find(chosenHosts, true)}
           />
-          {found.survey.length > 0 && (
-            <Alert color="orange" title={t("ui/nothing-found")}>
-              {found.survey.map((line) => (
-                <Text key={line.code} size="sm">
-                  {translateMessage(line)}
-                </Text>
-              ))}
-            </Alert>
+          {found.clusters.some(({ problems }) => problems.length > 0) && (
+            <Text size="sm" fw={600}>
+              {t("discover/ui.incomplete")}
+            </Text>
           )}
-          {found.clusters.length > 0 &&
-            found.tried.some(({ isReached }) => !isReached) &&
-            found.problems.length > 0 && (
-              <Text size="sm" fw={600}>
-                {t("discover/ui.incomplete")}
-              </Text>
-            )}
           <DiscoveredClusterList clusters={found.clusters} close={close} />
+          {isFormFolded && (
+            <Button variant="subtle" size="xs" onClick={() => setFormFolded(false)}>
+              {t("discover/ui.change-search")}
+            </Button>
+          )}
         </>
       )}
     </Stack>

@@ -1,4 +1,4 @@
-import { lazy, Suspense, type ReactElement } from "react";
+import { lazy, Suspense, useEffect, type ReactElement } from "react";
 import { create } from "zustand";
 import { useStore } from "../../state/store";
 
@@ -19,21 +19,27 @@ function dismiss(clusterId: string): void {
 }
 
 /**
- * Shows, on the fleet page, whether recoveries would work on each newly added cluster. On other pages the component is
- * hidden but stays mounted, so that each check runs only once.
+ * Shows on the Health tab of a newly added cluster whether its recoveries would work, but not above an outage, which
+ * outdates the result. Elsewhere the notices stay mounted, so that each check runs only once.
  */
 export function AddedClusterNotices(): ReactElement | null {
   const clusterIds = useAddedClusters((state) => state.clusterIds);
-  const isShown = useStore((state) => state.route.kind === "fleet");
+  const shownId = useStore(({ route }) =>
+    route.kind === "cluster" && route.page === "overview" && route.atMs === undefined ? route.clusterId : null,
+  );
   const savedIds = useStore((state) => clusterIds.filter((one) => state.fleet?.has(one)).join(" "));
+  const criticalId = useStore((state) => clusterIds.find((one) => state.fleet?.get(one)?.level === "critical"));
+  useEffect(() => {
+    if (criticalId !== undefined) dismiss(criticalId);
+  }, [criticalId]);
   if (savedIds === "") return null;
   return (
-    <div hidden={!isShown}>
-      <Suspense>
-        {savedIds.split(" ").map((clusterId) => (
-          <PreflightNotice key={clusterId} clusterId={clusterId} dismiss={() => dismiss(clusterId)} />
-        ))}
-      </Suspense>
-    </div>
+    <Suspense>
+      {savedIds.split(" ").map((clusterId) => (
+        <div key={clusterId} hidden={clusterId !== shownId}>
+          <PreflightNotice clusterId={clusterId} dismiss={() => dismiss(clusterId)} />
+        </div>
+      ))}
+    </Suspense>
   );
 }

@@ -1,10 +1,13 @@
-import { Button, Group, TextInput } from "@mantine/core";
+import { Alert, Button, Group, Stack, Text, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
+import type { Message } from "../../../contract/i18n/message";
+import { chooseUnusedName } from "../../../contract/model/discovery-remarks";
 import type { DiscoveredCluster } from "../../../contract/model/inventory";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapOrShowError } from "../../state/store";
+import { navigate, useStore } from "../../state/store";
 import { queueNewClusterPreflightNotice } from "./found-clusters-preflight";
+import { DiscoveredTopology } from "./found-topology";
 
 interface FoundProps {
   readonly clusters: readonly DiscoveredCluster[];
@@ -17,58 +20,104 @@ interface NamedCluster {
 }
 
 /**
- * Lists the discovered clusters so that the user can name them and save one or all. One discovery can find several
- * clusters, such as HDFS, YARN and ZooKeeper.
+ * Shows the discovered clusters so that the user can name them and save one or all, and opens the first that is saved.
+ * One discovery can find several clusters, such as HDFS, YARN and ZooKeeper.
  */
 export function DiscoveredClusterList({ clusters, close }: FoundProps): ReactElement {
-  const { t } = useTranslator();
+  const { t, translateMessage } = useTranslator();
   const [remaining, setRemaining] = useState(() => assignUniqueNames(clusters));
+  const [refusal, setRefusal] = useState<Message | null>(null);
+  const unsaved = remaining.filter(({ cluster }) => cluster.savedAs === undefined);
 
   async function saveClusters(selected: readonly NamedCluster[]): Promise<void> {
-    for (const one of selected) {
-      const added = await unwrapOrShowError(request("discovery:keep", one));
-      if (added === null) return;
-      queueNewClusterPreflightNotice(added.clusterId);
-      setRemaining((now) => now.filter(({ cluster }) => cluster !== one.cluster));
+    const savedIds: string[] = [];
+    for (const { name, cluster } of selected) {
+      const reply = await request("discovery:keep", { name: name.trim(), cluster });
+      if (!reply.ok) return setRefusal(reply.sentence);
+      savedIds.push(reply.value.clusterId);
+      queueNewClusterPreflightNotice(reply.value.clusterId);
+      setRemaining((now) => now.filter((one) => one.cluster !== cluster));
     }
     close();
+    const [clusterId] = savedIds;
+    if (clusterId !== undefined) navigate({ kind: "cluster", clusterId, page: "overview" });
   }
 
   return (
     <>
-      {remaining.map((one, at) => {
-        const members = one.cluster.members.map(({ member }) => member).join(", ");
-        const title = t("ui/found", { engine: t(`${one.cluster.engine}/title`), members });
-        return (
-          <Group key={clusters.indexOf(one.cluster)} align="end" role="group" aria-label={title}>
-            <TextInput
-              label={t("ui/name")}
-              description={title}
-              value={one.name}
-              onChange={(event) => setRemaining(remaining.with(at, { ...one, name: event.currentTarget.value }))}
-              flex={1}
-            />
-            <Button variant={remaining.length > 1 ? "default" : "filled"} onClick={() => void saveClusters([one])}>
-              {t("ui/keep")}
-            </Button>
-          </Group>
-        );
-      })}
-      {remaining.length > 1 && (
-        <Button onClick={() => void saveClusters(remaining)}>{t("ui/keep-all", { count: remaining.length })}</Button>
+      {remaining.map((one, at) => (
+        <DiscoveredClusterCard
+          key={clusters.indexOf(one.cluster)}
+          {...one}
+          isFirst={at === 0}
+          isOnlyChoice={unsaved.length === 1 && unsaved[0] === one}
+          rename={(name) => setRemaining(remaining.with(at, { ...one, name }))}
+          save={() => void saveClusters([one])}
+        />
+      ))}
+      {refusal !== null && <Alert color="orange">{translateMessage(refusal)}</Alert>}
+      {unsaved.length > 1 && (
+        <Button disabled={unsaved.some(({ name }) => name.trim() === "")} onClick={() => void saveClusters(unsaved)}>
+          {t("ui/keep-all", { count: unsaved.length })}
+        </Button>
       )}
     </>
   );
 }
 
-/**
- * Appends the engine name to cluster names that would otherwise be duplicates. Saved names must be unique, and HDFS and
- * YARN in one Hadoop installation often report the same name.
- */
+interface CardProps extends NamedCluster {
+  readonly isFirst: boolean;
+  readonly isOnlyChoice: boolean;
+  readonly rename: (name: string) => void;
+  readonly save: () => void;
+}
+
+function DiscoveredClusterCard({ cluster, name, isFirst, isOnlyChoice, rename, save }: CardProps): ReactElement {
+  const { t } = useTranslator();
+  const members = cluster.members.map(({ member }) => member).join(", ");
+  const title = t("ui/found", { engine: t(`${cluster.engine}/title`), members });
+  return (
+    <Stack className="card pad" gap="sm" role="group" aria-label={title}>
+      <Text fw={600} lineClamp={2}>
+        {title}
+      </Text>
+      {cluster.savedAs !== undefined && (
+        <Text size="sm">{t("discover/ui.already-saved", { name: cluster.savedAs })}</Text>
+      )}
+      <DiscoveredTopology cluster={cluster} />
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          save();
+        }}
+      >
+        <Group align="end">
+          <TextInput
+            label={t("ui/name")}
+            value={name}
+            maxLength={80}
+            // The form that had the focus is folded away when a discovery succeeds.
+            autoFocus={isFirst && cluster.problems.length === 0}
+            onChange={(event) => rename(event.currentTarget.value)}
+            flex={1}
+          />
+          <Button type="submit" variant={isOnlyChoice ? "filled" : "default"} disabled={name.trim() === ""}>
+            {t("ui/keep")}
+          </Button>
+        </Group>
+      </form>
+    </Stack>
+  );
+}
+
+/** Saved names must be unique. HDFS and YARN in one Hadoop installation often report the same name, and get their engine's. */
 function assignUniqueNames(clusters: readonly DiscoveredCluster[]): readonly NamedCluster[] {
+  const used = [...(useStore.getState().fleet?.values() ?? [])].map(({ name }) => name);
   return clusters.map((cluster) => {
     const { suggestedName, engine } = cluster;
     const isShared = clusters.some((other) => other.engine !== engine && other.suggestedName === suggestedName);
-    return { cluster, name: isShared ? `${suggestedName}-${engine}` : suggestedName };
+    const name = chooseUnusedName(isShared ? `${suggestedName}-${engine}` : suggestedName, used);
+    used.push(name);
+    return { cluster, name };
   });
 }

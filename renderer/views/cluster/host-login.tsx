@@ -4,9 +4,10 @@ import type { Login, SshLoginUpdate, Node } from "../../../contract/model/invent
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { unwrapOrShowError } from "../../state/store";
+import { RelayCheckbox } from "../../components/relay-checkbox";
 import { SshClientSelect } from "../../components/transport-select";
 
-/** A link that opens a dialog for changing a host's SSH user, port and client. */
+/** A link that opens a dialog for changing a host's SSH user, port, client and relay. */
 export function ChangeSshLoginLink({
   clusterId,
   node,
@@ -67,6 +68,7 @@ function LoginForm({
   const [user, setUser] = useState(kept.user ?? "");
   const [port, setPort] = useState<number | string>(kept.port ?? "");
   const [transport, setTransport] = useState(kept.transport ?? "auto");
+  const [relay, setRelay] = useState(kept.relay === true);
   const [isForAll, setForAll] = useState(false);
   const entered = {
     user: user.trim() === "" ? null : user.trim(),
@@ -79,6 +81,7 @@ function LoginForm({
     ...(entered.user !== (kept.user ?? null) && { user: entered.user }),
     ...(entered.port !== (kept.port ?? null) && { port: entered.port }),
     ...(entered.transport !== (kept.transport ?? "auto") && { transport }),
+    ...(relay !== (kept.relay === true) && { relay }),
   };
   return (
     <form
@@ -94,6 +97,7 @@ function LoginForm({
           <TextInput label={t("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
           <NumberInput label={t("ui/port")} value={port} onChange={setPort} min={1} max={65535} allowDecimal={false} />
         </Group>
+        <RelayCheckbox value={relay} change={setRelay} />
         <Checkbox
           label={t("ui/login.for-all")}
           description={t("ui/login.for-all-help")}

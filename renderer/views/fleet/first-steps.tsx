@@ -1,9 +1,11 @@
-import { Button, SimpleGrid, Stack, Text, Title } from "@mantine/core";
-import { IconFileImport, IconPlus } from "@tabler/icons-react";
+import { Button, Modal, SimpleGrid, Stack, Text, Title } from "@mantine/core";
+import { IconFileImport, IconPlugConnected, IconPlus } from "@tabler/icons-react";
 import { useEffect, useState, type ReactElement, type ReactNode, type Ref } from "react";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
+import { useServerLink } from "../../state/server-link";
 import { useStore } from "../../state/store";
+import { ServerSettings } from "../settings/server-settings";
 
 interface FirstStepsProps {
   readonly addCluster: () => void;
@@ -12,12 +14,13 @@ interface FirstStepsProps {
 }
 
 /**
- * The welcome page shown while no cluster has been added. It offers "Add a cluster" and "Import hosts", and lists the
- * supported engines.
+ * The welcome page shown while no cluster has been added. It offers to add one, to import hosts or to attach to a
+ * team's server, and lists the supported engines.
  */
 export function GettingStartedPanel({ addCluster, importHosts, importButton }: FirstStepsProps): ReactElement {
   const { t, has } = useTranslator();
   const isCoreRunning = useStore((state) => state.isCoreRunning);
+  const isAttached = useServerLink((state) => state.link !== null);
   const [engines, setEngines] = useState<readonly string[]>([]);
   useEffect(() => {
     // Load the supported engines only while the core process is running. This effect runs again when the core starts.
@@ -27,8 +30,8 @@ export function GettingStartedPanel({ addCluster, importHosts, importButton }: F
       );
   }, [isCoreRunning]);
   return (
-    <Stack maw={860}>
-      <SimpleGrid cols={2}>
+    <Stack maw={1000}>
+      <SimpleGrid type="container" cols={{ base: 1, "760px": isAttached ? 2 : 3 }}>
         <FirstStep title={t("ui/first-steps.host")} help={t("ui/empty-help")}>
           <Button leftSection={<IconPlus size={16} aria-hidden />} onClick={addCluster}>
             {t("ui/add")}
@@ -44,6 +47,7 @@ export function GettingStartedPanel({ addCluster, importHosts, importButton }: F
             {t("ui/import")}
           </Button>
         </FirstStep>
+        {!isAttached && <AttachStep />}
       </SimpleGrid>
       {engines.length > 0 && (
         <Stack component="section" className="card pad" gap="xs">
@@ -58,6 +62,26 @@ export function GettingStartedPanel({ addCluster, importHosts, importButton }: F
         </Stack>
       )}
     </Stack>
+  );
+}
+
+function AttachStep(): ReactElement {
+  const { t } = useTranslator();
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <FirstStep title={t("ui/first-steps.team")} help={t("ui/first-steps.team-help")}>
+      <Button variant="default" leftSection={<IconPlugConnected size={16} aria-hidden />} onClick={() => setOpen(true)}>
+        {t("ui/first-steps.attach")}
+      </Button>
+      <Modal
+        opened={isOpen}
+        onClose={() => setOpen(false)}
+        title={t("ui/first-steps.attach")}
+        closeButtonProps={{ "aria-label": t("ui/close") }}
+      >
+        <ServerSettings hasTitle={false} />
+      </Modal>
+    </FirstStep>
   );
 }
 

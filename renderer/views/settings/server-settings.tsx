@@ -6,7 +6,7 @@ import { useTranslator } from "../../i18n/translator";
 import { chooseServer, useServerLink } from "../../state/server-link";
 import { navigate, useStore } from "../../state/store";
 
-export function ServerSettings(): ReactElement {
+export function ServerSettings({ hasTitle = true }: { readonly hasTitle?: boolean }): ReactElement {
   const { t } = useTranslator();
   const link = useServerLink((state) => state.link);
   const [typed, setTyped] = useState("");
@@ -21,10 +21,11 @@ export function ServerSettings(): ReactElement {
         if (isValid) void chooseServer(server);
       }}
     >
-      <Title order={2}>{t("attach/title")}</Title>
+      {hasTitle && <Title order={2}>{t("attach/title")}</Title>}
       <Text size="sm">{link === null ? t("attach/help") : t("attach/attached", { server: link.server })}</Text>
       <TextInput
         label={t("attach/address")}
+        data-autofocus
         placeholder="alice@ops-1"
         value={typed}
         error={server !== "" && !isValid && t("attach/address-invalid", { server })}

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { catalogues } from "../../../main/core/catalogue";
+import { catalogues } from "../../../main/catalogue";
 import { read } from "./read-files";
 
 describe("a file that lists no hosts", () => {

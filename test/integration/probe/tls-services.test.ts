@@ -159,7 +159,7 @@ describe.skipIf(isSshdMissing || lacksRedis)("servers that require TLS, behind a
     };
     const found = await redisClusterEngine.discovery?.detect(node, ask);
     // These servers were started by hand with flags only, so they are monitored but could not be started again.
-    expect(found?.problems.map(({ code }) => code)).toEqual(servers.map(() => "redis-replication/launch.no-file"));
+    expect(found?.notes.map(({ code }) => code)).toEqual(servers.map(() => "redis-replication/launch.no-file"));
     expect(found?.members.map(({ member }) => [member.settings.port, member.settings.tls])).toEqual(
       servers.map(({ port }) => [port, true]).sort(([one], [other]) => Number(one) - Number(other)),
     );

@@ -53,7 +53,7 @@ describe.skipIf(siteSkipReason !== null)("discovery", { timeout: 400_000 }, () =
     expect(added.code).toBe(1);
     expect(added.err).toContain(`Connecting to ${third.spareAddress}, which prod-1 reports`);
     expect(added.err).toContain(`--host-for ${third.spareAddress}=HOST`);
-    expect(added.err).toContain("Recovery actions for db:");
+    expect(added.out).toContain("then run: evenkeel discover db");
     expect(await evenkeel("check", "db")).toMatchObject({ code: 1, out: expect.stringContaining("does not monitor") });
     expect(await evenkeel("doctor", "db")).toMatchObject({ code: 1, out: expect.stringContaining("does not monitor") });
 
@@ -86,7 +86,7 @@ describe.skipIf(siteSkipReason !== null)("discovery", { timeout: 400_000 }, () =
     const evenkeel = openCommandLine(site.writeSshConfig("guest"));
     const empty = await evenkeel("add", first.name);
     expect(empty.code).toBe(3);
-    expect(empty.err).toMatch(/searched for running .*PostgreSQL[^]*visible to guest.*ports: .*22/);
+    expect(empty.err).toMatch(/visible to guest.*ports: .*22/);
 
     await installPrimary(site);
     await addStandby(site, second, first.address);

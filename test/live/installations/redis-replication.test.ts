@@ -105,13 +105,14 @@ ${redis6}/redis-server $port.conf --port $port --dir /data/$port --appendonly ye
       for (const port of [7001, 7002])
         await site.waitFor(first, `printf 'set a 1\\nwait 2 500\\n' | ${cli} -p ${port}`, "OK\n2");
       const console = site.openConsole();
-      const { clusters, problems } = await console.discover(first.name);
+      const { clusters, problems, notes } = await console.discover(first.name);
       expect(clusters.map(({ members }) => members.map(({ settings }) => settings.port))).toEqual([
         [7001, 7001, 7001],
         [7002, 7002, 7002],
         [7003],
       ]);
-      expect(problems).toMatchObject([{ code: `${engine}/launch.no-file`, facts: { port: "7003" } }]);
+      expect(problems).toEqual([]);
+      expect(notes).toMatchObject([{ code: `${engine}/launch.no-file`, facts: { port: "7003" } }]);
       await console.keep(clusters[2]!, "single");
       await waitUntilGreen(console);
       expect(await console.plan(`${engine}/restart-server`, first.name)).toMatchObject({ state: "refused" });

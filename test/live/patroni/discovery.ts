@@ -29,7 +29,7 @@ export function defineDiscoveryScenarios(): void {
   it("live: patroni / A: finds all members from one host, and offers none of their servers as plain PostgreSQL", async () => {
     const found = await console.discover("t2");
     expect(found.clusters.map(({ engine }) => engine).sort()).toEqual(["etcd", "patroni"]);
-    expect(found.problems.map(({ code }) => code)).toEqual(all.map(() => "postgresql/left-to-patroni"));
+    expect([found.problems, found.notes]).toEqual([[], []]);
     const cluster = found.clusters.find(({ engine }) => engine === "patroni");
     expect(cluster?.members.map(({ member }) => member)).toEqual(all);
     expect(cluster?.members[0]?.settings).toMatchObject({

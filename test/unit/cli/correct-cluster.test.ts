@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
 import { clusterChangeAuditEntrySchema } from "../../../contract/model/settings";
 import { runCommand } from "../../../main/cli/command";
-import { chooseUnusedName } from "../../../main/cli/subcommands/host-commands";
+import { chooseUnusedName } from "../../../contract/model/discovery-remarks";
 import { systemClock } from "../../../main/clock";
 import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../main/engine/registry";

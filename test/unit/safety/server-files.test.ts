@@ -124,15 +124,17 @@ it.each([
 describe("a voter whose log has grown since the leader was polled", () => {
   function listBlockers(id: string, member: string, isSimulated: boolean) {
     const situation = setups[id]({}, { stopped: [member] });
-    const alter = ({ readings, ...one }) => {
+    const alter = ({ readings, ...one }, _at, [first]) => {
       const { liveness, status } = readings;
       if (one.memberConfig.member === member)
         return {
           ...one,
           readings: { ...readings, liveness: { ...liveness, value: { ...liveness.value, isSimulated } } },
         };
-      const earlier = id === "etcd" && { status: { ...status, value: { ...status.value, index: 5 } } };
-      return { ...one, readings: { ...readings, ...earlier } };
+      if (id !== "etcd") return { ...one, readings };
+      // The stopped member led in the recording.
+      const value = { ...status.value, index: 5, leaderId: first.readings.status.value.memberId };
+      return { ...one, readings: { ...readings, status: { ...status, value } } };
     };
     return observeIn(id, { ...situation, alterMembers: (all) => situation.alterMembers(all).map(alter) }).blockers;
   }

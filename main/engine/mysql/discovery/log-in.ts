@@ -3,6 +3,7 @@ import { isTimeoutMessage, type MysqlLogin } from "../../../probe/probe";
 import type { HostSshClient } from "../../../ssh/access";
 import type { DiscoveryContext } from "../../api/discovery";
 import { isAccountSwitchRefused } from "../../shared/control/host-access";
+import { chooseLoginFailure } from "../../shared/login-failure";
 import { tryPlaintextThenTls } from "../../shared/network/tls";
 import {
   parseSessions,
@@ -107,9 +108,21 @@ export async function logIn(
         break;
     }
   }
-  const sudoRefusals = reasons.filter(isAccountSwitchRefused).slice(0, 1);
-  const advice = createMessage("mysql/no-login", { node: access.node, port: String(installation.settings.port) });
-  return restricted ?? { settings: null, report: null, problems: [...reasons.slice(-1), ...sudoRefusals, advice] };
+  const noLogin = createMessage("mysql/no-login", { node: access.node, port: String(installation.settings.port) });
+  return restricted ?? { settings: null, report: null, problems: [explainFailedLogins(reasons) ?? noLogin] };
+}
+
+/** ER_ACCESS_DENIED_NO_PASSWORD_ERROR, with which `auth_socket` and `unix_socket` refuse another OS account. */
+const wrongOsAccountErrorCode = "1698";
+
+/** Returns undefined if the remedy is another account: Debian's and Ubuntu's root has no password that could be entered. */
+function explainFailedLogins(reasons: readonly Message[]): Message | undefined {
+  const sudoRefusal = reasons.find(isAccountSwitchRefused);
+  const needsOsRoot = reasons.some(
+    ({ facts }) => facts["user"] === "root" && facts["code"] === wrongOsAccountErrorCode,
+  );
+  if (sudoRefusal === undefined || !needsOsRoot) return chooseLoginFailure(reasons);
+  return ["ssh/sudo-password-missing", "ssh/sudo-password-wrong"].includes(sudoRefusal.code) ? sudoRefusal : undefined;
 }
 
 /** Returns the most likely login for a server that cannot be asked, so that it can still be added and recovered. */

@@ -174,7 +174,8 @@ export interface InspectedRedisServer {
   readonly settings: Record<keyof typeof redisServerSettings, SettingValue>;
   /** The configuration file's path on the host; empty if there is none. */
   readonly configFile: string;
-  readonly problems: readonly Message[];
+  /** Why the server can be monitored but not started. */
+  readonly notes: readonly Message[];
 }
 
 /** Reads a server's INFO and the settings to store for it. Errors from the server are passed on to the caller. */
@@ -191,7 +192,7 @@ export async function inspectRedisServer(
   const { process, host, port, connectionOptions = { ...getInitialTlsSettings(context), user: "" } } = found;
   const programDirectory = getParentDirectory(process.program) || getParentDirectory(info.executable) || "/usr/bin";
   const dataDirectory = directory || process.workingDirectory;
-  const { control, problems } = await findRedisServiceControl(access, process, {
+  const { control, notes } = await findRedisServiceControl(access, process, {
     info,
     program: `${programDirectory}/${process.name}`,
     dataDirectory,
@@ -203,7 +204,7 @@ export async function inspectRedisServer(
   return {
     info,
     configFile: toHostPath(info.configFile),
-    problems,
+    notes,
     settings: {
       host,
       port,

@@ -20,7 +20,7 @@ export interface RunningRedisServer {
 interface ServiceControlResult {
   /** How to stop and start the server. Null if Evenkeel would be unable to restart it. */
   readonly control: ServiceControl | null;
-  readonly problems: readonly Message[];
+  readonly notes: readonly Message[];
 }
 
 /**
@@ -32,10 +32,10 @@ export async function findRedisServiceControl(
   process: HostProcess,
   server: RunningRedisServer,
 ): Promise<ServiceControlResult> {
-  if (process.service.kind !== "plain") return { control: process.service, problems: [] };
+  if (process.service.kind !== "plain") return { control: process.service, notes: [] };
   const { info, program, dataDirectory } = server;
   const params = { node: access.node, port: String(info.port), file: info.configFile, account: process.account };
-  const refuse = (problem: Message): ServiceControlResult => ({ control: null, problems: [problem] });
+  const refuse = (note: Message): ServiceControlResult => ({ control: null, notes: [note] });
   if (info.configFile === "") return refuse(createMessage("redis-replication/launch.no-file", params));
   const config = await readConfigFile(access, process, info.configFile);
   if (config === null) return refuse(createMessage("redis-replication/launch.unreadable", params));
@@ -56,7 +56,7 @@ export async function findRedisServiceControl(
   const match = [`:${info.port}`];
   return {
     control: createDirectLaunchServiceControl(process, { argv, workingDirectory, files: [info.configFile], match }),
-    problems: [],
+    notes: [],
   };
 }
 
