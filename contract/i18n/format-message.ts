@@ -53,7 +53,7 @@ function replaceClosedPortError(catalogue: Catalogue, message: Message): Message
 const plainDialErrors = [
   { pattern: /Connection refused$/i, code: "report/port-closed" },
   // OpenSSH says only "open failed" both for a Unix socket that is gone and for a forbidden forwarding.
-  { pattern: /Channel open failure: open failed$/i, code: "report/open-failed" },
+  { pattern: /(?:^|: )open failed$/i, code: "report/open-failed" },
 ];
 
 /** Lists the placeholders for which a message has no parameter. Used by tests. */

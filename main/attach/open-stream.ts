@@ -33,11 +33,12 @@ export interface ServerStream {
 const limits = { deadlineMs: 20_000, maxBytes: 4_096 };
 
 export function parseServerAddress(server: string): ServerAddress {
-  const [, user, bracketed, name, port, directory] = serverAddressPattern.exec(server) ?? [];
+  const [, relay, user, bracketed, name, port, directory] = serverAddressPattern.exec(server) ?? [];
   const { data } = loginSchema.safeParse({
     host: bracketed ?? name,
     ...(user !== undefined && { user }),
     ...(port !== undefined && { port: Number(port) }),
+    ...(relay !== undefined && { relay: true }),
   });
   if (data === undefined) throw new RequestError("refused", createMessage("attach/address-invalid", { server }));
   return { server, directory, login: name === "localhost" && (user ?? port) === undefined ? null : data };
@@ -72,7 +73,10 @@ export async function openServerStream(access: SshConnectionPool, address: Serve
   const target = stdout.trim() === "team" ? team : parseJson(stdout, controlSocketInfoSchema);
   if (target === null) throw notRunning;
   const stream = await host.dial({ kind: "socket", path: target.address }, limits).catch((error: unknown) => {
-    throw error instanceof SshError && error.kind === "dial-refused"
+    if (!(error instanceof SshError)) throw error;
+    if (error.kind === "forwarding-refused")
+      throw new RequestError("unavailable", createMessage("attach/forwarding-refused", { server }));
+    throw error.kind === "dial-refused"
       ? new RequestError("unavailable", createMessage("attach/not-forwarded", { server }))
       : error;
   });

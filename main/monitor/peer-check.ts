@@ -47,6 +47,7 @@ const checksToConfirm = 2;
 const networkErrorKinds: readonly SshErrorKind[] = [
   "silent",
   "unreachable",
+  "proxy-failed",
   "link-lost",
   "deadline",
   "connection-refused",

@@ -14,7 +14,7 @@ const limits = { deadlineMs: 10_000, maxBytes: 4_096 };
 type PeerDialResult = "reached" | "not-reached" | "unknown";
 
 /**
- * Tests whether a peer host can open a TCP connection to the target, using SSH port forwarding. A timeout counts as a
+ * Tests whether a peer host can open a TCP connection to the target. A timeout counts as a
  * failure only if the peer answers Evenkeel both before and after the attempt. That rules out a slow link between this
  * computer and the peer.
  */
@@ -31,8 +31,8 @@ export async function dialFromPeer(
       return "reached";
     }, classifyDialError)
     .then((result) => (dial.result = result));
-  const isTimed = (await isResponding(peer)) && !(await settlesWithin(dialled, unansweredDialMs));
-  const isUnanswered = isTimed && (await isResponding(peer));
+  const isTimed = (await isDialling(peer)) && !(await settlesWithin(dialled, unansweredDialMs));
+  const isUnanswered = isTimed && (await isDialling(peer));
   return dial.result ?? (isUnanswered ? "not-reached" : "unknown");
 }
 
@@ -56,6 +56,15 @@ export function isResponding(node: HostSshClient): Promise<boolean> {
     () => true,
     () => false,
   );
+}
+
+/** Returns true if both the host and its relay, if it has one, respond. A slow relay must not pass for a silent target. */
+export async function isDialling(node: HostSshClient): Promise<boolean> {
+  const isRelayResponding = node.pingRelay?.().then(
+    () => true,
+    () => false,
+  );
+  return (await isResponding(node)) && ((await isRelayResponding) ?? true);
 }
 
 export function settlesWithin(work: Promise<unknown>, ms: number): Promise<boolean> {

@@ -1,6 +1,6 @@
 import type { HostSshClient } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
-import { closeTestConnection, isResponding, settlesWithin } from "./dial-from-peer";
+import { closeTestConnection, isDialling, settlesWithin } from "./dial-from-peer";
 import { formatHostAndPort, type ConnectionOutcome } from "./parse/connection-outcomes";
 import type { ConnectionTest } from "./probe";
 
@@ -32,8 +32,8 @@ async function testConnection(
       return "connected";
     }, classifyDialError)
     .then((outcome) => (dial.outcome = outcome));
-  const isTimed = (await isResponding(access)) && !(await settlesWithin(dialled, unansweredMs));
-  const isUnanswered = isTimed && (await isResponding(access));
+  const isTimed = (await isDialling(access)) && !(await settlesWithin(dialled, unansweredMs));
+  const isUnanswered = isTimed && (await isDialling(access));
   return dial.outcome ?? (isUnanswered ? "unanswered" : "unknown");
 }
 

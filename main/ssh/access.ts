@@ -8,7 +8,7 @@ import type { SshError } from "./ssh-error";
 export interface Command {
   readonly argv: readonly [string, ...string[]];
   readonly stdin?: string;
-  /** The account to run as, through `sudo -n -u` (or `runuser -u` for a root login). Defaults to the login account. */
+  /** The account to run as, through `sudo -n -u` (`runuser` or `su` for a root login). Defaults to the login account. */
   readonly runAs?: string;
   /**
    * If set, `run` only checks whether sudo would allow the command, without executing it. Exit code 0 means that it is
@@ -45,7 +45,7 @@ export type CommandExitStatus =
   | { readonly kind: "killed"; readonly signal: string }
   /** The program could not be started: exit code 126 means not executable, and 127 means not found. */
   | { readonly kind: "start-failed"; readonly code: 126 | 127 }
-  /** The timeout expired. The command may still be running on the node. */
+  /** The timeout expired. The node ends the command, unless it is stuck in the kernel or sudo forbids that. */
   | { readonly kind: "timed-out" }
   /** The command was stopped because its output far exceeded the limit. */
   | { readonly kind: "truncated" }
@@ -275,6 +275,11 @@ export interface HostSshClient {
   shown(command: Command): string;
   /** Opens a TCP or Unix socket connection from the node, as a stream with Nagle's algorithm disabled. */
   dial(target: DialTarget, limits: Pick<CommandLimits, "deadlineMs">): Promise<Duplex>;
+  /**
+   * If the login uses the relay, resolves when the relay has begun all earlier dials. Until then, an unanswered dial
+   * says nothing about its target.
+   */
+  pingRelay?(): Promise<void>;
 }
 
 /** Provides access to every node that has a registered login. Each node has one connection, shared by all callers. */

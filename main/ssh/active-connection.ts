@@ -1,5 +1,6 @@
 import type { Duplex } from "node:stream";
 import type { HostSshClient } from "./access";
+import type { Dialler } from "./dialler";
 import type { PerAccountShellPool } from "./shell/account-shells";
 import type { SshSessionManager } from "./shell/sessions";
 import type { SshConnection } from "./transport";
@@ -10,8 +11,9 @@ export interface ActiveConnection {
   readonly connection: SshConnection;
   readonly sessions: SshSessionManager;
   readonly accounts: PerAccountShellPool;
+  readonly dialler: Dialler;
   /**
-   * The open port-forwarding streams. They are tracked so that the connection is not replaced in the middle of a
+   * The open streams to services. They are tracked so that the connection is not replaced in the middle of a
    * database call.
    */
   readonly streams: Set<Duplex>;
@@ -29,6 +31,7 @@ export interface SshSessionInfo {
   readonly roundTripMs: number;
   readonly account: string;
   readonly isRoot: boolean;
+  readonly lacksRunuser?: true;
   readonly certifiedUntil: number | null;
 }
 
@@ -46,7 +49,7 @@ export function openTrackedForwardedStream(
     limits.deadlineMs,
     async () => {
       const connection = await getConnection();
-      const stream = await connection.connection.dial(target, limits.deadlineMs);
+      const stream = await connection.dialler.dial(target, limits.deadlineMs);
       connection.streams.add(stream);
       stream.once("close", () => {
         connection.streams.delete(stream);

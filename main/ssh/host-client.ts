@@ -83,6 +83,7 @@ export function createHostSshClient(deps: HostSshClientDeps, link: ReconnectingC
       reattach: (id) => commands.queryDurableCommand(getConnection, "report", id),
       withdraw: (id) => commands.queryDurableCommand(getConnection, "withdraw", id),
       cancel: (id) => commands.queryDurableCommand(getConnection, "cancel", id),
+      pingRelay: async () => (await getConnection()).dialler.pingRelay(),
       dial: async (target, limits) =>
         target.kind === "socket" && target.relay !== undefined
           ? (await openAccounts(getConnection, limits.deadlineMs)).dial(target.path, target.relay, limits.deadlineMs)

@@ -99,22 +99,24 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
   async function run(getConnection: ConnectionOpener, command: Command, limits: RunOptions): Promise<CommandOutput> {
     const { sessions } = await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
     const line = command.checksPermissionOnly ? ":" : buildCommandLine(command, requireSessionInfo());
-    if (!needsSudo(command, requireSessionInfo())) {
+    const framed = { line, stdin: command.stdin, deadlineMs: limits.deadlineMs };
+    if (command.runAs === undefined || !needsSudo(command, requireSessionInfo())) {
       const startedAtMs = deps.clock.monotonicMs();
       const isShared = limits.isRepeated === true && command.stdin === undefined;
-      const frame = (nonce: string): string => wrapCommandWithOutputMarkers(line, command.stdin, nonce);
+      const frame = (nonce: string): string => wrapCommandWithOutputMarkers(framed, nonce);
       const output = isShared ? await sessions.runRepeated(line, limits) : null;
       return output ?? send(getConnection, limits, frame, undefined, startedAtMs);
     }
+    const { runAs } = command;
     if (!sudoNeedsPassword && !command.checksPermissionOnly) {
       const output = await send(getConnection, limits, (nonce) =>
-        wrapCommandWithOutputMarkers(line, command.stdin, nonce),
+        wrapCommandWithOutputMarkers({ ...framed, sudo: { runAs } }, nonce),
       );
       if (!isSudoPasswordRequired(output.stderr)) return output;
       sudoNeedsPassword = true;
     }
-    const sudo = { listing: buildSudoListArgs(command) };
-    const buildFramedScript = (nonce: string): string => wrapCommandWithOutputMarkers(line, command.stdin, nonce, sudo);
+    const sudo = { runAs, listing: buildSudoListArgs(command) };
+    const buildFramedScript = (nonce: string): string => wrapCommandWithOutputMarkers({ ...framed, sudo }, nonce);
     return runWithSudoPassword(
       (password) => send(getConnection, limits, buildFramedScript, password),
       wasSudoPasswordAccepted,

@@ -2,6 +2,7 @@ import type { Message } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
 import type { CommandLimits, SshConnectionState, HostSshClient } from "./access";
 import { createBackoff } from "./backoff";
+import { createDialler } from "./dialler";
 import { createPerAccountShellPool } from "./shell/account-shells";
 import { createSshSessionManager } from "./shell/sessions";
 import type { ShellProcess } from "./shell/shell-process";
@@ -133,6 +134,7 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
         connection,
         sessions,
         accounts,
+        dialler: createDialler({ ...deps, connection, sessions }),
         streams: new Set(),
         whenQuiet: null,
       });
@@ -225,6 +227,7 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
       lostError = null;
       retryAtMs = 0;
       current?.accounts.forgetRefusals();
+      current?.dialler.forgetFailure();
     },
     close: () => {
       closed = true;
@@ -240,8 +243,12 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
 async function readSessionInfo({ connection, sessions }: ActiveConnection): Promise<SshSessionInfo> {
   await sessions.begin();
   await sessions.read(":", identityLimits);
-  const result = await sessions.read(identityScript, identityLimits);
+  const [result, runuser] = await Promise.all([
+    sessions.read(identityScript, identityLimits),
+    sessions.read("command -v runuser", identityLimits),
+  ]);
   const { login, certifiedUntil } = connection;
   const isRoot = result.stdout.trim() === "0";
-  return { roundTripMs: result.tookMs, account: login.user, isRoot, certifiedUntil };
+  const info = { roundTripMs: result.tookMs, account: login.user, isRoot, certifiedUntil };
+  return runuser.stdout === "" ? { ...info, lacksRunuser: true } : info;
 }

@@ -25,6 +25,8 @@ export interface SshConnection {
    * the expiry is unknown.
    */
   readonly certifiedUntil: number | null;
+  /** The software that the target announced, such as `OpenSSH_7.4`. */
+  readonly serverVersion?: string | undefined;
   /** Set if each shell and stream takes a process on this computer. */
   readonly startsLocalProcesses?: true;
   /**
@@ -33,8 +35,8 @@ export interface SshConnection {
    */
   openShell(): Promise<ShellChannel>;
   /**
-   * Opens a stream from the node to the target. Rejects with an SshError: `dial-refused`, `deadline`, or the reason
-   * that the connection was lost.
+   * Opens a stream from the node to the target. Rejects with an SshError: `dial-refused`, `forwarding-refused`,
+   * `deadline`, or the reason that the connection was lost.
    */
   dial(target: DialTarget, deadlineMs: number): Promise<Duplex>;
   /**
@@ -85,11 +87,11 @@ export function describeSshClientChoice(choice: SshClientChoice): Message {
   switch (choice.kind) {
     case "built-in": {
       if (choice.isByHand)
-        return choice.need === null
+        return choice.need === null || isProxyCommand(choice.need)
           ? createMessage("ssh/transport.built-in-by-hand")
           : createMessage("ssh/transport.built-in-although", describeWhySystemSshNeeded(choice.need));
       const { fallback } = choice;
-      if (fallback === null) return createMessage("ssh/transport.built-in");
+      if (fallback === null || isProxyCommand(fallback.need)) return createMessage("ssh/transport.built-in");
       return createMessage("ssh/transport.built-in-instead", {
         ...fallback.problem,
         ...describeWhySystemSshNeeded(fallback.need),
@@ -124,11 +126,17 @@ export function selectSshClient(login: Login, { host, needsSystemSsh: need }: Re
 
 /**
  * Returns true if the built-in SSH client is worth trying even though it lacks a feature that the login uses. The
- * result is true if the feature is only one of several ways to authenticate. It is false if the feature affects the
- * route, the host key check or the key exchange.
+ * result is true if the feature is only one of several ways to authenticate. It is false if the feature affects
+ * which settings apply, the host key check or the key exchange.
  */
 export function canTryBuiltInSsh(need: ReasonToUseSystemSsh): boolean {
+  if (isProxyCommand(need)) return true;
   return need.kind === "setting" ? need.hasOtherAuthMethods : need.kind !== "certificates";
+}
+
+/** A ProxyCommand makes the system client the first choice, but the built-in client lacks nothing for it. */
+function isProxyCommand(need: ReasonToUseSystemSsh): boolean {
+  return need.kind === "setting" && need.keyword === "ProxyCommand";
 }
 
 /**
@@ -139,7 +147,8 @@ export function pickMainReasonForSystemSsh(
   needs: readonly (ReasonToUseSystemSsh | null)[],
 ): ReasonToUseSystemSsh | null {
   const presentNeeds = needs.filter((need) => need !== null);
-  return presentNeeds.find((need) => !canTryBuiltInSsh(need)) ?? presentNeeds[0] ?? null;
+  const mandatory = presentNeeds.find((need) => !canTryBuiltInSsh(need));
+  return mandatory ?? presentNeeds.find((need) => !isProxyCommand(need)) ?? presentNeeds[0] ?? null;
 }
 
 /**
@@ -150,7 +159,7 @@ export function pickMainReasonForSystemSsh(
 export function explainUnsupportedAuthMethod(error: SshError, choice: SshClientChoice, target: string): SshError {
   if (choice.kind === "system" || error.kind !== "login-refused") return error;
   const need = choice.isByHand ? choice.need : choice.fallback?.need;
-  if (need?.kind !== "setting") return error;
+  if (need?.kind !== "setting" || isProxyCommand(need)) return error;
   const params = { ...error.facts, ...describeWhySystemSshNeeded(need), hop: error.node };
   return new SshError("setting-needs-system-ssh", target, params, error);
 }
@@ -163,6 +172,19 @@ export function inferNeedForSystemSsh(error: SshError): ReasonToUseSystemSsh | n
   if (error.kind === "host-certificate-needed") return { kind: "certificates" };
   if (error.kind === "ticket-needs-system-ssh") return { kind: "ticket" };
   return error.kind === "key-needs-system-ssh" ? { kind: "security-key", key: String(error.facts["file"]) } : null;
+}
+
+/** SSH_OPEN_ADMINISTRATIVELY_PROHIBITED in RFC 4254. */
+const prohibitedReason = 1;
+
+/** Creates the error for a refused forwarding. A ban does not name the target, so that it is reported once per host. */
+export function createDialError(
+  node: string,
+  target: string,
+  refusal: Error & { reason?: number | undefined },
+): SshError {
+  if (refusal.reason === prohibitedReason) return new SshError("forwarding-refused", node);
+  return new SshError("dial-refused", node, { target, problem: refusal.message });
 }
 
 /** The timeout for opening a channel. It is shorter than the time that keepalives take to detect a dead connection. */

@@ -6,9 +6,9 @@ export const teamRoles = ["view", "operate", "admin"] as const;
 export const teamRoleSchema = z.enum(teamRoles);
 export type TeamRole = z.infer<typeof teamRoleSchema>;
 
-/** `[USER@]HOST[:PORT][/DIRECTORY]` */
+/** `[relay://][USER@]HOST[:PORT][/DIRECTORY]` */
 export const serverAddressPattern =
-  /^(?:(\w[^\s/]*)@)?(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d{1,5}))?(\/[^\p{Cc}]*)?$/iu;
+  /^(relay:\/\/)?(?:(\w[^\s/]*)@)?(?:\[([\da-f:.]+)\]|(\w[\w.-]*))(?::(\d{1,5}))?(\/[^\p{Cc}]*)?$/iu;
 export const serverAddressSchema = z.string().max(500).regex(serverAddressPattern);
 
 /** The window's link to a `watch`. */

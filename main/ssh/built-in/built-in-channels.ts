@@ -3,7 +3,13 @@ import type { Client, ClientChannel } from "ssh2";
 import type { DialTarget } from "../access";
 import { shellLauncherCommand } from "../shell/launch";
 import { SshError } from "../ssh-error";
-import { channelOpenTimeoutMs, awaitWhileConnected, type SshConnection, type ShellChannel } from "../transport";
+import {
+  channelOpenTimeoutMs,
+  awaitWhileConnected,
+  createDialError,
+  type SshConnection,
+  type ShellChannel,
+} from "../transport";
 import { TunnelSocket } from "./tunnel";
 
 /** Opens an ssh2 session channel and starts the shell launcher on it. */
@@ -32,9 +38,8 @@ export function openForwardedStream(
   const discard = (stream: Duplex): void => void stream.destroy();
   const late = { ms: deadlineMs, error: () => new SshError("deadline", node, { deadlineMs }) };
   return awaitWhileConnected(onLost, late, discard, (resolve, reject) => {
-    const opened = (error: Error | undefined, channel: ClientChannel): void => {
-      if (error)
-        reject(new SshError("dial-refused", node, { target: formatDialTarget(target), problem: error.message }));
+    const opened = (error: (Error & { reason?: number }) | undefined, channel: ClientChannel): void => {
+      if (error) reject(createDialError(node, formatDialTarget(target), error));
       else {
         const socket: TunnelSocket = new TunnelSocket(channel, () => stopListening());
         const stopListening = onLost((lost) => socket.lose(lost));

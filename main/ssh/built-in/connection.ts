@@ -12,7 +12,7 @@ import type { Prompter } from "../prompter";
 import { openForwardedStream, openShellChannel } from "./built-in-channels";
 import { enableUserCertificates } from "./certificate-signatures";
 import type { ConcurrencyLimiter } from "../../limiter";
-import { createHandshakeLog, disableSsh2DebugLog, type HandshakeLog } from "./handshake-log";
+import { createHandshakeLog, disableSsh2DebugLog, getServerVersion, type HandshakeLog } from "./handshake-log";
 import type { HostKeyCheck } from "../host-keys/host-key-check";
 import { createHostVerifier } from "../host-keys/host-verifier";
 import { batchSocketWrites } from "./batch-writes";
@@ -20,6 +20,7 @@ import { computeKeepaliveIntervalMs, startDeadConnectionDetector, tapPackets } f
 import { interceptAuthResponses } from "./auth-responses";
 import { createAuthMethodSequence, type AuthMethodSequence } from "./login-attempts";
 import { createPausableTimeout, type PausableTimeout } from "./pausable-timeout";
+import { startProxyCommand } from "./proxy-process";
 import { isCertificateType } from "../keys/public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { dialUntilAnswered, openTcpSocket } from "./redial";
@@ -82,14 +83,9 @@ export async function connectWithSsh2(login: ResolvedLogin, deps: ConnectionDeps
     for (const hop of [...login.jumps, login]) {
       const previousHop = clients[clients.length - 1];
       await deps.getLoginLimiter(hop).run(async () => {
-        const dial = (unwanted: AbortSignal): Promise<Duplex> =>
-          previousHop === undefined ? dialDirectly(hop, loss, unwanted) : dialThrough(previousHop, hop, loss);
+        const proxy = hop.proxyCommand && startProxyCommand(hop.proxyCommand, hop, loss);
         const isAwaited = deps.isAwaited === true && hop === login;
-        const stream = isAwaited
-          ? await dialUntilAnswered(dial)
-          : previousHop === undefined
-            ? null
-            : await dialThrough(previousHop, hop, loss);
+        const stream = proxy?.stream ?? (await dialHop(previousHop, hop, isAwaited, loss));
         const client = new Client();
         clients.push(client);
         let isGreeted = false;
@@ -100,7 +96,9 @@ export async function connectWithSsh2(login: ResolvedLogin, deps: ConnectionDeps
           if (error.level !== "agent") loss.lose(toConnectionError(hop, error, isGreeted));
         });
         client.on("close", () => loss.lose(new SshError("link-lost", hop.host, { problem: "ssh/connection-closed" })));
-        const until = await logIn(client, hop, stream, deps, loss);
+        const until = await logIn(client, hop, stream, deps, loss).catch((error: unknown) => {
+          throw proxy !== undefined && error instanceof SshError ? proxy.explain(error) : error;
+        });
         if (until !== null) certifiedUntil.push(until);
         closeWhenUnresponsive(loss, client, hop.host, deps);
       });
@@ -116,6 +114,7 @@ export async function connectWithSsh2(login: ResolvedLogin, deps: ConnectionDeps
   return {
     login,
     certifiedUntil: certifiedUntil.length === 0 ? null : Math.min(...certifiedUntil),
+    serverVersion: getServerVersion(client),
     openShell: () => openShellChannel(client, login.host, loss.listen),
     dial: (target, deadlineMs) => openForwardedStream(client, target, deadlineMs, login.host, loss.listen),
     onLost: loss.listen,
@@ -149,6 +148,19 @@ function attributeToTarget(error: SshError, target: string): SshError {
   return new SshError(error.kind, target, { ...error.facts, hop: error.node }, error);
 }
 
+/** Opens the stream to a hop. Resolves to null if ssh2 can make the connection itself. */
+function dialHop(
+  previousHop: Client | undefined,
+  hop: ResolvedLogin,
+  isAwaited: boolean,
+  loss: ConnectionLossNotifier,
+): Promise<Duplex | null> {
+  if (previousHop === undefined)
+    return isAwaited ? dialUntilAnswered((unwanted) => dialDirectly(hop, loss, unwanted)) : Promise.resolve(null);
+  const dial = (): Promise<Duplex> => dialThrough(previousHop, hop, loss);
+  return isAwaited ? dialUntilAnswered(dial) : dial();
+}
+
 /** Opens a TCP connection to the first hop, and converts failures into connection errors for that hop. */
 function dialDirectly(hop: ResolvedLogin, loss: ConnectionLossNotifier, unwanted: AbortSignal): Promise<Duplex> {
   const cancel = new AbortController();
@@ -178,6 +190,7 @@ async function dialThrough(previousHop: Client, hop: ResolvedLogin, loss: Connec
   } catch (error) {
     if (!(error instanceof SshError)) throw error;
     if (error.kind === "deadline") throw new SshError("silent", hop.host, { stage: "ssh/stage.jump" }, error);
+    if (error.kind === "forwarding-refused") throw new SshError("jump-forbidden", hop.host, {}, error);
     if (error.kind !== "dial-refused") throw error;
     const problem = String(error.facts["problem"]);
     throw new SshError("unreachable", hop.host, { address: hop.hostName, port: hop.port, problem }, error);

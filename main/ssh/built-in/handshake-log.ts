@@ -50,3 +50,8 @@ export function disableSsh2DebugLog(client: Client): void {
   const internals = client as unknown as { readonly _protocol?: { _debug?: unknown } };
   if (internals._protocol !== undefined) internals._protocol._debug = undefined;
 }
+
+/** Returns the software that the server announced, which ssh2 has no public way to read. */
+export function getServerVersion(client: Client): string | undefined {
+  return (client as unknown as { readonly _remoteVer?: string })._remoteVer;
+}

@@ -12,7 +12,7 @@ import {
   type LocalEnvironment,
 } from "./local-environment";
 import { evaluateMatchCriteria, matchesPatternList, type SshMatchContext } from "./match-criteria";
-import type { ResolvedLogin, KeywordRequiringSystemSsh, ReasonToUseSystemSsh } from "./resolved-login";
+import type { ResolvedLogin, KeywordRequiringSystemSsh, ProxyCommand, ReasonToUseSystemSsh } from "./resolved-login";
 import { parseSshTimeToSeconds } from "./setting-problem";
 import {
   createSshConfigError,
@@ -105,7 +105,7 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
   const firstProxy = [...found.keys()].find((keyword) => keyword === "proxyjump" || keyword === "proxycommand");
   const jump = login.jump ?? (firstProxy === "proxyjump" ? one("proxyjump") : null);
   const isDirect = context.isCarried || jump === null || jump.toLowerCase() === "none";
-  const hasCommand = isDirect && !context.isCarried && (one("proxycommand") ?? "none").toLowerCase() !== "none";
+  const proxyCommand = isDirect && !context.isCarried ? findProxyCommand(found, login) : null;
   const expand = (path: string): string =>
     expandTokens(path, { desktop, host: hostName, original: login.host, user, port });
   const files = (keyword: string, defaults: readonly string[]): readonly string[] => {
@@ -148,14 +148,23 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
     hashKnownHosts: isOn(one("hashknownhosts")),
     mayUseTicket: isOn(one("gssapiauthentication")),
     connectTimeoutMs: parseConnectTimeoutMs(one("connecttimeout")),
+    ...(proxyCommand && { proxyCommand }),
     ...(login.relay === true && { usesRelay: true }),
     jumps,
     needsSystemSsh: pickMainReasonForSystemSsh([
-      hasCommand ? buildSystemSshNeed("ProxyCommand", found) : undecided,
+      undecided,
+      proxyCommand && buildSystemSshNeed(isOn(one("proxyusefdpass")) ? "ProxyUseFdpass" : "ProxyCommand", found),
       ...listSystemSshNeeds(found),
       ...jumps.map((hop) => hop.needsSystemSsh),
     ]),
   };
+}
+
+function findProxyCommand(found: CollectedSettings["found"], { host: alias }: Login): ProxyCommand | null {
+  const setting = found.get("proxycommand")?.[0];
+  const template = setting?.words[0] ?? "none";
+  if (setting === undefined || template.toLowerCase() === "none") return null;
+  return { template, alias, where: `${setting.at.file}:${setting.at.line}` };
 }
 
 /**

@@ -1,6 +1,8 @@
 /** An ssh_config keyword that only the system ssh client supports, spelled as in ssh_config(5). */
 export type KeywordRequiringSystemSsh =
+  /** The built-in client can run it too. The system client is preferred, because it passes on the command's prompts. */
   | "ProxyCommand"
+  | "ProxyUseFdpass"
   | "CanonicalizeHostname"
   /** A `Match` criterion that only ssh itself can evaluate. */
   | `Match ${string}`
@@ -32,6 +34,15 @@ export type ReasonToUseSystemSsh =
   | { readonly kind: "certificates" }
   /** The host accepts Kerberos, and this computer has a ticket. */
   | { readonly kind: "ticket" };
+
+export interface ProxyCommand {
+  /** The command with its tokens, such as `%h`. */
+  readonly template: string;
+  /** The value of `%n`: the host as it was given to ssh_config. */
+  readonly alias: string;
+  /** The file and line of the setting. */
+  readonly where: string;
+}
 
 /** A login with all its ssh_config settings applied, as `ssh -G` would print them. */
 export interface ResolvedLogin {
@@ -65,6 +76,8 @@ export interface ResolvedLogin {
   /** True if OpenSSH would try Kerberos authentication (`GSSAPIAuthentication yes`). */
   readonly mayUseTicket: boolean;
   readonly connectTimeoutMs: number;
+  /** Only the first hop of a route can have one. */
+  readonly proxyCommand?: ProxyCommand;
   /** Set if the user chose the relay instead of SSH forwarding. */
   readonly usesRelay?: true;
   /** The jump hosts, starting with the one nearest to this computer. */

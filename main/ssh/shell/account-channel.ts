@@ -4,7 +4,7 @@ import { SshError } from "../ssh-error";
 import type { ShellChannel } from "../transport";
 import { buildCommandLine, environmentSetupScript, needsSudo } from "./launch";
 import { createSudoPromptWatcher } from "./one-command";
-import { buildSudoListArgs, getSudoPrompt, sudoAuthShellFunction } from "./sudo";
+import { buildSudoListArgs, removeSudoPrompts, sudoAuthShellFunction } from "./sudo";
 
 /**
  * Builds the command that starts a shell as another account. It is the only command that sudoers must allow for
@@ -21,7 +21,7 @@ export function buildRunAsShellCommand(runAs: string): Command {
  */
 export function buildRunAsShellScript(
   runAs: string,
-  login: { readonly account: string; readonly isRoot: boolean },
+  login: { readonly account: string; readonly isRoot: boolean; readonly lacksRunuser?: boolean },
   nonce: string,
 ): string {
   const command = buildRunAsShellCommand(runAs);
@@ -72,7 +72,7 @@ export function performShellHandshake(channel: ShellChannel, handshake: ShellHan
       if (at + mark.length < stdout.length) channel.unshift(stdout.subarray(at + mark.length));
       resolve();
     };
-    const onClose = (): void => fail(explain(stderr.replaceAll(getSudoPrompt(nonce), "")));
+    const onClose = (): void => fail(explain(removeSudoPrompts(stderr, nonce)));
     function detach(): void {
       timeout.stop();
       channel.off("data", onStdout).off("close", onClose);

@@ -1,7 +1,9 @@
 import type { Duplex } from "node:stream";
 import type { Clock } from "../../clock";
 import type { CommandLimits, CommandOutput, SocketRelay } from "../access";
-import { TunnelSocket } from "../built-in/tunnel";
+import { startRelay, type Relay } from "../relay/relay";
+import { hostPlace, type RelayPlace } from "../relay/relay-script";
+import { shareRelay, type SharedRelay } from "../relay/shared-relay";
 import { SshError } from "../ssh-error";
 import type { SshConnection, ShellChannel } from "../transport";
 import { runWithDeadline } from "../deadline";
@@ -9,7 +11,6 @@ import { buildRunAsShellScript, buildRunAsShellCommand, performShellHandshake } 
 import { needsSudo } from "./launch";
 import type { SshSessionManager } from "./sessions";
 import { createPersistentRemoteShell, RequestNotSentError, type PersistentRemoteShell } from "./shell-worker";
-import { buildRelayScript } from "./socket-relay";
 import { createSudoError, type SudoPasswordCache } from "./sudo";
 
 /**
@@ -22,7 +23,7 @@ export interface PerAccountShellPool {
    * login's own shell is used.
    */
   read(runAs: string, script: string, limits: CommandLimits): Promise<CommandOutput>;
-  /** Connects to a Unix socket as the account, through a relay that lives as long as the stream. */
+  /** Connects to a Unix socket as the account, through a relay that lives as long as it has streams. */
   dial(path: string, relay: SocketRelay, deadlineMs: number): Promise<Duplex>;
   /** Clears the cached sudo refusals, so that the next request tries sudo again immediately. */
   forgetRefusals(): void;
@@ -35,7 +36,7 @@ export interface PerAccountShellPoolDeps {
   readonly sudo: SudoPasswordCache;
   readonly connection: SshConnection;
   readonly sessions: SshSessionManager;
-  readonly login: () => { readonly account: string; readonly isRoot: boolean };
+  readonly login: () => { readonly account: string; readonly isRoot: boolean; readonly lacksRunuser?: boolean };
 }
 
 const startTimeoutMs = 20_000;
@@ -52,6 +53,7 @@ export function createPerAccountShellPool(deps: PerAccountShellPoolDeps): PerAcc
   const workers = new Map<string, PersistentRemoteShell>();
   const starting = new Map<string, Promise<PersistentRemoteShell>>();
   const refusals = new Map<string, { readonly error: SshError; readonly untilMs: number }>();
+  const relays = new Map<string, SharedRelay>();
   let heldSessions = 0;
 
   deps.connection.onLost((error) => workers.forEach((worker) => worker.close(error)));
@@ -112,7 +114,7 @@ export function createPerAccountShellPool(deps: PerAccountShellPoolDeps): PerAcc
   async function startWorker(runAs: string): Promise<PersistentRemoteShell> {
     const channel = await openShellAs(runAs);
     // Do nothing if this shell hangs (`onAbandoned`), because the login account cannot kill another account's process.
-    // The shell exits on its own once its blocked read returns.
+    // The host ends the shell when its channel closes.
     const worker = createPersistentRemoteShell(channel, {
       ...deps,
       onIdle: () => undefined,
@@ -143,26 +145,17 @@ export function createPerAccountShellPool(deps: PerAccountShellPoolDeps): PerAcc
   }
 
   async function dial(path: string, { runAs, locate }: SocketRelay, deadlineMs: number): Promise<Duplex> {
-    const refuse = (problem: string): SshError => new SshError("dial-refused", node, { target: path, problem });
     const root = (await read(runAs, locate, { deadlineMs, maxBytes: 4_096 })).stdout.trim();
-    if (root === "") throw refuse("ssh/no-listener");
-    const channel = await openShellAs(runAs);
-    const nonce = deps.newNonce();
-    await performShellHandshake(channel, {
-      node,
-      nonce,
-      script: buildRelayScript(root, path, nonce),
-      deadlineMs,
-      explain: (stderr) => refuse(stderr.trim().split("\n").at(-1) || "ssh/connection-closed"),
-    });
-    const socket = new TunnelSocket(channel).on("error", () => undefined);
-    socket.once(
-      "close",
-      deps.connection.onLost((error) => socket.lose(error)),
-    );
-    channel.stderr.resume();
-    channel.resume();
-    return socket;
+    if (root === "") throw new SshError("dial-refused", node, { target: path, problem: "ssh/no-listener" });
+    return getRelay(runAs, root === "/" ? hostPlace : { root, path }).dial({ kind: "socket", path }, deadlineMs);
+  }
+
+  function getRelay(runAs: string, place: RelayPlace): SharedRelay {
+    const key = JSON.stringify([runAs, place]);
+    const start = async (): Promise<Relay> => startRelay(await openShellAs(runAs), place, deps);
+    const relay = relays.get(key) ?? shareRelay(start, "streams");
+    relays.set(key, relay);
+    return relay;
   }
 
   return { read, dial, forgetRefusals: () => refusals.clear() };

@@ -33,7 +33,7 @@ export function createCommandShell(
   let isReleased = connection.startsLocalProcesses === true;
 
   async function open(): Promise<PersistentRemoteShell> {
-    // A hung shell is not killed. It exits when its command returns.
+    // The host ends a hung shell when its channel closes.
     const ignore = (): void => undefined;
     return createPersistentRemoteShell(await connection.openShell(), { ...deps, onIdle: ignore, onAbandoned: ignore });
   }

@@ -3,7 +3,7 @@ import type { CommandExitStatus, CommandLimits, CommandOutput } from "../access"
 import { CappedBuffer, FrameReader } from "./frame-reader";
 import { createPausableTimeout } from "../built-in/pausable-timeout";
 import { getSignalName } from "./signals";
-import { getSudoPrompt, maxSudoAttempts } from "./sudo";
+import { getSudoPrompt, maxSudoAttempts, removeSudoPrompts } from "./sudo";
 import type { SshConnection, ShellChannel } from "../transport";
 
 /**
@@ -59,7 +59,7 @@ export function runScriptWithOutputMarkers(
       const stderrText = stderr.hasStarted ? stderr.bytes.text() : stderrNoise.text();
       resolve({
         stdout: stdout.bytes.text(),
-        stderr: stderrText.replaceAll(getSudoPrompt(deps.nonce), ""),
+        stderr: removeSudoPrompts(stderrText, deps.nonce),
         ending,
         droppedBytes: stdout.bytes.droppedBytes + stderr.bytes.droppedBytes,
         takenAt: deps.clock.nowMs(),

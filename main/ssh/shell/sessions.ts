@@ -19,6 +19,11 @@ import { runWithDeadline } from "../deadline";
 export interface SshSessionManager {
   /** Opens a new session. Rejects with SshError, in which case nothing was sent. */
   open(signal: AbortSignal): Promise<ShellChannel>;
+  /**
+   * Opens the relay's session. It lasts as long as the connection, so it is not among those that commands wait for.
+   * Rejects with SshError.
+   */
+  openForRelay(): Promise<ShellChannel>;
   /** Starts the persistent shell, with its own timeout. Rejects with SshError. */
   begin(): Promise<unknown>;
   /**
@@ -38,8 +43,8 @@ export interface SshSessionManager {
 const workerStartTimeoutMs = 20_000;
 const killScriptLimits: CommandLimits = { deadlineMs: 20_000, maxBytes: 1_000 };
 /**
- * The maximum number of SSH sessions that Evenkeel uses per connection. By default sshd allows ten (MaxSessions); two
- * are left for the command shell and for sessions that are still closing.
+ * The maximum number of SSH sessions that Evenkeel uses per connection. By default sshd allows ten (MaxSessions); one
+ * is left for the relay or the command shell, and one for sessions that are still closing.
  */
 const maxSessions = 8;
 const maxRefusals = 10;
@@ -67,6 +72,7 @@ export function createSshSessionManager(
   const commandShell = createCommandShell(connection, deps);
   if (limiter.limit < maxSessions) commandShell.release();
   let worker: PersistentRemoteShell | null = null;
+  let hasRelay = false;
   let startingWorker: Promise<PersistentRemoteShell> | null = null;
 
   /**
@@ -104,6 +110,7 @@ export function createSshSessionManager(
       closeIdleWorker();
       if (isExhausted()) throwExhausted(new SshError("channel-refused", deps.node, { problem: "ssh/shells-hang" }));
       const leave = await limiter.acquire(signal);
+      if (hasRelay && limiter.activeCount === maxSessions) commandShell.release();
       try {
         const channel = await connection.openShell();
         used.add(channel);
@@ -124,6 +131,22 @@ export function createSshSessionManager(
         await pause(refusalPauseMs * refusals);
       }
     }
+  }
+
+  async function openForRelay(): Promise<ShellChannel> {
+    hasRelay = true;
+    for (let refusals = 1; refusals <= maxRefusals; refusals += 1) {
+      // With the persistent shell open, the relay cannot take the only session that sshd allows.
+      await getUsableWorker();
+      try {
+        return await connection.openShell();
+      } catch (error) {
+        if (!isRefusal(error)) throw error;
+        if (!commandShell.release()) limiter.halve();
+        await pause(refusalPauseMs * refusals);
+      }
+    }
+    throw new SshError("relay-failed", deps.node, { problem: "ssh/relay.no-session" });
   }
 
   /**
@@ -205,6 +228,7 @@ export function createSshSessionManager(
 
   return {
     open,
+    openForRelay,
     begin: getUsableWorker,
     runRepeated: commandShell.run,
     read: async (script, limits) => {

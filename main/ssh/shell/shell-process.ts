@@ -1,3 +1,8 @@
+import { loadScript } from "../script";
+
+/** Defines the shell functions `ek_find_tree` and `ek_end_tree`. */
+export const processTreeFunctions = loadScript(new URL("./process-tree.sh", import.meta.url));
+
 /** Identifies a shell process. A PID can be reused, so it is combined with the start time and the node's boot ID. */
 export interface ShellProcess {
   readonly bootId: string;
@@ -31,16 +36,17 @@ export function parseShellProcessInfo(text: string, mark: string): ShellProcess 
 }
 
 /**
- * Builds a script of builtins that kills the given shell and prints `ended`. It prints `gone` if the PID no longer
- * exists or has been reused.
+ * Builds a script of builtins that kills the given shell with its children and prints `ended`. It prints `gone` if the
+ * PID no longer exists or has been reused.
  */
 export function buildKillScript({ bootId, pid, startTicks }: ShellProcess): string {
   return (
-    "ek_boot= ek_self=\n" +
+    `${processTreeFunctions}\nek_boot= ek_self=\n` +
     `{ read -r ek_boot </proc/sys/kernel/random/boot_id && read -r ek_self </proc/${pid}/stat; } 2>/dev/null\n` +
     // Split the part of the /proc/PID/stat line that follows the process name in parentheses. The first field is then
     // the process state, and the twentieth is the start time.
-    "set -f; set -- ${ek_self##*) }\n" +
-    `if [ "$ek_boot \${20-}" = "${bootId} ${startTicks}" ]; then kill -KILL ${pid} && echo ended; else echo gone; fi\n`
+    "set -f; set -- ${ek_self##*) }; set +f\n" +
+    `if [ "$ek_boot \${20-}" = "${bootId} ${startTicks}" ]; then ek_tree=${pid}; ek_find_tree\n` +
+    `kill -KILL ${pid} && { kill -KILL $ek_found 2>/dev/null; echo ended; }; else echo gone; fi\n`
   );
 }

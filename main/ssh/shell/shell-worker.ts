@@ -1,7 +1,12 @@
 import type { Clock } from "../../clock";
 import type { CommandLimits, CommandOutput } from "../access";
 import { FrameReader } from "./frame-reader";
-import { buildShellFunctionCall, buildShellFunctionDefinition, buildShellSetupScript } from "./launch";
+import {
+  buildGuardedShellScript,
+  buildShellFunctionCall,
+  buildShellFunctionDefinition,
+  buildShellSetupScript,
+} from "./launch";
 import { createShellExitError } from "./shell-exit";
 import { parseShellProcessInfo, type ShellProcess } from "./shell-process";
 import { SshError } from "../ssh-error";
@@ -67,8 +72,8 @@ export function createPersistentRemoteShell(
     /** Called when the last queued request has completed. */
     readonly onIdle: () => void;
     /**
-     * Called when a script times out and its shell is given up. The shell process stays on the host until the script
-     * returns or the process is killed.
+     * Called when a script times out and its shell is given up. The host ends the shell when it sees the channel close,
+     * which it does not if the link is dead.
      */
     readonly onAbandoned: (shell: ShellProcess) => void;
   },
@@ -84,11 +89,11 @@ export function createPersistentRemoteShell(
   /** The stdout received before the first response. If the login shell is unusable, this usually explains why. */
   let noise = "";
   let noiseBytes = 0;
+  let isStarted = false;
   let hasResponded = false;
   let shell: ShellProcess | null = null;
 
   const mark = deps.newNonce();
-  channel.write(buildShellSetupScript(mark));
   channel.on("data", (chunk: Buffer) => {
     if (!hasResponded) recordStartupOutput(chunk.toString("utf8"));
     for (let rest = chunk; current?.reader.push(rest) === true; finish(current)) rest = current.reader.rest;
@@ -132,7 +137,9 @@ export function createPersistentRemoteShell(
     const batch = queue.splice(0, maxCachedScripts);
     if (batch.length === 0) return deps.onIdle();
     const nonce = deps.newNonce();
-    channel.write(buildRequestText(batch, nonce));
+    const text = buildRequestText(batch, nonce);
+    channel.write(isStarted ? text : buildGuardedShellScript(buildShellSetupScript(mark) + text));
+    isStarted = true;
     awaitFirst(batch, nonce);
   }
 

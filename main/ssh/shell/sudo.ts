@@ -1,6 +1,7 @@
 import type { Prompter, PasswordResultCallback } from "../prompter";
 import type { Command, DetachedCommandState, CommandOutput } from "../access";
 import { quoteShellArgs } from "../quote";
+import { loadScript } from "../script";
 import { SshError, type SshErrorKind } from "../ssh-error";
 
 /**
@@ -9,24 +10,17 @@ import { SshError, type SshErrorKind } from "../ssh-error";
  * containing the unpredictable nonce to descriptor 4 and reads the password from descriptor 3. The command must run in
  * the same shell, because without a terminal sudo caches credentials per parent shell.
  */
-export const sudoAuthShellFunction = `ek_ticket() {
-  nonce=$1
-  shift
-  if ! sudo -n -v 2>/dev/null; then
-    listed=$(sudo -n -l "$@" 2>/dev/null)
-    if [ -z "$listed" ] || ! sudo -n -l 2>/dev/null | grep -qF "NOPASSWD: \${listed%% *}"; then
-      said="no password was accepted"
-      sudo -S -p "$nonce?" -v <&3 2>&4 || return 1
-    fi
-  fi
-  said=$(sudo -n -l "$@" 2>&1) && return
-  said="\${said:-not allowed to run this command}"
-  return 1
-}`;
+export const sudoAuthShellFunction = loadScript(new URL("./sudo-ticket.sh", import.meta.url));
 
 /** Returns the sudo prompt that Evenkeel answers with a password. Any other prompt is ignored. */
 export function getSudoPrompt(nonce: string): string {
   return `${nonce}?`;
+}
+
+/** Removes sudo's prompts from its output. sudo-rs puts the prompt in a frame: `[sudo: PROMPT] Password: `. */
+export function removeSudoPrompts(stderr: string, nonce: string): string {
+  const prompt = getSudoPrompt(nonce);
+  return stderr.replaceAll(`[sudo: ${prompt}] Password: \n`, "").replaceAll(prompt, "");
 }
 
 /** Builds the arguments for `sudo -l` that check whether a command is allowed. */
@@ -87,8 +81,8 @@ export function createSudoPasswordCache(prompter: Prompter): SudoPasswordCache {
 }
 
 /**
- * Maps sudo's error messages in the C locale to error kinds. The last example comes from the shell, if sudo is not
- * installed:
+ * Maps sudo's error messages in the C locale to error kinds. The shell reports that sudo is not found, and the last four
+ * examples come from sudo-rs, which Ubuntu uses since 25.10:
  * ```
  * sudo: a password is required
  * sudo: no password was provided
@@ -97,14 +91,21 @@ export function createSudoPasswordCache(prompter: Prompter): SudoPasswordCache {
  * Sorry, user evk is not allowed to execute '/usr/bin/id' as root on db-1.
  * sudo: sorry, you must have a tty to run sudo
  * sudo: command not found
+ * sudo: interactive authentication is required
+ * sudo: Authentication failed, try again.
+ * sudo: maximum 3 incorrect authentication attempts
+ * sudo: I'm sorry evk. I'm afraid I can't do that
  * ```
  */
 const sudoErrorPatterns: readonly (readonly [RegExp, SshErrorKind])[] = [
   [/must have a tty/, "sudo-needs-terminal"],
-  [/incorrect password|Sorry, try again/, "sudo-password-wrong"],
-  [/may not run sudo|not allowed to|not in the sudoers/, "sudo-not-allowed"],
+  [/incorrect (?:password|authentication)|(?:Sorry|Authentication failed), try again/, "sudo-password-wrong"],
+  [
+    /may not run \S+ on |may not run sudo|not allowed to|not in the sudoers|I'm afraid I can't do that/,
+    "sudo-not-allowed",
+  ],
   [/sudo: (command )?not found|sudo: inaccessible or not found/, "sudo-missing"],
-  [/password is required|no password was/, "sudo-password-missing"],
+  [/(?:password|interactive authentication) is required|no password was/, "sudo-password-missing"],
 ];
 
 /**
@@ -113,6 +114,8 @@ const sudoErrorPatterns: readonly (readonly [RegExp, SshErrorKind])[] = [
 export function wasSudoPasswordAccepted({ ending, stderr }: CommandOutput): boolean | null {
   if (ending.kind !== "exited" && ending.kind !== "killed" && ending.kind !== "start-failed") return null;
   if (/^sudo: \d+ incorrect password attempts?$/m.test(stderr)) return false;
+  // sudo-rs prints no count when its input ends. The last line comes from `ek_ticket`.
+  if (/Authentication failed, try again\.[^]*no password was accepted/.test(stderr)) return false;
   return sudoErrorPatterns.some(([pattern]) => pattern.test(stderr)) ? null : true;
 }
 
@@ -148,7 +151,7 @@ export function createSudoError(node: string, account: string, command: Command,
 
 /** Returns true if sudo refused to run a command because it needs a password. */
 export function isSudoPasswordRequired(stderr: string): boolean {
-  return /^sudo: a password is required$/m.test(stderr);
+  return /^sudo(?:-rs)?: (?:a password|interactive authentication) is required$/m.test(stderr);
 }
 
 /**

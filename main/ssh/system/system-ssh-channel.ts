@@ -13,7 +13,15 @@ import { PacketSplitter, buildProxyPacket, readProxyPacket } from "./system-ssh-
 import { SshWireReader, encodeSshString, encodeUint32 } from "../keys/wire-format";
 
 /** Thrown if the server refuses a channel. The message is the reason that the server gave. */
-export class ChannelRefusedError extends Error {}
+export class ChannelRefusedError extends Error {
+  constructor(
+    message: string,
+    /** The reason code, if the server refused to open the channel. */
+    readonly reason?: number,
+  ) {
+    super(message);
+  }
+}
 
 /** Thrown if the ssh master process exits before the channel is open. */
 class MasterExitedError extends Error {}
@@ -163,10 +171,11 @@ class ProxiedChannel extends Duplex implements ShellChannel {
         this.remotePacketBytes = Math.min(packetBytes, body.uint32());
         this.answer(null);
         return "open";
-      case sshMessageTypes.openFailure:
-        body.uint32();
-        this.answer(new ChannelRefusedError(body.text()));
+      case sshMessageTypes.openFailure: {
+        const reason = body.uint32();
+        this.answer(new ChannelRefusedError(body.text(), reason));
         return "over";
+      }
       case sshMessageTypes.success:
         this.answer(null);
         return "open";

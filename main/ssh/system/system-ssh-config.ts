@@ -55,7 +55,8 @@ export function buildControlMasterConfig(
   return `${lines.join("\n")}\n`;
 }
 
-function validateHostName(name: string): string {
+/** Throws SshError for a name that a shell or ssh would interpret. */
+export function validateHostName(name: string): string {
   if (safeHostPattern.test(name)) return name;
   throw new SshError("config-unreadable", name, {
     where: "ssh_config",
@@ -68,7 +69,7 @@ function validateHostName(name: string): string {
  * Rejects a user name that contains shell metacharacters, as OpenSSH does since 9.6. Commands in the user's SSH config
  * can contain `%r`, which ssh replaces with the user name.
  */
-function validateUserName(user: string): string {
+export function validateUserName(user: string): string {
   const isPlain = !user.startsWith("-") && !/['"`;&<>|(){}$\s\\\p{Cc}]/u.test(user);
   if (isPlain) return user;
   throw new SshError("config-unreadable", user, {

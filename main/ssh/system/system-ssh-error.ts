@@ -74,6 +74,8 @@ export const sshErrorPatterns: readonly ErrorPattern[] = [
       facts: { address, port: Number(port), problem: problem.trim() },
     }),
   ],
+  // A jump host's client prints `channel 0: open failed: administratively prohibited: open failed`.
+  [/^channel \d+: open failed: administratively prohibited/m, () => ({ kind: "jump-forbidden" })],
   [/^Unable to negotiate with .*?: (.+)$/m, ([, problem = ""]) => ({ kind: "nothing-agreed", facts: { problem } })],
   [/Connection timed out during banner exchange/, () => ({ kind: "silent", facts: { stage: "ssh/stage.login" } })],
   [/^Timeout, server .* not responding/m, () => ({ kind: "silent", facts: { stage: "ssh/stage.keepalive" } })],
@@ -102,13 +104,39 @@ export function parseSshError(stderr: string, login: ResolvedLogin): SshError {
   const output = stripDebugLines(stderr);
   for (const pattern of sshErrorPatterns) {
     const found = pattern[0].exec(output);
-    if (found !== null) return createSshErrorFromPattern(pattern, found, stderr, login);
+    if (found === null) continue;
+    const error = createSshErrorFromPattern(pattern, found, stderr, login);
+    return (["dropped", "silent"].includes(error.kind) ? findProxyFailure(stderr, login) : null) ?? error;
   }
   const lines = output.split("\n").filter((line) => line.trim() !== "");
   return new SshError(
     "link-lost",
     login.host,
     escapeParams({ ...getDefaultErrorParams(stderr, login), problem: lines.at(-1) ?? "ssh/system-ssh.wordless" }),
+  );
+}
+
+/**
+ * Returns the error of a ProxyCommand that printed something and reached no SSH server. ssh shares its stderr with the
+ * command, and adds:
+ * ```
+ * kex_exchange_identification: Connection closed by remote host
+ * Connection closed by UNKNOWN port 65535
+ * ```
+ */
+function findProxyFailure(stderr: string, login: ResolvedLogin): SshError | null {
+  const proxy = (login.jumps[0] ?? login).proxyCommand;
+  if (proxy === undefined || parseServerVersion(stderr) !== undefined) return null;
+  const ownLine =
+    /^(?:OpenSSH_\d|kex_exchange_identification: |Connection timed out during banner|$)| UNKNOWN port 65535/;
+  const printed = stripDebugLines(stderr)
+    .split("\n")
+    .filter((line) => !ownLine.test(line));
+  if (printed.length === 0) return null;
+  return new SshError(
+    "proxy-failed",
+    login.host,
+    escapeParams({ where: proxy.where, problem: printed.join(" ").slice(-1_000) }),
   );
 }
 
@@ -157,6 +185,12 @@ function parsePresentedKey(stderr: string): { readonly keyType: string; readonly
   const [, keyType = "", fingerprint = ""] =
     [...stderr.matchAll(/^debug1: Server host key: (\S+) (SHA256:\S+)/gm)].at(-1) ?? [];
   return { keyType, fingerprint };
+}
+
+// The target is the last server in lines such as `debug1: Remote protocol version 2.0, remote software version
+// OpenSSH_7.4`.
+export function parseServerVersion(stderr: string): string | undefined {
+  return [...stderr.matchAll(/^debug1: Remote protocol version \S+ remote software version (\S+)/gm)].at(-1)?.[1];
 }
 
 // ssh reports a successful login with lines such as these:

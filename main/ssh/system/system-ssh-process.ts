@@ -74,7 +74,7 @@ export function startSsh(argv: readonly string[], environment: NodeJS.ProcessEnv
   };
 }
 
-function signalGroup(pid: number, signal: "SIGTERM" | "SIGKILL"): void {
+export function signalGroup(pid: number, signal: "SIGTERM" | "SIGKILL"): void {
   try {
     process.kill(-pid, signal);
   } catch (error) {

@@ -20,11 +20,17 @@ import {
   buildControlMasterArgs,
   getHostKeyStrictness,
 } from "./system-ssh-config";
-import { parseSshError, countAuthenticatedHops } from "./system-ssh-error";
+import { parseSshError, parseServerVersion, countAuthenticatedHops } from "./system-ssh-error";
 import { createLoginPromptHandler, type LoginPromptHandler, type SystemSshPromptDeps } from "./system-ssh-exchange";
 import { runSsh, startSshWatchdog, startSsh, type SshWatchdog } from "./system-ssh-process";
 import { muxHelloMessageType, buildMuxPacket, muxTerminateRequestType, muxProtocolVersion } from "./system-ssh-wire";
-import { channelOpenTimeoutMs, createConnectionLossNotifier, closeOnAbort, awaitWhileConnected } from "../transport";
+import {
+  channelOpenTimeoutMs,
+  createDialError,
+  createConnectionLossNotifier,
+  closeOnAbort,
+  awaitWhileConnected,
+} from "../transport";
 import type { SshConnection, SshMessageParams, ConnectionLossNotifier, ShellChannel } from "../transport";
 import { TunnelSocket } from "../built-in/tunnel";
 
@@ -247,7 +253,8 @@ async function openMaster(
   try {
     await waitForLogin({ controlPath, askpass, exchange, loss, resolved, said: master.stderr });
     await exchange.keep();
-    return createConnection(await connectProxy(controlPath, loss, resolved), resolved, loss);
+    const connection = createConnection(await connectProxy(controlPath, loss, resolved), resolved, loss);
+    return { ...connection, serverVersion: parseServerVersion(master.stderr()) };
   } catch (error) {
     exchange.close();
     loss.lose(
@@ -356,10 +363,7 @@ function createConnection(
               resolve(socket);
             },
             (error: unknown) => {
-              if (error instanceof ChannelRefusedError)
-                reject(
-                  new SshError("dial-refused", node, { target: formatDialTarget(target), problem: error.message }),
-                );
+              if (error instanceof ChannelRefusedError) reject(createDialError(node, formatDialTarget(target), error));
             },
           ),
       ),

@@ -141,6 +141,17 @@ describe("the script that runs a command once", () => {
     expect(countIn(marks)).toBe(0);
   });
 
+  it("flushes its own files, and never every disk", () => {
+    const base = newBase();
+    const log = join(base, "flushed");
+    const spies = `sync() { echo "every disk" >>${log}; }\ndd() { echo "$*" >>${log}; command dd "$@"; }\n`;
+    effect = "true";
+    expect(claim(base, "a", spies + detachedCommandRunnerScript)).toBe("done 0 - 0\n");
+    const calls = readFileSync(log, "utf8");
+    expect(calls).not.toContain("every disk");
+    for (const file of ["effect", "started", "rc.tmp"]) expect(calls).toContain(`of=${file} conv=notrunc,fsync\n`);
+  });
+
   it("has one winner when many claim the same id at once", async () => {
     const base = newBase();
     const marks = join(base, "marks");
@@ -165,7 +176,7 @@ describe("the script that runs a command once", () => {
   it("matches the checksum in the documentation, and is short enough to review", () => {
     const page = readFileSync(join(import.meta.dirname, "../../../docs/security.md"), "utf8");
     expect(page).toContain(detachedRunnerScriptSha256);
-    expect(Buffer.byteLength(detachedCommandRunnerScript)).toBeLessThanOrEqual(8 << 10);
+    expect(Buffer.byteLength(detachedCommandRunnerScript)).toBeLessThanOrEqual(9 << 10);
   });
 });
 

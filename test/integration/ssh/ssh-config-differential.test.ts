@@ -229,7 +229,7 @@ function parseSshOutput(printed: string): object {
     // Evenkeel's connect timeout defaults to ten seconds and is capped at one day.
     connectTimeoutMs: seconds > 0 ? Math.min(seconds * 1000, 86_400_000) : 10_000,
     hops: jump === "" || jump === "none" ? 0 : jump.split(",").length,
-    proxyCommand: !["", "none"].includes(one("proxycommand")),
+    proxyCommand: ["", "none"].includes(one("proxycommand")) ? null : one("proxycommand"),
   };
 }
 
@@ -237,7 +237,7 @@ function byEvenkeel(login: ResolvedLogin): object {
   const { hostName, user, port, identityFiles, certificateFiles, identitiesOnly, identityAgent, hostKeyAlias } = login;
   const { userKnownHostsFiles, globalKnownHostsFiles, revokedHostKeysFiles } = login;
   const { strictHostKeyChecking, hashKnownHosts } = login;
-  const { mayUseTicket, connectTimeoutMs, jumps: hops, needsSystemSsh: need } = login;
+  const { mayUseTicket, connectTimeoutMs, jumps: hops } = login;
   return {
     hostName,
     user,
@@ -255,8 +255,7 @@ function byEvenkeel(login: ResolvedLogin): object {
     mayUseTicket,
     connectTimeoutMs,
     hops: hops.length,
-    // If there are jump hosts, the ProxyCommand may belong to one of them.
-    proxyCommand: need?.kind === "setting" && need.keyword === "ProxyCommand" && hops.length === 0,
+    proxyCommand: login.proxyCommand?.template ?? null,
   };
 }
 

@@ -114,12 +114,12 @@ describe("configs that require the system ssh", () => {
   it("uses the system ssh if a jump host requires it", async () => {
     const text = "Host bastion\n  ProxyCommand nc %h %p\nHost db1\n  ProxyJump bastion\n";
     expect(await needs(text)).toBe("ProxyCommand");
+    expect(await needs(`${text}Match exec "true"\n`)).toBe("Match exec");
   });
 
   const card = "PKCS11Provider /usr/lib/opensc-pkcs11.so";
   const kerberosFirst = "GSSAPIAuthentication yes\nPreferredAuthentications gssapi-with-mic,publickey";
   const strict = {
-    ProxyCommand: "ProxyCommand nc %h %p",
     KnownHostsCommand: "KnownHostsCommand /bin/cat /dev/null",
     KexAlgorithms: "KexAlgorithms sntrup761x25519-sha512@openssh.com",
     "Match exec": 'Match exec "true"',
@@ -230,7 +230,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
     const keys = [`IdentityFile ${device}`, `IdentityFile ${world.key("id")}`];
     expect(await reached(keys)).toEqual([...instead, "ssh/transport.why-security-key", missing]);
     const refused = ["system-ssh-unavailable", "ssh/transport.system", setting, undefined];
-    expect(await reached(["ProxyCommand nc %h %p"])).toEqual(refused);
+    expect(await reached(["ProxyCommand nc -F %h %p", "ProxyUseFdpass yes"])).toEqual(refused);
     expect(await reached(["KexAlgorithms sntrup761x25519-sha512@openssh.com"])).toEqual(refused);
     expect(await reached(["KnownHostsCommand /bin/cat /dev/null"])).toEqual(refused);
     const card = "PKCS11Provider /usr/lib/none.so";

@@ -43,7 +43,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
       1 + command.findIndex((line) => line.includes("ProxyCommand")),
     ]);
     expect(readFileSync(String(facts.file), "utf8")).toContain("ProxyCommand nc");
-    expect(await getErrorKind(world.reach("built-in", command).node.ready())).toBe("system-ssh-unavailable");
+    const passing = [...command, "  ProxyUseFdpass yes"];
+    expect(await getErrorKind(world.reach("built-in", passing).node.ready())).toBe("system-ssh-unavailable");
   });
 
   it("is described in a single clause for every reason to use the system ssh", () => {
@@ -92,9 +93,9 @@ describe("evenkeel", () => {
   });
 
   it("uses the manually chosen client, and reports if that client does not support the config", async () => {
-    writeFileSync(join(directory, "config"), "Host db1\n  ProxyCommand nc %h %p\n");
+    writeFileSync(join(directory, "config"), "Host db1\n  KnownHostsCommand /bin/true\n");
     expect(await evenkeel("add", "db1", "--transport", "builtin")).toBe(3);
-    expect(lines[0]).toContain(`because of ProxyCommand (${join(directory, "config")} line 2)`);
+    expect(lines[0]).toContain(`because of KnownHostsCommand (${join(directory, "config")} line 2)`);
     expect(lines[0]).toContain("the built-in client was selected manually for this host");
   });
 

@@ -55,7 +55,7 @@ export interface ReachOptions {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-export const serverNames = ["plain", "noisy", "single", "ending", "old", "other"] as const;
+export const serverNames = ["plain", "noisy", "single", "ending", "old", "other", "hardened"] as const;
 export type ServerName = (typeof serverNames)[number];
 export const keyNames = ["id", "locked", "stranger", "ecdsa", "rsa"] as const;
 export type KeyName = (typeof keyNames)[number];
@@ -67,6 +67,7 @@ const serverConfigs: Readonly<Record<ServerName, readonly string[]>> = {
   ending: ["ForceCommand /bin/sh -c 'echo this account is closed >&2; exit 1'"],
   old: ["KexAlgorithms diffie-hellman-group1-sha1"],
   other: [],
+  hardened: ["DisableForwarding yes"],
 };
 
 export async function createTransportFixture(): Promise<TransportFixture> {

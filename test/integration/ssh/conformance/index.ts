@@ -5,6 +5,7 @@ import { failureCases } from "./failures";
 import { hostKeyCases } from "./host-keys";
 import { jumpHostCases } from "./jump-hosts";
 import { loginCases } from "./logins";
+import { proxyCommandCases } from "./proxy-command";
 import { readCases } from "./reads";
 import { serverCases } from "./servers";
 import { streamCases } from "./streams";
@@ -17,6 +18,7 @@ export const conformanceCases = [
   ...hostKeyCases,
   ...loginCases,
   ...jumpHostCases,
+  ...proxyCommandCases,
   ...failureCases,
 ];
 

@@ -63,6 +63,17 @@ export const jumpHostCases: readonly ConformanceCase[] = [
     expected: ["connection-refused", []],
   },
   {
+    title: "reports a jump host that forbids forwarding, and runs no relay on it",
+    run: (world, transport) => {
+      const lines = [
+        ...buildHostConfig(world, "other", ["ProxyJump bastion"]),
+        ...buildHostConfig(world, "hardened", [], "bastion"),
+      ];
+      return tryLogin(world.reach(transport, lines, { login: { relay: true } }));
+    },
+    expected: ["jump-forbidden", []],
+  },
+  {
     title: "refuses a changed key of the jump host",
     run: (world, transport) => {
       const { setting } = writeKnownHosts(world, `${getKnownHostsName(world)} ${readKeyLine(world.key("stranger"))}`);

@@ -1,0 +1,18 @@
+# shellcheck shell=sh
+# Starts a persistent shell behind `cat`. A shell that hangs in a script never sees its input end, but `cat` does, and
+# the shell is then ended with its children. Arguments: the text of process-tree.sh, and the shell's first input.
+read -r ek_self _ 2>/dev/null </proc/self/stat
+{
+  printf %s "$2"
+  cat
+  {
+    # An idle shell exits by itself meanwhile. The PIDs differ if /proc shows another PID namespace.
+    sleep 1
+    kill -s 0 $$ && [ "$ek_self" = $$ ] && eval "$1" && ek_end_tree $$
+  } >/dev/null &
+} 2>/dev/null | {
+  /bin/sh -s
+  # Otherwise the session would stay open for as long as `cat` waits. No shell reports this signal.
+  kill -s PIPE $$
+}
+exit
