@@ -1,10 +1,14 @@
 import { onTestFinished } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
+import type { HostSystem } from "../../tools/lab/hosts/host-system";
 import { startLab, type Lab } from "../../tools/lab/start-lab";
 import { openLabConsole, listAvailableTargets, type LabConsole } from "../../tools/lab/console";
 
 interface ClusterOptions {
   readonly recipe?: string;
+  readonly system?: HostSystem;
+  /** Different zones count as drift in SQL engines. */
+  readonly timeZone?: string;
   readonly password?: string;
   /** Polls continuously, as the app does. */
   readonly watch?: boolean;
@@ -22,9 +26,9 @@ interface DedicatedCluster {
 /** Starts a cluster for a single test, which may leave the cluster in any state. */
 export async function startDedicatedCluster(
   engine: string,
-  { recipe = engine, password, watch, prepare }: ClusterOptions = {},
+  { recipe = engine, system, timeZone, password, watch, prepare }: ClusterOptions = {},
 ): Promise<DedicatedCluster> {
-  const lab = await startLab(recipe);
+  const lab = await startLab(recipe, { system, timeZone });
   const console = openLabConsole(lab.sshConfigPath, password, watch);
   onTestFinished(async () => {
     await console.close();

@@ -44,6 +44,8 @@ export function describeRun({ isAutomatic, action, target, risk, state, verdict,
   return `${isAutomatic ? "automatic" : "approved"} ${action} ${target} ${risk}: ${outcome}`;
 }
 
+export const evidenceTimeZone = "Etc/UTC";
+
 /** Formats a time by `performance.now()` as the time of day in UTC, which the servers' logs use. */
 export function formatTime(atMs: number): string {
   return new Date(Date.now() - performance.now() + atMs).toISOString().slice(11, 21);

@@ -10,6 +10,7 @@ import { saveCluster } from "./saved-cluster";
 import type { DrillTarget } from "./drill-target";
 import { drillTargets } from "./targets";
 import type { RoundRequest } from "./worker";
+import { evidenceTimeZone } from "./evidence";
 
 export interface SearchOptions {
   readonly firstSeed: number;
@@ -39,7 +40,7 @@ export async function searchForFaults(recipes: readonly string[], options: Searc
   if (new Set(hosts).size < hosts.length) throw new Error("name each cluster once, and only one version of Patroni");
   const untilMs = performance.now() + options.minutes * 60_000;
   const commit = execFileSync("git", ["describe", "--always", "--dirty", "--exclude=*"], { cwd: checkoutDirectory });
-  const lab = await startLab(recipes);
+  const lab = await startLab(recipes, { timeZone: evidenceTimeZone });
   try {
     const context = { ...options, lab, untilMs, commit: String(commit).trim() };
     const results = (

@@ -14,7 +14,13 @@ import { createNetworkFaults, type NetworkFaults } from "./faults/network-faults
 import { createProcessFaults, type ProcessFaults } from "./faults/process-faults";
 import { makeCgroups, chooseCgroupPaths } from "./hosts/cgroups";
 import { runOnHost, writeHostSeedFiles, powerOnHost, waitForPort, type ScriptResult } from "./hosts/host";
-import { buildSystemScript } from "./hosts/host-system";
+import {
+  buildSystemScript,
+  checkHostSystem,
+  copySystemPrograms,
+  getDefaultHostSystem,
+  type HostSystem,
+} from "./hosts/host-system";
 import { stopLab, connectToLabNetwork, startLabSupervisor } from "./hosts/lab-supervisor";
 import { claimLab, checkoutDirectory, writeLabRecord, type LabHostRecord, type LabRecord } from "./hosts/labs";
 import { buildClusterLayers } from "./hosts/layers";
@@ -41,6 +47,10 @@ export interface LabOptions {
   readonly hostCount?: number | undefined;
   /** Adds this much to each disk, and to each host's memory, which holds its disks. */
   readonly extraDataMb?: number;
+  /** The operating system that the hosts imitate. The default is `EVENKEEL_LAB_SYSTEM`, or else Debian. */
+  readonly system?: HostSystem | undefined;
+  /** The time zone of all hosts. The default is `EVENKEEL_LAB_TIME_ZONE`, or else another for each host of a cluster. */
+  readonly timeZone?: string | undefined;
   /** Receives progress messages. By default nothing is printed. */
   readonly say?: (line: string) => void;
 }
@@ -75,7 +85,8 @@ export interface Lab {
  */
 export async function startLab(clusters: string | readonly string[], options: LabOptions = {}): Promise<Lab> {
   const recipes = [clusters].flat().map((name) => scaleRecipe(getClusterRecipe(name), options.hostCount));
-  const why = checkLabRequirements(...recipes.map((recipe) => recipe.name));
+  const system = options.system ?? getDefaultHostSystem();
+  const why = checkLabRequirements(...recipes.map((recipe) => recipe.name)) ?? checkHostSystem(system);
   if (why !== null) throw new Error(why);
   const print = options.say ?? (() => undefined);
   const base = await ensureRootFileSystem(print);
@@ -113,7 +124,8 @@ export async function startLab(clusters: string | readonly string[], options: La
   const lab = openLab(record);
   try {
     await connectToLabNetwork(inside, claim.name.replace("evenkeel-lab-", "evkl"), `${claim.network}.254`);
-    await bootHosts(record, addressedClusters, layers);
+    const timeZone = options.timeZone ?? process.env.EVENKEEL_LAB_TIME_ZONE;
+    await bootHosts(record, addressedClusters, layers, { system, timeZone });
     print(`${hosts.length} hosts accept SSH logins after ${formatElapsedSeconds(startedMs)} s`);
     await Promise.all(
       addressedClusters.map(async ({ recipe, hosts: all }) => {
@@ -181,11 +193,15 @@ async function bootHosts(
   lab: LabRecord,
   addressedClusters: readonly AddressedCluster[],
   layers: ReadonlyMap<string, readonly string[]>,
+  { system, timeZone }: { readonly system: HostSystem; readonly timeZone: string | undefined },
 ): Promise<void> {
   const key = makeClientKey(join(lab.directory, "client"));
   const prepare = new Map(
     addressedClusters.flatMap(({ recipe, hosts }) =>
-      hosts.map((host, at) => [host.name, `${buildSystemScript(at)}\n${recipe.prepare(host, hosts)}`] as const),
+      hosts.map(
+        (host, at) =>
+          [host.name, `${buildSystemScript(system, at, timeZone)}\n${recipe.prepare(host, hosts)}`] as const,
+      ),
     ),
   );
   await Promise.all(
@@ -193,6 +209,7 @@ async function bootHosts(
       writeHostSeedFiles(lab, host, key.publicLine, prepare.get(host.name) ?? "", layers.get(host.cluster) ?? []),
     ),
   );
+  for (const { name } of lab.hosts) copySystemPrograms(system, join(lab.directory, "hosts", name, "files"));
   writeSshFiles(lab, key);
   // Boot only a few hosts at a time, because booting is CPU-bound and a host could time out while waiting for CPU.
   const waiting = [...lab.hosts];

@@ -27,7 +27,7 @@ UPDATE mixed SET f = 1.0000002 WHERE n = 4000; UPDATE mixed SET x = NULL, y = 'a
 UPDATE mixed SET x = 'a ' WHERE n = 4002; UPDATE mixed SET x = 'A' WHERE n = 4003; UPDATE mixed SET y = '' WHERE n = 4004;`;
 
 async function expectPlantedRowsFound(recipe: string, locally: string) {
-  const { lab, console } = await startDedicatedCluster("mysql", { recipe });
+  const { lab, console } = await startDedicatedCluster("mysql", { recipe, timeZone: "Asia/Kolkata" });
   const [first = "", second = "", third = ""] = lab.hosts.map(({ name }) => name);
   const sql = (host: string, text: string) => lab.run(host, buildMysqlCommand(text));
   expect.soft(await listOpenDrift(console)).toEqual([]);

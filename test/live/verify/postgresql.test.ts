@@ -28,7 +28,7 @@ it(
   "live: postgresql / verify-data: damage and lost writes are found under load, and a rebuild ends the finding",
   { ...needsLab("postgresql"), tags: ["core"] },
   async () => {
-    const { lab, console } = await startDedicatedCluster("postgresql");
+    const { lab, console } = await startDedicatedCluster("postgresql", { timeZone: "Asia/Kolkata" });
     const sql = (host: string, text: string) => lab.run(host, buildPsqlScript(text));
     await sql("p1", createTables);
     await sql(
@@ -88,7 +88,7 @@ it(
   "live: patroni / verify-data: a written cluster is equal, and a damaged replica is named",
   needsLab("patroni"),
   async () => {
-    const { lab, console } = await startDedicatedCluster("patroni");
+    const { lab, console } = await startDedicatedCluster("patroni", { timeZone: "Asia/Kolkata" });
     const { members } = await console.until(({ findings }) => findings.every(({ level }) => level === "watch"));
     const leader = members.find(({ role }) => role.state === "known" && role.value === "patroni/role.leader")!;
     const replica = members.find((one) => one !== leader)!;

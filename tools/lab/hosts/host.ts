@@ -6,13 +6,14 @@ import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { listDescendantPids } from "../sshd";
+import { debianProgramsDirectory } from "./host-system";
 import { droppedCapabilities, runInLabNamespaces } from "./lab-supervisor";
 import type { LabHostRecord, LabRecord } from "./labs";
 import { readProcessIdentity, isProcessRunning, type ProcessIdentity } from "./process-identity";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const runFile = promisify(execFile);
-const path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const path = `${debianProgramsDirectory}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin`;
 
 export interface ScriptResult {
   readonly code: number;
