@@ -58,7 +58,7 @@ export function mergeLogLines(logs: readonly (readonly LogLine[])[], maxLines: n
   return [...all].sort((one, other) => (one.at ?? 0) - (other.at ?? 0)).slice(-maxLines);
 }
 
-// Matches the prefix written by `journalctl -o short-unix`: 1795517995.773221 e1 etcd[98]: the message
+// Matches the prefix of a converted journal or container line: 1795517995.773 - etcd[98]: the message
 const journalPrefixPattern = /^(\d{9,11})\.(\d{3})\d* \S+ /;
 
 function parseJournalTime(line: string): number | null {

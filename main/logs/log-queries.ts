@@ -1,5 +1,6 @@
 import type { LogSource } from "../engine/api/logs";
 import type { Command } from "../ssh/access";
+import { parseJournalEntries } from "./journal-entries";
 
 /** The text read from a log source, and the position at which the next read continues. */
 export interface LogResponse {
@@ -116,7 +117,7 @@ function getPathAndKeyword(source: FileLogSource): readonly [path: string, word:
 }
 
 function buildJournalQuery({ unit, uid }: JournalLogSource, lineCount: number, which: readonly string[]): LogQuery {
-  const form = ["--no-pager", "--quiet", "--show-cursor", "-o", "short-unix", "-n", String(lineCount)];
+  const form = ["--no-pager", "--quiet", "--all", "-o", "json", "-n", String(lineCount)];
   const system = unit === "" ? ["-k"] : ["-u", unit];
   const filter = uid === undefined ? system : [`_SYSTEMD_USER_UNIT=${unit}`, `_UID=${uid}`];
   const argv: Command["argv"] = ["journalctl", ...form, ...which, ...filter];
@@ -185,7 +186,7 @@ export function buildLogTimeRangeQuery(
  */
 const sliceScript = `${resolvePathScript}
 old=$(find "\${file%/*}" -maxdepth 1 -type f -name "\${file##*/}[.-]*[0-9]" ! -name '*.bz2' ! -name '*.lz4' \\
-  -newermt "@$2" -printf '%T@ %p\\n' 2>/dev/null | sort -n | head -n 1)
+  -exec stat -c '%Y %n' {} + 2>/dev/null | awk -v at="$2" '$1 >= at' | sort -n | head -n 1)
 [ -z "$old" ] || file=\${old#* }
 ${openLogScript}
 [ -z "$old" ] || [ "$(stat -L -c %i /proc/self/fd/3)" = "$(stat -c %i -- "$file")" ] || exit
@@ -217,17 +218,14 @@ export function buildLogSliceQuery(
   return { command: { argv: ["/bin/sh", "-c", sliceScript, "sh", path, ...numbers, "", word] }, isRoot: false, read };
 }
 
-// journalctl ends non-empty output with a line such as `-- cursor: s=0639…;i=4fc32;b=…;m=…;t=…;x=…`.
-const cursorLine = /(?:^|\n)-- cursor: (\S+)\n?$/;
-
 function createJournalParser(lineCount: number): LogQuery["read"] {
   return (stdout) => {
-    const found = cursorLine.exec(stdout);
-    const text = found === null ? stdout : stdout.slice(0, found.index + 1);
-    // Check whether journalctl's `-n` limit was reached. Count messages and not lines, because a message may span
-    // several lines.
-    const isFull = (text.match(/^\d+\.\d+ /gm)?.length ?? 0) >= lineCount;
-    return { text, position: found?.[1] ?? null, isFull };
+    const entries = parseJournalEntries(stdout);
+    return {
+      text: entries.map(({ text }) => text).join(""),
+      position: entries.at(-1)?.cursor ?? null,
+      isFull: entries.length >= lineCount,
+    };
   };
 }
 

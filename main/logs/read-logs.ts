@@ -35,7 +35,8 @@ export interface ReadLogsDeps {
 const deadlineMs = 20_000;
 /** A shorter timeout for following logs, so that one hung host does not delay the other hosts' lines for long. */
 const followDeadlineMs = 5_000;
-const maxOutputBytes = 8 << 20;
+/** A journal entry has about 1 KiB of fields besides its message, and a read may ask for 5,000. */
+const maxOutputBytes = 16 << 20;
 
 interface LogReadContext extends ReadLogsDeps {
   /**

@@ -185,6 +185,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "contract/",
     "main/engine/api/",
     "main/logs/",
+    "zod",
     "main/ssh/access",
     "main/ssh/script",
     "main/ssh/ssh-error",

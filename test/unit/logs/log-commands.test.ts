@@ -96,8 +96,17 @@ it("a journal is followed by its own cursor", () => {
   const source = { kind: "journal", unit: "postgresql@15-main.service" } as const;
   const [first] = buildLogQueries(source, 10, null);
   const cursor = "s=0639a2;i=4fc32;b=9be;m=1a2;t=6123;x=77f";
-  const line = "1795517995.773221 e1 etcd[98]: the message\n";
-  expect(first?.read(`${line}-- cursor: ${cursor}\n`)).toEqual({ text: line, position: cursor, isFull: false });
+  const head = `{ "__CURSOR" : "${cursor}", "__REALTIME_TIMESTAMP" : "1795517995773221"`;
+  const entries = [
+    `${head}, "SYSLOG_IDENTIFIER" : "etcd", "_PID" : "98", "MESSAGE" : "the message\\n1795517000.0 more" }`,
+    `${head}, "_COMM" : "java", "MESSAGE" : [ 27, 111, 107 ] }`,
+    `${head}, "MESSAGE" : "cut off by the size lim`,
+  ];
+  expect(first?.read(entries.join("\n"))).toEqual({
+    text: "1795517995.773 - etcd[98]: the message\n  1795517000.0 more\n1795517995.773 - java: \u001Bok\n",
+    position: cursor,
+    isFull: false,
+  });
   expect(first?.read("")).toEqual({ text: "", position: null, isFull: false });
   const [next] = buildLogQueries(source, 10, cursor);
   expect(next?.command.argv).toContain(`--after-cursor=${cursor}`);

@@ -26,8 +26,14 @@ function fakeJournal(messages: readonly string[], argv: readonly string[]): stri
     .at(-1);
   const from = after === undefined ? Math.max(0, messages.length - count) : Number(after);
   const given = messages.slice(from, from + count);
-  const lines = given.map((message) => `1795517995.773221 z1 java[98]: ${message}\n`);
-  return lines.length === 0 ? "" : `${lines.join("")}-- cursor: i=${from + given.length}\n`;
+  const entries = given.map((MESSAGE, at) => ({
+    __CURSOR: `i=${from + at + 1}`,
+    __REALTIME_TIMESTAMP: "1795517995773221",
+    SYSLOG_IDENTIFIER: "java",
+    _PID: "98",
+    MESSAGE,
+  }));
+  return entries.map((entry) => `${JSON.stringify(entry)}\n`).join("");
 }
 
 /** A host whose commands run locally. Its journal, disk hangs and outages are simulated. */
