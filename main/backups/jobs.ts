@@ -4,6 +4,7 @@ import type { Probe } from "../probe/probe";
 import { quoteShellArgs } from "../ssh/quote";
 import { parseListing, parseTimeMs } from "./listing";
 import { barmanFilesFunction } from "./tools/barman";
+import { loadScript } from "../ssh/script";
 
 export interface BackupJob {
   readonly source: BackupSourceSettings;
@@ -47,6 +48,11 @@ function scan(text,  path, name, place, other) {
  else if (text ~ /wal-g.* backup-push/) { place = after(text, "(--config[= ]|envdir +)", path); found("wal-g", place == "" ? "default" : place) }
  else if (text ~ /pg_basebackup /) found("wal-archive", after(text, "(-D *|--pgdata[= ])", path))
  else if (text ~ /(maria(db-)?|xtra)backup .*--backup/) found(text ~ /maria(db-)?backup / ? "mariadb-backup" : "xtrabackup", after(text, text ~ /--stream/ ? "> *" : "--target-dir[= ]", path))
+ else if (text ~ /innobackupex / && text !~ /--(apply-log|copy-back|move-back|decompress|decrypt)/) {
+  sub(/.*innobackupex/, "", text); gsub(/--(tmpdir|socket|incremental-basedir|extra-lsndir) +[^ ]+/, "", text)
+  place = after(text, text ~ /--stream/ ? "> *" : " ", path)
+  if (place != "" && text !~ /--stream|--no-timestamp/) sub(/\/?$/, "/*", place)
+  found("xtrabackup", place) }
  else if (text ~ /(pg_dump(all)?|mysqldump|mariadb-dump) /) found("dump", after(text, "(> *| -[fro] *|--(result-)?file[= ])", path))
  else if (text ~ /-cli .*--rdb /) found("redis-snapshot", after(text, "--rdb +", path))
  else if (text ~ /(cp|rsync|gzip) .*\.rdb /) found("redis-snapshot", after(text, "[.]rdb[ >]+", path))
@@ -72,33 +78,7 @@ export const jobFunctions = String.raw`read_crontab() { awk -v origin="$1" -v ow
   account = owner == "" ? $(++n) : owner; for (at = 1; at <= n; at++) $at = ""; print origin "\t" account "\t" when "\t\t" $0 }'; }
 extract_jobs() { awk ${quoteShellArgs([extractJobs])}; }`;
 
-const script = String.raw`export LC_ALL=C; cd /; config=
-${jobFunctions}
-${barmanFilesFunction}
-printf 'now\t%s\n' "$(date +%s)"
-{ for file in /etc/crontab /etc/cron.d/*; do
-  case $file in *~|*.dpkg-*|*.rpm*|*.disabled|*.bak) ;; *) [ ! -r "$file" ] || read_crontab "$file" <"$file";; esac; done
- if [ "$(id -u)" = 0 ]; then
-  for file in /var/spool/cron/* /var/spool/cron/*tabs/*; do [ ! -f "$file" ] || read_crontab "$file" "$(basename "$file")" <"$file"; done
- else crontab -l | read_crontab crontab "$(id -un)"; fi
- for period in hourly daily weekly monthly; do for file in /etc/cron.$period/*; do
-  [ ! -x "$file" ] || printf '%s\troot\t@%s\t\t%s\n' "$file" $period "$file"; done; done
- for timer in $(systemctl list-units --type=timer --state=active --plain --no-legend | awk '{ print $1 }'); do
-  get() { printf '%s\n' "$said" | sed -n "s/^$1/\1/p"; }
-  said=$(systemctl show -p Unit -p TimersCalendar "$timer"); when=$(get '.*OnCalendar=\([^;]*\) ;.*' | head -n 1)
-  said=$(TZ=UTC systemctl show -p ExecStart -p User -p Result -p ExecMainExitTimestamp "$(get 'Unit=\(.*\)')")
-  ended=$(get 'ExecMainExitTimestamp=\(.*[0-9].*\)') failed=
-  [ "$(get 'Result=\(.*\)')" = success ] || [ -z "$ended" ] || failed=$(date -d "$ended" +%s)
-  get 'ExecStart=.*argv..=\(.*\) ; ignore_errors.*' | while read -r command; do
-   printf '%s\t%s\t%s\t%s\t%s\n' "$timer" "$(get 'User=\(.*\)' | grep . || echo root)" "timer $when" "$failed" "$command"; done
- done
-} 2>/dev/null | extract_jobs
-sections() { sed -n 's/^\[\([A-Za-z0-9_.-]*\)\].*/\1/p' | grep -vx "$1" | while read -r name; do printf 'job\t%s\t%s\t%s\t%s\n' "$2" "$name" "$3" "$4"; done; }
-for file in /etc/pgbackrest.conf /etc/pgbackrest/pgbackrest.conf /etc/pgbackrest/conf.d/*.conf; do
- [ ! -r "$file" ] || sections global pgbackrest "$(id -un pgbackrest 2>/dev/null || echo postgres)" "$file" <"$file"; done
-barman_files | sections barman barman "$(barman_files | sed -n 's/^barman_user *= *//p' | head -n 1)" barman.conf
-[ ! -e /etc/medusa/medusa.ini ] || printf 'job\tmedusa\tdefault\t\t/etc/medusa/medusa.ini\n'
-echo end`;
+const script = [jobFunctions, barmanFilesFunction, loadScript(new URL("./list-jobs.sh", import.meta.url))].join("\n");
 
 export function createJobsProbe(node: string, account: string): Probe<readonly BackupJob[]> {
   return {
@@ -133,14 +113,23 @@ const namedIntervalsMs: Readonly<Record<string, number>> = {
   "@monthly": 31 * dayMs,
 };
 
+/** Converts a timer's schedule, such as `Sun *-*-* 02:00:00`, to cron's. A unit file may omit any of the three parts. */
+function convertCalendar(calendar: string): string {
+  if (/^\w+ly$/.test(calendar)) return `@${calendar}`;
+  const parts = calendar.replaceAll("..", "-").split(" ");
+  const weekday = parts.find((part) => weekdays.includes(part.slice(0, 3).toLowerCase())) ?? "*";
+  const day = parts.map((part) => /^[\d*]\S*-([^:-]+)$/.exec(part)?.[1]).find(Boolean) ?? "*";
+  const hour = parts.find((part) => part.includes(":"))?.split(":")[0] ?? "0";
+  return `0 ${hour} ${day} * ${weekday}`;
+}
+
 /** Returns the longest pause of a schedule such as `30 2 * * 1-5` or `timer Sun *-*-* 02:00:00`, at least an hour. */
-export function estimateIntervalMs(schedule: string): number {
-  const calendar = /^timer (?:(\S+) )?\S+-(\S+) ([^:]+):/.exec(schedule.replaceAll("..", "-"));
-  const [, hour, day, , weekday]: readonly (string | undefined)[] =
-    calendar === null ? schedule.split(" ") : ["", calendar[3], calendar[2], "", calendar[1] ?? "*"];
+export function estimateIntervalMs(written: string): number {
+  const schedule = written.startsWith("timer ") ? convertCalendar(written.slice("timer ".length)) : written;
+  const [, hour, day, , weekday]: readonly (string | undefined)[] = schedule.split(" ");
   if (hour === undefined || day === undefined || weekday === undefined)
     return namedIntervalsMs[schedule] ?? defaultBackupIntervalMs;
-  const numbered = weekday.toLowerCase().replace(/[a-z]+/g, (name) => `${weekdays.indexOf(name)}`);
+  const numbered = weekday.toLowerCase().replace(/[a-z]+/g, (name) => `${weekdays.indexOf(name.slice(0, 3))}`);
   const days = Math.max(findLongestGap(numbered, 7), findLongestGap(day, 31));
   return days > 1 ? days * dayMs : findLongestGap(hour, 24) * hourMs;
 }

@@ -4,6 +4,7 @@ import { redact } from "../../contract/logic/redact";
 import type { Backup, BackupSourceSettings } from "../../contract/model/backups";
 import { ParseError, ValueUnavailableError } from "../probe/probe";
 import type { Command } from "../ssh/access";
+import { loadScript } from "../ssh/script";
 
 /** A backup as its tool lists it, before it is compared with the cluster and the log. */
 export interface ListedBackup extends Backup {
@@ -54,20 +55,7 @@ export interface ListingOptions {
 
 export const maxListedBackups = 40;
 
-/** An empty IFS makes an unquoted variable expand as one file pattern, whatever spaces it has. */
-const prologue = String.raw`location=$1 config=$2 bases=$3 data=$4 segment=$5 budget=$6 known=$(cat)
-export LC_ALL=C PATH="$PATH:/usr/local/bin"; cd /; tab=$(printf '\t') now=$(date +%s)
-put() { (IFS=$tab; printf '%s\n' "$*"); }
-tag() { awk -v kind="$1" '{ print kind "\t" $0 }'; }
-fail() { put error "$(printf %s "$*" | tail -n 3 | tr '\n\t' '  ' | cut -c 1-400)"; exit; }
-enter() { said=$(ls -d -- "$1/." 2>&1) || fail "$said"; [ -r "$1" ] || fail "$1: Permission denied"; disk "$1"; }
-disk() { put disk "$(stat -Lc %d -- "$1" 2>/dev/null)" "$(stat -Lc %d -- "$data" 2>/dev/null)"; }
-enter_pattern() { enter "$(dirname -- "$(printf %s "$1" | sed 's/[*?[].*/x/')")"; }
-newest() { (IFS=; printf '%s\0' $1) | xargs -0 stat -Lc '%Y %s %n' -- 2>/dev/null |
- grep -Ev '\.(md5|sha[0-9]*|sha[0-9]*sum|log|err|lock|sh)$' | sort -rn | head -n "$2"; }
-touched() { find -H "$1" -printf '%T@\n' 2>/dev/null | sort -n | tail -n 1; }
-has_time() { [ $(($(date +%s) - now)) -lt "$budget" ]; }
-put now "$now"`;
+const prologue = `max_listed=${maxListedBackups}\n${loadScript(new URL("./prologue.sh", import.meta.url))}`;
 
 export function buildListingCommand(
   reader: BackupReader,

@@ -38,13 +38,28 @@ systemctl start nightly.timer`);
       done
       mariadb-dump --master-data=2 --gtid kept | gzip >dumps/1.sql.gz; touch -d '-1 hour' dumps/1.sql.gz`);
     expect.soft(await summarize()).toEqual({ "mariadb-backup": "usable usable usable", dump: "usable" });
+    // The tool writes local times, which were hours off when read as UTC.
+    const readAgeMs = async (name: string): Promise<number> => {
+      const { backups } = await console.read();
+      return Date.now() - (backups?.sources.find(({ source }) => source.name === name)?.reading?.recoveryPointAt ?? 0);
+    };
+    expect.soft(Math.abs(await readAgeMs("mariadb-backup"))).toBeLessThan(600_000);
+
+    await lab.run(
+      "ma2",
+      `set -e; mkdir /srv/west; mariadb-backup --backup --target-dir=/srv/west/whole 2>&1; sleep 1
+      mariadb-backup --backup --compress --databases=kept --target-dir=/srv/west/partial 2>&1`,
+    );
+    await save({ tool: "xtrabackup", node: "ma2", location: "/srv/west/*", everyMs: 3_600_000 });
+    expect.soft(await summarize()).toMatchObject({ xtrabackup: "unverified usable" });
+    expect.soft(await readAgeMs("xtrabackup")).toBeLessThan(600_000);
 
     await run(
       "rm -r copies/1; mariadb-dump misspelt | gzip >dumps/2.sql.gz; gzip -t dumps/2.sql.gz; touch -d '-5 min' dumps/2.sql.gz",
     );
     expect
       .soft(await summarize())
-      .toEqual({ "mariadb-backup": "broken usable ChainBroken", dump: "truncated usable Truncated" });
+      .toMatchObject({ "mariadb-backup": "broken usable ChainBroken", dump: "truncated usable Truncated" });
     const prepare = "mariadb-backup --prepare --target-dir=/srv/copies/0";
     expect
       .soft(await run(`${prepare} 2>/dev/null; ${prepare} --incremental-dir=/srv/copies/2 2>&1 || true`))
@@ -52,7 +67,7 @@ systemctl start nightly.timer`);
     await run("rm -r copies/2; zcat dumps/1.sql.gz | sed 's/0-171-/0-9-/' >dumps/3.sql; touch -d '-2 min' dumps/3.sql");
     expect
       .soft(await summarize())
-      .toEqual({ "mariadb-backup": "usable", dump: "foreign truncated usable Truncated OtherCluster" });
+      .toMatchObject({ "mariadb-backup": "usable", dump: "foreign truncated usable Truncated OtherCluster" });
     await run("truncate -s 20000 copies/0/kept/t.ibd; ! systemctl start nightly.service; rm -rf copies/2*");
     expect.soft(await summarize()).toMatchObject({ "mariadb-backup": "failed truncated NoneUsable Failed Truncated" });
   });

@@ -86,6 +86,8 @@ END`,
       barman: "truncated NoneUsable Truncated",
       dump: "truncated usable Overdue Truncated",
     });
+    const failedAt = (await console.read()).backups?.sources[0]?.reading?.backups[0]?.at ?? 0;
+    expect.soft(Math.abs(Date.now() - failedAt), "the local time of pgBackRest's log").toBeLessThan(600_000);
     await run("mv barman/data barman/orders/base/*/; rm /var/tmp/dumps/*; pg_dump -f /var/tmp/dumps/db-3.dump");
 
     // The old primary takes a backup after its standby has been promoted.

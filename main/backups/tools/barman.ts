@@ -42,9 +42,10 @@ for info in "$base"/*/backup.info "$home"/meta/*-backup.info; do
 done
 ls -r "$base" | head -n 3 | while read -r id; do ! has_time || put damage "$id" "$(find_damage "$base/$id/data")"; done
 { cat "$wals"/*xlog.db | tag index
-  find -H "$(setting incoming_wals_directory "$home/incoming")" "$(setting streaming_wals_directory "$home/streaming")" -type f -printf 'new %f %s %T@\n'
-  find -H "$wals" -type f -printf 'kept %f %s %T@\n'
-} 2>/dev/null | awk '$1 == "index" { size[$2] = $3; next } $3 > 0 && ($1 == "new" || !($2 in size) || size[$2] == $3) { print $2, $4 }' | wal_runs`;
+  for name in incoming streaming; do list_files "$(setting "$name"_wals_directory "$home/$name")" -type f | tag new; done
+  list_files "$wals" -type f | tag kept
+} 2>/dev/null | awk '$1 == "index" { size[$2] = $3; next } { sub(/.*\//, "", $4) }
+ $2 > 0 && ($1 == "new" || !($4 in size) || size[$4] == $2) { print $4, $3 }' | wal_runs`;
 
 export const barmanReader: BackupReader = {
   locationPattern: /^(?:\w[\w.-]*|\/.+)$/,

@@ -17,12 +17,13 @@ import { findDamageFunction } from "./base-backup";
 const script = String.raw`${walRunsFunction}
 ${findDamageFunction}
 enter "$location"
-find -H "$location" -maxdepth 1 -type f -size +0 -printf '%f %T@ %s\n' | awk -v size="$segment" 'length($1) != 24 || size == 0 || $3 == size { print $1, $2 }' | wal_runs
+unpack() { case $1 in *.gz) gzip -dc "$1";; *) cat "$1";; esac; }
+list_files "$location" -maxdepth 1 -type f -size +0 | awk -v size="$segment" 'length($3) != 24 || size == 0 || $1 == size { print $3, $2 }' | wal_runs
 last=$(ls "$location" | grep -E '^[0-9A-F]{24}(\.gz)?$' | tail -n 1)
-put system $(gzip -dcf "$location/$last" 2>/dev/null | od -An -tu8 -j24 -N8 2>/dev/null)
+put system $(unpack "$location/$last" 2>/dev/null | od -An -tu8 -j24 -N8 2>/dev/null)
 if [ -z "$bases" ]; then
  newest "$location/*.backup*" ${maxListedBackups} | while read -r time size path; do
-  put noted "$path" "$time" "$(gzip -dcf "$path" | grep -aE '^(START|STOP) (WAL|TIMELINE)' | tr '\n' ' ')"
+  put noted "$path" "$time" "$(unpack "$path" | grep -aE '^(START|STOP) (WAL|TIMELINE)' | tr '\n' ' ')"
  done
 else
  enter_pattern "$bases"

@@ -1,14 +1,9 @@
 import { z } from "zod";
-import { createBackup, parseJsonWithIds, parseTimeMs, type BackupReader } from "../listing";
+import { createBackup, parseJsonWithIds, parseTimeMs, type BackupReader, type Listing } from "../listing";
 import { getSegmentTimeline, walRunsFunction } from "../wal-chain";
+import { loadScript } from "../../ssh/script";
 
-/** `st ls` prints lines such as `obj 66018 2025-03-01 02:00:07.51 +0000 UTC 000000010000000000000003.lz4`. */
-const script = String.raw`${walRunsFunction}
-ask() { if [ "$location" = default ]; then wal-g "$@"; elif [ -d "$location" ]; then envdir "$location" wal-g "$@"; else wal-g --config "$location" "$@"; fi 2>&1; }
-said=$(ask backup-list --json --detail) || fail "$said"
-printf '%s\n' "$said" | grep '^\[' | tag list
-said=$(ask st ls wal_005/) || fail "$said"
-printf '%s\n' "$said" | awk '$1 == "obj" && $2 > 0 { print $7, $3, $4, $5 }' | wal_runs`;
+const script = `${walRunsFunction}\n${loadScript(new URL("./wal-g.sh", import.meta.url))}`;
 
 const listSchema = z.array(
   z.object({
@@ -33,8 +28,10 @@ export const walGReader: BackupReader = {
       // A delta is named base_SEGMENT_D_SEGMENT, where the second segment is the one at which its parent began.
       const parent = entry.backup_name.split("_D_")[1];
       const parentLabel = entries.find((one) => one.wal_file_name === parent)?.backup_name;
+      const missing = findMissingArchive(listing, entry.backup_name);
+      const state = missing === null ? "usable" : "truncated";
       return {
-        ...createBackup(entry.backup_name, parseTimeMs(entry.finish_time), "usable"),
+        ...createBackup(entry.backup_name, parseTimeMs(entry.finish_time), state, missing ?? ""),
         sizeBytes: entry.uncompressed_size ?? null,
         isIncremental: parent !== undefined,
         needs: parent === undefined ? [] : [parentLabel ?? `base_${parent}`],
@@ -48,3 +45,9 @@ export const walGReader: BackupReader = {
     });
   },
 };
+
+function findMissingArchive(listing: Listing, label: string): string | null {
+  const parts = listing.all("part").flatMap(([own, part]) => (own === label ? [part] : []));
+  if (!parts.includes("data")) return "tar_partitions/part_*";
+  return parts.includes("control") ? null : "tar_partitions/pg_control.tar";
+}

@@ -20,6 +20,10 @@ describe.skipIf(process.platform !== "linux")("backup jobs in a crontab", () => 
       "xtrabackup --backup --password=hunter2 --stream=xbstream --target-dir=/tmp > /srv/x.xb",
       "xtrabackup /srv/x.xb root",
     ],
+    ["/usr/bin/innobackupex --password=hunter2 --tmpdir /tmp /srv/x/ 2>/var/log/x", "xtrabackup /srv/x/* root"],
+    ["innobackupex --no-timestamp $DIR/$(date +\\%F)", "xtrabackup /srv/b/* root"],
+    ["innobackupex --stream=tar /tmp | gzip > /srv/x.tgz", "xtrabackup /srv/x.tgz root"],
+    ["innobackupex --apply-log /srv/x", ""],
     ["cp /var/lib/redis/dump.rdb ${DIR}/dump-$(date +\\%s).rdb", "redis-snapshot /srv/b/dump-*.rdb root"],
     ["medusa backup-cluster --mode=full", "medusa default root"],
     ["hdfs dfsadmin -fetchImage /srv/images", "hdfs-image /srv/images root"],
@@ -52,6 +56,10 @@ it.each([
   ["@daily", 24],
   ["timer *-*-* 00/6:00:00", 6],
   ["timer Mon..Sat *-*-* 02:00:00", 48],
+  ["timer *-*-01 02:00:00 Asia/Shanghai", 744],
+  ["timer weekly", 168],
+  ["timer Sunday 02:00", 168],
+  ["timer 02,14:30", 12],
   ["timer ", 24],
 ])("the longest pause of the schedule %s is %d hours", (schedule, hours) => {
   expect(estimateIntervalMs(schedule) / 3_600_000).toBe(hours);
