@@ -10,6 +10,8 @@ const systemdUnitSchema = z.object({
   user: z.object({ account: z.string(), uid: z.number().int() }).optional(),
   /** The unit stays active after its process exits (`RemainAfterExit`), so `systemctl start` would do nothing. */
   remainsActive: z.literal(true).optional(),
+  /** The unit in which the server was found, if it founded its cluster there. It is stopped too, but never started. */
+  bootstrapUnit: z.string().optional(),
 });
 export type SystemdUnit = z.infer<typeof systemdUnitSchema>;
 

@@ -20,6 +20,7 @@ const secretValues = "*[Pp]assword=*|*PASSWORD=*|*[Pp]asswd=*|*[Ss]ecret=*|*[Tt]
  * overwritten by its process title (Redis, PostgreSQL).
  */
 export const listProcessesScript = `
+[ -e /proc/self/stat ] || { echo "system $(uname -s)"; exit 0; }
 ${processTableScript}
 above() { line=; read -r line <"/proc/$1/stat"; line=\${line##*) }; line=\${line#* }; echo "\${line%% *}"; }
 program() { { supervisorctl status || sudo -n supervisorctl status; } | while read -r name _ _ pid _; do
@@ -94,6 +95,8 @@ export interface ListedProcess {
 export interface ProcessListing {
   /** True if /proc is mounted with `hidepid`, so that the SSH user sees only its own processes. */
   readonly isHidden: boolean;
+  /** The name of the operating system if it has no Linux /proc, and otherwise null. */
+  readonly systemWithoutProc: string | null;
   readonly table: readonly ProcessRow[];
   readonly hostAddresses: readonly string[];
   readonly processes: readonly ListedProcess[];
@@ -119,6 +122,7 @@ export function parseProcessListing(text: string): ProcessListing {
   const ownCgroups = head.match(/^own-cgroup .*/gm)?.join("\n") ?? "";
   return {
     isHidden: head.startsWith("hidden\n"),
+    systemWithoutProc: /^system (.*)/.exec(head)?.[1] ?? null,
     table: parseProcessTable(head),
     hostAddresses: head.match(/(?<=^own-address ).*/gm) ?? [],
     processes: blocks.flatMap((block) => parseProcess(block.split("\n"), ownCgroups) ?? []),

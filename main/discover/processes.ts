@@ -55,6 +55,11 @@ async function readListing(
 ): Promise<{ readonly listing: ProcessListing; readonly problems: readonly Message[] }> {
   const argv = ["/bin/sh", "-c", listProcessesScript, "sh", ...names] as const;
   const listing = parseCompleteListing(access.node, await access.run({ argv }, limits));
+  const { systemWithoutProc: system } = listing;
+  if (system !== null) {
+    const code = system === "Linux" ? "control/proc-not-mounted" : "control/not-linux";
+    return { listing, problems: [createMessage(code, { node: access.node, system })] };
+  }
   if (listing.isHidden) {
     const { output, problem } = await runElevated(access, argv, limits);
     return {

@@ -45,8 +45,8 @@ const readConfigScript = `
 pid=$1 unit=$2 file=$3
 { if [ -r "/proc/$pid/environ" ]; then tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n 's/^ETCD_/environment ETCD_/p'
 elif [ "$unit" ]; then
- systemctl show -p Environment --value "$unit" | tr ' ' '\\n' | sed -n 's/^ETCD_/environment ETCD_/p'
- systemctl show -p EnvironmentFiles --value "$unit" | sed 's/ (ignore.*//' | while read -r one; do
+ systemctl show -p Environment "$unit" | cut -d= -f2- | tr ' ' '\\n' | sed -n 's/^ETCD_/environment ETCD_/p'
+ systemctl show -p EnvironmentFiles "$unit" | cut -d= -f2- | sed 's/ (ignore.*//' | while read -r one; do
   sed -n "s/^\\(ETCD_[A-Z0-9_]*\\)=[\\"']\\{0,1\\}\\([^\\"']*\\)[\\"']\\{0,1\\}$/environment \\1=\\2/p" "$one"
  done
 else echo closed; fi; } | grep -E '^(closed$|environment ETCD_(${relevantVariables})=)'

@@ -152,6 +152,8 @@ export interface FileSystem {
 export interface HostTimeAndResourceUsage {
   /** The host's clock at the time of the response, in milliseconds since the Unix epoch. */
   readonly nodeClockMs: number;
+  /** Set if the host tells only whole seconds. */
+  readonly clockUncertainMs?: number;
   readonly fileSystems: readonly FileSystem[];
   /** The current and maximum number of conntrack entries. Null if connection tracking is not enabled. */
   readonly tracked: { readonly count: number; readonly most: number } | null;
@@ -196,7 +198,9 @@ const ignoredFileSystemTypes = new Set([
 export function parseHostTimeAndResourceUsage(text: string): HostTimeAndResourceUsage {
   const lines = splitLinesIntoWords(text);
   const clock = lines[0]?.[0] ?? "";
-  if (!/^\d{19}$/.test(clock)) throw new ParseError("the node's clock in nanoseconds", clock);
+  // BusyBox may be built without %N.
+  const hasNanoseconds = /^\d{19}$/.test(clock);
+  if (!hasNanoseconds && !/^\d{10}(%?N)?$/.test(clock)) throw new ParseError("the node's clock in nanoseconds", clock);
   const divide = lines.findIndex((words) => words.length === 1 && words[0] === "inodes");
   if (divide < 0) throw new ParseError("the line between blocks and inodes", text.slice(-80));
   const inodeRatios = new Map(
@@ -212,7 +216,8 @@ export function parseHostTimeAndResourceUsage(text: string): HostTimeAndResource
   });
   const [, count, max] = lines.slice(divide).find(([first]) => first === "tracked") ?? [];
   return {
-    nodeClockMs: Number(clock.slice(0, 13)),
+    nodeClockMs: hasNanoseconds ? Number(clock.slice(0, 13)) : Number(clock.slice(0, 10)) * 1_000 + 500,
+    ...(!hasNanoseconds && { clockUncertainMs: 500 }),
     fileSystems,
     tracked:
       count === undefined

@@ -93,5 +93,9 @@ export function getClockOffsetMs(
 ): { readonly offsetMs: number; readonly uncertainMs: number } | null {
   if (usage.kind !== "value") return null;
   const { takenAt, tookMs } = usage.evidence;
-  return { offsetMs: Math.round(usage.value.nodeClockMs - (takenAt - tookMs / 2)), uncertainMs: Math.ceil(tookMs / 2) };
+  const { nodeClockMs, clockUncertainMs = 0 } = usage.value;
+  return {
+    offsetMs: Math.round(nodeClockMs - (takenAt - tookMs / 2)),
+    uncertainMs: Math.ceil(tookMs / 2) + clockUncertainMs,
+  };
 }

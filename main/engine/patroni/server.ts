@@ -11,6 +11,7 @@ import {
   type PostgresqlHealthStats,
 } from "../shared/postgresql-server/health-indicators";
 import { commitWaitCountSql } from "../shared/postgresql-server/stalls";
+import { buildReadCommandLineScript } from "../shared/control/portable-shell";
 
 /** The server's state, queried directly from PostgreSQL instead of through Patroni. */
 export interface ServerState extends BufferCacheCounters, PostgresqlHealthStats {
@@ -138,12 +139,12 @@ export function buildFindPostmasterScript(dataDirectory: string): string {
   return `for p in /proc/[0-9]*; do
  name=; read -r name <"$p/comm" || continue
  case $name in postgres|postmaster|pg_rewind) ;; *) continue;; esac
- line=; read -r line <"$p/cmdline"; case $line in
+ ${buildReadCommandLineScript("$p")}; case $line in
   *${quoteShellArgs([`-D${dataDirectory}--source-server`])}*|*${quoteShellArgs([`--single-D${dataDirectory}-c`])}*) echo rewinding; continue;;
   *${quoteShellArgs([`-D${dataDirectory}--config-file=`])}*) ;; *) continue;; esac
  read -r line <"$p/stat" && echo "postmaster $line"
  children=; read -r children <"$p/task/\${p#/proc/}/children"
- for c in $children; do line=; read -r line <"/proc/$c/cmdline"
+ for c in $children; do ${buildReadCommandLineScript("/proc/$c")}
   case $line in *startup*|*walwriter*|*"wal writer"*|*walreceiver*|*"wal receiver"*|*archiver*) echo "child $line";;
    *" waiting for "*/*) echo "commit \${line##* waiting for }";; esac; done
 done 2>/dev/null

@@ -23,7 +23,7 @@ for p in /proc/[0-9]*; do
  [ ! -e "$p/cwd/patroni.dynamic.json" ] || echo patroni
  while read -r line; do echo "pidfile $line"; done <"$p/cwd/postmaster.pid"
 done 2>/dev/null
-[ -r /proc/1/comm ] || echo hidden
+[ -r /proc/1/comm ] || [ ! -e /proc/self/stat ] || echo hidden
 while read -r _ _ _ flags _ _ _ path; do
  case $flags:$path in 00010000:/*/.s.PGSQL.*) echo "socket $(stat -c %U "$path" 2>/dev/null || echo postgres) $path" ;; esac
 done </proc/self/net/unix`.trim();

@@ -37,7 +37,9 @@ describe.skipIf(checkLabRequirements("etcd") !== null)("outages of etcd", { time
   it("live: etcd / continue-without-lost: one member goes on, and the others are fenced and replaced", async () => {
     const site = await openOutageSite(target, true);
     await site.loseHosts("e3", ["e1", "e2"]);
-    expect.soft(await site.recover("continue-without-lost")).toMatch(/^R3 outage.attestation\(e1, e2\)/);
+    expect
+      .soft(await site.recover("continue-without-lost"))
+      .toMatch(/^R3 outage.attestation\(e1, e2\).*forced-keeps-members/);
     await site.expectNothingLost("e3");
     expect.soft(await site.lab.run("e3", "cat /proc/$(pidof etcd)/environ; systemctl cat etcd")).not.toContain("FORCE");
     expect.soft(await site.lab.run("e3", "ls /var/lib/etcd/default.copy-*/member/wal")).toContain(".wal");

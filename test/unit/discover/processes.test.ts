@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { listProcesses, parseProcesses } from "../../../main/discover/processes";
+import { inspectProcesses, listProcesses, parseProcesses } from "../../../main/discover/processes";
 import { parseServiceControl, serializeServiceControl } from "../../../main/engine/shared/control/service-control";
 
 /** Redis 7.0.15 under supervisor 4.2.5 on Debian 12. Redis has overwritten its environment with its process title. */
@@ -30,6 +30,17 @@ it.each([
 ])("reports a process listing that ended as %s, instead of the processes before that point", async (kind, error) => {
   const access = { node: "t2", run: () => Promise.resolve({ stdout: underSupervisor("redis"), ending: { kind } }) };
   await expect(listProcesses(access, ["redis-server"])).rejects.toMatchObject({ kind: error, node: "t2" });
+});
+
+it.each([
+  ["Darwin", "control/not-linux"],
+  ["Linux", "control/proc-not-mounted"],
+])("a host that runs %s without /proc is not blamed on hidepid", async (system, code) => {
+  const run = () => Promise.resolve({ stdout: `system ${system}\n`, ending: { kind: "exited", code: 0 } });
+  expect(await inspectProcesses({ node: "t2", run }, ["etcd"])).toEqual({
+    processes: [],
+    problems: [{ code, facts: { node: "t2", system } }],
+  });
 });
 
 describe("a server whose systemd unit is still starting", () => {

@@ -19,6 +19,8 @@ import {
   etcdStartStopStepBuilders,
   markStepIrreversible,
 } from "./steps";
+import { buildFlushCommand } from "../../shared/control/portable-shell";
+import { listForcedStartFaults } from "./forced-start-faults";
 
 /** A restore from the database file would drop the committed entries that are only in the WAL. */
 export const continueWithoutLost = createContinueAction<EtcdSnapshot, EtcdMember>({
@@ -52,12 +54,17 @@ export const continueWithoutLost = createContinueAction<EtcdSnapshot, EtcdMember
     const start = etcdStartStopStepBuilders.start(best, goal);
     const forced = buildForcedStart(best);
     if (forced === null) return { blockers: [createMessage("etcd/force-by-hand", { member })] };
+    const version = best.status.kind === "value" ? best.status.value.version : null;
+    const hasLearners = snapshot.listed?.some(({ isLearner }) => isLearner) === true;
     // Emptied members that start together would found a cluster of their own.
     const others = listVotingMembers(snapshot).filter((one) => one !== best && one.memberState.kind !== "unseen");
     return mergePartialRecoveryPlans(
       {
         blockers: listEtcdStartStopBlockers(best),
-        warnings: [createMessage("etcd/warning.forced", { member })],
+        warnings: [
+          createMessage("etcd/warning.forced", { member }),
+          ...listForcedStartFaults(member, version, hasLearners),
+        ],
         steps: [
           {
             ...start,
@@ -96,7 +103,8 @@ function buildForcedStart({ memberConfig }: EtcdMember): Step["effect"] | null {
 
 /** Without its data etcd would start as a new member, but it cannot start while `member` is a file. */
 const lockScript = `mkdir -p -m 700 "$1" && cd "$1" && { [ ! -d member ] || mv -T member member.fenced; } &&
-echo "${lockNotice} Replace this member. Its old data is in member.fenced." >member && sync && echo "changed $1/member"`;
+echo "${lockNotice} Replace this member. Its old data is in member.fenced." >member &&
+${buildFlushCommand("member")} && ${buildFlushCommand(".")} && echo "changed $1/member"`;
 
 function planLock(target: EtcdMember): PartialRecoveryPlan {
   const { member, node, memberConfig } = target;

@@ -1,6 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe } from "../../../probe/probe";
 import { getLogDirectoryPaths, type KafkaMemberConfig } from "../settings";
+import { buildResolvePathCommand } from "../../shared/control/portable-shell";
 
 /**
  * The state of a log directory, read from the host's file system because a broker reports no details of a directory
@@ -37,7 +38,7 @@ for d do
   [ "$cluster" ] && [ "$node" ] && holds=formatted
   [ -d "$d/lost+found" ] && holds=lost+found
  fi
- mount=$(D=$(readlink -m "$d" | sed 's/ /\\\\040/g') awk '
+ mount=$(D=$(${buildResolvePathCommand('"$d"')} | sed 's/ /\\\\040/g') awk '
   FNR == NR { mounted[$2]; next }
   { sub("/$", "", $2) }
   $1 !~ /^#/ && $2 ~ /^\\// && index(ENVIRON["D"] "/", $2 "/") == 1 && !($2 in mounted) { print $2; exit }' /proc/self/mounts /etc/fstab)

@@ -14,11 +14,13 @@ import { clusterConditions } from "./conditions";
 import {
   buildMemberStartStep,
   findOptionFile,
+  listBootGuardBlockers,
   listStartBlockers,
   omitBootstrapOptions,
   planJoin,
   transferDeadlineMs,
 } from "./join";
+import { directoryOwner } from "../../shared/control/portable-shell";
 
 const noHistory = "00000000-0000-0000-0000-000000000000";
 
@@ -159,7 +161,7 @@ function buildRecoverStep({ member, node, memberConfig: { settings } }: MysqlSer
 const foundScript = String.raw`set -e; cd "$1"; id=$(echo "$3" | sed -E 's/(.{8})(.{4})(.{4})(.{4})/\1-\2-\3-\4-/')
 printf '# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %s\nsafe_to_bootstrap: 0\n' $(echo "$2" | tr : ' ') >grastate.dat
 printf 'my_uuid: %s\n#vwbeg\nview_id: 3 %s 1\nbootstrap: 0\nmember: %s 0\n#vwend\n' "$id" "$id" "$id" >gvwstate.dat
-[ -O . ] || chown --reference=. grastate.dat gvwstate.dat; echo "changed $1/gvwstate.dat"`;
+[ -O . ] || chown ${directoryOwner} grastate.dat gvwstate.dat; echo "changed $1/gvwstate.dat"`;
 
 function planFounding(server: MysqlServer, position: string, lookUp: PlanLookup): PartialRecoveryPlan {
   const {
@@ -190,6 +192,7 @@ function planFounding(server: MysqlServer, position: string, lookUp: PlanLookup)
   return {
     blockers: [
       ...listStartBlockers(server, lookUp),
+      ...(position.endsWith(":-1") ? listBootGuardBlockers(server, lookUp, true) : []),
       ...(file === null ? [] : [createMessage("mysql/component-recovery-off", { member, file })]),
     ],
     steps: [

@@ -7,7 +7,7 @@ import { buildWaitStep } from "../../shared/start/cold-start/steps";
 import { createStartStepCommand } from "../../shared/control/service";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { listMemberStopStartBlockers } from "../../shared/process/member-process";
-import { locateOnHost, readOnHost } from "../../shared/start/server-files/read";
+import { filterFile, locateOnHost, readOnHost } from "../../shared/start/server-files/read";
 import { getMembership } from "../groups";
 import { getPersistedOptionsFile } from "../readings/option-files";
 import { parseHostList } from "../readings/server-state";
@@ -16,7 +16,8 @@ import { formatUnfenceCommand } from "../recovery/fence";
 import { findDataFiles, isFenced } from "../recovery/history";
 import { addRoleCheck, buildSqlStep, declareIrreversible, processSteps } from "../recovery/steps";
 import type { MysqlServer } from "../snapshot";
-import { clusterConditions } from "./conditions";
+import { clusterConditions, isSynced } from "./conditions";
+import { buildShowUnitCommand } from "../../shared/control/systemd";
 
 /** Long enough for crash recovery or a full state transfer. */
 export const transferDeadlineMs = 4 * 3_600_000;
@@ -65,6 +66,30 @@ export function listStartBlockers(server: MysqlServer, lookUp: PlanLookup): read
     ...(absence?.kind === "empty" && clustering === "group"
       ? [createMessage("mysql/group-member-empty", { member })]
       : []),
+  ];
+}
+
+/** Percona's `mysql-systemd check-grastate` fails for this long after a boot if the member has no saved position. */
+const bootGuardSeconds = 300;
+
+/** Refuses a start that Percona XtraDB Cluster's unit would refuse, before any other member is changed. */
+export function listBootGuardBlockers(
+  server: MysqlServer,
+  lookUp: PlanLookup,
+  isPositionReset = false,
+): readonly Message[] {
+  const { member, node, clustering, memberConfig } = server;
+  const control = parseServiceControl(memberConfig.settings.control);
+  if (clustering !== "galera" || control?.kind !== "systemd") return [];
+  const show = quoteShellArgs(buildShowUnitCommand(control, ["ExecStartPre"]).argv);
+  const text = readOnHost(server, lookUp, `${show} | grep -q check-grastate && cat /proc/uptime`);
+  const uptimeSeconds = Number(typeof text === "string" ? /^\d+/.exec(text)?.[0] : undefined);
+  if (Number.isNaN(uptimeSeconds) || uptimeSeconds >= bootGuardSeconds) return [];
+  const path = `${memberConfig.settings.dataDirectory}/grastate.dat`;
+  const state = filterFile(server, lookUp, path, "cat");
+  if (!isPositionReset && (state.kind !== "read" || !/^seqno: *-1$/m.test(state.text))) return [];
+  return [
+    createMessage("mysql/start-after-boot", { member, node, waitMs: (bootGuardSeconds - uptimeSeconds) * 1_000 }),
   ];
 }
 
@@ -152,7 +177,11 @@ export function planJoin(server: MysqlServer, isStopped: boolean, lookUp: PlanLo
   const leave = isStopped || getMembership(server)?.state === "OFFLINE" ? [] : [buildLeaveGroupStep(server, hasDonor)];
   const start = buildMemberStartStep(server, []);
   return {
-    blockers: isStopped ? listStartBlockers(server, lookUp) : [],
+    blockers: [
+      ...(isStopped ? listStartBlockers(server, lookUp) : []),
+      // The clean stop of a member that is in sync saves its position.
+      ...(isStopped && !isSynced(server) ? listBootGuardBlockers(server, lookUp) : []),
+    ],
     // The donor of the previous member may need a moment to be in sync again.
     steps: [
       ...(isStopped ? [{ ...start, awaited: hasDonor }] : []),

@@ -10,13 +10,14 @@ import { conditions } from "./conditions";
 import { findDataFiles, isKeptDown } from "./history";
 import { buildDataDirectoryCommand, fileNames, getHostDataDirectory } from "./host-files";
 import { declareIrreversible, processSteps } from "./steps";
+import { buildFlushCommand, directoryOwner } from "../../shared/control/portable-shell";
 
 const fenceText =
   "Evenkeel created this directory so that this server cannot start, because another one has replaced it. Rejoin or rebuild the server in Evenkeel. If you remove the directory and start the server, it may accept writes.";
 
 /** A running server keeps using its temporary tablespace after the file's name is gone. */
 const fenceScript = `cd "$1" && { [ -d "$2" ] || { rm -f "$2" && mkdir "$2"; }; } || exit 1
-printf '%s\\n' "$3" >"$2/README"; [ -O . ] || chown -R --reference=. "$2"; sync .`;
+printf '%s\\n' "$3" >"$2/README"; [ -O . ] || chown -R ${directoryOwner} "$2"; ${buildFlushCommand(".")}`;
 const unfenceScript = `cd "$1" && { [ ! -d "$2" ] || { rm -f "$2/README" && rmdir "$2"; }; }`;
 
 /** Returns false if the fence cannot be written, or if the server's options would let it start all the same. */

@@ -15,6 +15,7 @@ import { findDataFiles } from "./history";
 import { buildDataDirectoryCommand, buildProgramCommand, fileNames } from "./host-files";
 import { parseSavedLogin } from "./memory";
 import type { Dialect, SourceOptions } from "./sql";
+import { buildFlushCommand, directoryOwner } from "../../shared/control/portable-shell";
 
 /** What a server needs in order to replicate. The password stays on a host until a step is sent. */
 export interface ReplicationLogin {
@@ -103,7 +104,7 @@ export function findLoginFor(
 }
 
 const saveLoginScript = `cd "$1" && umask 077 && IFS= read -r line && printf '%s\\n%s\\n' "$3" "$line" >"$2.new" &&
-{ [ -O . ] || chown --reference=. "$2.new"; } && sync "$2.new" && mv -f "$2.new" "$2"`;
+{ [ -O . ] || chown ${directoryOwner} "$2.new"; } && ${buildFlushCommand('"$2.new"')} && mv -f "$2.new" "$2"`;
 
 /**
  * A promotion erases the server's login, which may be the only one in the cluster. This step keeps it where it was

@@ -18,6 +18,7 @@ import {
   type Dialect,
   type GlobalValues,
 } from "./sql";
+import { buildFlushCommand, directoryOwner } from "../../shared/control/portable-shell";
 
 export type SavedRole = "primary" | "replica";
 
@@ -31,13 +32,13 @@ interface RoleBlock {
 
 const buildReplaceBlockProgram = ({ start, end }: RoleBlock): string =>
   `/^${start}/ { skip = 1 } !skip; /^${end}/ { skip = 0 } END { print word[1] }`;
-const writeDropInScript = `printf '%s\\n' "$2" >"$1.new" && chmod 644 "$1.new" && sync "$1.new" && mv -f "$1.new" "$1"`;
+const writeDropInScript = `printf '%s\\n' "$2" >"$1.new" && chmod 644 "$1.new" && ${buildFlushCommand('"$1.new"')} && mv -f "$1.new" "$1"`;
 /** A file that is mounted into a container must keep its inode, so it cannot be replaced by renaming. */
 const buildRewriteInPlaceScript = ({
   start,
   end,
 }: RoleBlock): string => `rest=$(sed '/^${start}/,/^${end}/d' "$1") && cp -p "$1" "$1.before-evenkeel" &&
-printf '%s\\n%s\\n' "$rest" "$2" >"$1" && sync "$1"`;
+printf '%s\\n%s\\n' "$rest" "$2" >"$1" && ${buildFlushCommand('"$1"')}`;
 
 /**
  * Does for a stopped server what SET PERSIST would. The file has one of two layouts, and the server accepts only a
@@ -53,7 +54,7 @@ END { entry = "\\"super_read_only\\":{\\"Value\\":\\"ON\\",\\"Metadata\\":{\\"Ti
   !sub(/"Version" *: *2/, "&,\\"mysql_dynamic_variables\\":{" entry "}", text)) exit 1
  print text }`;
 const persistScript = `cd "$1" && umask 027 && file=mysqld-auto.cnf && { [ -e $file ] && awk "$2" $file || { [ ! -e $file ] && awk "$2" /dev/null; }; } >$file.new &&
-{ [ -O . ] || chown --reference=. $file.new; } && sync $file.new && mv -f $file.new $file`;
+{ [ -O . ] || chown ${directoryOwner} $file.new; } && ${buildFlushCommand("$file.new")} && mv -f $file.new $file`;
 
 function findBootOptions({ bootOptions }: MysqlServer): BootOptions | null {
   return bootOptions.kind === "value" ? bootOptions.value : null;

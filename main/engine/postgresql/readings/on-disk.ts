@@ -3,6 +3,7 @@ import { parseNonNegativeInt } from "../../../probe/parse/key-values";
 import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
 import { getProcessAgeMs, uptimeScript } from "../../shared/process/process-liveness";
+import { buildReadCommandLineScript } from "../../shared/control/portable-shell";
 
 /**
  * Whether a postmaster is running on the data directory. This is read from the host's files and processes, so it is
@@ -90,18 +91,18 @@ owns() { set -- "\${1#/}"; case $1 in ""|--config-file=*) return 0 ;; -c*=*) set
  case \${1%%=*} in *[!A-Za-z0-9_.]*) return 1 ;; esac; }
 table() {
 for p in /proc/[0-9]*; do name=; read -r name 2>/dev/null <"$p/comm"; case $name in *postgres*|*postmaster*) ;; *) continue ;; esac
- other=closed; line=; read -r line 2>/dev/null <"$p/cmdline"
+ other=closed; ${buildReadCommandLineScript("$p")}
  case $line in *"-D$d"*) line=\${line#*"-D$d"} ;; *) continue ;; esac
  owns "$line" || continue
  case $line in --config-file=*--cluster_name=*) keeper=patroni ;; esac
  read -r line <"$p/stat"; echo "running $line"; return
 done; echo "\${other:-absent}"; }
 none() { for p in /proc/[0-9]*; do name=; read -r name <"$p/comm"; case $name in postgres|postmaster) ;; *) continue ;; esac
- [ "$p/cwd" -ef "$d" ] || continue; line=; read -r line <"$p/cmdline"; case $line in ""|"postgres: "*) continue ;; esac
+ [ "$p/cwd" -ef "$d" ] || continue; ${buildReadCommandLineScript("$p")}; case $line in ""|"postgres: "*) continue ;; esac
  read -r line <"$p/stat"; case \${line##*")"} in " Z"*|" X"*) ;; *) echo "running $line"; signal; return ;; esac
 done 2>/dev/null; echo "$1"; signal; slot; }
 patronis() { for p in /proc/[0-9]*; do name=; read -r name 2>/dev/null <"$p/comm"; case $name in patroni) return 0 ;; python*) ;; *) continue ;; esac
- line=; read -r line 2>/dev/null <"$p/cmdline"; case $line in *patroni*) return 0 ;; esac
+ ${buildReadCommandLineScript("$p")}; case $line in *patroni*) return 0 ;; esac
 done; return 1; }
 if [ ! -x "$d" ]; then other=; keeper=
  if [ -r /proc/1/comm ]; then table; echo shut; [ -n "$keeper" ] || patronis || keeper="no patroni"; echo "$keeper"; else echo closed; fi

@@ -3,6 +3,7 @@ import { quoteShellArgs } from "../../../ssh/quote";
 import type { Container, SystemdUnit } from "./service-control";
 import { buildContainerRuntimeCommand, getContainerRuntimeArgv } from "./container";
 import { buildSystemctlCommand, buildSystemctlScriptCommand } from "./systemd";
+import { buildFlushCommand } from "./portable-shell";
 
 /**
  * How long to wait for a container to stop. The default of ten seconds would kill a server during its shutdown
@@ -63,7 +64,7 @@ function killInUnit(container: Container): string {
 export function buildContainerFenceCommand(container: Container, isHung: boolean): Command {
   const { unit, name } = container;
   if (unit !== undefined) {
-    const write = `${locateFence(unit)}; mkdir -p "\${fence%/*}" && printf '[Unit]\\nAssertPathExists=!%s\\n' "$fence" >"$fence" && chmod a+rX "\${fence%/*}" "$fence" && sync "$fence"`;
+    const write = `${locateFence(unit)}; mkdir -p "\${fence%/*}" && printf '[Unit]\\nAssertPathExists=!%s\\n' "$fence" >"$fence" && chmod a+rX "\${fence%/*}" "$fence" && ${buildFlushCommand('"$fence"')}`;
     return buildSystemctlScriptCommand(
       unit,
       `${write} && ctl daemon-reload && { ${isHung ? killInUnit(container) : 'ctl stop "$1"'}; }`,

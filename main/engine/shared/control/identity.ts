@@ -1,6 +1,7 @@
 import { quoteShellArgs } from "../../../ssh/quote";
 import { getUnderlyingProcessControl, type ServiceControl } from "./service-control";
 import { isGenericLauncherUnit } from "./systemd";
+import { listPossibleUnits } from "./bootstrap-unit";
 
 /**
  * Builds a shell test that succeeds if the process at the /proc path `directory` belongs to the member's systemd unit
@@ -12,8 +13,9 @@ export function buildProcessInServiceTest(control: ServiceControl | null, direct
     `{ ek_has=; while read -r ek_line; do case $ek_line in ${patterns}) ek_has=1; break;; esac; done <"${directory}/${file}"; [ "$ek_has" ]; }`;
   if (direct?.kind === "systemd") {
     if (isGenericLauncherUnit(direct.unit)) return null;
-    const unit = `${direct.user === undefined ? "" : `*/user@${direct.user.uid}.service`}*/${quoteShellArgs([direct.unit])}`;
-    return has("cgroup", `${unit}|${unit}/*`);
+    const manager = direct.user === undefined ? "" : `*/user@${direct.user.uid}.service`;
+    const groups = listPossibleUnits(direct).map((unit) => `${manager}*/${quoteShellArgs([unit])}`);
+    return has("cgroup", groups.map((group) => `${group}|${group}/*`).join("|"));
   }
   if (direct?.kind !== "container") return null;
   const { id, mountMarks, unit, runtime } = direct.container;
@@ -27,7 +29,7 @@ export function buildProcessInServiceTest(control: ServiceControl | null, direct
 
 /**
  * Lists the strings that identify the member's process in /proc/PID/cmdline. Arguments are joined without separators,
- * because the shell drops the NUL bytes when it reads that file.
+ * as `buildReadCommandLineScript` reads them.
  */
 export function listProcessIdentifyingArguments(control: ServiceControl | null): readonly string[] {
   const direct = getUnderlyingProcessControl(control);

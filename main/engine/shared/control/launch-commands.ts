@@ -2,6 +2,7 @@ import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { ServiceControl } from "./service-control";
 import { listProcessIdentifyingArguments } from "./identity";
+import { buildReadCommandLineScript } from "./portable-shell";
 
 /**
  * Describes how to stop and start a process that has no service manager: by its command line (`plain`) or with the
@@ -82,7 +83,9 @@ export function buildLaunchCommand(control: DirectOrScriptLaunchConfig, account:
   const { workingDirectory, outputFile = "", umask = "022", maxOpenFiles } = control;
   const tenths = control.kind === "plain" || control.foreground ? startWatchDeciseconds : "";
   const options = [workingDirectory, outputFile, tenths, umask, String(maxOpenFiles ?? "")];
-  return buildScriptCommand(control, account, startScript, ...options, detachedScript, ...getStartArguments(control));
+  // Evenkeel's commands run in UTC, and a server that inherited that would change its logs and its local time.
+  const script = control.environment?.["TZ"] === undefined ? `unset TZ; ${startScript}` : startScript;
+  return buildScriptCommand(control, account, script, ...options, detachedScript, ...getStartArguments(control));
 }
 
 /**
@@ -172,7 +175,7 @@ export function buildStartupFailureCheckCommand(control: DirectOrScriptLaunchCon
 code=$(cat "$at.rc" 2>/dev/null) || exit 0
 if [ "$code" = 0 ]; then [ "$3" ] || exit 0
  for p in /proc/[0-9]*; do read -r line <"$p/comm" && [ "$line" = "$3" ] && [ -O "$p" ] || continue
-  line=; read -r line <"$p/cmdline"; [ "$line" ] || continue; ${matches}exit 0
+  ${buildReadCommandLineScript("$p")}; [ "$line" ] || continue; ${matches}exit 0
  done 2>/dev/null
 fi
 echo failed; ${printOutput("tail -c 262144")}`;

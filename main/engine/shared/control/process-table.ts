@@ -1,3 +1,5 @@
+import { buildReadCommandLineScript } from "./portable-shell";
+
 /** One process on a host, with only the fields that any account can read. */
 export interface ProcessRow {
   readonly pid: number;
@@ -18,9 +20,9 @@ for p in /proc/[0-9]*; do
  name=\${line#*\\(}; name=\${name%\\)*}; line=\${line##*\\) }
  case $line in [ZX]*) continue;; esac
  line=\${line#* }; parent=\${line%% *} role=- group=
- case $name in postgres|postmaster|redis-*|valkey-*) line=; read -r line <"$p/cmdline"
+ case $name in postgres|postmaster|redis-*|valkey-*) ${buildReadCommandLineScript("$p")}
   case $line in "postgres: "*|*redis-rdb-*|*redis-aof-*|*redis-module-*|*valkey-rdb-*|*valkey-aof-*|*valkey-module-*) role=worker;; esac;;
-  java) line=; read -r line <"$p/cmdline"; case $line in *spark://Worker@*) role=worker;; esac;;
+  java) ${buildReadCommandLineScript("$p")}; case $line in *spark://Worker@*) role=worker;; esac;;
  esac
  while read -r line; do case $line in *:name=systemd:/?*) group=\${line#*:*:}; break;; 0::*) group=\${line#0::};; esac; done <"$p/cgroup"
  printf 'row\\t%s\\t%s\\t%s\\t%s\\t%s\\n' "\${p#/proc/}" "$parent" "$role" "$group" "$name"

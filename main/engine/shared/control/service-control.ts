@@ -4,6 +4,7 @@ import {
   type DetectedStartStopMethod,
   type ServiceControl,
 } from "../../../../contract/model/control";
+import { replaceBootstrapUnit } from "./bootstrap-unit";
 
 export type {
   Container,
@@ -22,7 +23,7 @@ export function serializeServiceControl(control: ServiceControl): string {
   const { kind, ...fields } = control;
   switch (control.kind) {
     case "systemd":
-      return control.user === undefined && control.remainsActive === undefined
+      return control.user === undefined && control.remainsActive === undefined && control.bootstrapUnit === undefined
         ? `systemd:${control.unit}`
         : `systemd:${JSON.stringify(fields)}`;
     case "supervisor":
@@ -53,7 +54,7 @@ export function parseServiceControl(text: string): ServiceControl | null {
   if (rest === undefined) return null;
   if (kind === "supervisor") return { kind, program: rest };
   if (kind === "runit") return { kind, directory: rest };
-  if (kind === "systemd" && !rest.startsWith("{")) return { kind, unit: rest };
+  if (kind === "systemd" && !rest.startsWith("{")) return { kind, ...replaceBootstrapUnit({ unit: rest }) };
   try {
     const fields = kind === "plain" ? parsePlain(rest) : (JSON.parse(rest) as object);
     return serviceControlSchema.safeParse({ ...fields, kind }).data ?? null;

@@ -8,6 +8,8 @@ import {
 import { buildLaunchCommand, buildTerminateCommand } from "./launch-commands";
 import { isGenericLauncherUnit, buildSystemctlCommand, buildSystemctlScriptCommand } from "./systemd";
 import { serializeServiceControl, type ServiceControl } from "./service-control";
+import { listStoppedUnits } from "./bootstrap-unit";
+import { quoteShellArgs } from "../../../ssh/quote";
 
 type OperatorCommands = Extract<ServiceControl, { kind: "commands" }>;
 
@@ -121,7 +123,7 @@ export function buildServiceStartCommand(control: ServiceControl, account: strin
 function buildServiceStopCommand(control: ServiceControl, account: string, pid: number): Command {
   switch (control.kind) {
     case "systemd":
-      return buildSystemctlCommand(control, "stop", control.unit);
+      return buildSystemctlCommand(control, "stop", ...listStoppedUnits(control));
     case "supervisor":
       return { argv: ["supervisorctl", "stop", control.program], runAs: "root" };
     case "runit":
@@ -159,12 +161,11 @@ function buildKillCommand(control: ServiceControl, account: string, pid: number)
     runAs,
   });
   switch (control.kind) {
-    case "systemd":
-      return buildSystemctlScriptCommand(
-        control,
-        `ctl stop --no-block "$1"; ${killWithChildren(2)}; ctl stop "$1"`,
-        String(pid),
-      );
+    case "systemd": {
+      const units = control.bootstrapUnit === undefined ? '"$1"' : quoteShellArgs(listStoppedUnits(control));
+      const script = `ctl stop --no-block ${units}; ${killWithChildren(2)}; ctl stop ${units}`;
+      return buildSystemctlScriptCommand(control, script, String(pid));
+    }
     case "supervisor":
       // supervisor sends SIGKILL only after `stopwaitsecs`, so kill the process directly to avoid the wait.
       return shell(`supervisorctl stop "$1" & sleep 1; ${killWithChildren(2)}; wait`, control.program);

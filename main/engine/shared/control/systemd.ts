@@ -16,7 +16,10 @@ export function buildSystemctlCommand({ user }: SystemdUnit, ...args: readonly s
   };
 }
 
-/** Builds a `systemctl show` command for a unit's properties. For a system unit, it runs without sudo. */
+/**
+ * Builds a `systemctl show` command for a unit's properties. For a system unit, it runs without sudo. On RHEL 7, it fails
+ * if systemd 219 lacks one of them.
+ */
 export function buildShowUnitCommand(unit: SystemdUnit, properties: readonly string[]): Command {
   const command = buildSystemctlCommand(unit, "show", unit.unit, ...properties.flatMap((name) => ["-p", name]));
   return unit.user === undefined ? { argv: command.argv } : command;

@@ -4,34 +4,18 @@ import type { Command } from "../../../ssh/access";
 import type { SystemdUnit } from "./service-control";
 import { findUnitBystanders, listUnitProcesses, formatProcessList, type ProcessRow } from "./process-table";
 import { hasPacemakerDropIn, buildSystemctlScriptCommand } from "./systemd";
+import { loadScript } from "../../../ssh/script";
+import { listStoppedUnits } from "./bootstrap-unit";
 
 /**
  * Defines the shell function `absent PATH`, which succeeds only if the path definitely does not exist. It fails if the
- * login user cannot search the parent directory.
+ * path is relative, or the login user cannot search the parent directory.
  */
-export const pathIsAbsentShellFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
+export const pathIsAbsentShellFunction = `absent() { case $1 in /*) ;; *) return 1;; esac; [ ! -e "$1" ] || return 1; up=$1
  while up=\${up%/*}; [ "$up" ] && [ ! -e "$up" ]; do :; done; [ -x "$up/" ]; }`;
 
-/**
- * A shell script that checks whether a systemd unit can be stopped and started. From ExecStart it prints only the paths
- * of missing files, because the arguments may contain secrets. Its text is part of the sudoers lines for a user unit.
- */
-const unitCheckScript = `${pathIsAbsentShellFunction}; set -f
-ctl show "$1" -p LoadState -p ActiveState -p SubState -p MainPID -p ControlPID -p RefuseManualStart -p RefuseManualStop -p DropInPaths -p Transient || exit
-value() { ctl show "$1" -p "$2" | sed "s/^$2=//"; }
-for other in $(value "$1" RequiredBy) $(value "$1" BoundBy) $(value "$1" ConsistsOf); do
- case $other in *.service) [ "$(value "$other" SubState)" != running ] || echo "dependent $other";; esac
-done
-[ -z "$(value "$1" RootDirectory)$(value "$1" RootImage)$(value "$1" BindPaths)$(value "$1" BindReadOnlyPaths)" ] || exit 0
-account=$(value "$1" User); [ -z "$account" ] || [ "$(value "$1" DynamicUser)" = yes ] || id "$account" >/dev/null 2>&1 || echo "account $account"
-path=$(value "$1" WorkingDirectory); case $path in /run/*|/var/run/*) ;; /*) absent "$path" && echo "directory $path";; esac
-value "$1" EnvironmentFiles | sed -n 's/ (ignore_errors=no)$//p' | while read -r path; do
- case $path in *[*?]*|/run/*) ;; *) absent "$path" && echo "file $path";; esac; done
-for word in $(value "$1" ExecStart); do case $word in
- path=/*) path=\${word#path=}; if absent "$path" || { [ -f "$path" ] && [ -z "$(find -L "$path" -perm /111)" ]; }; then echo "program $path"; fi;;
- /run/*|/var/run/*|/tmp/*|*:*|*'$'*) ;;
- /*.conf|/*.cfg|/*.yml|/*.yaml|/*.properties|--config*=/*) [ "$2" ] && absent "/\${word#*/}" && echo "file /\${word#*/}";;
-esac; done; exit 0`;
+/** Its text is part of the sudoers lines for a user unit. */
+const unitCheckScript = `${pathIsAbsentShellFunction}\n${loadScript(new URL("./unit-check.sh", import.meta.url))}`;
 
 /**
  * Builds the command that checks whether a systemd unit can be stopped and started. Set `checksFiles` to false if the
@@ -80,11 +64,12 @@ export function parseMissingStartPrerequisites(text: string, node: string): read
  * `table` is the host's process table, or null if the unit runs a container.
  */
 export function listSystemdUnitBlockers(
-  { unit, user, remainsActive }: SystemdUnit,
+  control: SystemdUnit,
   { node, pid, stops, needsStart }: PlannedStopOrStart,
   text: string,
   table: readonly ProcessRow[] | null,
 ): readonly Message[] {
+  const { unit, user, remainsActive } = control;
   const shown = parseKeyValueLines(text);
   const params = { node, unit };
   if (hasPacemakerDropIn(shown.get("DropInPaths") ?? ""))
@@ -98,7 +83,7 @@ export function listSystemdUnitBlockers(
   if (stops && needsStart && shown.get("Transient") === "yes")
     blockers.push(createMessage("control/unit-transient", params));
   if (table !== null) {
-    const group = listUnitProcesses(table, unit, user?.uid);
+    const group = listStoppedUnits(control).flatMap((name) => listUnitProcesses(table, name, user?.uid));
     const bystanders = findUnitBystanders(group, shown, pid);
     // Block the plan if it would stop a systemd unit that also contains unrelated processes (`bystanders`), because
     // they would be killed. Starting a `RemainAfterExit` unit counts as a stop too, because it requires `systemctl

@@ -28,6 +28,7 @@ import {
   buildUnitPrerequisitesCommand,
   type PlannedStopOrStart,
 } from "./unit-check";
+import { listStandardTools } from "./standard-tools";
 
 const limits: CommandLimits = { deadlineMs: 30_000, maxBytes: 4 << 20 };
 
@@ -43,11 +44,23 @@ export class VerificationAborted extends Error {
 /**
  * Checks that the tools exist, because a missing one would otherwise be noticed only after the server has been stopped.
  */
-export async function verifyTools(access: HostSshClient, programs: readonly string[]): Promise<readonly Message[]> {
+export async function verifyTools(
+  access: HostSshClient,
+  programs: readonly string[],
+  commands: readonly Command[],
+): Promise<readonly Message[]> {
   const paths = [...new Set(programs)].filter((program) => program.startsWith("/") && program !== "/bin/sh");
-  return (await listAbsentPaths(access, paths)).map((program) =>
-    createMessage("control/tool-missing", { node: access.node, program }),
-  );
+  const names = [...new Set(commands.flatMap(listStandardTools))];
+  const missing = await Promise.all([listAbsentPaths(access, paths), listMissingCommands(access, names)]);
+  return missing.flat().map((program) => createMessage("control/tool-missing", { node: access.node, program }));
+}
+
+async function listMissingCommands(access: HostSshClient, names: readonly string[]): Promise<readonly string[]> {
+  if (names.length === 0) return [];
+  const script = 'for name; do command -v "$name" >/dev/null || echo "$name"; done';
+  const output = await runCheckCommand(access, { argv: ["/bin/sh", "-c", script, "sh", ...names] });
+  const printed = requireSuccessOutput(access, output).split("\n");
+  return names.filter((name) => printed.includes(name));
 }
 
 async function listAbsentPaths(access: HostSshClient, paths: readonly string[]): Promise<readonly string[]> {

@@ -71,7 +71,7 @@ export async function verifyPlanCommandsOnHost(
   );
   const tools = runs.filter(({ controls }) => controls === undefined).map(({ command }) => command.argv[0]);
   const checks = [
-    () => verifyTools(access, tools),
+    () => verifyTools(access, tools, commands),
     ...planned.map((member) => () => verifyMember(access, member, startedUnits)),
     ...removeDuplicates(effects.flatMap(({ prerequisites = [] }) => prerequisites))
       .filter((one) => one.kind !== "starts-as")

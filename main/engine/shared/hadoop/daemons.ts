@@ -214,7 +214,7 @@ export function mapContainerPortsToHost<
 }
 
 const localNamesScript = `
-local=" $(hostname -I) 127.0.0.1 127.0.1.1 ::1 "
+local=" $(hostname -I 2>/dev/null || ip -o address | awk '{ sub("/.*", "", $4); printf "%s ", $4 }') 127.0.0.1 127.0.1.1 ::1 "
 for host in "$@"; do
  getent ahosts "$host" | while read -r address _; do case $local in *" $address "*) echo "$host"; break;; esac; done
 done

@@ -18,7 +18,7 @@ export type DataFiles =
 /** Uses only builtins. A directory counts as missing only if its nearest existing ancestor can be searched. */
 export function buildDataFilesScript(dataDirectory: string): string {
   if (!dataDirectory.startsWith("/")) return "echo closed";
-  return `d=${quoteShellArgs([dataDirectory])}; up=$d; until [ -e "$up/" ]; do up=\${up%/*}; done
+  return `d=${quoteShellArgs([dataDirectory])}; up=$d; until [ -e "$up/" ] || [ "$up" = "\${up%/*}" ]; do up=\${up%/*}; done
 if [ ! -x "$up/" ]; then echo closed
 elif [ -e "$d/PG_VERSION" ]; then echo present; last=
  for f in "$d/pg_wal/"${"?".repeat(23)}[0-9A-F]; do last=$f; done; [ ! -e "$last" ] || echo "segment \${last##*/}"

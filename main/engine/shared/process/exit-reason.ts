@@ -11,10 +11,10 @@ import { parseServiceControl } from "../control/service-control";
  */
 export type ExitReason = "crashed" | "asked" | "kept-down" | "starting" | "untold";
 
-/** Returns the command that queries the exit reason; null if systemd does not manage the process. */
+/** Returns the command that queries the exit reason; null if the process does not belong to one systemd unit. */
 export function buildExitReasonCommand(control: string): Command | null {
   const known = parseServiceControl(control);
-  return known?.kind === "systemd"
+  return known?.kind === "systemd" && known.bootstrapUnit === undefined
     ? buildShowUnitCommand(known, ["ActiveState", "Result", "ExecMainStatus", "Restart"])
     : null;
 }

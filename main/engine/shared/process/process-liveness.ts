@@ -4,6 +4,7 @@ import { parseNonNegativeInt } from "../../../probe/parse/key-values";
 import { quoteShellArgs } from "../../../ssh/quote";
 import { listProcessIdentifyingArguments, buildProcessInServiceTest } from "../control/identity";
 import { parseServiceControl } from "../control/service-control";
+import { buildReadCommandLineScript } from "../control/portable-shell";
 
 /** Whether a member's process is running according to its host, regardless of whether the service responds. */
 export type ProcessRunningState =
@@ -47,9 +48,10 @@ export const processStatScript = 'line=; read -r line <"$p/stat" && echo "proces
 /** Builds a script that runs `script` for each matching process, with its /proc directory in `$p`. */
 export function buildForEachProcessScript({ name, words, control }: ProcessMatcher, script: string): string {
   const serviceControl = parseServiceControl(control);
-  const lines = [...words, ...listProcessIdentifyingArguments(serviceControl)].map(
-    (word) => `line=; read -r line <"$p/cmdline"; case $line in *${quoteShellArgs([word])}*) ;; *) continue;; esac`,
+  const tests = [...words, ...listProcessIdentifyingArguments(serviceControl)].map(
+    (word) => `case $line in *${quoteShellArgs([word])}*) ;; *) continue;; esac`,
   );
+  const lines = tests.length === 0 ? [] : [buildReadCommandLineScript("$p"), ...tests];
   const owns = buildProcessInServiceTest(serviceControl, "$p");
   return `for p in /proc/[0-9]*; do
  name=; read -r name <"$p/comm" || continue; [ "$name" = ${quoteShellArgs([name])} ] || continue

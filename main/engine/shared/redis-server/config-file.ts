@@ -3,6 +3,7 @@ import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 import { labelPasswordDigest } from "../../../probe/parse/redis-secrets";
 import { buildMountCheckScript } from "../start/next-start/mounts";
 import { type RedisDataFiles, dataFilesScript, parseDataFiles } from "./next-start/data-files";
+import { buildResolvePathCommand } from "../control/portable-shell";
 
 /**
  * The parsed contents of a Redis configuration file, and the data files that the server would load at its next start.
@@ -63,7 +64,7 @@ scan() {
 cd "$(dirname "$1")" 2>/dev/null
 found=$([ -z "$1" ] || scan "$1" 0; printf %s "$4"); printf '%s\n' "$found"
 last() { printf 'set %s %s\n%s\n' "$1" "$2" "$found" | sed -n "s/^set $1 //p" | tail -n 1; }
-dir=$(last dir .); case $dir in /*) echo "set resolved-dir $(readlink -m "$dir")" ;; esac
+dir=$(last dir .); case $dir in /*) echo "set resolved-dir $(${buildResolvePathCommand('"$dir"')})" ;; esac
 ${dataFilesScript}
 echo end`;
 

@@ -249,7 +249,7 @@ export async function readRedisConfigValue(
 }
 
 async function hidesProcesses(access: HostSshClient): Promise<boolean> {
-  const argv = ["/bin/sh", "-c", "[ -r /proc/1/comm ] || echo hidden"] as const;
+  const argv = ["/bin/sh", "-c", "[ -r /proc/1/comm ] || [ ! -e /proc/self/stat ] || echo hidden"] as const;
   return (await access.run({ argv }, { deadlineMs: 10_000, maxBytes: 1 << 10 })).stdout.includes("hidden");
 }
 

@@ -4,6 +4,7 @@ import type { Reachability } from "../../../../contract/model/health";
 import { ParseError, type Probe, type Reading, ValueUnavailableError } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { buildReadCommandLineScript } from "../control/portable-shell";
 
 export interface HaManager {
   /** The name that is shown, without spaces. It is also the process name, unless `interpreter` is set. */
@@ -21,7 +22,7 @@ export function createHaManagersProbe(managers: readonly HaManager[]): Probe<rea
     const report = quoteShellArgs(["echo", "manager", name]);
     return interpreter === undefined
       ? ` case $name in ${quoteShellArgs([name.slice(0, processNameLength)])}) ${report} ;; esac`
-      : ` case $name in ${quoteShellArgs([interpreter.name])}*) line=; read -r line <"$p/cmdline"
+      : ` case $name in ${quoteShellArgs([interpreter.name])}*) ${buildReadCommandLineScript("$p")}
   case $line in *${quoteShellArgs([interpreter.argument])}*) ${report} ;; esac ;; esac`;
   });
   const script = `for p in /proc/[0-9]*; do name=; read -r name <"$p/comm"

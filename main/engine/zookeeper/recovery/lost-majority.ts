@@ -22,6 +22,8 @@ import {
 import { checks, conditions } from "./conditions";
 import { formatZxid } from "./start-cluster";
 import { zookeeperServerStepBuilders } from "./steps";
+import { buildFlushCommand } from "../../shared/control/portable-shell";
+import { checkSingleVoter } from "./single-voter";
 
 export const continueWithoutLost = createContinueAction<EnsembleSnapshot, ZookeeperServer>({
   engine: "zookeeper",
@@ -43,7 +45,8 @@ export const continueWithoutLost = createContinueAction<EnsembleSnapshot, Zookee
     if (hasHierarchicalQuorum(snapshot) || !isUnderstood)
       return { blockers: [createMessage("zookeeper/shrink-by-hand", { member: survivors[0].member })] };
     const lostIds = voterIds.filter((id) => !keptIds.includes(id));
-    return mergePartialRecoveryPlans(...survivors.map((server) => planShorterList(server, lostIds, lookUp)), {
+    const single = survivors.length === 1 ? checkSingleVoter(survivors[0], lookUp) : {};
+    return mergePartialRecoveryPlans(single, ...survivors.map((server) => planShorterList(server, lostIds, lookUp)), {
       steps: survivors.map((server) => zookeeperServerStepBuilders.start(server, [conditions.runs(server.member)])),
       goal: survivors.map(({ member }) => conditions.serves(member)),
       warnings: [createMessage("zookeeper/warning.shrunk")],
@@ -55,7 +58,8 @@ export const continueWithoutLost = createContinueAction<EnsembleSnapshot, Zookee
 const shrinkProgram = String.raw`$0 ~ "^[ \t]*(server[.](" word[1] ")|standaloneEnabled)[ \t]*=" { next }
 { print }
 END { if (word[2] == "static") print "standaloneEnabled=false" }`;
-const keepAndRunScript = `file=$1; cp -pL "$1" "$1.copy-$2" && shift 2 && "$@" && sync && echo "changed $file"`;
+const keepAndRunScript = `file=$1; cp -pL "$1" "$1.copy-$2" && shift 2 && "$@" &&
+${buildFlushCommand('"$file"')} && ${buildFlushCommand('"$(dirname "$(readlink -f "$file")")"')} && echo "changed $file"`;
 
 /** The dynamic file keeps its name, and so its version. With a lower one, the server would adopt the list of a lost server. */
 function planShorterList(server: ZookeeperServer, lostIds: readonly number[], lookUp: PlanLookup): PartialRecoveryPlan {
@@ -92,7 +96,8 @@ function planShorterList(server: ZookeeperServer, lostIds: readonly number[], lo
 
 /** A server does not start unless `myid` is a number. Entry scripts would write a missing file again. */
 const lockScript = `cd "$1" && { [ -e myid.fenced ] || [ ! -e myid ] || mv myid myid.fenced; } && rm -f myid &&
-echo "${lockNotice} Move version-2 aside and correct the server list before restoring myid.fenced." >myid && sync && echo "changed $1/myid"`;
+echo "${lockNotice} Move version-2 aside and correct the server list before restoring myid.fenced." >myid &&
+${buildFlushCommand("myid")} && ${buildFlushCommand(".")} && echo "changed $1/myid"`;
 
 export const fenceLostMember = createLostMemberFence<EnsembleSnapshot, ZookeeperServer>({
   engine: "zookeeper",

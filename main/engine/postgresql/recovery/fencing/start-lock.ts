@@ -14,6 +14,7 @@ import type { PostgresServerSnapshot } from "../../snapshot";
 import { getDataDirectoryOsAccount, findHostDataDirectory } from "../../tools";
 import { conditions } from "../conditions";
 import { getPrimaryRestartConditions, buildIrreversibleStepNotice } from "../steps";
+import { buildFlushCommand, directoryOwner } from "../../../shared/control/portable-shell";
 
 const lockTimeoutMs = 15_000;
 
@@ -48,8 +49,8 @@ runs() { pid=; read -r pid 2>/dev/null <postmaster.pid; pid=\${pid#-}
 runs && exit 1
 [ -e recovery.conf ] || { made=yes; printf '%s\\n' "$text" >recovery.conf; } || [ -e recovery.conf ] || exit 1
 runs && { [ -z "$made" ] || rm recovery.conf; exit 1; }
-[ -O . ] || chown --reference=. recovery.conf
-sync recovery.conf || exit 1`;
+[ -O . ] || chown ${directoryOwner} recovery.conf
+${buildFlushCommand("recovery.conf")} || exit 1`;
 /** Kills the backends that outlived a dead postmaster, because they would keep running their queries. */
 const killOrphansScript = `
 for p in /proc/[0-9]*; do name=; [ "$p/cwd" -ef . ] && read -r name <"$p/comm"
@@ -144,8 +145,8 @@ export function buildPreventPrimaryRestartStep(
 
 const lockAnyStateScript = `cd "$1" || exit 1; set -C
 [ -e recovery.conf ] || printf '%s\\n' "$2" >recovery.conf || [ -e recovery.conf ] || exit 1
-[ -O . ] || chown --reference=. recovery.conf
-sync recovery.conf`;
+[ -O . ] || chown ${directoryOwner} recovery.conf
+${buildFlushCommand("recovery.conf")}`;
 
 /**
  * Builds the step that prevents an old primary from starting when its host comes back after a failover. It works

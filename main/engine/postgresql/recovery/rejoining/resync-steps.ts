@@ -9,6 +9,7 @@ import { appendSettingsScript, buildResyncCompletedMarker } from "./follow";
 import type { StandbySetupParameters } from "./join-context";
 import { conditions } from "../conditions";
 import { buildWriteStandbySettingsCommand } from "./upstream";
+import { loadScript } from "../../../../ssh/script";
 
 const rewindTimeoutMs = 60 * 60_000;
 const baseBackupTimeoutMs = 12 * 60 * 60_000;
@@ -68,31 +69,11 @@ export function buildRewindStep(joinContext: StandbySetupParameters): Step {
   });
 }
 
-/**
- * A shell script that replaces a server's data with pg_basebackup. The old data directory is renamed first, and is
- * restored if the copy fails. If it cannot be renamed, as with a mount point, the old data moves to a `pgsql_tmp.*`
- * subdirectory, which base backups skip. A pg_wal directory on another disk stays in use, and its old files are saved
- * with the old data.
- */
-const baseBackupScript = `suffix=$1 source=$2 slot=$3 mark=$4; ${saveOptionsScript}
-data=$(cd "$data" && pwd -P) && cd / || exit 1; use_secret
-unused() { name=$1 number=1; while [ -e "$name" ] || [ -L "$name" ]; do number=$((number + 1)); name=$1-$number; done; echo "$name"; }
-copy() { mkdir -m 700 "$1" && "$bin/pg_basebackup" -D "$1" -d "$source" -X stream -c fast -S "$slot" </dev/null; }
-move() { for file in "$1"/*; do case \${file##*/} in pgsql_tmp.*|lost+found) ;; *) [ ! -e "$file" ] || mv "$file" "$2" || return ;; esac; done; }
-wal=; [ ! -L "$data/pg_wal" ] || wal=$(readlink -f "$data/pg_wal"); case $wal in "$data"/*) wal= ;; esac
-kept=$(unused "$data.$suffix")
-if mv -T "$data" "$kept" 2>/dev/null; then
- echo "The old data are in $kept."
- copy "$data" || { rm -rf "$data"; mv -T "$kept" "$data"; exit 1; }
-else
- kept=$(unused "$data/pgsql_tmp.$suffix") new=$(unused "$data/pgsql_tmp.new")
- copy "$new" || { rm -rf "$new"; exit 1; }
- echo "The old data are in $kept."
- mkdir -m 700 "$kept" && move "$data" "$kept" && : >"$data/standby.signal" && move "$new" "$data" && rm -r "$new" || exit 1
-fi
-[ -z "$wal" ] || { : >"$data/standby.signal" && rm "$kept/pg_wal" && mkdir -m 700 "$kept/pg_wal" && move "$wal" "$kept/pg_wal" &&
- move "$data/pg_wal" "$wal" && rmdir "$data/pg_wal" && ln -s "$wal" "$data/pg_wal"; } || exit 1
-${finishAsStandbyScript}`;
+const baseBackupScript = [
+  saveOptionsScript,
+  loadScript(new URL("./base-backup.sh", import.meta.url)),
+  finishAsStandbyScript,
+].join("\n");
 
 export function buildBaseBackupStep(joinContext: StandbySetupParameters): Step {
   const { target, primary, upstream, slot } = joinContext;

@@ -7,6 +7,7 @@ import type { WalTail } from "../../history/wal-tail";
 import type { PostgresServerSnapshot } from "../../snapshot";
 import { buildCommandAsPostgresUser, findServerProcessesFunction } from "../../tools";
 import { conditions } from "../conditions";
+import { buildFlushCommand } from "../../../shared/control/portable-shell";
 
 /** Leaves room for base64, even if the WAL does not compress. */
 export const walChunkBytes = maxRelayedBytes / 2;
@@ -31,7 +32,7 @@ base64 -d | gzip -d >"$copy" || exit
 write_piece() { [ -e "$data/standby.signal" ] || return
  [ -e "$wal/$name" ] || { [ "$offset" = 0 ] && head -c "$size" /dev/zero >"$copy.new" && mv "$copy.new" "$wal/$name"; } || return
  { dd bs=1 seek="$offset" count=0 conv=notrunc 2>/dev/null && tail -c +$((at - from + 1)) "$copy" | head -c "$length"; } 1<>"$wal/$name" || return
- [ "$at" -ge "$archived" ] || : >"$wal/archive_status/$name.done"; sync "$wal/$name" "$wal/"; }
+ [ "$at" -ge "$archived" ] || : >"$wal/archive_status/$name.done"; ${buildFlushCommand('"$wal/$name"')} && ${buildFlushCommand('"$wal/"')}; }
 each_piece "$from" write_piece || { echo "Could not write $wal/$name." >&2; exit 1; }
 for pause in 0.1 0; do kill $(processes walreceiver); kill -HUP $(processes startup); sleep $pause; done 2>/dev/null; exit 0`;
 

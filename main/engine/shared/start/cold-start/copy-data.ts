@@ -11,7 +11,7 @@ const spaceFactor = 1.2;
 
 /** A partial copy is removed, so that it neither fills the disk nor passes for a whole one. */
 const copyScript = `mkdir -m 700 "$2" || exit
-if find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -type s -exec cp -aL --sparse=always -t "$2" {} + && sync
+if find "$1/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -type s -exec cp -aL -t "$2" {} + && sync
 then echo "changed $2"; else rm -rf "$2"; exit 1; fi`;
 
 /** Runs a read-only script as the server's account, or else as root. Returns the account that had the permissions. */
@@ -39,12 +39,14 @@ export function planDataCopies(
     if (path?.startsWith("/") !== true) return { blockers: [createMessage("safety/start.path-unknown", { member })] };
     const [, parent, name = ""] = /^(.*)\/([^/]+)\/*$/.exec(path) ?? [];
     const directory = destination || parent || "/";
+    // BusyBox's cp fills the holes of sparse files, such as ZooKeeper's logs.
     const found = readWithPermission(
       server,
       lookUp,
       `set -- ${quoteShellArgs([path, directory])}; case $(readlink -f "$2")/ in "$(readlink -f "$1")"/*) echo closed;; esac
 [ -r "$1" ] && [ -d "$2" ] && [ -w "$2" ] || echo closed
-echo "space $(du -skL "$1" 2>/dev/null | cut -f1) $(df -Pk "$2" | awk 'END { print $4 }')"`,
+if cp --help 2>&1 | grep -q sparse; then kib=$(du -skL "$1" | cut -f1); else kib=$(du -sbL "$1" | awk '{ printf "%.0f", $1 / 1024 }'); fi 2>/dev/null
+echo "space $kib $(df -Pk "$2" | awk 'END { print $4 }')"`,
     );
     const [, used, free] = /^space (\d+) (\d+)$/m.exec(found?.text ?? "") ?? [];
     if (found === null || used === undefined || !directory.startsWith("/"))

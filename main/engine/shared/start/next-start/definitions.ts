@@ -59,8 +59,10 @@ export function parseContainerDefinition(text: string): StartDefinition | null {
   };
 }
 
+/** Before systemd 238, the property is printed in the singular. */
 export function listEnvironmentFiles(unit: UnitProperties): readonly string[] {
-  return (unit.get("EnvironmentFiles") ?? []).map((line) => line.replace(/ \(ignore_errors=\w+\)$/, ""));
+  const lines = unit.get("EnvironmentFiles") ?? unit.get("EnvironmentFile") ?? [];
+  return lines.map((line) => line.replace(/ \(ignore_errors=\w+\)$/, ""));
 }
 
 /** ExecStopPost runs between a stop and the next start, so it comes first. */

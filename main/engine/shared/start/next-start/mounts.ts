@@ -1,9 +1,10 @@
 import { quoteShellArgs } from "../../../../ssh/quote";
+import { buildResolvePathCommand } from "../../control/portable-shell";
 
 /** Only a dangling link needs a process, because no builtin reads a link. */
 const mountCheckFunctions = `ek_resolve() { ek_up=$1 ek_rest= ek_back=$PWD
  until cd -P "$ek_up/"; do
-  if [ -L "$ek_up" ]; then ek_real=$(readlink -m "$1"); return; fi
+  if [ -L "$ek_up" ]; then ek_real=$(${buildResolvePathCommand('"$1"')}); return; fi
   case $ek_up in */*) ;; *) ek_real=$1; return;; esac
   ek_rest=/\${ek_up##*/}$ek_rest ek_up=\${ek_up%/*}
  done; ek_real=\${PWD%/}$ek_rest; cd "$ek_back" || cd /; }

@@ -15,7 +15,7 @@ import {
   type StartFile,
 } from "./definitions";
 import { traceStart, type Assumptions, type StartTrace } from "./trace-start";
-import { followUnitLinks, parseUnitGraph, unitPropertyNames, type UnitGraph } from "./unit-graph";
+import { followUnitLinks, parseUnitGraph, type UnitGraph } from "./unit-graph";
 
 const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
 const maxScriptBytes = 1 << 17;
@@ -26,7 +26,8 @@ const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 export async function readUnitGraph(access: HostSshClient, unit: SystemdUnit): Promise<UnitGraph | null> {
   let graph: UnitGraph = new Map();
   for (let names: readonly string[] = [unit.unit]; names.length > 0; names = followUnitLinks(graph, unit.unit).unread) {
-    const command = buildSystemctlCommand(unit, "show", "-p", unitPropertyNames.join(), "--", ...names);
+    // No properties are named, because RHEL 7's systemctl fails on one that it does not know.
+    const command = buildSystemctlCommand(unit, "show", "--", ...names);
     const output = await runIfSudoAllows(access, unit.user === undefined ? { argv: command.argv } : command, limits);
     if (output === null || !hasZeroExitCode(output)) return null;
     graph = new Map([...graph, ...parseUnitGraph(names, output.stdout)]);

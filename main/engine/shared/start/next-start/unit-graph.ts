@@ -11,11 +11,6 @@ const stopLinks = ["RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf", "Propag
 const startLinks = ["Wants", "Requires", "BindsTo", "Upholds"];
 const neededLinks = ["RequiredBy", "RequisiteOf", "BoundBy", "WantedBy", "UpheldBy"];
 const conflictLinks = ["Conflicts", "ConflictedBy"];
-export const unitPropertyNames = [
-  ...new Set([...stopLinks, ...startLinks, ...neededLinks, ...conflictLinks]),
-  ..."Id LoadState ActiveState SubState TasksCurrent StopWhenUnneeded NeedDaemonReload".split(" "),
-  ..."ExecStartPre ExecStart ExecStartPost ExecStopPost Environment EnvironmentFiles WorkingDirectory".split(" "),
-];
 
 /** Every service refers to these, and following them would read the whole system. */
 const systemUnitPattern = /\.(slice|mount|device)$|^(sysinit|basic|shutdown|network(-online)?)\.target$/;

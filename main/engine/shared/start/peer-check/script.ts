@@ -1,4 +1,5 @@
 import { quoteShellArgs } from "../../../../ssh/quote";
+import { buildFlushCommand } from "../../control/portable-shell";
 
 export const startCheckDirectory = "/etc/evenkeel-start-check";
 const dropInName = "evenkeel-start-check.conf";
@@ -55,9 +56,9 @@ const isLoaded = `systemctl show -p ExecStartPre "$1" | grep -qF ${startCheckDir
 export const installCheckScript = `set -e; umask 022; ${locate}
 mkdir -p "\${base%/*}" "\${dropin%/*}"; IFS= read -r hidden
 (umask 077; printf '%s\\n' "$hidden" >"$base.login"); chown "$2" "$base.login"
-cat >"$base.new"; sync "$base.new" "$base.login"; mv "$base.new" "$base.sh"
+cat >"$base.new"; ${buildFlushCommand('"$base.new"')}; ${buildFlushCommand('"$base.login"')}; mv "$base.new" "$base.sh"
 printf '%s\\n' '[Unit]' Wants=network-online.target After=network-online.target '[Service]' "ExecStartPre=/bin/sh $base.sh" >"$dropin"
-sync "$dropin" "\${base%/*}"; systemctl daemon-reload; ${isLoaded}`;
+${buildFlushCommand('"$dropin"')}; ${buildFlushCommand('"$(dirname "$base")"')}; systemctl daemon-reload; ${isLoaded}`;
 
 export const removeCheckScript = `set -e; ${locate}
 rm -f "$dropin"; systemctl daemon-reload; rm -f "$base.sh" "$base.login"; ! ${isLoaded}`;

@@ -76,7 +76,7 @@ ${quoteShellArgs(["awk", "-v", `section=${section}`, program])} || echo closed >
 }
 
 function buildPrintUnitScript(unit: SystemdUnit, { searchesWrapper }: LaunchOptionSearch): string {
-  const { argv } = buildShowUnitCommand(unit, ["Environment", "EnvironmentFiles", "EnvironmentFile", "ExecStart"]);
+  const { argv } = buildShowUnitCommand(unit, ["Environment", "EnvironmentFiles", "ExecStart"]);
   const showFiles = (expression: string): string =>
     `print_unit '${expression}' | while read -r file; do show "$file"; done`;
   return String.raw`unit=$(${quoteShellArgs(argv)}) || echo closed >&3

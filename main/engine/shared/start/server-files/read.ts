@@ -21,7 +21,7 @@ const readDeadlineMs = 30_000;
 
 /** `is_absent` succeeds only if no lack of permission can hide the path. */
 const scriptPrelude = `export LC_ALL=C
-is_absent() { up=$1; until [ -e "$up" ]; do up=\${up%/*}; up=\${up:-/}; done; [ "$up" != "$1" ] && [ -x "$up" ]; }`;
+is_absent() { case $1 in /*) ;; *) return 1;; esac; up=$1; until [ -e "$up" ]; do up=\${up%/*}; up=\${up:-/}; done; [ "$up" != "$1" ] && [ -x "$up" ]; }`;
 
 export function isInContainer({ memberConfig }: ServerOnHost): boolean {
   return findContainer(parseServiceControl(memberConfig.settings.control)) !== null;
