@@ -128,10 +128,11 @@ describe.skipIf(checkLabRequirements(mysqlSiteRecipe) !== null)("add", { timeout
   });
 
   it("etcd: raises no alarm under constant writes", async () => {
-    await site.runOnAll(`systemd-run -q --unit add-etcd etcd --name a$N --data-dir /srv/etcd \
-      --{listen,advertise}-client-urls=http://$ADDRESS:2379 --{listen,initial-advertise}-peer-urls=http://$ADDRESS:2380 \
-      --initial-cluster a1=http://$ADDRESS1:2380,a2=http://$ADDRESS2:2380,a3=http://$ADDRESS3:2380 \
-      --heartbeat-interval=300 --election-timeout=3000`);
+    await site.runOnAll(`echo [Service] >/etc/systemd/system/add-etcd.service
+      echo ExecStart=/usr/bin/etcd --name a$N --data-dir /srv/etcd --heartbeat-interval=300 --election-timeout=3000 \
+        --{listen,advertise}-client-urls=http://$ADDRESS:2379 --{listen,initial-advertise}-peer-urls=http://$ADDRESS:2380 \
+        --initial-cluster a1=http://$ADDRESS1:2380,a2=http://$ADDRESS2:2380,a3=http://$ADDRESS3:2380 >>/etc/systemd/system/add-etcd.service
+      systemctl daemon-reload; systemctl start add-etcd`);
     await site.waitFor(site.hosts[0], "curl -sfm 5 $ADDRESS:2379/health", "true");
     await site.run(
       site.hosts[0],
