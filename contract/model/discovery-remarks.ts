@@ -17,7 +17,7 @@ export function joinAcrossHosts(remarks: readonly Message[]): readonly Message[]
 
 /** Returns true if the relay would get past this problem. */
 export function isForwardingRefused({ code }: Message): boolean {
-  return code === "ssh/forwarding-forbidden";
+  return code === "ssh/forwarding-refused";
 }
 
 /** Numbers a cluster's name if another cluster has it. */
