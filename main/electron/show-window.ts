@@ -4,10 +4,11 @@ import { app, type BrowserWindow } from "electron";
 const maxHiddenMs = 2_000;
 
 /**
- * Resolves when a new window should be shown. `ready-to-show` avoids a blank first frame, but under Wayland a hidden
- * window may never be drawn, and the event then never fires.
+ * Resolves when a new window should be shown. Waiting avoids a blank first frame. Under Wayland there is no wait,
+ * because a window that starts hidden may never be drawn, even after `show()`, if the GPU process restarts meanwhile.
  */
 export function waitUntilShowable(window: BrowserWindow): Promise<void> {
+  if (usesWayland()) return Promise.resolve();
   return new Promise((resolve) => {
     window.once("ready-to-show", resolve);
     window.webContents.once("did-finish-load", resolve);
