@@ -62,9 +62,11 @@ async function addCluster(recipe: string, engine: string, account: "root" | "adm
     const { report } = JSON.parse(readFileSync(saved!.path, "utf8"));
 
     await console.ask("logins:change", { clusterId, nodes, change: { relay: false } });
-    const { level, findings } = await console.read();
+    // The first poll may still meet the connections that the change has closed.
+    const { level } = await console.until(({ findings }) =>
+      JSON.stringify(findings).includes("ssh/forwarding-refused"),
+    );
     expect.soft(level).toBe("unknown");
-    expect.soft(JSON.stringify(findings)).toContain("ssh/forwarding-refused");
     return report.runs.map((run) => `${run.action} ${run.state}`).sort();
   }
 
