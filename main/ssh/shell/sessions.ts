@@ -86,7 +86,7 @@ export function createSshSessionManager(
   }
 
   let isKilling = false;
-  /** The hung shells on this connection that have not been killed yet. Each still occupies an SSH session. */
+  /** The hung shells on this connection that have not been killed yet. Each may still occupy an SSH session. */
   const stuck = new Set<ShellProcess>();
   /** The channels that are open and in use. */
   const used = new Set<ShellChannel>();
@@ -108,7 +108,6 @@ export function createSshSessionManager(
   async function open(signal: AbortSignal): Promise<ShellChannel> {
     for (let refusals = 1; ; refusals += 1) {
       closeIdleWorker();
-      if (isExhausted()) throwExhausted(new SshError("channel-refused", deps.node, { problem: "ssh/shells-hang" }));
       const leave = await limiter.acquire(signal);
       if (hasRelay && limiter.activeCount === maxSessions) commandShell.release();
       try {
@@ -125,7 +124,9 @@ export function createSshSessionManager(
         leave();
         if (!isRefusal(error) || signal.aborted) throw error;
         if (!commandShell.release()) limiter.halve();
-        if (isExhausted() || (refusals === maxRefusals && limiter.activeCount === 0)) throwExhausted(error);
+        // Only a refusal shows that hung shells still hold their sessions, because the host ends those that it can.
+        if (isExhausted()) throwExhausted(new SshError("channel-refused", deps.node, { problem: "ssh/shells-hang" }));
+        if (refusals === maxRefusals && limiter.activeCount === 0) throwExhausted(error);
         if (refusals === maxRefusals) throw error;
         closeIdleWorker();
         await pause(refusalPauseMs * refusals);

@@ -59,6 +59,18 @@ describe.skipIf(isSshdMissing)("requests that share a shell", () => {
     expect((await node.read("echo next", limits)).stdout).toBe("next\n");
   });
 
+  it("reads again after more scripts have hung in a row than it has sessions, while a stream stays open", async () => {
+    const { node, sshd } = await connect();
+    const pipe = join(ssh.directory, "stalled");
+    execFileSync("mkfifo", [pipe]);
+    const stream = await node.dial({ kind: "tcp", host: "127.0.0.1", port: sshd.port }, limits);
+    const hang = () => getErrorKind(node.read(`read -r line <${pipe}`, { ...limits, deadlineMs: 1_500 }));
+    for (let round = 0; round < 9; round += 1) expect(await hang()).toBe("deadline");
+    expect((await node.read("echo next", limits)).stdout).toBe("next\n");
+    expect(stream.destroyed).toBe(false);
+    stream.destroy();
+  });
+
   it("runs repeated commands in one session, and reports how each ended", async () => {
     const { node, sshd } = await connect();
     const run = (...argv: string[]) => node.run({ argv }, repeated);
