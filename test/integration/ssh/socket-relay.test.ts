@@ -92,7 +92,9 @@ describe.each(programs)("the relay in %s", (program) => {
       { kind: "socket", path: "/nonexistent/socket" },
       { kind: "socket", path: `/${"long".repeat(100)}` },
     ] as const;
-    const errors = await Promise.all(targets.map((target) => relay.dial(target, deadlineMs).catch((error) => error)));
+    const errors = await Promise.all(
+      targets.map((target) => relay.dial(target, deadlineMs).catch((error: unknown) => error)),
+    );
     expect(errors.map(({ kind }) => kind)).toEqual(Array(4).fill("dial-refused"));
     expect(errors.slice(0, 3).map(({ facts }) => facts.problem)).toEqual([
       "Connection refused",

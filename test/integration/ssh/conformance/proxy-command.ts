@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { expect } from "vitest";
+import { SshError } from "../../../../main/ssh/ssh-error";
 import { buildHostConfig, getErrorKind, type TransportFixture } from "../transport-fixture";
 import { isEchoed, limits, tryLogin, type ConformanceCase } from "./helpers";
 import { isAlive } from "../processes";
@@ -12,6 +13,10 @@ function writeProxy(world: TransportFixture, before = ""): string {
   const netcat = `const s = net.connect(process.argv[2], process.argv[1]); process.stdin.pipe(s).pipe(process.stdout); s.on("close", () => process.exit())`;
   writeFileSync(path, `#!/bin/sh\n${before}\nexec ${process.execPath} -e '${netcat}' "$1" "$2"\n`, { mode: 0o755 });
   return path;
+}
+
+function describeFailure(error: unknown): unknown {
+  return error instanceof SshError ? [error.kind, error.facts.problem] : error;
 }
 
 export const proxyCommandCases: readonly ConformanceCase[] = [
@@ -53,7 +58,7 @@ export const proxyCommandCases: readonly ConformanceCase[] = [
     run: (world, transport) => {
       const proxy = writeProxy(world, "echo 'ERROR: your session has expired' >&2; exit 1");
       const { node } = world.reach(transport, buildHostConfig(world, "plain", [`ProxyCommand ${proxy}`]));
-      return node.ready().catch(({ kind, facts }) => [kind, facts.problem]);
+      return node.ready().catch(describeFailure);
     },
     expected: ["proxy-failed", "ERROR: your session has expired"],
   },
@@ -61,7 +66,7 @@ export const proxyCommandCases: readonly ConformanceCase[] = [
     title: "reports a ProxyCommand that is not installed",
     run: (world, transport) => {
       const { node } = world.reach(transport, buildHostConfig(world, "plain", ["ProxyCommand no-such-proxy %h"]));
-      return node.ready().catch(({ kind, facts }) => [kind, facts.problem]);
+      return node.ready().catch(describeFailure);
     },
     expected: ["proxy-failed", expect.stringContaining("no-such-proxy")],
   },
@@ -71,7 +76,7 @@ export const proxyCommandCases: readonly ConformanceCase[] = [
       const proxy = writeProxy(world, 'echo $$ >"$0.pid"; echo "Open the browser" >&2; trap "" TERM HUP; sleep 300');
       const config = buildHostConfig(world, "plain", [`ProxyCommand ${proxy}`, "ConnectTimeout 2"]);
       const { node } = world.reach(transport, config);
-      const outcome = await node.ready().catch(({ kind, facts }) => [kind, facts.problem]);
+      const outcome = await node.ready().catch(describeFailure);
       await expect.poll(() => isAlive(readFileSync(`${proxy}.pid`, "utf8")), { timeout: 20_000 }).toBe(false);
       return outcome;
     },
