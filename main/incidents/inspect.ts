@@ -11,6 +11,7 @@ import type { Services } from "../services";
 import type { IpcRequestHandlers } from "../ipc/dispatch";
 import { updateIncidentRecord } from "./read-pasts";
 import { createOnDemandReader } from "../load/server-load";
+import type { FailedComparison } from "../engine/api/safety";
 
 /** Reads the logs around the start of an incident and keeps the lines that explain it. Returns what could not be read. */
 export async function collectIncidentLogs(
@@ -70,8 +71,8 @@ export async function measureIncidentLosses(
       const known = findMeasurement(findIncidentRecord(deps.incidents.read(), incident), part, member);
       if (known?.isLowerBound === false && !findsWayBack) continue;
       const measured = await measureReplacedLeader(deps, cluster, leader, findsWayBack);
-      if (measured === null) {
-        if (known === undefined) problems.push(createMessage("incident/loss.unreadable", { member }));
+      if ("problem" in measured) {
+        if (known === undefined) problems.push(measured.problem);
         continue;
       }
       // A loss does not shrink when somebody repairs the old leader by hand.
@@ -92,14 +93,20 @@ function measureReplacedLeader(
   cluster: Cluster,
   { member, successor }: ReplacedLeader,
   findsWayBack: boolean,
-): Promise<LossMeasurement | null> {
+): Promise<LossMeasurement | FailedComparison> {
   return deps.getEngineForCluster(cluster).open(async (engine) => {
     const { snapshot, takenAt } = await deps.monitor.observe(engine, cluster);
     const loss = await planWithLookups(
       { read: createOnDemandReader(deps) },
       (lookUp) => engine.safety?.describeStrandedWrites?.(snapshot, member, lookUp) ?? null,
     );
-    if (loss === null || loss === "unread" || loss.successor !== successor) return null;
+    if (loss !== null && "problem" in loss) {
+      const { code, facts } = loss.problem;
+      return {
+        problem: createMessage("incident/loss.not-compared", { ...facts, replaced: member, comparisonProblem: code }),
+      };
+    }
+    if (loss?.successor !== successor) return { problem: createMessage("incident/loss.unreadable", { member }) };
     const measured = {
       transactionCount: loss.lostCount,
       isLowerBound: loss.isExact !== true,

@@ -33,7 +33,12 @@ export function createRunFactRecorder(context: LocalServices, { facts, monitor, 
       );
     });
     if (found === null) return null;
-    if (found === "unread") return createMessage("team/stranded.unread", { member });
+    if ("problem" in found)
+      return createMessage("team/stranded.not-compared", {
+        ...found.problem.facts,
+        fenced: member,
+        comparisonProblem: found.problem.code,
+      });
     if (found.lostCount === 0) return createMessage("team/stranded.none", { member, successor: found.successor });
     const reference = referToMember(cluster, store.machines, member);
     const key = buildFactKey("stranded", reference.machine ?? member, String(reference.port));

@@ -28,7 +28,12 @@ export interface EngineSafetyFacts<S> {
   /** Like `listStartChecks`, for configuration that Evenkeel reads and compares itself because the engine has no validator. */
   inspectConfiguration?(snapshot: S, member: string, lookUp: PlanLookup): PartialRecoveryPlan;
   /** Compares a replaced leader that has been fenced with its successor. Returns null if the member is not fenced. */
-  describeStrandedWrites?(snapshot: S, member: string, lookUp: PlanLookup): StrandedWrites | "unread" | null;
+  describeStrandedWrites?(snapshot: S, member: string, lookUp: PlanLookup): StrandedWrites | FailedComparison | null;
+}
+
+/** Why a replaced leader could not be compared with its successor. */
+export interface FailedComparison {
+  readonly problem: Message;
 }
 
 export interface StrandedWrites {
@@ -47,6 +52,8 @@ export type ShortfallKind =
   | "other-cluster"
   /** Its promotion would fail, or no one could connect to it afterwards. */
   | "cannot-lead"
+  /** No server could replicate from it. That keeps it from leading only while there is one that would have to. */
+  | "cannot-feed"
   /** The operator has ruled it out, as with priority 0. */
   | "excluded"
   /** It is stopped or hung. */

@@ -23,7 +23,9 @@ export const postgresqlPreflight: EnginePreflightConfig<PostgresClusterSnapshot>
     const kill = ({ member, state, slots }: PostgresServerSnapshot) =>
       simulator.kill([member], {
         slotName: state.kind === "value" ? state.value.primarySlotName : null,
-        storedSlots: slots.kind === "value" ? slots.value.map(({ name }) => name) : [],
+        // A plan reads from the disk which slots are logical, and a simulated one cannot.
+        storedSlots:
+          slots.kind === "value" ? slots.value.filter(({ kind }) => kind !== "logical").map(({ name }) => name) : [],
       });
     const standbysDown = listStandbys(now).map((standby) => ({
       scenario: createMessage("discover/scenario.member-down"),

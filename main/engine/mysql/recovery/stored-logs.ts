@@ -1,6 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ParseError, ValueUnavailableError } from "../../../probe/probe";
 import { uniteGtids, type Gtids } from "../gtid";
+import { loadScript } from "../../../ssh/script";
 
 /** What the logs of a server that does not run say about it. */
 export interface StoredLogs {
@@ -15,6 +16,8 @@ export interface StoredLogs {
   readonly files: readonly { readonly file: string; readonly sizeBytes: number }[];
   /** True if a relay log has events from a source. */
   readonly hasRelayedEvents: boolean;
+  /** True if the binary log was last written after the host booted, so that no crash of the host has cut it short. */
+  readonly isWrittenSinceBoot: boolean;
 }
 
 const eventTypes = { gtid: 33, previousGtids: 35, mariadbGtid: 162, mariadbGtidList: 163 } as const;
@@ -29,30 +32,14 @@ const findEventsProgram = `function word(at) { return b[at] + 256 * (b[at + 1] +
 END { for (at = 0; at + 19 < n; at++) if ((b[at + 4] == one || b[at + 4] == other) && (size = word(at + 9)) > 19 && at + size <= n && word(at + 13) == (from + at + size) % 4294967296) {
  printf "event "; for (i = 0; i < size; i++) printf "%02x", b[at + i]; print "" } }`;
 
-/**
- * Reads the logs without mysqlbinlog, which may not be installed and would take minutes for a large file. `$2` and `$3`
- * are the values of `log_bin` and `relay_log`. Flag 64 in the first event marks a relay log, which has fewer than 300
- * bytes until a source has sent something. An encrypted log has no recognisable events.
- */
-export const storedLogsScript = `cd "$1" || exit 1; program=$4; last=
-scan() { od -An -v -tu1 -j "$1" -N 32768 "$last" | awk -v from="$1" -v one="$2" -v other="$3" "$program"; }
-for index in *.index "\${2%.log}.index" "\${3%.log}.index"; do [ -f "$index" ] || continue
- case $index in */*) directory=\${index%/*};; *) directory=.;; esac
- file=$directory/$(sed -n '$s|.*/||p' "$index"); [ -f "$file" ] || continue
- if [ $(($(od -An -tu1 -j21 -N1 "$file") + 0 & 64)) = 0 ]; then [ "$last" -nt "$file" ] || last=$file list=$index
- else [ -z "$(find "$directory/" -maxdepth 1 -name "$(basename "$index" .index).[0-9]*" -size +300c)" ] || echo relayed; fi
-done
-if [ "$last" ]; then size=$(wc -c <"$last") && scan 0 ${eventTypes.previousGtids} ${eventTypes.mariadbGtidList} &&
- scan $((size > 32768 ? size - 32768 : 0)) ${eventTypes.gtid} ${eventTypes.mariadbGtid} | tail -n 8
- tail -n 16 "$list" | while read -r file; do file=\${file##*/}; echo "size $(wc -c <"\${last%/*}/$file") $file"; done; fi
-echo end`;
+export const storedLogsScript = loadScript(new URL("./stored-logs.sh", import.meta.url));
 
 export function listStoredLogsArguments(binaryLog: string, relayLog: string): readonly string[] {
   return [binaryLog, relayLog, findEventsProgram];
 }
 
 /**
- * Parses lines such as `relayed` and `event 7c1b306ba2010000002a0000…`, followed by `end`.
+ * Parses lines such as `relayed`, `event 7c1b306ba2010000002a0000…` and `age 12 uptime 8012.55`, followed by `end`.
  */
 export function parseStoredLogs(text: string): StoredLogs {
   const lines = text.trim().split("\n");
@@ -62,11 +49,13 @@ export function parseStoredLogs(text: string): StoredLogs {
     .map((hex) => Buffer.from(hex, "hex"));
   const decoded = events.map(decodeEvent);
   const isTransaction = (event: Buffer): boolean => event[4] === eventTypes.gtid || event[4] === eventTypes.mariadbGtid;
+  const [, ageSeconds, uptimeSeconds] = /^age (\d+) uptime (\d+)/m.exec(text) ?? [];
   return {
     gtids: events.length === 0 ? null : uniteGtids(...decoded),
     newest: decoded[events.findLastIndex(isTransaction)] ?? null,
     files: [...text.matchAll(/^size (\d+) (.+)$/gm)].map(([, size, file = ""]) => ({ file, sizeBytes: Number(size) })),
     hasRelayedEvents: lines.includes("relayed"),
+    isWrittenSinceBoot: ageSeconds !== undefined && Number(ageSeconds) < Number(uptimeSeconds),
   };
 }
 

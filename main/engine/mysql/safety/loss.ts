@@ -89,6 +89,22 @@ export function measureUnsentLog(
   replica: RunningServer,
   source: MysqlServer,
 ): { readonly bytes: number; readonly hidesTransactions: boolean } | null {
+  const unsent = compareWithStoredLog(snapshot, replica, source);
+  return unsent !== null && unsent.bytes > 0 ? unsent : null;
+}
+
+/** Returns true if the replica has received a stopped source's binary log to its last byte. */
+export function hasReceivedWholeLog(...servers: Parameters<typeof measureUnsentLog>): boolean {
+  const unsent = compareWithStoredLog(...servers);
+  return unsent !== null && unsent.bytes <= 0;
+}
+
+/** Returns null if the replica's position is not in the source's stored files. */
+function compareWithStoredLog(
+  snapshot: MysqlSnapshot,
+  replica: RunningServer,
+  source: MysqlServer,
+): ReturnType<typeof measureUnsentLog> {
   const [channel] = listClusterChannels(replica);
   if (channel === undefined || source.storedLogs.kind !== "value" || findSource(snapshot, replica) !== source)
     return null;
@@ -96,9 +112,7 @@ export function measureUnsentLog(
   const first = files.findIndex(({ file }) => file === channel.readPosition.file);
   if (first < 0) return null;
   const bytes = files.slice(first).reduce((sum, { sizeBytes }) => sum + sizeBytes, -channel.readPosition.offsetBytes);
-  return bytes <= 0
-    ? null
-    : { bytes, hidesTransactions: newest === null && bytes > (files.length - first) * maxHeaderBytes };
+  return { bytes, hidesTransactions: newest === null && bytes > (files.length - first) * maxHeaderBytes };
 }
 
 /** A receiver that has stopped may have done so days ago. Only the old primary's binary log could show that nothing is missing. */

@@ -1,15 +1,20 @@
+import { createMessage } from "../../../../contract/i18n/message";
 import { quoteShellArgs } from "../../../ssh/quote";
-import type { StrandedWrites } from "../../api/safety";
+import type { FailedComparison, StrandedWrites } from "../../api/safety";
 import { countExtraTransactions, findExtraGtids, findKnownGtids, getHeldGtids, hasSource } from "../recovery/history";
 import { type MysqlSnapshot, findServer, findSolePrimary, isRunning } from "../snapshot";
 
 /** Counts the transactions in a stopped primary's binary log that its successor lacks. */
-export function describeStrandedWrites(snapshot: MysqlSnapshot, member: string): StrandedWrites | "unread" | null {
+export function describeStrandedWrites(
+  snapshot: MysqlSnapshot,
+  member: string,
+): StrandedWrites | FailedComparison | null {
   const server = findServer(snapshot, member);
   if (server === null || isRunning(server) || hasSource(server) === true) return null;
   const successor = findSolePrimary(snapshot);
-  if (successor === null || server.storedLogs.kind !== "value" || server.storedLogs.value.gtids === null)
-    return "unread";
+  if (successor === null) return { problem: createMessage("safety/no-successor-to-compare") };
+  if (server.storedLogs.kind !== "value") return { problem: server.storedLogs.reason };
+  if (server.storedLogs.value.gtids === null) return { problem: createMessage("mysql/log-without-gtids", { member }) };
   const [own, held] = [findKnownGtids(server) ?? "", getHeldGtids(successor)];
   const extra = findExtraGtids(own, held);
   // The boot began a new file, so the transactions can be in the two last ones.

@@ -98,7 +98,7 @@ function describeOtherServer(server: MysqlServer): TakeoverCandidate {
 }
 
 function markNoCandidate(candidates: readonly TakeoverCandidate[]): readonly TakeoverCandidate[] {
-  const isUnfit = ({ message }: Shortfall): boolean => message.code in unfitReasons;
+  const isUnfit = ({ kind, message }: Shortfall): boolean => kind !== "cannot-feed" && message.code in unfitReasons;
   if (!candidates.every(({ shortfalls }) => shortfalls.some(isUnfit))) return candidates;
   return candidates.map(({ shortfalls, ...candidate }) => ({
     ...candidate,
@@ -121,7 +121,7 @@ function listCommonShortfalls(snapshot: MysqlSnapshot, leader: MysqlServer | nul
   ];
 }
 
-function listSetupShortfalls({ servers }: MysqlSnapshot, replica: RunningServer): readonly Shortfall[] {
+function listSetupShortfalls(snapshot: MysqlSnapshot, replica: RunningServer): readonly Shortfall[] {
   const {
     member,
     memberState: { state },
@@ -130,7 +130,8 @@ function listSetupShortfalls({ servers }: MysqlSnapshot, replica: RunningServer)
   const { flavor, channels, hasBinaryLog, logsReplicaUpdates, isOffline, innodbRestriction } = state;
   const [error] = channels.flatMap(({ applierError }) => applierError ?? []);
   const { peerHost: host } = memberConfig.settings;
-  const hasRemotePeers = servers.some(({ node }) => node !== replica.node);
+  const hasRemotePeers = snapshot.servers.some(({ node }) => node !== replica.node);
+  const withoutLog = listReplicas(snapshot).length > 1 ? "cannot-lead" : "cannot-feed";
   const binding = hasRemotePeers ? findLocalOnlySetting(state) : null;
   return [
     // Its promotion would have to wait for the whole delay, or discard the relay log.
@@ -140,9 +141,9 @@ function listSetupShortfalls({ servers }: MysqlSnapshot, replica: RunningServer)
       "excluded",
       memberConfig.settings.neverPromote && createMessage("mysql/candidate.never-promoted", { member }),
     ),
-    ...classify("cannot-lead", !hasBinaryLog && createMessage("mysql/candidate.no-binary-log", { member })),
+    ...classify(withoutLog, !hasBinaryLog && createMessage("mysql/candidate.no-binary-log", { member })),
     ...classify(
-      "cannot-lead",
+      withoutLog,
       hasBinaryLog &&
         flavor === "mysql" &&
         assignsGtids(state) &&

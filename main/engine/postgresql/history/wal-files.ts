@@ -14,3 +14,9 @@ export const walPageBytes = 8192;
 export function getSegmentStartBytes(name: string, segmentBytes: number): number {
   return Number.parseInt(name.slice(8, 16), 16) * 2 ** 32 + Number.parseInt(name.slice(16, 24), 16) * segmentBytes;
 }
+
+/** Returns the name of the segment that holds a position. */
+export function getSegmentName(timeline: number, bytes: number, segmentBytes: number): string {
+  const parts = [timeline, Math.floor(bytes / 2 ** 32), Math.floor((bytes % 2 ** 32) / segmentBytes)];
+  return parts.map((part) => part.toString(16).toUpperCase().padStart(8, "0")).join("");
+}

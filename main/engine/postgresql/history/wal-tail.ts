@@ -1,5 +1,7 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { ParseError, type Reading } from "../../../probe/probe";
 import type { Command } from "../../../ssh/access";
+import { loadScript } from "../../../ssh/script";
 import type { PlanLookup } from "../../api/recovery";
 import type { PostgresServerSnapshot } from "../snapshot";
 import { buildCommandAsPostgresUser } from "../tools";
@@ -25,33 +27,15 @@ export interface WalTail {
   readonly archivedBytes: number;
   /** True if processes of the server remain, which may still commit. */
   readonly hasProcesses: boolean;
+  /** What pg_waldump said, if it failed for another reason than the end of the WAL. */
+  readonly failure: string | null;
 }
 
 export const maxWalReadBytes = 512 << 20;
 /** Short for a hung server, because its disk may hang too and clients are waiting for the failover. */
 const deadlinesMs = { stopped: 15_000, running: 3_000 };
 
-/**
- * The range stays within the existing segments, because pg_waldump waits five seconds for a missing one. The position
- * comes on standard input, so that one sudoers rule covers every call.
- */
-const script = String.raw`dump=$1 data=$2 wal=$2/pg_wal; read -r timeline from; cd / || exit
-${walRangeFunctions}
-list() { ls "$wal/$1" | grep -E "^$(printf %08X "$timeline")[0-9A-F]{16}$2$"; }
-last=$(list | tail -n 1); [ -n "$last" ] || exit
-size=$(stat -Lc %s "$wal/$last") || exit
-end=$(( (0x$(echo "$last" | cut -c9-16) << 32) + (0x$(echo "$last" | cut -c17-24) + 1) * size ))
-echo "files $end $size $(list | sed -n 1p) $(list archive_status .done | tail -n 1)"
-[ ! -e "$data/backup_label" ] && [ ! -e "$data/recovery.signal" ] || echo restoring
-for p in /proc/[0-9]*; do [ "$p/cwd" -ef "$data" ] && echo processes && break; done
-to=$((from + ${maxWalReadBytes})); [ "$to" -lt "$end" ] || to=$end; [ "$from" -lt "$to" ] || { echo "reached $to"; exit; }
-exists() { [ -e "$wal/$name" ]; }; (to=$((from + 1)); each_piece "$from" exists) || exit 0
-lsn() { printf %X/%X $(($1 >> 32)) $(($1 & 4294967295)); }
-records() { if [ -x "$dump" ]; then "$dump" -p "$wal" -t "$timeline" -r Transaction -s "$(lsn "$from")" -e "$(lsn "$to")"
- else page=$((from - from % ${walPageBytes})); { each_piece "$page" print_piece | od -An -v -tu4 -w8; } 2>/dev/null |
-  awk -v at="$page" -v from="$from" -v to="$to" -v size="$size" '${walWalkerProgram}'; fi; }
-export LC_ALL=C
-{ { records 2>&3 && echo "reached $to" >&3; } | grep -E 'desc: (COMMIT|PREPARE)' | cut -c1-120 | sed -n '$=;$p'; } 3>&1`;
+const script = `${walRangeFunctions}\n${loadScript(new URL("./wal-tail.sh", import.meta.url))}`;
 
 /**
  * Parses output such as:
@@ -85,7 +69,15 @@ function parseWalTail(text: string): WalTail {
     oldestBytes: getSegmentStartBytes(oldest, segmentBytes),
     archivedBytes: archived === "" ? 0 : getSegmentStartBytes(archived, segmentBytes) + segmentBytes,
     hasProcesses: /^processes$/m.test(text),
+    failure: stopBytes === null ? (/^pg_waldump: (?:error: |fatal: |FATAL: +)?(.+)/m.exec(text)?.[1] ?? null) : null,
   };
+}
+
+/** Says why the WAL was not read to its end. */
+export function describeWalGap({ failure }: WalTail, primary: string, member: string): Message {
+  return failure === null
+    ? createMessage("postgresql/salvage.gap", { primary, member })
+    : createMessage("postgresql/wal-dump-failed", { primary, problem: failure });
 }
 
 function parseLsn(text: string): number {
@@ -98,7 +90,8 @@ function getProcessState({ memberState }: PostgresServerSnapshot): "stopped" | "
 
 function buildWalTailCommand(server: PostgresServerSnapshot): Command {
   const { binDirectory, dataDirectory } = server.memberConfig.settings;
-  const argv = ["/bin/sh", "-c", script, "sh", `${binDirectory}/pg_waldump`, dataDirectory] as const;
+  const args = [`${binDirectory}/pg_waldump`, dataDirectory, `${maxWalReadBytes}`, `${walPageBytes}`, walWalkerProgram];
+  const argv = ["/bin/sh", "-c", script, "sh", ...args] as const;
   return buildCommandAsPostgresUser(server.memberConfig, argv, getProcessState(server));
 }
 

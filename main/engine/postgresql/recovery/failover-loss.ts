@@ -57,7 +57,7 @@ export function planAgainstLoss(
     { warnings: left.map((one) => createMessage("postgresql/warning.repoint-later", { member: one.member })) },
     assessHiddenWal(snapshot, target, failedPrimary),
     warnAboutUnreachableReplicas("postgresql", member, listStoppedStandbys(snapshot, failedPrimary)),
-    assessUnmonitoredSlotRisk(snapshot, failedPrimary),
+    assessUnmonitoredSlotRisk(snapshot, failedPrimary, lookUp),
   );
 }
 

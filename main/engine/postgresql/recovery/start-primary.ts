@@ -54,7 +54,7 @@ export const startPrimary = defineMemberAction<PostgresClusterSnapshot, Postgres
   listMemberBlockers: listTargetBlockers,
   describeTarget: (_snapshot, { member }) => ({ starts: member }),
 
-  plan: (snapshot, target) => {
+  plan: (snapshot, target, _options, lookUp) => {
     const { member } = target;
     const startPreconditions = [
       conditions.unlocked(member),
@@ -65,23 +65,33 @@ export const startPrimary = defineMemberAction<PostgresClusterSnapshot, Postgres
       (one) => findUpstreamServer(one.memberState.state, snapshot.servers) === target && !isPausedOrDelayed(one),
     );
     const commits = planSyncReplicationCheck(target, followers.map(getStandbyApplicationName));
-    return mergePartialRecoveryPlans(assessUnmonitoredSlotRisk(snapshot, target), assessOtherManagers(snapshot), {
-      steps: [
-        buildStartStep(target, "primary", startPreconditions, [conditions.solePrimary(member)], crashRecoveryTimeoutMs),
-      ],
-      warnings: [
-        target.controlFile.kind === "value" && target.controlFile.value.isShutDown
-          ? createMessage("postgresql/warning.was-shut-down", { primary: member })
-          : createMessage("postgresql/warning.recovers-first", { primary: member }),
-        ...commits.warnings,
-      ],
-      assumptions: [...listUnchangedTopologyPreconditions(snapshot), ...startPreconditions],
-      goal: [
-        conditions.solePrimary(member),
-        ...listRecentStandbys(snapshot, target).flatMap((one) => listStandbyReplicatingPostconditions(one, target)),
-        ...commits.goal,
-      ],
-    });
+    return mergePartialRecoveryPlans(
+      assessUnmonitoredSlotRisk(snapshot, target, lookUp),
+      assessOtherManagers(snapshot),
+      {
+        steps: [
+          buildStartStep(
+            target,
+            "primary",
+            startPreconditions,
+            [conditions.solePrimary(member)],
+            crashRecoveryTimeoutMs,
+          ),
+        ],
+        warnings: [
+          target.controlFile.kind === "value" && target.controlFile.value.isShutDown
+            ? createMessage("postgresql/warning.was-shut-down", { primary: member })
+            : createMessage("postgresql/warning.recovers-first", { primary: member }),
+          ...commits.warnings,
+        ],
+        assumptions: [...listUnchangedTopologyPreconditions(snapshot), ...startPreconditions],
+        goal: [
+          conditions.solePrimary(member),
+          ...listRecentStandbys(snapshot, target).flatMap((one) => listStandbyReplicatingPostconditions(one, target)),
+          ...commits.goal,
+        ],
+      },
+    );
   },
 });
 

@@ -1,38 +1,56 @@
+import { createMessage } from "../../../../contract/i18n/message";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { PlanLookup } from "../../api/recovery";
-import type { StrandedWrites } from "../../api/safety";
+import type { FailedComparison, StrandedWrites } from "../../api/safety";
 import { compareTimelines, findTimeline } from "../history/timelines";
-import { lookUpWal } from "../history/wal-tail";
+import { describeWalGap, lookUpWal, type WalTail } from "../history/wal-tail";
 import { findServer } from "../server-lookup";
-import { type PostgresClusterSnapshot, findSolePrimary, hasStandbySignalFile } from "../snapshot";
+import {
+  type PostgresClusterSnapshot,
+  type PostgresServerSnapshot,
+  findSolePrimary,
+  hasStandbySignalFile,
+} from "../snapshot";
+import type { TimelineSwitch } from "../history/timeline-switches";
+import { getSegmentName } from "../history/wal-files";
 
 /** Counts the commits in a stopped primary's WAL after the position at which its successor's timeline branched off. */
 export function describeStrandedWrites(
   snapshot: PostgresClusterSnapshot,
   member: string,
   lookUp: PlanLookup,
-): StrandedWrites | "unread" | null {
+): StrandedWrites | FailedComparison | null {
   const server = findServer(snapshot, member);
   if (server?.memberState.kind !== "stopped" || hasStandbySignalFile(server)) return null;
   const successor = findSolePrimary(snapshot) ?? snapshot.servers.find((other) => compareTimelines(server, other) < 0);
-  if (successor?.timelineSwitches.kind !== "value") return "unread";
-  const fork = successor.timelineSwitches.value.find(({ timeline }) => timeline === findTimeline(server));
+  if (successor === undefined) return { problem: createMessage("safety/no-successor-to-compare") };
+  const { timelineSwitches } = successor;
+  if (timelineSwitches.kind !== "value") return { problem: timelineSwitches.reason };
+  const fork = timelineSwitches.value.find(({ timeline }) => timeline === findTimeline(server));
   const reading = fork === undefined ? null : lookUpWal(server, fork.endBytes, lookUp);
-  if (fork === undefined || reading?.kind !== "value") return "unread";
+  if (fork === undefined || reading === null)
+    return { problem: createMessage("postgresql/fork-unknown", { member, successor: successor.member }) };
+  if (reading.kind !== "value") return { problem: reading.reason };
   const wal = reading.value;
-  if (wal.commitCount === 0 && wal.readToBytes === null) return "unread";
+  if (wal.commitCount === 0 && wal.readToBytes === null)
+    return { problem: describeWalGap(wal, member, successor.member) };
+  return {
+    successor: successor.member,
+    lostCount: wal.commitCount,
+    command: buildListingCommand(server, fork, wal),
+    isExact: wal.readToBytes !== null,
+  };
+}
+
+/** The segments are named, because pg_waldump otherwise fails if the first file that it finds is still unused. */
+function buildListingCommand(server: PostgresServerSnapshot, fork: TimelineSwitch, wal: WalTail): string {
   const { binDirectory, dataDirectory } = server.memberConfig.settings;
   const start = [Math.floor(fork.endBytes / 2 ** 32), fork.endBytes % 2 ** 32]
     .map((half) => half.toString(16).toUpperCase())
     .join("/");
-  const command = quoteShellArgs([
-    `${binDirectory}/pg_waldump`,
-    "-p",
-    `${dataDirectory}/pg_wal`,
-    "-t",
-    String(fork.timeline),
-    "-s",
-    start,
-  ]);
-  return { successor: successor.member, lostCount: wal.commitCount, command, isExact: wal.readToBytes !== null };
+  const segments = [fork.endBytes, Math.max(fork.endBytes, wal.lastCommitBytes)].map((bytes) =>
+    getSegmentName(fork.timeline, bytes, wal.segmentBytes),
+  );
+  const options = ["-p", `${dataDirectory}/pg_wal`, "-t", String(fork.timeline), "-s", start];
+  return quoteShellArgs([`${binDirectory}/pg_waldump`, ...options, ...segments]);
 }

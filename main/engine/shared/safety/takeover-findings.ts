@@ -6,6 +6,7 @@ import { listTakeoverObstacles } from "./takeover";
 const setupFaults: readonly ShortfallKind[] = [
   "other-cluster",
   "cannot-lead",
+  "cannot-feed",
   "diverged",
   "missing-data",
   "refuses-writes",

@@ -18,6 +18,8 @@ interface ShortfallPolicy {
 const policies: Readonly<Record<ShortfallKind, ShortfallPolicy>> = {
   "other-cluster": { planned: "refuse", outage: "refuse", counts: false },
   "cannot-lead": { planned: "refuse", outage: "refuse", counts: false },
+  // The old leader of a switchover needs a source. After a failover, no server is left that would.
+  "cannot-feed": { planned: "refuse", outage: "warn", counts: true },
   excluded: { planned: "refuse", outage: "refuse", counts: false },
   down: { planned: "refuse", outage: "refuse", counts: false },
   unread: { planned: "refuse", outage: "refuse", counts: false },

@@ -118,7 +118,7 @@ export function running(id: number, gtids: string, { source, channel, variables,
   });
 }
 
-export function stopped(id: number, gtids: string, own: object = {}) {
+export function stopped(id: number, gtids: string, own: object = {}, logs: object = {}) {
   return buildMember(id, {
     liveness: read({ kind: "not-running" }),
     dataFiles: read({ ...files, ...own }),
@@ -130,6 +130,7 @@ export function stopped(id: number, gtids: string, own: object = {}) {
         { file: "bin.2", sizeBytes: 300 },
       ],
       hasRelayedEvents: false,
+      ...logs,
     }),
     bootOptions: read({ options: {}, files: ["/etc/my.cnf"], includeDirectories: [], unreadableFiles: [] }),
   });

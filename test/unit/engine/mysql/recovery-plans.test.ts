@@ -42,6 +42,30 @@ describe("the candidates for a failover", () => {
     expect(plan.titles).not.toContain("repoint db2");
   });
 
+  it("include the last replica without a binary log, with a warning", () => {
+    const last = running(2, "0-1-90", { source: 1, variables: { hasBinaryLog: false } });
+    const cluster = open([stopped(1, "0-1-90"), last]);
+    expect(cluster.targets("failover")).toEqual(["db2"]);
+    expect(cluster.plan("failover", "db2").warnings).toContainEqual({
+      code: "mysql/candidate.no-binary-log",
+      facts: { member: "db2" },
+    });
+  });
+
+  it.each([
+    ["only the process ended", { offsetBytes: 300, isWrittenSinceBoot: true }, []],
+    ["the host may have crashed", { offsetBytes: 300, isWrittenSinceBoot: false }, ["mysql/warning.log-not-synced"]],
+    [
+      "the end of the log cannot be read",
+      { offsetBytes: 200, isWrittenSinceBoot: true },
+      ["mysql/warning.unsent-lost"],
+    ],
+  ])("warn of unsent transactions only as far as there may be some: %s", (_, { offsetBytes, ...logs }, expected) => {
+    const replica = running(2, "0-1-90", { source: 1, channel: { readPosition: { file: "bin.2", offsetBytes } } });
+    const { warnings } = open([stopped(1, "0-1-90", {}, logs), replica]).plan("failover", "db2");
+    expect(warnings.map(({ code }) => code).filter((code) => /unsent-lost|not-synced/.test(code))).toEqual(expected);
+  });
+
   it.each([
     ["has errant transactions", "0-1-90,0-2-91", {}],
     ["runs a newer release series", "0-1-90", { variables: { version: "11.4.2" } }],

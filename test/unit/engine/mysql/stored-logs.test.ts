@@ -22,7 +22,21 @@ it.each([
   ["MySQL 8.4 with no transaction near the end", keepHeader(mysql8), `${uuid}:1-2`, null],
   ["an encrypted or missing log", "end\n", null, null],
 ])("reads the GTIDs of %s", (_, text, gtids, newest) => {
-  expect(parseStoredLogs(text)).toEqual({ gtids, newest, files: [], hasRelayedEvents: false });
+  expect(parseStoredLogs(text)).toEqual({
+    gtids,
+    newest,
+    files: [],
+    hasRelayedEvents: false,
+    isWrittenSinceBoot: false,
+  });
+});
+
+it.each([
+  ["age 12 uptime 8012.55", true],
+  ["age 95 uptime 40.02", false],
+  ["age -3600 uptime 40.02", false],
+])("decides from '%s' whether the log was written since the host booted", (line, expected) => {
+  expect(parseStoredLogs(`${line}\nend\n`).isWrittenSinceBoot).toBe(expected);
 });
 
 it("does not take incomplete output for an empty log", () => {

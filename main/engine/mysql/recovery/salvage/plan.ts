@@ -6,7 +6,7 @@ import { assessMissingWrites } from "../../../shared/safety/leader-replacement";
 import { planLogSalvage } from "../../../shared/safety/salvage";
 import { uniteGtids } from "../../gtid";
 import { findPositionedChannel, usesFilePositions } from "../../positions";
-import { assessLoss, measureUnsentLog } from "../../safety/loss";
+import { assessLoss, hasReceivedWholeLog, measureUnsentLog } from "../../safety/loss";
 import { isRunning, type MysqlServer, type RunningServer } from "../../snapshot";
 import { willApplyRelayLog } from "../candidates";
 import { countExtraTransactions, getHeldGtids, getReplicatedGtids } from "../history";
@@ -40,13 +40,20 @@ export function planSalvage(
   const assess = (servers: readonly MysqlServer[]): PartialRecoveryPlan =>
     mergePartialRecoveryPlans(...servers.map((other) => assessLoss(snapshot, target, other)));
   const unsent = stateUnsentLoss(source.member);
-  const leave = (loss: PartialRecoveryPlan, others = holders): SalvagePlan => ({
-    plan: mergePartialRecoveryPlans(unsent, loss, assess(others)),
+  const leave = (loss: PartialRecoveryPlan): SalvagePlan => ({
+    plan: mergePartialRecoveryPlans(unsent, loss, assess(holders)),
+    stranded: [],
+  });
+  // A process that still exists may write more before the fence ends it.
+  const beyondLog = source.memberState.kind === "stopped" ? assessUnsyncedLog(source) : unsent;
+  const needNothing = (others: readonly MysqlServer[]): SalvagePlan => ({
+    plan: mergePartialRecoveryPlans(beyondLog, assess(others)),
     stranded: [],
   });
   const estimate = assess([source]);
   const hasEstimate = (estimate.effects ?? []).length > 0;
   const mayLack = hasEstimate || source.storedLogs.kind !== "value" || source.storedLogs.value.files.length === 0;
+  if (!mayLack && hasReceivedWholeLog(snapshot, target, source)) return needNothing(holders);
   if (!mayLack && measureUnsentLog(snapshot, target, source) === null) return leave({});
   const missing = findMissingSegments(failed, target);
   if ("obstacle" in missing)
@@ -54,7 +61,7 @@ export function planSalvage(
   const { segments } = missing;
   const covered = holders.filter((other) => isCovered(failed, target, segments, other));
   const uncovered = holders.filter((other) => !covered.includes(other));
-  if (segments.length === 0) return leave({}, uncovered);
+  if (segments.length === 0) return needNothing(uncovered);
   const count = segments.reduce((sum, segment) => sum + segment.count, 0);
   const loss = assessMissingWrites({
     message: createMessage("mysql/warning.lacks", { member: target.member, other: source.member, count }),
@@ -71,11 +78,9 @@ export function planSalvage(
     ...replay.steps.map((step, at) => (at === 0 ? addPrerequisites(step, [buildReplayLoginTest(target)]) : step)),
     ...alongside.flatMap((one) => one.steps ?? []),
   ];
-  // A process that still exists may write more before the fence ends it.
-  const isLogFinal = source.memberState.kind === "stopped";
   return {
     plan: mergePartialRecoveryPlans(
-      isLogFinal ? assessUnsyncedLog(source) : unsent,
+      beyondLog,
       planLogSalvage({ ...names, loss: mergePartialRecoveryPlans(loss, assess(covered)), salvage: { steps, count } }),
       assess(uncovered),
     ),
@@ -83,11 +88,12 @@ export function planSalvage(
   };
 }
 
-function assessUnsyncedLog({ member, lastState }: MysqlServer): PartialRecoveryPlan {
-  const isSynced = lastState?.syncBinlog === 1;
+function assessUnsyncedLog({ member, lastState, storedLogs }: MysqlServer): PartialRecoveryPlan {
+  const hasHostSurvived = storedLogs.kind === "value" && storedLogs.value.isWrittenSinceBoot;
+  const isComplete = hasHostSurvived || lastState?.syncBinlog === 1;
   return stateEffect(
     "unreplicated-writes",
-    isSynced ? null : createMessage("mysql/warning.log-not-synced", { primary: member }),
+    isComplete ? null : createMessage("mysql/warning.log-not-synced", { primary: member }),
   );
 }
 

@@ -1,8 +1,10 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
-import type { HostPrerequisite } from "../../../api/recovery";
+import type { HostPrerequisite, PlanLookup } from "../../../api/recovery";
 import { findSolePrimary, type PostgresClusterSnapshot, type PostgresServerSnapshot } from "../../snapshot";
 import type { TimelineSwitch } from "../../history/timeline-switches";
 import { buildCommandAsPostgresUser, isInContainer } from "../../tools";
+import { getSegmentName } from "../../history/wal-files";
+import { lookUpWal } from "../../history/wal-tail";
 
 /**
  * Blocks making a server follow the primary if the server has applied WAL beyond the point at which the primary left its
@@ -24,6 +26,7 @@ export function listDivergenceBlockers(
 export function listDivergencePrerequisites(
   snapshot: PostgresClusterSnapshot,
   server: PostgresServerSnapshot,
+  lookUp?: PlanLookup,
 ): readonly HostPrerequisite[] {
   const fork = findFork(snapshot, server);
   const { memberConfig, latestTimeline } = server;
@@ -33,7 +36,14 @@ export function listDivergencePrerequisites(
   const { binDirectory, dataDirectory } = memberConfig.settings;
   const start = [Math.floor(fork.endBytes / 2 ** 32), fork.endBytes % 2 ** 32].map((half) => half.toString(16));
   const options = ["-p", `${dataDirectory}/pg_wal`, "-t", String(fork.timeline), "-s", start.join("/"), "-n", "1"];
-  const command = buildCommandAsPostgresUser(memberConfig, [`${binDirectory}/pg_waldump`, ...options], "stopped");
+  // Without a named segment, pg_waldump fails if the first file that it finds is still unused.
+  const wal = lookUpWal(server, fork.endBytes, lookUp);
+  const segment = wal?.kind === "value" ? [getSegmentName(fork.timeline, fork.endBytes, wal.value.segmentBytes)] : [];
+  const command = buildCommandAsPostgresUser(
+    memberConfig,
+    [`${binDirectory}/pg_waldump`, ...options, ...segment],
+    "stopped",
+  );
   return [{ kind: "finds-nothing", command, blocker: fork.blocker }];
 }
 

@@ -44,7 +44,7 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
         ],
       })),
 
-  plan: (snapshot, targetName) => {
+  plan: (snapshot, targetName, _options, lookUp) => {
     const joinContext = buildStandbySetupParameters(snapshot, targetName);
     if (joinContext === null) return emptyRecoveryPlan;
     const { primary, target, upstream, slot, joined } = joinContext;
@@ -62,7 +62,7 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
         ]),
         addPrerequisites(
           buildStartStep(target, { upstream: primary }, [conditions.solePrimary(primary.member)], joined),
-          [...listDivergencePrerequisites(snapshot, target), ...listUpstreamPrerequisites(joinContext)],
+          [...listDivergencePrerequisites(snapshot, target, lookUp), ...listUpstreamPrerequisites(joinContext)],
         ),
         ...planDropLeftoverSlots(snapshot, target),
       ],

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../../contract/i18n/messag
 import type { PlanLookup } from "../../../api/recovery";
 import { compareTimelines } from "../../history/timelines";
 import { walPageBytes } from "../../history/wal-files";
-import { lookUpWal, maxWalReadBytes, type WalTail } from "../../history/wal-tail";
+import { describeWalGap, lookUpWal, maxWalReadBytes, type WalTail } from "../../history/wal-tail";
 import { getReceivedWalPosition, type PostgresServerSnapshot } from "../../snapshot";
 
 /** The WAL that a failed primary has and its successor lacks. */
@@ -44,7 +44,7 @@ export function lookUpUnsentWal(
       maxWalReadBytes,
     );
   if (wal.readToBytes === null || wal.readToBytes < Math.max(checkpointBytes, fromBytes - maxPartialRecordBytes))
-    return toUnread(createMessage("postgresql/salvage.gap", params), wal.lastCommitBytes - fromBytes);
+    return toUnread(describeWalGap(wal, primary, target.member), wal.lastCommitBytes - fromBytes);
   return { kind: "read", wal, fromBytes, toBytes: wal.readToBytes };
 }
 
