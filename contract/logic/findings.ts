@@ -30,6 +30,21 @@ export function findSuspectedOutageFinding(findings: readonly Finding[]): Findin
   return findings.find((one) => one.mayBeCritical && (isDegraded || one.isCorroborated));
 }
 
+/** Returns true for a suspected outage whose leader's host neither this computer nor the cluster's other hosts can reach. */
+export function isProbablyDown({ level, mayBeCritical, isCorroborated }: Finding): boolean {
+  return level === "unknown" && mayBeCritical === true && isCorroborated === true;
+}
+
+/** Returns the level in which a finding is drawn. A lost host can never be confirmed, but it needs an operator now. */
+export function getShownLevel(finding: Finding): HealthLevel {
+  return isProbablyDown(finding) ? "critical" : finding.level;
+}
+
+/** Returns the level in which a cluster is drawn. */
+export function getShownClusterLevel({ level, findings }: Parameters<typeof getAlarmLevel>[0]): HealthLevel {
+  return findings.some(isProbablyDown) ? "critical" : level;
+}
+
 /**
  * Returns the level at which a monitoring system should treat a cluster. The loss of a leader's host can never be
  * confirmed, so a probable outage counts as critical, as it does for alerts.
@@ -93,6 +108,7 @@ function isAboutDownServer(finding: Pick<Finding, "kind" | "code">): boolean {
   return ["stopped", "unresponsive"].includes(getFindingKind(finding));
 }
 
+const probablyDownCode = "assess/probably-down";
 const seenOnceCode = "assess/seen-once";
 
 /**
@@ -135,6 +151,8 @@ export function getFindingMessage(
   const { code, facts, level } = finding;
   if (isFindingSeenOnlyOnce(finding))
     return { code: part === "title" ? seenOnceCode : `${seenOnceCode}.${part}`, facts: { ...facts, seenOnce: code } };
+  if (isProbablyDown(finding) && "lostHosts" in facts)
+    return { code: part === "title" ? probablyDownCode : `${probablyDownCode}.${part}`, facts };
   const messageCode = level === "unknown" && has(`${code}.doubt`) ? `${code}.doubt` : code;
   // A rule can word one situation differently without changing the message of stored findings.
   if (part === "title" && level !== "unknown" && "headline" in facts) return { code: String(facts["headline"]), facts };

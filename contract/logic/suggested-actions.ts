@@ -1,5 +1,5 @@
 import type { Assessment } from "../model/assessment";
-import { listFindingsCausedBy, listDownMembers } from "./findings";
+import { isProbablyDown, listFindingsCausedBy, listDownMembers } from "./findings";
 import type { Finding } from "../model/health";
 import type { Plan, RecoveryActionAvailability } from "../model/recovery";
 import { createMessage, type Message } from "../i18n/message";
@@ -18,13 +18,14 @@ export interface SuggestedAction {
 /**
  * Lists the recoveries that resolve a finding, starting with those that can run now. Targets are tried in their listed
  * order, which is best first. An unconfirmed finding gets no suggestions, because the cluster must not be changed on a
- * suspicion.
+ * suspicion. The exception is the failover from a lost host, whose plan asks for the missing proof.
  */
 export function listSuggestedActions(
   finding: Finding,
   findings: readonly Finding[],
   recoveries: readonly RecoveryActionAvailability[],
 ): readonly SuggestedAction[] {
+  if (isProbablyDown(finding)) return suggestFailover(finding, findings, recoveries);
   if (finding.level === "unknown") return [];
   const relatedFindings = [finding, ...listFindingsCausedBy(finding, findings)].filter(
     ({ level }) => level !== "unknown",
@@ -33,19 +34,39 @@ export function listSuggestedActions(
   const offered = new Map<string, SuggestedAction>();
   for (const one of relatedFindings)
     for (const offer of recoveries) {
-      if (offered.has(offer.action) || !offer.answers.includes(one.code) || !hasApplicableTarget(offer)) continue;
-      const target = chooseTarget(offer, one, findings);
-      if (target === undefined && offer.targets.length > 0) continue;
-      const blockers = [...offer.objections, ...(target?.objections ?? [])];
-      offered.set(offer.action, {
-        action: offer.action,
-        risk: offer.risk,
-        target: target?.target ?? null,
-        objections: blockers,
-      });
+      if (offered.has(offer.action) || !offer.answers.includes(one.code)) continue;
+      const suggestion = toSuggestion(offer, one, findings);
+      if (suggestion !== null) offered.set(offer.action, suggestion);
     }
   const suggestions = [...offered.values()];
   return suggestions.toSorted((one, other) => Number(one.objections.length > 0) - Number(other.objections.length > 0));
+}
+
+/** Suggests one failover: the first that can run, or else the riskiest, whose objections no attestation removes. */
+function suggestFailover(
+  finding: Finding,
+  findings: readonly Finding[],
+  recoveries: readonly RecoveryActionAvailability[],
+): readonly SuggestedAction[] {
+  const failovers = recoveries
+    .filter((offer) => hasRecoveryTrait(offer, "failover") && offer.answers.includes(finding.code))
+    .flatMap((offer) => toSuggestion(offer, finding, findings) ?? []);
+  const open = failovers.find(({ objections }) => objections.length === 0);
+  const chosen = open ?? failovers.toSorted((one, other) => other.risk.localeCompare(one.risk))[0];
+  return chosen === undefined ? [] : [chosen];
+}
+
+/** Returns null if the recovery has no target that concerns the finding. */
+function toSuggestion(
+  offer: RecoveryActionAvailability,
+  finding: Finding,
+  findings: readonly Finding[],
+): SuggestedAction | null {
+  if (!hasApplicableTarget(offer)) return null;
+  const target = chooseTarget(offer, finding, findings);
+  if (target === undefined && offer.targets.length > 0) return null;
+  const objections = [...offer.objections, ...(target?.objections ?? [])];
+  return { action: offer.action, risk: offer.risk, target: target?.target ?? null, objections };
 }
 
 const maxAvailableActions = 3;

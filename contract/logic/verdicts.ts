@@ -4,7 +4,7 @@ import type { ClusterLoadDistribution } from "../model/balance";
 import { findImbalancedMembers } from "./balance-limits";
 import { getFindingKind, hasTrait, isSharedMessage } from "./traits";
 import { describeSoundReplication, describeVerification } from "./verification";
-import { listDownMembers, getFindingMessage } from "./findings";
+import { getShownClusterLevel, listDownMembers, getFindingMessage } from "./findings";
 import type { Finding, HealthLevel, FindingKind } from "../model/health";
 import { compareSeverity, getMostSevereLevel } from "./level";
 import { createMessage, type Message } from "../i18n/message";
@@ -30,7 +30,7 @@ type VerdictInput = Pick<
 /** Returns the status of a cluster at the time of its last poll. */
 export function getStatusAtLastPoll(assessment: VerdictInput): ClusterStatus {
   return {
-    health: assessment.level,
+    health: getShownClusterLevel(assessment),
     balance: evaluateBalance(assessment).level,
     consistency: evaluateConsistency(assessment).level,
   };

@@ -31,7 +31,7 @@ import { trackDataTransferProgress } from "./move-progress";
 import { lostRedundancyRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 import { deriveRiskLevel } from "../../contract/logic/plan-risk";
-import { hostUnreachableCode } from "../../contract/model/host-codes";
+import { corroborateFindings } from "./lost-hosts";
 
 export interface AssessmentInput<
   F extends SettingFields,
@@ -130,19 +130,19 @@ export function buildAssessment<
     detected.length > 0
       ? consistency.witnesses
       : trackUnexplainedDisagreements(traits, consistency.witnesses, input.previous, takenAt);
-  const found = linkFindingCauses(
+  const linked = linkFindingCauses(
     [...engine.health, ...host.health, ...anomalyRules] as readonly HealthRule<unknown>[],
     [
       ...detected,
       ...evaluateRules(disagreementRules, { checks, takenAt, isOneShot: input.isOneShot }),
       ...evaluateRules(backupRules, input.backups ?? []),
     ],
-  )
+  );
+  const found = (input.isUpstreamLost === true ? corroborateFindings(linked) : linked)
     .map((finding) => ({
       ...finding,
       traits: traits[finding.code] ?? [],
       firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
-      ...(input.isUpstreamLost === true && isExplainedByLostHost(finding) && { isCorroborated: true as const }),
     }))
     .map((finding) => (input.confirmsCriticalFindings === true ? requireSecondPoll(input.previous, finding) : finding));
   const { findings, setAside } = suppressMaintenanceFindings(found, maintained, (member) => nodeByMember.get(member));
@@ -217,14 +217,6 @@ function groupCoLocatedMembers(entries: readonly EngineMember[]): readonly Reado
   const byHost = new Map<string, Set<string>>();
   for (const { node, member } of entries) byHost.set(node, (byHost.get(node) ?? new Set()).add(member));
   return [...byHost.values()].filter(({ size }) => size > 1);
-}
-
-/**
- * Returns true for the findings that a leader's lost host corroborates: a possible outage, and the host's own finding,
- * which is all that remains if the cluster has already elected another leader.
- */
-function isExplainedByLostHost({ mayBeCritical, code, reason }: Finding): boolean {
-  return mayBeCritical === true || (code === hostUnreachableCode && reason?.code === "ssh/lost-to-peers");
 }
 
 function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonly Finding[] {

@@ -13,6 +13,7 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import { hasRoleTrait } from "../../contract/logic/traits";
 import { findNewRunBlocker } from "../recovery/plan/guards";
 import { checkFailoverReadiness, type FailoverReadiness } from "../leaders/failover-readiness";
+import { isProbablyDown } from "../../contract/logic/findings";
 
 /** A recovery to start automatically, together with the finding (detected problem) that the recovery should fix. */
 export type AutoRecoveryRequest = Pick<ScheduledRecovery, "action" | "target" | "mode"> & {
@@ -173,6 +174,8 @@ export function listStoppedMembers({ members }: Assessment): readonly string[] {
  * given problem.
  */
 function isCorrelatedFailure(row: ClusterSummary, { firstSeenAt }: Finding, nowMs: number): boolean {
+  // A lost host has its own rule, under which clusters that share it do not hold each other.
+  if (row.worstFinding !== null && isProbablyDown(row.worstFinding)) return false;
   const since = row.worstFinding?.firstSeenAt ?? -Infinity;
   return downgradeStaleHealthLevel(row, nowMs) === "critical" && Math.abs(firstSeenAt - since) < correlatedFailureMs;
 }

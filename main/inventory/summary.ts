@@ -1,7 +1,11 @@
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import { getNumericMetricValue } from "../../contract/logic/balance-limits";
-import { listConsequentFindingsChronologically, listRootCauseFindings } from "../../contract/logic/findings";
+import {
+  getShownClusterLevel,
+  listConsequentFindingsChronologically,
+  listRootCauseFindings,
+} from "../../contract/logic/findings";
 import type { Cluster } from "../../contract/model/inventory";
 import { getMostSevereLevel } from "../../contract/logic/level";
 import type { Mute } from "../../contract/model/mutes";
@@ -54,7 +58,7 @@ export function buildClusterSummary(
     dependencies: listClusterDependencies(cluster),
     reachableNodeCount:
       assessment?.nodes.filter(({ reachability }) => reachability.state === "reachable").length ?? null,
-    level: assessment?.level ?? "unknown",
+    level: assessment === null ? "unknown" : getShownClusterLevel(assessment),
     ...(assessment !== null && { status: getStatusAtLastPoll(assessment), hosts: summarizeHosts(assessment) }),
     unknowns: assessment?.unknowns ?? 0,
     worstFinding: worst,

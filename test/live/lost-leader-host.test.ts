@@ -19,7 +19,9 @@ const cases = [
     prepare: runEverywhere("redis-cli config set cluster-node-timeout 600000"),
     outage: "redis-cluster/ShardWithoutMaster",
   },
-  { engine: "redis-replication", outage: "redis-replication/NoMaster" },
+  { engine: "redis-replication", outage: "redis-replication/NoMaster", failover: "redis-replication/failover" },
+  { engine: "postgresql", outage: "postgresql/NoPrimary", failover: "postgresql/failover-on-attestation" },
+  { engine: "mysql", cluster: "mariadb", outage: "mysql/NoPrimary", failover: "mysql/failover-on-attestation" },
   // These two elect another leader within seconds, so only the lost host remains to be reported.
   { engine: "etcd" },
   { engine: "zookeeper" },
@@ -30,13 +32,13 @@ const cases = [
   },
 ];
 
-describe.each(cases)("a leader's host that loses power", ({ engine, prepare, outage }) => {
-  it.skipIf(checkLabRequirements(engine) !== null)(
+describe.each(cases)("a leader's host that loses power", ({ engine, cluster = engine, prepare, outage, failover }) => {
+  it.skipIf(checkLabRequirements(cluster) !== null)(
     `live: ${engine} / lost-to-peers: the other hosts confirm the loss, without waiting for a timeout`,
     async () => {
-      const { lab, console } = await startDedicatedCluster(engine, { watch: true, prepare });
+      const { lab, console } = await startDedicatedCluster(engine, { recipe: cluster, watch: true, prepare });
       const { clusterId, members } = await console.until((now) => now.level !== "unknown" && now.ifGone.length > 0);
-      const leader = members.find(({ role }) => /leader|master/.test(JSON.stringify(role.value))).node;
+      const leader = members.find(({ role }) => /leader|master|primary/.test(JSON.stringify(role.value))).node;
       const listCorroborated = async () =>
         (await console.ask("cluster:read", { clusterId })).findings.flatMap((one) =>
           one.isCorroborated ? one.code : [],
@@ -47,6 +49,14 @@ describe.each(cases)("a leader's host that loses power", ({ engine, prepare, out
       if (outage === undefined) return;
       await expect.poll(listCorroborated, patiently).toContain(outage);
       await expect.poll(() => console.alarms.map(({ kind }) => kind), patiently).toContain("critical");
+      const readRow = async () => (await console.ask("fleet:read", undefined))[0];
+      expect(await readRow()).toMatchObject({ level: "critical", worstFinding: { facts: { lostHosts: leader } } });
+      if (failover === undefined) return;
+
+      // The fleet's button is offered once no replica hears from the leader, and its plan is not refused.
+      await expect.poll(async () => (await readRow()).act?.action, patiently).toBe(failover);
+      const run = await console.recover(failover, (await readRow()).act.target);
+      expect(run.state).toBe("done");
     },
   );
 });

@@ -1,4 +1,6 @@
 import {
+  getShownLevel,
+  isProbablyDown,
   getAlarmLevel,
   getFindingCause,
   getFindingMessage,
@@ -6,7 +8,7 @@ import {
 } from "../../../contract/logic/findings";
 import type { Finding, HealthLevel } from "../../../contract/model/health";
 import { compareSeverity, getMostSevereLevel } from "../../../contract/logic/level";
-import { createMessage } from "../../../contract/i18n/message";
+import { type Message, createMessage } from "../../../contract/i18n/message";
 import { clusterStatusCategories } from "../../../contract/model/status";
 import { evaluateBalance, evaluateConsistency, getVerdictHeadline } from "../../../contract/logic/verdicts";
 import { failCommand, joinSentences, type CommandContext } from "../context";
@@ -15,6 +17,10 @@ import { formatExitCauses, readExitCauses, toExitCauseJson } from "../exit-cause
 import { isKnownMessageCode, printTable, addTranslatedText, type TableCell } from "../output";
 import { formatRunHeadline, shortenRunId, toRunSummaryJson } from "../run-text";
 import { withClusterStatus, type PolledCluster } from "./status-source";
+import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
+import { quoteShellArgs } from "../../ssh/quote";
+import { stripEnginePrefix } from "../run-text";
+import type { Assessment } from "../../../contract/model/assessment";
 
 /** The monitoring-plugin exit code for each health level. `nagiosStatusNames` lists the status name for each code. */
 const pluginExitCodes: Readonly<Record<HealthLevel, number>> = {
@@ -58,12 +64,34 @@ function formatOpenRuns({ translate }: CommandContext, { openRuns }: PolledClust
   });
 }
 
+/** Gives the command that replaces a leader whose host is probably down, or the reason why that is not possible now. */
+function describeFailover({ translate }: CommandContext, finding: Finding, assessment: Assessment): Message | null {
+  if (!isProbablyDown(finding)) return null;
+  const [failover] = listSuggestedActions(finding, assessment.findings, assessment.recoveries);
+  if (failover === undefined) return null;
+  const [objection] = failover.objections;
+  if (objection !== undefined) return createMessage("cli/failover-blocked", { reason: translate(objection) });
+  const target = failover.target === null ? [] : [failover.target];
+  const command = quoteShellArgs([
+    "evenkeel",
+    "recover",
+    assessment.name,
+    stripEnginePrefix(failover.action),
+    ...target,
+  ]);
+  return createMessage("cli/next.failover", { command });
+}
+
 function formatDetails(context: CommandContext, polled: PolledCluster): readonly string[] {
   const findings = listRootCauseFindings(polled.assessment.findings);
   return [
     ...findings.flatMap((one) => {
       const cause = getFindingCause(one, isKnownMessageCode);
-      return [`[${one.level}] ${describeFinding(context, one)}`, ...(cause ? [`  ${context.translate(cause)}`] : [])];
+      const notes = [cause, describeFailover(context, one, polled.assessment)].filter((note) => note !== null);
+      return [
+        `[${getShownLevel(one)}] ${describeFinding(context, one)}`,
+        ...notes.map((note) => `  ${context.translate(note)}`),
+      ];
     }),
     ...formatOpenRuns(context, polled),
   ];

@@ -9,6 +9,7 @@ import {
 } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import {
+  getShownLevel,
   listConsequentFindingsChronologically,
   listDownMembers,
   getFindingCause,
@@ -98,8 +99,8 @@ function WorstFinding(props: FindingProps & { readonly alsoCritical: readonly Fi
   const down = Object.values(finding.facts).includes(all.join(", ")) ? [] : all;
   const best = shown.find(({ objections }) => objections.length === 0);
   return (
-    <section className="incident" data-level={finding.level} aria-label={t("ui/now")}>
-      <HealthLevelIcon level={finding.level} size={22} />
+    <section className="incident" data-level={getShownLevel(finding)} aria-label={t("ui/now")}>
+      <HealthLevelIcon level={getShownLevel(finding)} size={22} />
       <div style={{ gridColumn: "2 / 4" }}>
         <h2>
           {translateMessage(getFindingMessage(finding, has))} <FindingAge sinceMs={finding.firstSeenAt} />
@@ -327,11 +328,11 @@ function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
   return (
     <li className="row" style={{ alignItems: "start" }}>
       <span style={{ paddingTop: 2 }}>
-        <HealthLevelIcon level={finding.level} />
+        <HealthLevelIcon level={getShownLevel(finding)} />
       </span>
       <details className="grow bare">
         <summary>
-          <span className="told" data-level={finding.level} style={{ fontWeight: 500 }}>
+          <span className="told" data-level={getShownLevel(finding)} style={{ fontWeight: 500 }}>
             {translateMessage(getFindingMessage(finding, has))}
           </span>{" "}
           <span className="dim small nowrap">{age}</span> <IconChevronDown size={12} className="dim" aria-hidden />

@@ -2,7 +2,7 @@ import { Button } from "@mantine/core";
 import { memo, type ReactElement } from "react";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { getFindingMessage, getShortFindingMessage } from "../../../contract/logic/findings";
+import { isProbablyDown, getFindingMessage, getShortFindingMessage } from "../../../contract/logic/findings";
 import type { Finding } from "../../../contract/model/health";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
@@ -40,6 +40,9 @@ export const IncidentCard = memo(function IncidentCard({
             {translateMessage(getFindingMessage(worstFinding, has))}{" "}
             {isOld ? <DataAge {...cluster} /> : <IncidentAge sinceMs={worstFinding.firstSeenAt} />}
           </p>
+        )}
+        {worstFinding?.reason !== undefined && isProbablyDown(worstFinding) && (
+          <p>{translateMessage(worstFinding.reason)}</p>
         )}
         <Consequences findings={consequences} />
         {action !== null && (

@@ -1,0 +1,55 @@
+import { describe, expect, it } from "vitest";
+import { formatMessage } from "../../../contract/i18n/format-message";
+import { getFindingMessage } from "../../../contract/logic/findings";
+import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
+import { buildTrayStatusSummary } from "../../../main/alerts/attention";
+import { corroborateFindings } from "../../../main/assess/lost-hosts";
+import { catalogues } from "../../../main/catalogue";
+import { engines } from "../../../main/engine/registry";
+import { buildClusterSummary } from "../../../main/inventory/summary";
+import { assessCase } from "../../../tools/record/evaluate-case";
+import { fakeCluster } from "../../support/fake-service";
+
+describe.each([
+  ["postgresql", "primary-host-gone"],
+  ["mysql", "leader-unseen"],
+])("%s, when the primary's host is unreachable", (engine, recording) => {
+  const unseen = engines.find(({ id }) => id === engine).open((one) => assessCase(one, recording));
+  const reason = { code: "ssh/lost-to-peers", facts: { node: "db-1", peers: "db-2, db-3" } };
+  // An assessment of a recording has no findings about hosts.
+  const host = {
+    ...{ code: "linux/NodeUnreachable", level: "unknown", subject: { kind: "node", node: "db-1" } },
+    ...{ facts: {}, reason, evidence: [], firstSeenAt: 0, explainedBy: null },
+  };
+  const lost = { ...unseen, findings: corroborateFindings([...unseen.findings, host]) };
+  const action = `${engine}/failover-on-attestation`;
+  const withObjections = (objections) => ({
+    ...lost,
+    recoveries: lost.recoveries.map((one) => (one.action === action ? { ...one, objections } : one)),
+  });
+
+  it("offers nothing while only this computer has lost it", () => {
+    const row = buildClusterSummary(fakeCluster, unseen, null);
+    expect(row.level).not.toBe("critical");
+    expect(row.act).toBeNull();
+  });
+
+  it("is shown as probably down, with the evidence and the failover, once its peers have lost it too", () => {
+    const row = buildClusterSummary(fakeCluster, withObjections([]), null);
+    expect(row).toMatchObject({ level: "critical", status: { health: "critical" }, act: { action } });
+    expect(row.worstFinding.reason).toEqual(reason);
+    const title = getFindingMessage(row.worstFinding, () => true);
+    expect(formatMessage(catalogues.en, "en", title)).toBe("db-1 is probably down.");
+    expect(buildTrayStatusSummary([row], lost.takenAt, catalogues.en, "en").level).toBe("critical");
+  });
+
+  it("gives the one reason that blocks the failover", () => {
+    const objections = [{ code: "fake/still-replicates", facts: {} }];
+    const blocked = withObjections(objections);
+    const row = buildClusterSummary(fakeCluster, blocked, null);
+    expect(row.act).toBeNull();
+    expect(listSuggestedActions(row.worstFinding, blocked.findings, blocked.recoveries)).toMatchObject([
+      { action, objections },
+    ]);
+  });
+});
