@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../contract/i18n/message";
+import { isKnownMessageCode } from "./output";
 
 export interface PasswordSources {
   readonly isTerminal: boolean;
@@ -9,7 +10,7 @@ export interface PasswordSources {
 
 /**
  * Restates a problem of discovery with the step that solves it on the command line. The general texts refer to the
- * window, or to the settings of a cluster that is not saved yet.
+ * window, or to the settings of a cluster that is not saved yet. An engine words its own problem in the message `CODE.cli`.
  */
 export function adviseCommandLine(problem: Message, sources: PasswordSources, clusterName: string): Message {
   const { code, facts } = problem;
@@ -23,8 +24,6 @@ export function adviseCommandLine(problem: Message, sources: PasswordSources, cl
         : createMessage("cli/advice.file-password-rejected", { ...facts, path: sources.path });
     case "wire/client-certificate-missing":
       return createMessage("cli/advice.client-certificate", facts);
-    case "mysql/no-login":
-      return createMessage("cli/advice.service-user", facts);
     case "ssh/host-key-unknown":
       return createMessage("cli/asked.host-key-unknown", facts);
     case "ssh/passphrase-missing":
@@ -41,6 +40,6 @@ export function adviseCommandLine(problem: Message, sources: PasswordSources, cl
     case "discover/address-unresolved":
       return createMessage("cli/advice.host-for", { ...facts, name: clusterName });
     default:
-      return problem;
+      return isKnownMessageCode(`${code}.cli`) ? { code: `${code}.cli`, facts } : problem;
   }
 }

@@ -67,7 +67,7 @@ export function createDialler(deps: DiallerDeps): Dialler {
 
   /** For a refusal that sshd called a ban, but that is none. */
   function createPlainRefusal(target: DialTarget): SshError {
-    return new SshError("dial-refused", node, { target: formatDialTarget(target), problem: "open failed" });
+    return new SshError("dial-refused", node, { target: formatDialTarget(target), problem: "ssh/open-failed" });
   }
 
   async function forwardTcp(target: DialTarget, deadlineMs: number): Promise<Duplex> {

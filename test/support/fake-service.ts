@@ -163,6 +163,7 @@ export function createFakeEngine(
   );
   return defineEngine<SettingFields, Probes, FakeClusterState>({
     ...emptyEngineDefaults,
+    traits: { "fake/role.primary": ["leads"], "fake/role.stopped": ["stopped"] },
     evaluateCondition: evaluate,
     // The switch "NAME runs" stands for the process of the member NAME, and "NAME leads" for its role.
     members: (now) =>

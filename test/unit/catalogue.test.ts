@@ -89,8 +89,8 @@ describe("the message catalogue", () => {
     const errors = own.matchAll(/new (?:Error|RangeError|ChannelRefusedError|MasterExitedError)\(("[^"]*")\)/g);
     const reported = [...facts, ...errors].map((found) => (found[1] ?? "").slice(1, -1));
     // Skips text that starts with external output. Also skips the error for an invalid shell argument, which is a
-    // programming error that users never see.
-    const others = /^(?:\$\{|an argument holds)/;
+    // programming error that users never see, and the relay's protocol errors, which are shown as `ssh/relay.garbled`.
+    const others = /^(?:\$\{|an argument holds|a frame |the window is exceeded)/;
     expect(reported.filter((text) => english[text] === undefined && !others.test(text))).toEqual([]);
   });
 

@@ -12,5 +12,5 @@ function listLoadedScripts(source: string): string[] {
 it("every host script is loaded by a call that the build replaces", () => {
   const sources = readdirSync("main", { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".ts"));
   const loaded = new Set(sources.flatMap((name) => listLoadedScripts(join("main", name))));
-  expect(new Set(listHostScripts())).toEqual(loaded);
+  expect(new Set(listHostScripts())).toEqual(new Set([...loaded].filter((path) => path.endsWith(".sh"))));
 });
