@@ -35,7 +35,7 @@ it("counts what a promotion by hand lost, recommends a way back that works, and 
   await core.read(clusterId);
   for (const standby of ["keel-2", "keel-3"]) lab.kill(standby);
   for (const table of ["a", "b", "c"]) await lab.psql("keel-1", `CREATE TABLE lost_${table} ()`);
-  const dataDirectory = (await lab.psql("keel-1", "SHOW data_directory")).trim();
+  const [{ data_directory: dataDirectory }] = await lab.psql("keel-1", "SHOW data_directory");
   await lab.killPrimary();
   putUnusedSegmentFirst(`${dataDirectory}/pg_wal`);
   await lab.start("keel-2");
