@@ -1,4 +1,4 @@
-import { listRootCauseFindings } from "./findings";
+import { getShownLevel, listRootCauseFindings } from "./findings";
 import type { Finding, HealthLevel } from "../model/health";
 import { isRunSideEffect } from "./run-effects";
 import { compareSeverity } from "./level";
@@ -14,6 +14,8 @@ import { hasRoleTrait } from "./traits";
 export interface FindingTimeSpan extends TimeInterval {
   /** The finding as it was when it was most severe during this time span. */
   readonly finding: Finding;
+  /** When it became that severe, if that was after the span began. */
+  readonly worsenedMs?: number;
   readonly end: EventActivePeriod["end"];
   /** How many times the finding was raised during the span. */
   readonly times: number;
@@ -70,12 +72,14 @@ export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): 
 }
 
 function mergeSpans(one: FindingTimeSpan, next: FindingTimeSpan): FindingTimeSpan {
-  const isWorse = compareSeverity(next.finding.level, one.finding.level) < 0;
+  const isWorse = compareSeverity(getShownLevel(next.finding), getShownLevel(one.finding)) < 0;
+  const worsenedMs = isWorse ? next.fromMs : one.worsenedMs;
   return {
     fromMs: one.fromMs,
     untilMs: Math.max(one.untilMs, next.untilMs),
     end: next.end,
     finding: isWorse ? next.finding : one.finding,
+    ...(worsenedMs !== undefined && { worsenedMs }),
     times: one.times + next.times,
   };
 }

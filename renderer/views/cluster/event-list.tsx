@@ -53,7 +53,11 @@ export function EventList({ clusterId, all, spanMs, show, showLogs }: EventListP
           <Fragment key={`${one.fromMs} ${one.kind} ${describeEvent(one)}`}>
             {owners[at] !== undefined && owners[at] !== owners[at - 1] && <IncidentHeading incident={owners[at]} />}
             <li className={owners[at] && "in-incident"}>
-              <button type="button" className="plain-button link" onClick={() => show(one.fromMs)}>
+              <button
+                type="button"
+                className="plain-button link"
+                onClick={() => show((one.kind === "finding" ? one.worsenedMs : undefined) ?? one.fromMs)}
+              >
                 <Timestamp atMs={one.fromMs} />
               </button>
               <EventIcon event={one} />

@@ -39,6 +39,7 @@ it("merges a finding that clears briefly and returns, at any level, into one occ
     [0, 20, 2, "critical"],
     [40, 41, 1, "watch"],
   ]);
+  expect(courses.map(({ worsenedMs }) => worsenedMs)).toEqual([10 * minuteMs, undefined]);
 });
 
 it.each([
