@@ -312,7 +312,7 @@ export interface RecoveryAction<S> {
   readonly preparesMembers?: true;
   /** Set for an optional installation on the hosts. No outage needs it, so the preflight check leaves it out. */
   readonly isSetup?: true;
-  /** Set by `shared/cold-start`, which applies the rules for a start to the cluster as it will be at each member's turn. */
+  /** Set by `shared/start/cold-start`, which applies the rules for a start to the cluster as it will be at each member's turn. */
   readonly ordersStarts?: true;
   /** Set if every plan replaces the cluster's last leader. */
   readonly replaces?: Replacement;
