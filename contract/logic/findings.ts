@@ -35,6 +35,13 @@ export function isProbablyDown({ level, mayBeCritical, isCorroborated }: Finding
   return level === "unknown" && mayBeCritical === true && isCorroborated === true;
 }
 
+/** Lists the root causes for a reader, without a lost host's own finding if the outage already names that host. */
+export function listDistinctRootCauses(findings: readonly Finding[]): readonly Finding[] {
+  const roots = listRootCauseFindings(findings);
+  if (!roots.some((one) => isProbablyDown(one) && "lostHosts" in one.facts)) return roots;
+  return roots.filter(({ subject, isCorroborated }) => subject.kind !== "node" || isCorroborated !== true);
+}
+
 /** Returns the level in which a finding is drawn. A lost host can never be confirmed, but it needs an operator now. */
 export function getShownLevel(finding: Finding): HealthLevel {
   return isProbablyDown(finding) ? "critical" : finding.level;

@@ -4,6 +4,7 @@ import {
   getAlarmLevel,
   getFindingCause,
   getFindingMessage,
+  listDistinctRootCauses,
   listRootCauseFindings,
 } from "../../../contract/logic/findings";
 import type { Finding, HealthLevel } from "../../../contract/model/health";
@@ -83,7 +84,7 @@ function describeFailover({ translate }: CommandContext, finding: Finding, asses
 }
 
 function formatDetails(context: CommandContext, polled: PolledCluster): readonly string[] {
-  const findings = listRootCauseFindings(polled.assessment.findings);
+  const findings = listDistinctRootCauses(polled.assessment.findings);
   return [
     ...findings.flatMap((one) => {
       const cause = getFindingCause(one, isKnownMessageCode);

@@ -14,7 +14,7 @@ import {
   listDownMembers,
   getFindingCause,
   getFindingMessage,
-  listRootCauseFindings,
+  listDistinctRootCauses,
   getShortFindingMessage,
 } from "../../../contract/logic/findings";
 import { listExitedMembers, maxExitCauses } from "../../../contract/logic/exit-cause";
@@ -48,7 +48,7 @@ export const ClusterFindingList = memo(function ClusterFindingList(assessment: F
   const runs = useStore((state) => state.runs);
   const own = Object.values(runs).filter(({ clusterId }) => clusterId === assessment.clusterId);
   const nowMs = useTimeDerivedValue((now) => (own.some(({ endedAt }) => endedAt === null) ? now : 0));
-  const roots = listRootCauseFindings(assessment.findings);
+  const roots = listDistinctRootCauses(assessment.findings);
   const expected = roots.filter((one) => findRunningCause(one, own, nowMs) !== undefined);
   const notice = expected.length === 0 ? null : <ExpectedFindings findings={expected} />;
   const [worst, ...rest] = roots.filter((one) => !expected.includes(one));

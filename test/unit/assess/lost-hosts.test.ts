@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { getFindingMessage } from "../../../contract/logic/findings";
+import { getFindingMessage, listDistinctRootCauses } from "../../../contract/logic/findings";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import { buildTrayStatusSummary } from "../../../main/alerts/attention";
 import { corroborateFindings } from "../../../main/assess/lost-hosts";
@@ -40,6 +40,8 @@ describe.each([
     expect(row.worstFinding.reason).toEqual(reason);
     const title = getFindingMessage(row.worstFinding, () => true);
     expect(formatMessage(catalogues.en, "en", title)).toBe("db-1 is probably down.");
+    expect(formatMessage(catalogues["zh-CN"], "zh-CN", title)).toBe("db-1 很可能已宕机。");
+    expect(listDistinctRootCauses(lost.findings).map(({ code }) => code)).not.toContain(host.code);
     expect(buildTrayStatusSummary([row], lost.takenAt, catalogues.en, "en").level).toBe("critical");
   });
 
