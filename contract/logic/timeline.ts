@@ -97,7 +97,9 @@ export function buildEventTimeline(
   const found = spans
     .filter((span) => !isRunSideEffect(span, runs))
     .filter(({ finding }) => finding.explainedBy === null || cyclicRootCodes.has(finding.code))
-    .filter(({ finding, fromMs, untilMs }) => getShownLevel(finding) !== "unknown" || untilMs - fromMs >= minUnconfirmedMs)
+    .filter(
+      ({ finding, fromMs, untilMs }) => getShownLevel(finding) !== "unknown" || untilMs - fromMs >= minUnconfirmedMs,
+    )
     .map((span): TimelineEvent => ({ kind: "finding", ...span }));
   const done = runs.map((run): TimelineEvent => ({ kind: "run", fromMs: run.approvedAt, run }));
   const changes = history.episodes.flatMap(({ told, fromMs }) =>
