@@ -87,8 +87,18 @@ async function inTheDark(page: Page, name: string): Promise<void> {
 function textBelow(path: string): string {
   return readdirSync(path, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => readFileSync(join(entry.parentPath, entry.name), "latin1"))
+    .map((entry) => readIfPresent(join(entry.parentPath, entry.name)))
     .join("\n");
+}
+
+/** Chromium renames its temporary files while they are being listed. */
+function readIfPresent(path: string): string {
+  try {
+    return readFileSync(path, "latin1");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
+    throw error;
+  }
 }
 
 function expectNoSecretIn(text: string): void {
