@@ -1,6 +1,8 @@
+import { Portal } from "@mantine/core";
 import { lazy, Suspense, useEffect, type ReactElement } from "react";
 import { create } from "zustand";
 import { useStore } from "../../state/store";
+import { getNoticeContainer } from "./notice-slot";
 
 const PreflightNotice = lazy(async () => ({ default: (await import("../cluster/preflight")).PreflightNotice }));
 
@@ -34,6 +36,7 @@ export function AddedClusterNotices(): ReactElement | null {
   }, [criticalId]);
   if (savedIds === "") return null;
   return (
+<Portal target={getNoticeContainer()}>
     <Suspense>
       {savedIds.split(" ").map((clusterId) => (
         <div key={clusterId} hidden={clusterId !== shownId}>
@@ -41,5 +44,6 @@ export function AddedClusterNotices(): ReactElement | null {
         </div>
       ))}
     </Suspense>
+</Portal>
   );
 }

@@ -17,6 +17,7 @@ import { ServerTable } from "./servers";
 import { Timeline } from "./timeline";
 import { selectWorkloadMetric } from "./timeline-model";
 import { FailureImpactCard } from "./failure-impact-card";
+import { NoticeSlot } from "../add-cluster/notice-slot";
 
 /**
  * An empty list of recovery actions, used in place of the real list while the cluster's data is stale, so that no
@@ -38,6 +39,7 @@ export function ClusterHealthTab({ assessment, atMs }: OverviewProps): ReactElem
   const load = useStableValue(selectWorkloadMetric(assessment));
   return (
     <>
+      <NoticeSlot />
       {atMs === null && assessment.level !== "ok" && <LikelyCauseAlerts clusterId={assessment.clusterId} />}
       <HealthSummary assessment={assessment} />
       {/* The timeline must end at the present even when the rest of the page shows a past time, so reset the viewed time to null (live). */}

@@ -113,7 +113,6 @@ export function PreflightNotice(props: { readonly clusterId: string; readonly di
       withCloseButton
       closeButtonLabel={t("discover/preflight.dismiss")}
       onClose={props.dismiss}
-      mb="sm"
     >
       {reply === null ? (
         <PreflightRunning />

@@ -33,6 +33,16 @@ interface CutRow {
   other: number;
 }
 
+/** Returns null for a process that has exited since it was listed, such as a command's `sleep`. */
+function readProcessName(pid: number): string | null {
+  try {
+    return readFileSync(`/proc/${pid}/comm`, "utf8").trim();
+  } catch (error) {
+    if (["ENOENT", "ESRCH"].includes((error as NodeJS.ErrnoException).code ?? "")) return null;
+    throw error;
+  }
+}
+
 function momentOf(record: string): Moment {
   if (existsSync(join(record, "rc"))) return "after its end, before it was read";
   if (existsSync(join(record, "started"))) return "while it runs";
@@ -144,8 +154,7 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
       .runDurably(id, buildMarkerCommand("cut", `until [ -e ${go} ]; do sleep 0.05; done; exit 3`), limits);
     while (effects("cut") === 0) await pause(20);
     for (const pid of listDescendantPids(sshd.pid)) {
-      const name = readFileSync(`/proc/${pid}/comm`, "utf8").trim();
-      if (name === "sshd") process.kill(pid, "SIGKILL");
+      if (readProcessName(pid) === "sshd") process.kill(pid, "SIGKILL");
     }
     expect(await running).toEqual({ kind: "unseen" });
     access.retryNow(["node"]);
