@@ -36,14 +36,14 @@ export function AddedClusterNotices(): ReactElement | null {
   }, [criticalId]);
   if (savedIds === "") return null;
   return (
-<Portal target={getNoticeContainer()}>
-    <Suspense>
-      {savedIds.split(" ").map((clusterId) => (
-        <div key={clusterId} hidden={clusterId !== shownId}>
-          <PreflightNotice clusterId={clusterId} dismiss={() => dismiss(clusterId)} />
-        </div>
-      ))}
-    </Suspense>
-</Portal>
+    <Portal target={getNoticeContainer()}>
+      <Suspense>
+        {savedIds.split(" ").map((clusterId) => (
+          <div key={clusterId} hidden={clusterId !== shownId}>
+            <PreflightNotice clusterId={clusterId} dismiss={() => dismiss(clusterId)} />
+          </div>
+        ))}
+      </Suspense>
+    </Portal>
   );
 }
