@@ -70,7 +70,7 @@ async function addClusters(context: CommandContext, host: string, options: Parse
     .flatMap((cluster) => added.get(cluster)?.name ?? cluster.savedAs ?? []);
   await printDiscoveryRemarks(context, found, events, incomplete[0]);
   if (found.problems.length > 0) {
-    // Which recoveries would work cannot be told before the missing servers have been read.
+    // It is not known which recoveries would work until the missing servers have been read.
     for (const step of listStepsToComplete(incomplete)) deps.out(translate(step));
     return 1;
   }

@@ -31,7 +31,7 @@ export function startProxyCommand(proxy: ProxyCommand, hop: ResolvedLogin, loss:
   // A process group of its own lets the command be ended with its children, and keeps it from the terminal.
   const child = spawn(file, args, { argv0, detached: !isWindows, windowsVerbatimArguments: true, windowsHide: true });
   const seen = { stderr: "", beforeGreeting: "", isGreeted: false };
-  // The stream never ends by itself, because ssh2 would report that before the command's reason is known.
+  // The end of the output is not passed on, because ssh2 would report it before the command's reason is known.
   const stream = new Duplex({
     read: () => child.stdout.resume(),
     write: (chunk: Buffer, _encoding, done) => void child.stdin.write(chunk, () => done()),

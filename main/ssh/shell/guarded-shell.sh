@@ -6,7 +6,7 @@ read -r ek_self _ 2>/dev/null </proc/self/stat
   printf %s "$2"
   cat
   {
-    # An idle shell exits by itself meanwhile. The PIDs differ if /proc shows another PID namespace.
+    # An idle shell exits meanwhile. The PIDs differ if /proc shows another PID namespace.
     sleep 1
     kill -s 0 $$ && [ "$ek_self" = $$ ] && eval "$1" && ek_end_tree $$
   } >/dev/null &
