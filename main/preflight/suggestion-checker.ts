@@ -2,13 +2,17 @@ import type { Message } from "../../contract/i18n/message";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
 import type { Clock } from "../clock";
+import { createConcurrencyLimiter } from "../limiter";
 import { applyTrials, describeSituation, findDueTrial, getTrialKey, listUrgentFindings, type Trial } from "./trials";
 
 /** Plans each recommended recovery on trial, because some refusals need a look at the hosts that no poll takes. */
 export interface SuggestionChecker {
   /** Withdraws the recommendations that are known to be refused. */
   apply(assessment: Assessment): Assessment;
-  /** Makes the trials that are due, and resolves to true if there were any. `isFresh` repeats the refused ones. */
+  /**
+   * Makes the trials that are due, and resolves to true if there were any. `isFresh` is for a person who waits: it repeats
+   * the refused ones, and does not queue behind other clusters.
+   */
   check(assessment: Assessment, isFresh?: boolean): Promise<boolean>;
 }
 
@@ -31,13 +35,19 @@ interface ClusterTrials {
   retryAtMs: number;
   retryPauseMs: number;
   checking: Promise<boolean> | null;
+  /** The latest assessment, while the cluster waits for its turn. */
+  queued: Assessment | null;
 }
 
 const firstRetryPauseMs = 10_000;
 const maxRetryPauseMs = 3_600_000;
+const maxConcurrentClusters = 4;
+/** A trial that waits for a password has no timeout, and must not hold up others. */
+const maxHoldMs = 90_000;
 
 export function createSuggestionChecker(deps: SuggestionCheckerDeps): SuggestionChecker {
   const byCluster = new Map<string, ClusterTrials>();
+  const limiter = createConcurrencyLimiter(maxConcurrentClusters);
 
   function recall(assessment: Assessment): ClusterTrials {
     const { clusterId } = assessment;
@@ -45,7 +55,14 @@ export function createSuggestionChecker(deps: SuggestionCheckerDeps): Suggestion
     const known = byCluster.get(clusterId);
     if (known?.situation === situation) return known;
     const retryAtMs = deps.clock.monotonicMs() + firstRetryPauseMs;
-    const fresh = { situation, results: new Map(), retryAtMs, retryPauseMs: firstRetryPauseMs, checking: null };
+    const fresh = {
+      situation,
+      results: new Map(),
+      retryAtMs,
+      retryPauseMs: firstRetryPauseMs,
+      checking: null,
+      queued: null,
+    };
     byCluster.set(clusterId, fresh);
     return fresh;
   }
@@ -61,6 +78,29 @@ export function createSuggestionChecker(deps: SuggestionCheckerDeps): Suggestion
     }
   }
 
+  function startTrials(assessment: Assessment, known: ClusterTrials, isFresh: boolean): Promise<boolean> {
+    if (known.checking !== null) return known.checking;
+    const isRetryDue = deps.clock.monotonicMs() >= known.retryAtMs;
+    if (isRetryDue) {
+      known.retryPauseMs = Math.min(2 * known.retryPauseMs, maxRetryPauseMs);
+      known.retryAtMs = deps.clock.monotonicMs() + known.retryPauseMs;
+    }
+    known.checking = makeTrials(assessment, known, isFresh || isRetryDue).finally(() => (known.checking = null));
+    return known.checking;
+  }
+
+  function enqueue(assessment: Assessment, known: ClusterTrials): Promise<boolean> {
+    if (known.checking !== null) return known.checking;
+    const isQueued = known.queued !== null;
+    known.queued = assessment;
+    if (isQueued) return Promise.resolve(false);
+    return limiter.run(() => {
+      const latest = known.queued ?? assessment;
+      known.queued = null;
+      return startTrials(latest, known, false);
+    }, maxHoldMs);
+  }
+
   return {
     apply: (assessment) => {
       if (listUrgentFindings(assessment).length === 0) {
@@ -74,14 +114,7 @@ export function createSuggestionChecker(deps: SuggestionCheckerDeps): Suggestion
     check: (assessment, isFresh = false) => {
       if (listUrgentFindings(assessment).length === 0) return Promise.resolve(false);
       const known = recall(assessment);
-      if (known.checking !== null) return known.checking;
-      const isRetryDue = deps.clock.monotonicMs() >= known.retryAtMs;
-      if (isRetryDue) {
-        known.retryPauseMs = Math.min(2 * known.retryPauseMs, maxRetryPauseMs);
-        known.retryAtMs = deps.clock.monotonicMs() + known.retryPauseMs;
-      }
-      known.checking = makeTrials(assessment, known, isFresh || isRetryDue).finally(() => (known.checking = null));
-      return known.checking;
+      return isFresh ? startTrials(assessment, known, true) : enqueue(assessment, known);
     },
   };
 }

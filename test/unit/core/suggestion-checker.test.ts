@@ -103,3 +103,31 @@ it("starts nothing on the hosts for a mere warning", async () => {
   await checker.check({ ...stopped, findings: [finding("fake/Stopped", "watch")] });
   expect(tried).toEqual([]);
 });
+
+it("tries 100 clusters four at a time, while their polls go on and a person does not wait", async () => {
+  const [running, tried] = [[], []];
+  const checker = createSuggestionChecker({
+    clock: { monotonicMs: () => 0, nowMs: () => 0 },
+    watch: true,
+    isReadOnly: () => false,
+    // A recovery is running on c50.
+    findIdleCluster: (clusterId) => (clusterId === "c50" ? null : { ...fakeCluster, clusterId }),
+    countRuns: () => 0,
+    rehearse: ({ clusterId }) => (tried.push(clusterId), new Promise((resolve) => running.push(() => resolve([])))),
+  });
+  const outage = Array.from({ length: 100 }, (_, at) => ({ ...stopped, clusterId: `c${at}` }));
+  const checks = [...outage, ...outage].map((one) => checker.check(checker.apply(one)));
+  expect(tried).toEqual(["c0", "c1", "c2", "c3"]);
+
+  const requested = checker.check(outage[99], true);
+  running.pop()();
+  expect([await requested, tried.at(-1)]).toEqual([true, "c99"]);
+
+  while (running.length > 0) {
+    expect(running.length).toBeLessThanOrEqual(4);
+    for (const finish of running.splice(0)) finish();
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+  await Promise.all(checks);
+  expect([tried.length, new Set(tried).size, tried.includes("c50")]).toEqual([99, 99, false]);
+});
