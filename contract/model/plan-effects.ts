@@ -10,6 +10,8 @@ const planEffectKindSchema = z.enum([
   "unreplicated-writes",
   // There is a sign that confirmed writes may be lost, such as a replica that could not be compared.
   "possible-loss",
+  // No write is lost now, but a protection against a later loss is given up, such as a slot's WAL or synchronous commits.
+  "lost-protection",
   // Writes that a server is known to hold will be lost.
   "known-loss",
   // The successor may never have been sent some of the leader's data, as with a replication filter.

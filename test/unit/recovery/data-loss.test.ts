@@ -71,3 +71,8 @@ it.each([
 ])("counts five stranded MariaDB transactions in %s, whatever the successor %s has written since", (own, held) => {
   expect(countExtraTransactions(own, held)).toBe(5);
 });
+
+it("doubts no write after a run that only gave up a protection", async () => {
+  const run = await failOver([{ kind: "lost-protection", message }]);
+  expect([run.risk, assessRunLoss(run).answer]).toEqual(["R3", "none"]);
+});

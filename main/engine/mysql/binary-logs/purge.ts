@@ -71,7 +71,7 @@ function planPurge(
     ...(readerCount > 0 ? [createMessage("mysql/warning.purge-with-readers", { member, count: readerCount })] : []),
   ];
   return mergePartialRecoveryPlans(
-    stateEffect("possible-loss", breaksRestore ? createMessage("mysql/warning.purge-breaks-restore") : null),
+    stateEffect("lost-protection", breaksRestore ? createMessage("mysql/warning.purge-breaks-restore") : null),
     {
       steps: [...(isFull ? [buildDeleteStep(server, purgeable, purge)] : []), purge],
       warnings,

@@ -96,7 +96,7 @@ export function planSourceSemiSync(target: RunningServer, old: MysqlServer | nul
     values: getValues({ ...wanted, waitsWithoutReplicas: false }),
     goal: [],
     ...stateEffect(
-      isSemiSyncStrict(wanted) ? "possible-loss" : "change",
+      isSemiSyncStrict(wanted) ? "lost-protection" : "change",
       createMessage("mysql/warning.too-few-acknowledge", { member, count }),
     ),
   };

@@ -14,7 +14,7 @@ import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
  */
 export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/drop-slot",
-  baseEffect: "possible-loss",
+  baseEffect: "lost-protection",
   answers: [
     "postgresql/SlotRetainsWal",
     "postgresql/SlotInactive",
@@ -128,5 +128,5 @@ function assessSlotDrop(server: PostgresServerSnapshot, slot: string): Pick<Plan
     findSlot(server, slot)?.kind === "logical"
       ? "postgresql/warning.drops-logical-slot"
       : "postgresql/warning.drops-slot";
-  return stateEffect("possible-loss", createMessage(code, { slot, member: server.member }));
+  return stateEffect("lost-protection", createMessage(code, { slot, member: server.member }));
 }

@@ -122,5 +122,5 @@ export function planDisableSyncReplication(
     },
   };
   const warning = createMessage("postgresql/warning.disables-synchronous", { ...shortage.facts, restore });
-  return { steps: [step], ...stateEffect("possible-loss", warning) };
+  return { steps: [step], ...stateEffect("lost-protection", warning) };
 }
