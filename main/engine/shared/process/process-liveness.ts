@@ -20,6 +20,8 @@ export type ProcessRunningState =
       readonly isStopped: boolean;
       /** The time since the process started; null if the host does not report it. */
       readonly ageMs: number | null;
+      /** The time since the host booted. It is set only shortly after a boot. */
+      readonly bootAgeMs?: number;
     };
 
 export interface ProcessMatcher {
@@ -86,7 +88,17 @@ export function parseLiveness(text: string): ProcessRunningState {
     pid: parseNonNegativeInt("process id", found[1]),
     isStopped: found[2] === "T" || found[2] === "t",
     ageMs: getProcessAgeMs(found.input, lines),
+    ...findRecentBoot(lines),
   };
+}
+
+const recentBootMs = 10 * 60_000;
+
+/** A host that is a container may report the uptime of the machine, so the age of PID 1 is preferred. */
+function findRecentBoot(lines: readonly string[]): { readonly bootAgeMs?: number } {
+  const [uptime, first] = [parseUptimeTicks(lines), parseInitStartTicks(lines)];
+  const bootAgeMs = uptime === null ? null : computeAgeMs(uptime, first ?? 0, first);
+  return bootAgeMs !== null && bootAgeMs < recentBootMs ? { bootAgeMs } : {};
 }
 
 /**
@@ -128,7 +140,7 @@ const recentStartMs = 60_000;
 
 type Process =
   | { readonly kind: "not-running" }
-  | { readonly kind: "running"; readonly pid: number; readonly ageMs: number | null };
+  | { readonly kind: "running"; readonly pid: number; readonly ageMs: number | null; readonly bootAgeMs?: number };
 
 /** Returns true if the process has run for too long to be in a crash loop. */
 export function isLongRunning(process: Reading<Process>): boolean {
@@ -150,5 +162,7 @@ export function isCrashLooping(before: Reading<Process> | undefined, now: Readin
   if (before?.kind !== "value" || now.kind !== "value") return false;
   const [one, other] = [before.value, now.value];
   if (one.kind !== "running" || other.kind !== "running" || one.pid === other.pid) return false;
+  const hasRebooted = (other.bootAgeMs ?? Infinity) < now.evidence.takenAt - before.evidence.takenAt;
+  if (hasRebooted) return false;
   return one.ageMs !== null && other.ageMs !== null && one.ageMs < recentStartMs && other.ageMs < recentStartMs;
 }
