@@ -14,6 +14,7 @@ import { createAccessGuard, type AccessGuard } from "./guarded-access";
 import { prepareInquiries } from "./inquiry";
 import { createInvestigator, type InvestigationBatch, type Investigator } from "./investigator";
 import { changeWindowMs, listRecentChanges } from "./recent-changes";
+import { withSeparateSql } from "./separate-sql";
 
 interface InvestigationDeps extends LocalServices, Pick<Services, "access" | "wire"> {
   readonly getMonitor: () => Services["monitor"];
@@ -25,6 +26,7 @@ const batchDeadlineMs = 40_000;
 
 export function startInvestigations(deps: InvestigationDeps): Investigator {
   const guard = createAccessGuard(() => deps.clock.monotonicMs());
+  const wire = withSeparateSql(deps.wire);
   return createInvestigator({
     isWatching: deps.core.watch,
     monotonicMs: () => deps.clock.monotonicMs(),
@@ -36,7 +38,7 @@ export function startInvestigations(deps: InvestigationDeps): Investigator {
         cluster !== null && deps.getEngineForCluster(cluster).open((engine) => listChecks(engine, finding).length > 0)
       );
     },
-    diagnoseAll: (batch) => diagnoseBatch(deps, guard, batch),
+    diagnoseAll: (batch) => diagnoseBatch({ ...deps, wire }, guard, batch),
     refresh: (clusterId) => deps.getMonitor().refreshSoon(clusterId),
     failed: (error) => console.error(`investigation: ${String(error)}`),
   });

@@ -87,6 +87,8 @@ export interface PostgresCall {
   readonly reads?: true;
   /** Set for a single statement that polls repeat. It is prepared once per session, and the server ends it if it hangs. */
   readonly isRoutine?: true;
+  /** The time after which the server ends the statement, in place of the limit for routine ones. */
+  readonly serverTimeoutMs?: number;
   /** Closes the session after the call, because an open session prevents its database from being dropped. */
   readonly endsSession?: true;
 }

@@ -6,7 +6,7 @@ import { checkLinks } from "../shared/investigate/check-link";
 import { checkLogs } from "../shared/investigate/check-logs";
 import { checkDirectories } from "../shared/investigate/check-paths";
 import { declareInvestigations } from "../shared/investigate/declare";
-import { checkPortConflict } from "../shared/network/port-conflict";
+import { listExitChecks } from "../shared/process/exit-checks";
 import { explainBinaryLogs, listMysqlFiles } from "./investigate/disk";
 import { checkApplierWork, checkConnectionHolders, checkOldTransaction } from "./investigate/sessions";
 import { checkApplierError, checkReceiverError, listSubjectLinks, toTestedLink } from "./investigate/threads";
@@ -32,10 +32,10 @@ function selectReplicas({ servers }: Inquiry<unknown>): readonly InvestigatedSer
   return servers.filter(({ leads, isStopped }) => !leads && !isStopped);
 }
 
-const exitChecks: readonly MysqlCheck[] = [
-  checkPortConflict("mysql"),
+const exitChecks = listExitChecks<MysqlSnapshot>("mysql", [
   checkExit({ "mysql/log.cannot-load": ["mysql/rebuild-from-primary"] }),
-];
+  checkDirectories(),
+]);
 const acknowledgementChecks: readonly MysqlCheck[] = [
   checkLinks(({ snapshot }) => listLinks(snapshot).map(toTestedLink)),
   checkDirectories(selectReplicas),

@@ -20,6 +20,7 @@ import {
 } from "../shared/postgresql-server/investigate/table";
 import { explainWal, listDataDirectories } from "../shared/postgresql-server/investigate/wal";
 import type { PausedStandby } from "../shared/postgresql-server/resume-replay";
+import { listExitChecks } from "../shared/process/exit-checks";
 import { describeTakeoverGroup } from "./safety/takeover";
 import { buildPostgresLogin, type patroniSettings } from "./settings";
 import {
@@ -123,7 +124,10 @@ const checkServerExit: Check<PatroniSnapshot> = (inquiry) => checkPatroniExit(wi
 const checkPort = checkPortConflict<PatroniSnapshot>("patroni");
 const checkServerPort: Check<PatroniSnapshot> = (inquiry) => checkPort(withServerLog(inquiry));
 /** Patroni cannot reinitialize a member while it does not run itself, so these name no recovery. */
-const ownExitChecks = [checkPort, refineCauses(checkExit<PatroniSnapshot>(), exitRefiners)];
+const ownExitChecks = listExitChecks<PatroniSnapshot>("patroni", [
+  refineCauses(checkExit(), exitRefiners),
+  checkDirectories(),
+]);
 
 /** Patroni keeps trying to start a server, so the reason is repeated in its current run. */
 const checkStartAttempts: Check<PatroniSnapshot> = (inquiry) =>

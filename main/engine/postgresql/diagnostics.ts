@@ -4,7 +4,6 @@ import { checkExit } from "../shared/investigate/check-exit";
 import { checkDirectories } from "../shared/investigate/check-paths";
 import { declareInvestigations } from "../shared/investigate/declare";
 import { refineCauses } from "../shared/investigate/refine";
-import { checkPortConflict } from "../shared/network/port-conflict";
 import type { PostgresTopology, Upstream } from "../shared/postgresql-server/investigate/server";
 import { explainStartRefusal } from "../shared/postgresql-server/investigate/start-refusal";
 import { checkUpstreamLink } from "../shared/postgresql-server/investigate/streaming";
@@ -16,6 +15,7 @@ import {
 } from "../shared/postgresql-server/investigate/table";
 import { explainWal, listDataDirectories } from "../shared/postgresql-server/investigate/wal";
 import type { PausedStandby } from "../shared/postgresql-server/resume-replay";
+import { listExitChecks } from "../shared/process/exit-checks";
 import { parseConninfo } from "./conninfo";
 import { findServer } from "./server-lookup";
 import { buildPostgresLogin, type postgresqlSettings } from "./settings";
@@ -110,7 +110,7 @@ const checkServerExit = refineCauses(checkExit<Snapshot>({ "postgresql/log.canno
   "postgresql/log.bad-configuration": explainStartRefusal("postgresql"),
 });
 
-const exitChecks = [checkPortConflict<Snapshot>("postgresql"), checkServerExit];
+const exitChecks = listExitChecks<Snapshot>("postgresql", [checkServerExit, checkDirectories()]);
 const streamingChecks = [checkHasUpstream, ...listStreamingChecks(topology).map(offerRepointing)];
 
 export const postgresqlDiagnostics: EngineDiagnostics<typeof postgresqlSettings, Snapshot> = {

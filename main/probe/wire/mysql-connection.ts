@@ -137,13 +137,15 @@ function replaceTlsUpgrade(connection: Connection, startTls: () => Promise<Duple
 }
 
 const greetingDeadlineMs = 5_000;
+/** No server has this account, so its refused logins lock nothing. */
+export const testLoginUser = "evenkeel_connection_test";
 
 /**
  * Ends a test connection with a login that the server will refuse. After `max_connect_errors` connections that end
  * without any login, the server would block the host, and with it the replica there. Refused logins do not count.
  */
 export async function finishMysqlGreeting(stream: Duplex, node: string): Promise<void> {
-  const options = { node, user: "evenkeel_connection_test", password: "" };
+  const options = { node, user: testLoginUser, password: "" };
   await openMysqlConnection(stream, options, greetingDeadlineMs).then(
     (connection) => connection.close(),
     // The test only asked whether the port can be reached.

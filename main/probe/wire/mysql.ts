@@ -72,7 +72,9 @@ export function createMysqlClient(passwords: ServicePasswordProvider, known: Pin
     // Log in after the handshake, because the server counts a connection without a login towards blocking the host.
     fetchCertificate: async (access, call, deadlineMs) => {
       const shown: Certificate[] = [];
-      const attempt = { access, call, deadlineMs, known, onCertificate: (one: Certificate) => shown.push(one) };
+      // Without a password to protect, the certificate need not be verified, which would pin it.
+      const pins = call.login.password === "never" ? null : known;
+      const attempt = { access, call, deadlineMs, known: pins, onCertificate: (one: Certificate) => shown.push(one) };
       const failure = await logIn(attempt, passwords).then(
         (connection) => connection.close(),
         (error: unknown) => error,

@@ -196,9 +196,10 @@ function adaptConnectedStream(stream: Duplex): Duplex {
   return Object.assign(stream, { connect: () => void process.nextTick(() => stream.emit("connect")) });
 }
 
-function sendStatement(session: Session, { statement, isRoutine }: PostgresCall, deadlineMs: number): SentStatement {
+function sendStatement(session: Session, call: PostgresCall, deadlineMs: number): SentStatement {
+  const { statement, isRoutine, serverTimeoutMs } = call;
   corkUntilNextTick(session.stream);
-  setStatementTimeout(session, isRoutine ? Math.max(minStatementTimeoutMs, 2 * deadlineMs) : null);
+  setStatementTimeout(session, serverTimeoutMs ?? (isRoutine ? Math.max(minStatementTimeoutMs, 2 * deadlineMs) : null));
   const name = isRoutine && nameStatement(session, statement);
   const sent = session.client.query<Record<string, string | null>>({ text: statement, ...(name && { name }) });
   // If the session ends before this statement's turn, the statement is repeated and nobody awaits this attempt.

@@ -6,7 +6,7 @@ import { checkLogs } from "../../shared/investigate/check-logs";
 import { checkDirectories } from "../../shared/investigate/check-paths";
 import { checkProcesses } from "../../shared/investigate/check-peers";
 import { declareInvestigations } from "../../shared/investigate/declare";
-import { checkPortConflict } from "../../shared/network/port-conflict";
+import { listExitChecks } from "../../shared/process/exit-checks";
 import type { EtcdMemberConfig, etcdSettings } from "../settings";
 import type { EtcdSnapshot } from "../snapshot";
 import { checkOwnClusterId, checkPeerLogs, listPeerLinks } from "./peers";
@@ -34,6 +34,7 @@ const exitCheck = checkExit({
   "etcd/log.corrupt": replace,
   "etcd/log.removed": replace,
 });
+const exitChecks = listExitChecks<EtcdSnapshot>("etcd", [exitCheck, checkDirectories()]);
 
 const processCheck = checkProcesses<EtcdSnapshot>(({ members }) => members);
 const peerChecks = [checkLinks(listPeerLinks), checkPeerLogs, checkOwnClusterId];
@@ -44,8 +45,8 @@ const slowDiskCheck = checkLogs({
 export const etcdDiagnostics: EngineDiagnostics<typeof etcdSettings, EtcdSnapshot> = {
   listFiles,
   investigations: declareInvestigations<EtcdSnapshot>("etcd", {
-    MemberStopped: [checkPortConflict("etcd"), exitCheck, checkDirectories()],
-    KeepsRestarting: [checkPortConflict("etcd"), exitCheck, checkDirectories()],
+    MemberStopped: exitChecks,
+    KeepsRestarting: exitChecks,
     // A member that has just started answers no request until it has reached a quorum.
     MemberHung: [processCheck, ...peerChecks],
     MemberNotJoined: [processCheck, ...peerChecks],

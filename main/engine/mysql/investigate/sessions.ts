@@ -1,4 +1,4 @@
-// Names the sessions behind a finding. The queries share the poll's connection, which may be the server's last.
+// Names the sessions behind a finding.
 import type { Cause } from "../../../../contract/model/diagnosis";
 import { parseSqlRows, type SqlRow } from "../../../probe/parse/rows";
 import type { Reading } from "../../../probe/probe";

@@ -4,8 +4,9 @@ import type { Cause } from "../../../../contract/model/diagnosis";
 import { quoteMysqlString } from "../../../probe/parse/mysql-quote";
 import { parseSqlRows } from "../../../probe/parse/rows";
 import type { CheckResult, Inquiry } from "../../api/investigation";
-import { createCause } from "../../shared/investigate/causes";
+import { createCause, hasCause } from "../../shared/investigate/causes";
 import type { Link } from "../../shared/investigate/check-link";
+import { checkTlsLink } from "../../shared/investigate/check-tls";
 import { listLinksOfServer, type ReplicationLink } from "../lag";
 import { isCoordinatorError, removeStatement, type ReplicationError } from "../readings/channels";
 import { createSqlProbe } from "../readings/sql-probe";
@@ -158,14 +159,17 @@ export function toTestedLink({ replica, channel, source }: ReplicationLink): Lin
   return { from: replica.member, host, port, to: source?.member, listenSetting: "bind_address", protocol: "mysql" };
 }
 
-export function checkReceiverError(inquiry: Inquiry<MysqlSnapshot>): Promise<CheckResult> {
+export async function checkReceiverError(inquiry: Inquiry<MysqlSnapshot>): Promise<CheckResult> {
   const link = listSubjectLinks(inquiry).find(({ channel }) => channel.receiver !== "running");
-  if (link === undefined) return Promise.resolve({});
+  if (link === undefined) return {};
   const { receiver, receiverError } = link.channel;
-  if (receiverError === null) return Promise.resolve(receiver === "stopped" ? blameRequest(link) : {});
+  if (receiverError === null) return receiver === "stopped" ? blameRequest(link) : {};
   // The finding shows this error already, so it is not quoted again.
   const cause = explainError(inquiry.snapshot, link, receiverError, receiverSigns);
-  return Promise.resolve(cause === null ? {} : { causes: [cause] });
+  if (cause === null) return {};
+  if (cause.message.code !== "mysql/cause.tls") return { causes: [cause] };
+  const tried = await checkTlsLink(inquiry, { ...toTestedLink(link), kind: "mysql" });
+  return hasCause(tried) ? tried : { causes: [cause] };
 }
 
 export async function checkApplierError(inquiry: Inquiry<MysqlSnapshot>): Promise<CheckResult> {

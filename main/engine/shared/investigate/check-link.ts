@@ -82,7 +82,7 @@ async function explainRefusal({ read }: Inquiry<unknown>, link: Link, to: Invest
   return createCause(`investigate/link.listens-on-${listeners.value}`, facts, { recoveries: [] });
 }
 
-function isInContainer({ control }: InvestigatedServer): boolean {
+export function isInContainer({ control }: InvestigatedServer): boolean {
   return findContainer(parseServiceControl(control)) !== null;
 }
 

@@ -4,6 +4,7 @@ import type { Check, Inquiry, InvestigatedServer } from "../../../api/investigat
 import { checkEach, selectSubject, type Facts, type ServerSelector } from "../../investigate/causes";
 import { checkLinks, type Link } from "../../investigate/check-link";
 import { checkLog, type LogSign } from "../../investigate/check-logs";
+import { checkTlsLink } from "../../investigate/check-tls";
 import { refineCauses } from "../../investigate/refine";
 import { explainRole } from "./role";
 import { findInvestigated, type PostgresTopology } from "./server";
@@ -38,6 +39,11 @@ export function checkReceiverLog<S>(
   return refineCauses(check, {
     [`${topology.engine}/cause.wrong-password`]: explainRole(topology),
     [`${topology.engine}/cause.may-not-replicate`]: explainRole(topology),
+    [`${topology.engine}/cause.tls`]: (inquiry, { member: from }) => {
+      const upstream = topology.findDetails(inquiry.snapshot, from)?.upstream;
+      if (upstream == null) return Promise.resolve({});
+      return checkTlsLink(inquiry, { ...upstream, kind: "postgres", from, to: upstream.member });
+    },
   });
 }
 
