@@ -69,6 +69,9 @@ const errorPattern =
   /\b(?:FATAL|PANIC|ERROR|CRITICAL)\b|^(?:Caused by:|panic:|fatal error:|Error:|Exception in thread|Traceback) |"level":"(?:fatal|panic)"| C \| | # .{0,300}(?:[Ee]xiting\.|aborting|Fatal|Unrecoverable|crashed by signal|Guru Meditation|Can't (?:open|chdir)|Could not create|Out Of Memory|reading the append only file)/;
 const noticePattern =
   /^.{0,60}?(?:\b(?:INFO|WARN|WARNING|LOG)\b|\[(?:Note|Warning|System)\]|"level":"(?:info|warn)"| [IWN] \| )|^\d+:[MSX] /;
+const jvmFailurePattern = /^Error: Could not create the Java Virtual Machine|^Error occurred during initialization of /;
+/** Hadoop's start script appends the output of `ulimit -a`. */
+const maxJvmOutputLines = 30;
 const exitNoticePattern = /status FAILED|Exiting|[Ss]hutting down due/;
 
 /**
@@ -77,6 +80,8 @@ const exitNoticePattern = /status FAILED|Exiting|[Ss]hutting down due/;
  */
 export function selectExitCauseLines<L extends PlainLogLine>(log: readonly L[]): readonly L[] {
   const run = splitIntoRuns(log).at(-1) ?? [];
+  const complaint = selectJvmComplaint(run);
+  if (complaint.length > 0) return complaint;
   const entries = listSuspectEntries(run);
   if (entries.length === 0) return selectLastMessage(run);
   const explained = entries.flat().filter(({ explanation }) => explanation?.level === "critical");
@@ -101,6 +106,25 @@ export function selectExitCauseLines<L extends PlainLogLine>(log: readonly L[]):
     ...details.filter(({ text }) => !text.includes(">>> ")),
   ]);
   return entries.flat().filter((line) => shown.has(line));
+}
+
+/**
+ * A JVM that does not start gives its reason before the first of these general lines, or after the second:
+ * ```
+ * Unrecognized option: --add-exports
+ * Error: Could not create the Java Virtual Machine.
+ *
+ * Error occurred during initialization of VM
+ * agent library failed to init: instrument
+ * ```
+ */
+export function selectJvmComplaint<L extends PlainLogLine>(run: readonly L[]): readonly L[] {
+  const last = run.filter((line) => !isServiceManagerLine(line)).slice(-maxJvmOutputLines);
+  const at = last.findLastIndex((line) => jvmFailurePattern.test(getLineBody(line)));
+  // A log file has no mark between two starts, but a server that did start has logged since.
+  if (at < 0 || last.slice(at).some((line) => noticePattern.test(getLineBody(line)))) return [];
+  const isReasonBefore = last[at]?.text.includes("Could not create") === true;
+  return isReasonBefore ? last.slice(Math.max(0, at - 1), at + 1) : last.slice(at, at + 2);
 }
 
 /** Some servers give the journal no level, as etcd 3.4 does. The line right before a failing exit is then the cause. */

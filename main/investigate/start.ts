@@ -7,13 +7,14 @@ import type { Check, Inquiry } from "../engine/api/investigation";
 import type { SettingFields } from "../engine/api/member";
 import { hostInvestigations } from "../engine/registry";
 import { findInvestigation } from "../engine/shared/investigate/declare";
+import { changeWindowMs } from "../engine/shared/investigate/edited-files";
 import type { Probes } from "../probe/probe";
 import type { LocalServices, Services } from "../services";
 import { diagnose } from "./diagnose";
 import { createAccessGuard, type AccessGuard } from "./guarded-access";
 import { prepareInquiries } from "./inquiry";
 import { createInvestigator, type InvestigationBatch, type Investigator } from "./investigator";
-import { changeWindowMs, listRecentChanges } from "./recent-changes";
+import { listRecentChanges } from "./recent-changes";
 import { withSeparateSql } from "./separate-sql";
 
 interface InvestigationDeps extends LocalServices, Pick<Services, "access" | "wire"> {

@@ -97,6 +97,50 @@ describe.skipIf(why !== null)(`Causes in HDFS ${why ?? ""}`, { timeout: 300_000 
     expect(commands).toEqual([{ node: "ho2", text: `chown -R hadoop: ${blocks}` }]);
   });
 
+  it("live: hdfs / not-included: names the include file that lacks a DataNode", async () => {
+    await site.run("ho2", `chown -R hadoop: ${blocks}`);
+    await site.run("ho1", "echo ho1 > /opt/include");
+    await site.set("ho1", "hdfs-site.xml", "dfs.hosts", "/opt/include");
+    await site.hdfs("dfsadmin -refreshNodes");
+    await site.start("ho2", "datanode");
+    expect((await awaitCause(site.app, "hdfs/log.not-included")).repair).toContain("-refreshNodes");
+  });
+
+  it("live: hdfs / unknown-exception: gives the innermost exception and the edited file", async () => {
+    await site.set("ho2", "hdfs-site.xml", "dfs.datanode.max.locked.memory", "1p");
+    await site.restart("ho2", "datanode");
+    const { cause, repair } = await awaitCause(site.app, "investigate/java-failure");
+    expect(cause).toContain("dfs.datanode.max.locked.memory");
+    expect(repair).toContain(`${configurationDirectory}/hdfs-site.xml`);
+  });
+
+  it("live: hdfs / jvm-option: reads the JVM's complaint from the output file, although the log has an error", async () => {
+    const file = `${configurationDirectory}/hadoop-env.sh`;
+    await site.run("ho2", `echo 'HADOOP_OPTS="$HADOOP_OPTS --no-such-option"' >> ${file}`);
+    await site.start("ho2", "datanode");
+    const { quotes, repair } = await awaitCause(site.app, "hdfs/log.java-option");
+    await site.run("ho2", `sed -i /no-such-option/d ${file}`);
+    expect(quotes.join()).toContain("--no-such-option");
+    expect(repair).toContain(file);
+  });
+
+  it("live: hdfs / malformed-xml: names the file and the line", async () => {
+    await site.run("ho2", `sed -i '0,/<.property>/s//<\\/propery>/' ${configurationDirectory}/hdfs-site.xml`);
+    await site.start("ho2", "datanode");
+    const { quotes } = await awaitCause(site.app, "hdfs/log.bad-configuration");
+    expect(quotes.join()).toMatch(/hdfs-site\.xml; lineNumber: \d+/);
+  });
+
+  it("live: hdfs / image-damaged: says that the only NameNode cannot load its image", async () => {
+    await site.kill("ho1", "namenode");
+    await site.run(
+      "ho1",
+      "for image in /data/1/hadoop/dfs/name/current/fsimage_*[0-9]; do dd if=/dev/zero of=$image bs=1 seek=100 count=100 conv=notrunc; done",
+    );
+    await site.start("ho1", "namenode");
+    expect((await awaitCause(site.app, "hdfs/cause.image-damaged")).repair).toContain("SecondaryNameNode");
+  });
+
   it("live: hdfs / metadata-gone: says why the only NameNode does not start", async () => {
     await site.kill("ho1", "namenode");
     await site.run("ho1", "mv /data/1/hadoop/dfs/name /root/");

@@ -83,6 +83,23 @@ describe.skipIf(why !== null)(`Causes in Kafka ${why ?? ""}`, () => {
     expect((await awaitCause(app, "kafka/cause.port-taken", 120_000)).cause).toMatch(/port 9092, because nc \(PID \d+/);
   });
 
+  it("tells three failed starts apart, and names the file that was edited", async () => {
+    const [settings, unit] = ["/opt/kafka/config/server.properties", "/etc/systemd/system/kafka.service"];
+    const restore = `cp -p /root/server.properties ${settings}; cp -p /root/kafka.service ${unit}; systemctl daemon-reload`;
+    const startAfter = (script) =>
+      lab.run("k3", `${restore}; ${script}; systemctl daemon-reload; systemctl restart kafka`);
+    await restartAfter("k3", `cp -p ${settings} ${unit} /root; sed -i s/^node.id=3/node.id=7/ ${settings}`, restore);
+    expect((await awaitCause(app, "kafka/log.id-mismatch")).quotes.join()).toContain("7");
+
+    await startAfter(`echo metric.reporters=com.example.Reporter >>${settings}`);
+    const unknown = await awaitCause(app, "investigate/java-failure");
+    expect(unknown.cause).toContain("com.example.Reporter");
+    expect(unknown.repair).toContain("server.properties");
+
+    await startAfter(`sed -i s/-Xms32m/-Xms1g/ ${unit}`);
+    expect((await awaitCause(app, "kafka/log.java-option")).repair).toContain(unit);
+  });
+
   it("reports both IDs for a broker formatted for another cluster", async () => {
     const edit = (from, to) => `sed -i s/^cluster.id=${from}/cluster.id=${to}/ /var/lib/kafka/*/meta.properties`;
     await restartAfter("k3", edit("ZXZl", "AAAA"), edit("AAAA", "ZXZl"));

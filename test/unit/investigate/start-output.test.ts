@@ -38,7 +38,10 @@ it("reads the output file of a daemon that was started by hand, unless its log h
   const stop = "2026-12-30 06:52:43,395 INFO NodeManager: SHUTDOWN_MSG: Shutting down";
   const crash = "2026-12-30 06:52:43,395 FATAL NodeManager: java.io.IOException: Too many open files";
   expect(await listCauses(yarn, "", stop, output, options)).toEqual(["yarn/log.java-option"]);
-  expect(await listCauses(yarn, "", crash, output, options)).toEqual(["yarn/log.too-many-files"]);
+  const hook = parseLog(yarn, "a", 'Exception in thread "Thread-1" java.lang.NullPointerException');
+  expect(await listCauses(yarn, "", crash, hook, options)).toEqual(["yarn/log.too-many-files"]);
+  // Output is read only if it is newer than the log, and a JVM that did not start has logged nothing.
+  expect(await listCauses(yarn, "", crash, output, options)).toEqual(["yarn/log.java-option"]);
 });
 
 async function diagnoseRedisExit(log, respond) {

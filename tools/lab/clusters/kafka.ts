@@ -301,6 +301,11 @@ async function findHealthProblem(host: HostWithAddress, brokers: number, voters:
     const partitions = topics.flatMap((topic) => getListField(topic, "partitions"));
     const short = partitions.filter((one) => (one["isrNodes"] as readonly unknown[]).length < brokers);
     if (short.length > 0) return `${short.length} partitions are not in sync`;
+    // On a busy machine a new broker can miss its heartbeats, and nothing else would give it its partitions back.
+    if (partitions.some((one) => one["leaderId"] !== (one["replicaNodes"] as readonly unknown[])[0]))
+      return JSON.stringify(
+        await kafka.ask("ElectLeaders", { electionType: 0, topicPartitions: null, timeoutMs: 2_000 }),
+      );
     if (voters === 0) return "";
     const quorum = await kafka.ask("DescribeQuorum", {
       topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],

@@ -16,6 +16,8 @@ const script = loadScript(new URL("./measure-snapshots.sh", import.meta.url));
 /** Below this share of a keyspace, clearing its snapshots would not help. */
 const minSnapshotShare = 0.25;
 const maxNamedSnapshots = 3;
+/** The files beside cassandra.yaml that a node reads at its start. */
+const startFiles = ["cassandra-env.sh", "cassandra-rackdc.properties", "jvm.options", "jvm-server.options"];
 
 export function listCassandraFiles({ settings }: CassandraMemberConfig): ServerFiles {
   const { dataDirectory, storageDirectory, hintsDirectory, logDirectory, configFile, control } = settings;
@@ -42,7 +44,7 @@ export function listCassandraFiles({ settings }: CassandraMemberConfig): ServerF
     });
   return {
     directories: directories.map((one) => ({ ...one, path: toServerPath(one.path) })),
-    configuration: [toServerPath(configFile)],
+    configuration: [configFile, ...startFiles.map((name) => configFile.replace(/[^/]+$/, name))].map(toServerPath),
   };
 }
 

@@ -85,14 +85,18 @@ function checkOwnDirectories(inquiry: Inquiry<CassandraSnapshot>, server: Invest
 
 export const exitChecks: readonly Check<CassandraSnapshot>[] = [
   checkDowntime,
-  ...listExitChecks<CassandraSnapshot>("cassandra", [
-    checkRefusedStart,
-    refineCauses<CassandraSnapshot>(checkExit({ "cassandra/log.address-taken": ["cassandra/replace-node"] }), {
-      "cassandra/log.commit-log-damaged": nameDamagedSegment,
-      "cassandra/log.no-seeds": checkLinkToRing,
-      "cassandra/log.file-denied": checkOwnDirectories,
-      "cassandra/log.start-refused": checkOwnDirectories,
-    }),
-    checkDirectories(),
-  ]),
+  ...listExitChecks<CassandraSnapshot>(
+    "cassandra",
+    [
+      checkRefusedStart,
+      refineCauses<CassandraSnapshot>(checkExit({ "cassandra/log.address-taken": ["cassandra/replace-node"] }), {
+        "cassandra/log.commit-log-damaged": nameDamagedSegment,
+        "cassandra/log.no-seeds": checkLinkToRing,
+        "cassandra/log.file-denied": checkOwnDirectories,
+        "cassandra/log.start-refused": checkOwnDirectories,
+      }),
+      checkDirectories(),
+    ],
+    { announcements: ["cassandra/log.start-refused"] },
+  ),
 ];

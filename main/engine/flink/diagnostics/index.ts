@@ -19,7 +19,7 @@ import {
   withoutRecords,
 } from "./jobs";
 import { checkExit } from "../../shared/investigate/check-exit";
-import { listExitChecks } from "../../shared/process/exit-checks";
+import { findOutputBesideLog, listExitChecks } from "../../shared/process/exit-checks";
 
 type FlinkInquiry = Inquiry<FlinkSnapshot>;
 
@@ -114,7 +114,11 @@ function checkCheckpointDisk(inquiry: FlinkInquiry): Promise<CheckResult> {
   return checkEach(selectEndpoint(inquiry), (server) => checkServerDisk(inquiry, server, paths));
 }
 
-const exitChecks = listExitChecks("flink", [checkExit()]);
+const exitChecks = listExitChecks<FlinkSnapshot>("flink", [checkExit()], {
+  announcements: ["flink/log.fatal"],
+  findOutputFile: ({ members }, member) =>
+    findOutputBesideLog(members.find((one) => one.member === member)?.memberConfig.settings.logFile),
+});
 
 export const flinkDiagnostics: EngineDiagnostics<typeof flinkSettings, FlinkSnapshot> = {
   listFiles: listFlinkFiles,
@@ -128,7 +132,7 @@ export const flinkDiagnostics: EngineDiagnostics<typeof flinkSettings, FlinkSnap
     JobFailed: [checkFailedJob],
     RestartLoop: [checkLastException],
     RestartsOften: [checkLastException],
-    JobNotRunning: [checkSlots, checkLastException],
+    JobNotRunning: [checkSlots, checkLastException, withoutRecords(checkLogs({ of: selectEndpoint }))],
     NoRecords: [withoutRecords(checkLogs({ of: selectTaskManagers }))],
     CheckpointsFailing: [checkCheckpoints],
     CheckpointsRestartJob: [checkCheckpoints],

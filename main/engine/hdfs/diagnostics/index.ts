@@ -1,7 +1,11 @@
 import type { Check, CheckResult, EngineDiagnostics, Inquiry, ServerDirectory } from "../../api/investigation";
 import { parseAddress } from "../../shared/hadoop/configuration";
-import { listLogDirectory, listServerPaths, listZooKeeperLinks } from "../../shared/hadoop/investigations";
-import { listSiteFilePaths } from "../../shared/hadoop/start-files/probes";
+import {
+  listConfigurationFiles,
+  listLogDirectory,
+  listServerPaths,
+  listZooKeeperLinks,
+} from "../../shared/hadoop/investigations";
 import { createCause, selectLeaders, selectSubject, type ServerSelector } from "../../shared/investigate/causes";
 import { checkExit } from "../../shared/investigate/check-exit";
 import { checkHostReachable } from "../../shared/investigate/check-host";
@@ -9,7 +13,7 @@ import { checkLinks, type Link } from "../../shared/investigate/check-link";
 import { checkLogs } from "../../shared/investigate/check-logs";
 import { checkDirectories } from "../../shared/investigate/check-paths";
 import { declareInvestigations } from "../../shared/investigate/declare";
-import { refineCauses } from "../../shared/investigate/refine";
+import { refineCauses, type Refiner } from "../../shared/investigate/refine";
 import type { HdfsMemberConfig, hdfsSettings } from "../settings";
 import { findActiveNameNode, findDaemon, hasSingleNameNode, type HdfsDaemon, type HdfsSnapshot } from "../snapshot";
 import { isAutoFailoverEnabled } from "../takeover";
@@ -61,10 +65,19 @@ function checkExitWithCures(inquiry: HdfsInquiry): Promise<CheckResult> {
   })(inquiry);
 }
 
-/** These exits say only that a directory is unusable. The host can show why. */
+/** No other NameNode has a copy, so the repair depends on which kind of file is damaged. */
+const explainLoneDamage: Refiner<HdfsSnapshot> = ({ snapshot }, { member }, { quotes }) => {
+  if (!hasSingleNameNode(snapshot) || findDaemon(snapshot, member)?.kind !== "namenode") return Promise.resolve({});
+  const isImage = quotes.some(({ text }) => /Failed to load (?:an )?FSImage file/.test(text));
+  const code = isImage ? "hdfs/cause.image-damaged" : "hdfs/cause.edits-damaged";
+  return Promise.resolve({ causes: [createCause(code, { member }, { recoveries: [] })] });
+};
+
+/** Two of these exits say only that a directory is unusable. The host can show why. */
 const checkDaemonExit = refineCauses(checkExitWithCures, {
   "hdfs/log.too-many-failed-volumes": checkDirectories(),
   "hdfs/log.not-formatted": checkDirectories(),
+  "hdfs/log.cannot-load": explainLoneDamage,
 });
 
 const exitOptions = {
@@ -154,7 +167,7 @@ const checkStartingMaster = checkLogs<HdfsSnapshot>({
 export const hdfsDiagnostics: EngineDiagnostics<typeof hdfsSettings, HdfsSnapshot> = {
   listFiles: (memberConfig) => ({
     directories: listDirectories(memberConfig),
-    configuration: memberConfig.settings.configurationDirectory === "" ? [] : listSiteFilePaths("hdfs", memberConfig),
+    configuration: listConfigurationFiles("hdfs", memberConfig),
   }),
   investigations: declareInvestigations<HdfsSnapshot>("hdfs", {
     NameNodeStopped: storageExitChecks,

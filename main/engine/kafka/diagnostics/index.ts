@@ -10,6 +10,7 @@ import { findServer, type KafkaSnapshot } from "../snapshot";
 import { checkConsumers } from "./consumers";
 import { checkLogDirectory, explainTopicSize, listKafkaFiles } from "./disk";
 import { checkDisplacedServers, createExitChecks } from "./exit";
+import { checkAutomaticRebalance } from "./leaders";
 import {
   checkAbsentReplicas,
   checkControllerLinks,
@@ -77,6 +78,7 @@ export const kafkaDiagnostics: EngineDiagnostics<typeof kafkaSettings, KafkaSnap
       checkLogs({ failure: /Error loading offsets|Failed to load metadata from|OutOfMemoryError/, isLoggedOnce: true }),
     ],
     OffsetsNotCompacted: [checkCleanerLog],
+    LeadersNotPreferred: [checkAutomaticRebalance],
     GroupStandsStill: [checkConsumers],
     PartitionsOffline: "states-its-cause",
     PartitionsReadOnly: "states-its-cause",

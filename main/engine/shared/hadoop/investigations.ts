@@ -149,6 +149,17 @@ function toLink(worker: InvestigatedServer, { masters }: WorkerRoute, address: H
     : { from: worker.member, to: master?.member, ...address };
 }
 
+/** Lists the files that a daemon reads at its start. */
+export function listConfigurationFiles(
+  engine: HadoopEngine,
+  config: HadoopCliConfig,
+  ...own: readonly string[]
+): readonly string[] {
+  const directory = config.settings.configurationDirectory;
+  if (directory === "") return [];
+  return [...listSiteFilePaths(engine, config), ...["hadoop-env.sh", ...own].map((name) => `${directory}/${name}`)];
+}
+
 /** Lists the links from a member to the servers in a list such as `z1:2181,z2:2181/chroot`. */
 export function listZooKeeperLinks(from: string, servers: string): readonly Link[] {
   return splitCommaList(servers.replace(/\/.*/, "")).map((server) => ({ from, ...parseAddress(server, 2181) }));

@@ -11,8 +11,9 @@ const patternsByCause = {
   "no-memory":
     /java\.lang\.OutOfMemoryError|Could not reserve enough space for|insufficient memory for the Java|cannot allocate memory/i,
   "java-option":
-    /Unrecognized VM option|Invalid (?:maximum|initial) heap size|Initial heap size set to a larger value|Too small (?:maximum|initial) heap|Multiple garbage collectors selected|Conflicting collector combinations/,
-  "wrong-java": /UnsupportedClassVersionError|Could not find or load main class/,
+    /Unrecognized (?:VM )?option|Improperly specified VM option|VM option '\S{1,200}' is (?:experimental|diagnostic)|Error opening zip file or JAR manifest missing|Invalid (?:maximum|initial) heap size|Initial heap size set to a larger value|Too small (?:maximum|initial) heap|Multiple garbage collectors selected|Conflicting collector combinations/,
+  "wrong-java":
+    /UnsupportedClassVersionError|Could not find or load main class|JAVA_HOME (?:is not set|\S{1,300} does not exist)|\/bin\/java: (?:No such file|not found)/,
 };
 
 /** The causes that each server words in its own way. */

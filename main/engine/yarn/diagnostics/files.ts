@@ -1,7 +1,6 @@
 import type { ServerFiles } from "../../api/investigation";
 import { splitCommaList } from "../../shared/hadoop/configuration";
-import { listLogDirectory } from "../../shared/hadoop/investigations";
-import { listSiteFilePaths } from "../../shared/hadoop/start-files/probes";
+import { listConfigurationFiles, listLogDirectory } from "../../shared/hadoop/investigations";
 import type { YarnMemberConfig } from "../settings";
 import { findDaemon, type YarnDaemon, type YarnSnapshot } from "../snapshot";
 
@@ -34,7 +33,6 @@ export function listWorkDirectories(daemon: YarnDaemon | null): WorkDirectories 
 
 export function listYarnFiles(memberConfig: YarnMemberConfig, snapshot: YarnSnapshot): ServerFiles {
   const { local, logs } = listWorkDirectories(findDaemon(snapshot, memberConfig.member));
-  const { configurationDirectory } = memberConfig.settings;
   const entries = [{ pattern: /^filecache$/, content: "yarn/content.cache" }] as const;
   return {
     directories: [
@@ -42,6 +40,12 @@ export function listYarnFiles(memberConfig: YarnMemberConfig, snapshot: YarnSnap
       ...logs.map((path) => ({ path, content: "yarn/content.container-logs" }) as const),
       ...listLogDirectory(memberConfig.settings),
     ],
-    configuration: configurationDirectory === "" ? [] : listSiteFilePaths("yarn", memberConfig),
+    configuration: listConfigurationFiles(
+      "yarn",
+      memberConfig,
+      "yarn-env.sh",
+      "capacity-scheduler.xml",
+      "fair-scheduler.xml",
+    ),
   };
 }

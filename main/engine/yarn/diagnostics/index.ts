@@ -28,6 +28,7 @@ const checkElectionLogs = checkLogs({
 });
 
 const exitChecks = listExitChecks<YarnSnapshot>("yarn", [checkExit()], {
+  announcements: ["yarn/log.cannot-become-active"],
   findOutputFile: (snapshot, member) =>
     findOutputBesideLog(findDaemon(snapshot, member)?.memberConfig.settings.logFile),
 });

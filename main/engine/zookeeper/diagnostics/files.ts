@@ -14,6 +14,8 @@ import { findServer, type EnsembleSnapshot } from "../snapshot";
 
 /** ZooKeeper's purge refuses to keep fewer snapshots. */
 const keptSnapshotCount = 3;
+/** The files beside zoo.cfg that hold JVM options. The last is Debian's. */
+const startFiles = ["java.env", "zookeeper-env.sh", "environment"];
 
 export function listZookeeperFiles({ settings }: ZookeeperMemberConfig): ServerFiles {
   const entries = [
@@ -27,7 +29,7 @@ export function listZookeeperFiles({ settings }: ZookeeperMemberConfig): ServerF
       content: "investigate/content.data",
       entries,
     })),
-    configuration: [settings.configFile],
+    configuration: [settings.configFile, ...startFiles.map((name) => settings.configFile.replace(/[^/]+$/, name))],
   };
 }
 

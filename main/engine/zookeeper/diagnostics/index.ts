@@ -24,7 +24,9 @@ const exitCheck = refineCauses<EnsembleSnapshot>(
   },
 );
 
-const exitChecks = listExitChecks("zookeeper", [exitCheck, checkDirectories()]);
+const exitChecks = listExitChecks("zookeeper", [exitCheck, checkDirectories()], {
+  announcements: ["zookeeper/log.process-dies"],
+});
 
 const withoutRecovery = (): { recoveries: [] } => ({ recoveries: [] });
 

@@ -1,0 +1,80 @@
+// Exits of Java servers for reasons that no log pattern knows.
+import { describe, expect, it } from "vitest";
+import { formatMessage } from "../../../contract/i18n/format-message";
+import { catalogues } from "../../../main/catalogue";
+import { cassandra } from "../../../main/engine/cassandra";
+import { flink } from "../../../main/engine/flink";
+import { hdfs } from "../../../main/engine/hdfs";
+import { kafka } from "../../../main/engine/kafka";
+import { spark } from "../../../main/engine/spark";
+import { yarn } from "../../../main/engine/yarn";
+import { zookeeper } from "../../../main/engine/zookeeper";
+import { replayCase } from "../../../tools/record/case";
+import { createServer, diagnoseFinding } from "../../support/inquiry";
+
+const time = "2026-12-30 06:52:43,395";
+const root = "java.security.UnrecoverableKeyException: failed to decrypt safe contents entry";
+const trace = `java.io.IOException: keystore password was incorrect
+\tat sun.security.pkcs12.PKCS12KeyStore.engineLoad(PKCS12KeyStore.java:2159)
+Caused by: ${root}
+\t... 12 more`;
+const format = (message) => formatMessage(catalogues.en, "en", message);
+
+describe.each([
+  ["hdfs", hdfs, "DataNodeStopped", `${time} ERROR DataNode: Exception in secureMain`],
+  ["yarn", yarn, "NodeManagerStopped", `${time} ERROR NodeManager: Error starting NodeManager`],
+  ["spark", spark, "DaemonStopped", 'Exception in thread "main" org.apache.spark.SparkException: SSL'],
+  [
+    "flink",
+    flink,
+    "JobManagerStopped",
+    `${time} ERROR Entrypoint [] - Fatal error occurred in the cluster entrypoint.`,
+  ],
+  ["kafka", kafka, "ServerStopped", `[${time}] ERROR Exiting Kafka due to fatal exception during startup.`],
+  ["zookeeper", zookeeper, "ServerStopped", `${time} - ERROR [main] - Unexpected exception, exiting abnormally`],
+  [
+    "cassandra",
+    cassandra,
+    "NodeStopped",
+    `ERROR [main] ${time} Daemon.java:887 - Exception encountered during startup`,
+  ],
+])("%s", (id, engine, name, heading) => {
+  function diagnose(log) {
+    const files = { directories: [], configuration: ["/etc/old.conf", "/etc/new.conf"] };
+    return diagnoseFinding(
+      engine,
+      { code: `${id}/${name}`, subject: { kind: "member", member: "a" } },
+      {
+        servers: [createServer("a", { files })],
+        snapshot: engine.open((one) => one.snapshot(replayCase(one, "healthy"))),
+        logs: { a: log },
+        respond: ({ command }) =>
+          command.argv.includes("/etc/new.conf") ? "9000\n8000 /etc/old.conf\n8900 /etc/new.conf\n" : undefined,
+      },
+    );
+  }
+
+  it("gives the innermost exception, and the file that was edited last", async () => {
+    const { causes } = await diagnose(`${heading}\n${trace}`);
+    expect(causes.map(({ message }) => format(message))).toEqual([`a ended with this error: ${root}`]);
+    expect(causes[0].quotes.at(-1).text).toContain("keystore password was incorrect");
+    expect(format(causes[0].repair)).toMatch(/^Correct what the error names, then start a\. .* \/etc\/new\.conf, at /);
+  });
+
+  it.each([
+    ["Unrecognized option: --add-exports\nError: Could not create the Java Virtual Machine.", "--add-exports"],
+    ["Invalid thread stack size: -Xss1q\nError: Could not create the Java Virtual Machine.", "-Xss1q"],
+    ["Error occurred during initialization of VM\nagent library failed to init: instrument", "agent library"],
+  ])("gives the JVM's own complaint, and not the error of an earlier run: %s", async (complaint, reason) => {
+    const { causes } = await diagnose(`${heading}\n${trace}\n${complaint}`);
+    expect(causes).toHaveLength(1);
+    expect(JSON.stringify(causes)).toContain(reason);
+    expect(JSON.stringify(causes)).not.toContain("keystore");
+  });
+
+  it("does not blame an error that the server may have survived", async () => {
+    const { causes, lastErrors } = await diagnose(`${time} ERROR Reloader: Cannot reload the keystore\n${trace}`);
+    expect(causes).toEqual([]);
+    expect(lastErrors.at(-1).text).toContain(root);
+  });
+});
