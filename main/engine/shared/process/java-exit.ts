@@ -8,7 +8,7 @@ import { checkEach, createCause, quoteLine, type ServerSelector } from "../inves
 
 /** How the servers and the JVM announce an error that ends the process. Any other error may have been survived. */
 const fatalPattern =
-  /\bFATAL\b|Fatal error|fatal (?:exception|fault)|Exception in thread "main"|Uncaught exception in thread Thread\[|Exception in secureMain|Failed to start (?:secondary )?(?:namenode|journalnode)|Error starting (?:Node|Resource)Manager|RMFatalEvent|exiting abnormally|Severe unrecoverable error|Exception encountered during startup|Could not start cluster entrypoint|Terminating TaskManagerRunner|Exiting with status [1-9]/;
+  /\bFATAL |Fatal error (?:during|occurred)|fatal (?:exception|fault)|Exception in thread "main"|Uncaught exception in thread Thread\[|Exception in secureMain|Failed to start (?:secondary )?(?:namenode|journalnode)|Error starting (?:Node|Resource)Manager|RMFatalEvent|exiting abnormally|Severe unrecoverable error|Exception encountered during startup|Could not start cluster entrypoint|Terminating TaskManagerRunner|Exiting with status [1-9]/;
 
 export function checkJavaFailure<S>(select: ServerSelector<S>): Check<S> {
   return (inquiry) =>
