@@ -1,4 +1,4 @@
-import type { HttpCall, Probe } from "../../probe/probe";
+import type { HttpCall, Probe, Readings } from "../../probe/probe";
 import { createTcpConnectionsProbe } from "../shared/hadoop/connections";
 import { buildJmxRequest } from "../shared/hadoop/beans";
 import { createExcludeFileProbe } from "../shared/hadoop/exclude-file";
@@ -40,7 +40,7 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>>, St
   /**
    * An older list of the pending applications, refreshed only every 15 minutes, which shows how long an application has
    * really been waiting. The submission time would overstate the wait of an application that ran and then became
-   * pending again.
+   * pending again. The list is first read when such an application appears, so that its wait counts from then.
    */
   readonly waitingEarlier?: Probe<readonly PendingApplication[]>;
   readonly running?: Probe<readonly RunningApplication[]>;
@@ -112,6 +112,8 @@ export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
           ...createRestProbe(pendingAppsPath, parsePendingApplications),
           everyMs: 15 * 60_000,
           asked: "in-cycles",
+          isNeeded: ({ waiting }: Readings<{ waiting: Probe<readonly PendingApplication[]> }>) =>
+            waiting.kind === "value" && waiting.value.some((one) => one.mayHaveRun),
         },
         ...(memberConfig.settings.excludeFile !== "" && {
           excluded: createExcludeFileProbe("yarn", memberConfig.settings.excludeFile),

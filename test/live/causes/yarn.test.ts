@@ -18,26 +18,36 @@ describe.skipIf(why !== null)(`Causes in YARN ${why ?? ""}`, { timeout: 300_000 
       `curl -sSf -X ${method} 'ho1:8088/ws/v1/cluster/apps${path}?user.name=hadoop' ${body ? `--json '${JSON.stringify(body)}'` : ""}`,
     );
   const end = (id) => request("PUT", `/${id}/state`, { state: "KILLED" });
-  async function submit(name, memory, command = "sleep 600") {
+  async function submit(name, memory, { command = "sleep 600", queue = "default" } = {}) {
     const id = JSON.parse(await request("POST", "/new-application"))["application-id"];
     await request("POST", "", {
       "application-id": id,
       "application-name": name,
       "application-type": "YARN",
+      queue,
       resource: { memory, vCores: 1 },
       "am-container-spec": { commands: { command } },
     });
     return id;
   }
+  let large;
   const set = (name, value) => site.set("ho2", "yarn-site.xml", `yarn.nodemanager.${name}`, value);
 
   it("live: yarn / no-address: names the setting that a NodeManager lacks, and restarts it once that is set", async () => {
     await site.run("ho2", `sed -i /yarn.resourcemanager.hostname/d ${configurationDirectory}/yarn-site.xml`);
     await set("resource.memory-mb", 2048);
     await set("disk-health-checker.interval-ms", 2_000);
+    for (const [name, value] of Object.entries({
+      queues: "default,other",
+      "default.capacity": 50,
+      "other.capacity": 50,
+    }))
+      await site.set("ho1", "capacity-scheduler.xml", `yarn.scheduler.capacity.root.${name}`, value);
     await Promise.all([site.restart("ho1", "resourcemanager"), site.restart("ho2", "nodemanager")]);
     const { cause, commands } = await awaitCause(site.app, "yarn/cause.local-address", 120_000);
     expect(cause).toContain("0.0.0.0:8031");
+    // For the next test. Once a NodeManager has registered, the ResourceManager rejects what is larger.
+    large = await submit("large", 4096);
     await site.addProperty("ho2", "yarn-site.xml", commands[0].text);
     await awaitCause(site.app, "yarn/cause.old-address");
     const run = await site.app.recover("yarn/restart-daemon", "ho2:nodemanager");
@@ -45,17 +55,22 @@ describe.skipIf(why !== null)(`Causes in YARN ${why ?? ""}`, { timeout: 300_000 
   });
 
   it("live: yarn / master-too-large: compares the ApplicationMaster with the largest NodeManager", async () => {
-    const id = await submit("large", 4096);
-    await awaitCause(site.app, "yarn/cause.too-large").finally(() => end(id));
+    await awaitCause(site.app, "yarn/cause.too-large").finally(() => end(large));
   });
 
-  it("live: yarn / master-silent: quotes the log of an ApplicationMaster that does not register", async () => {
-    const first = await submit("silent", 1024, "echo ERROR no licence server > $LOG_DIRS/stderr; sleep 600");
-    try {
-      expect((await awaitCause(site.app, "yarn/cause.master-silent")).quotes).toEqual(["ERROR no licence server"]);
-    } finally {
-      await end(first);
-    }
+  it("live: yarn / accepted: tells a queue's limit, taken memory and a silent ApplicationMaster apart", async () => {
+    const silent = await submit("silent", 2048, {
+      command: "echo ERROR no licence server > $LOG_DIRS/stderr; sleep 600",
+    });
+    const limited = await submit("limited", 1024);
+    const starved = await submit("starved", 1024, { queue: "other" });
+    // The finding is about the application that has waited longest. The first counts only from the next poll.
+    const limit = await awaitCause(site.app, "yarn/cause.master-limit").finally(() => end(limited));
+    expect(limit.repair).toContain("maximum-am-resource-percent");
+    const taken = await awaitCause(site.app, "yarn/cause.memory-taken").finally(() => end(starved));
+    expect(taken.cause).toContain("starved");
+    const { quotes } = await awaitCause(site.app, "yarn/cause.master-silent").finally(() => end(silent));
+    expect(quotes).toEqual(["ERROR no licence server"]);
   });
 
   it("live: yarn / logs-fill-disk: names the container logs that make a NodeManager unhealthy", async () => {

@@ -170,4 +170,15 @@ describe("a job's exception", () => {
     const trace = `java.lang.RuntimeException: outer\n\tat a.B.c(B.java:1)\nCaused by: ${root}`;
     expect(classifyException({ trace, task: "map (1/2)", location: "f2:4000" }).code).toBe(code);
   });
+
+  it("finds the job's own code although Flink names no task for a failure that it does not restart", () => {
+    const classify = (frame) =>
+      classifyException({
+        trace: `org.apache.flink.runtime.JobException: Recovery is suppressed\nCaused by: java.lang.NullPointerException\n\tat ${frame}`,
+        task: "",
+        location: "",
+      });
+    expect(classify("shop.Job.map(Job.java:9)").facts).toEqual({ frame: "shop.Job.map(Job.java:9)" });
+    expect(classify("org.apache.flink.runtime.Scheduler.run(Scheduler.java:9)")).toBeNull();
+  });
 });

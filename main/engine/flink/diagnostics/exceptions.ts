@@ -5,7 +5,7 @@ import { parseRestResponse } from "../rest/response";
 
 export interface JobException {
   readonly trace: string;
-  /** Both are empty for a failure of the whole job. */
+  /** Both are empty for a failure of the whole job, which includes a task's failure that Flink does not restart. */
   readonly task: string;
   readonly location: string;
 }
@@ -57,18 +57,18 @@ export function isCheckpointFailure({ trace }: JobException): boolean {
   return trace.includes("checkpoint tolerable failure threshold");
 }
 
-/** Returns null for an exception that is not known and did not come from a task. */
+/** Returns null for an exception that is not known, and came neither from a task nor from the job's own code. */
 export function classifyException({ trace, task, location }: JobException): { code: MessageCode; facts: Facts } | null {
   const headings = trace.split("\n").filter((line) => !/^\s/.test(line));
   for (const [code, pattern] of signs) {
     const found = headings.map((line) => pattern.exec(line)).findLast((match) => match !== null);
     if (found) return { code, facts: { task, location, ...found.groups } };
   }
-  if (task === "") return null;
   const frames = [
     ...trace.slice(Math.max(0, trace.lastIndexOf("\nCaused by: "))).matchAll(/^\s+at (?:\S+\/)?(\S+\(.*\))/gm),
   ];
   const frame = frames.map(([, text = ""]) => text).find((text) => !runtimeFramePattern.test(text));
+  if (task === "") return frame === undefined ? null : { code: "flink/cause.job-code-ended", facts: { frame } };
   return frame === undefined
     ? { code: "flink/cause.task", facts: { task, location } }
     : { code: "flink/cause.job-code", facts: { task, location, frame } };

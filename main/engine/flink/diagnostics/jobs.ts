@@ -6,7 +6,7 @@ import type { Check, CheckResult, Inquiry, InvestigatedServer } from "../../api/
 import { checkEach, createCause, hasCause, mergeResults } from "../../shared/investigate/causes";
 import { checkLogs } from "../../shared/investigate/check-logs";
 import { checkPaths } from "../../shared/investigate/check-paths";
-import { removeRecordValues } from "../../shared/logs/stack-trace";
+import { removeRecordValues, summarizeStackTrace } from "../../shared/logs/stack-trace";
 import { buildGetCall, getDetailValue } from "../../shared/rest/details";
 import { listActiveJobsWithMemory, type ActiveJob } from "../jobs";
 import type { FlinkSnapshot } from "../model";
@@ -28,7 +28,7 @@ export function selectEndpoint({ snapshot, servers }: FlinkInquiry): readonly In
   return servers.filter(({ member }) => member === snapshot.endpoint?.member);
 }
 
-/** The findings show the root exception themselves, so the cause adds what it means and where it was thrown. */
+/** The cause says what the exception means and where it was thrown. It is quoted unless the finding shows it itself. */
 export async function checkLastException(inquiry: FlinkInquiry): Promise<CheckResult> {
   const { endpoint } = inquiry.snapshot;
   const id = String(inquiry.finding.facts["id"]);
@@ -39,7 +39,9 @@ export async function checkLastException(inquiry: FlinkInquiry): Promise<CheckRe
   if (reading.value === null) return {};
   if (isCheckpointFailure(reading.value)) return checkCheckpoints(inquiry);
   const known = classifyException(reading.value);
-  return known === null ? {} : { causes: [createCause(known.code, known.facts)] };
+  const quote = { member: endpoint.member, at: null, text: summarizeStackTrace(reading.value.trace) };
+  const quotes = inquiry.finding.facts["error"] === undefined ? [quote] : [];
+  return known === null ? { lastErrors: quotes } : { causes: [createCause(known.code, known.facts, { quotes })] };
 }
 
 /** A failed job needs its cause removed and a new submission, so its repair has both. */
