@@ -29,6 +29,9 @@ export interface ConnectionTest {
  */
 export type GreetingProtocol = "mysql";
 
+/** No server has this account, so its refused logins lock nothing. */
+export const testLoginUser = "evenkeel_connection_test";
+
 /** A request to a service, sent through an SSH-forwarded connection. It starts no process on the host. */
 export type SshForwardedCall = ServiceCall | TlsCertificateRequest;
 export type ServiceCall =

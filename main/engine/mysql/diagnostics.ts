@@ -6,9 +6,11 @@ import { checkLinks } from "../shared/investigate/check-link";
 import { checkLogs } from "../shared/investigate/check-logs";
 import { checkDirectories } from "../shared/investigate/check-paths";
 import { declareInvestigations } from "../shared/investigate/declare";
+import { refineCauses } from "../shared/investigate/refine";
 import { listExitChecks } from "../shared/process/exit-checks";
 import { explainBinaryLogs, listMysqlFiles } from "./investigate/disk";
 import { checkApplierWork, checkConnectionHolders, checkOldTransaction } from "./investigate/sessions";
+import { explainUnknownOption } from "./investigate/start-refusal";
 import { checkApplierError, checkReceiverError, listSubjectLinks, toTestedLink } from "./investigate/threads";
 import { listLinks } from "./lag";
 import type { mysqlSettings } from "./settings";
@@ -33,7 +35,9 @@ function selectReplicas({ servers }: Inquiry<unknown>): readonly InvestigatedSer
 }
 
 const exitChecks = listExitChecks<MysqlSnapshot>("mysql", [
-  checkExit({ "mysql/log.cannot-load": ["mysql/rebuild-from-primary"] }),
+  refineCauses(checkExit({ "mysql/log.cannot-load": ["mysql/rebuild-from-primary"] }), {
+    "mysql/log.bad-configuration": explainUnknownOption,
+  }),
   checkDirectories(),
 ]);
 const acknowledgementChecks: readonly MysqlCheck[] = [

@@ -15,8 +15,9 @@ import {
 } from "../shared/postgresql-server/investigate/table";
 import { explainWal, listDataDirectories } from "../shared/postgresql-server/investigate/wal";
 import type { PausedStandby } from "../shared/postgresql-server/resume-replay";
-import { listExitChecks } from "../shared/process/exit-checks";
+import { listExitChecks, type OutputFile } from "../shared/process/exit-checks";
 import { parseConninfo } from "./conninfo";
+import { checkSynchronousStandbys } from "./investigate-commits";
 import { findServer } from "./server-lookup";
 import { buildPostgresLogin, type postgresqlSettings } from "./settings";
 import {
@@ -27,6 +28,7 @@ import {
   type PostgresClusterSnapshot,
   type PostgresServerSnapshot,
 } from "./snapshot";
+import { findHostDataDirectory, translateContainerPathToHost } from "./tools";
 
 type Snapshot = PostgresClusterSnapshot;
 
@@ -110,7 +112,15 @@ const checkServerExit = refineCauses(checkExit<Snapshot>({ "postgresql/log.canno
   "postgresql/log.bad-configuration": explainStartRefusal("postgresql"),
 });
 
-const exitChecks = listExitChecks<Snapshot>("postgresql", [checkServerExit, checkDirectories()]);
+/** The logging collector starts after the configuration has been read, so its file lacks the errors of a failed start. */
+function findOutputFile(snapshot: Snapshot, member: string): OutputFile | null {
+  const memberConfig = findServer(snapshot, member)?.memberConfig;
+  if (memberConfig === undefined || memberConfig.settings.logFile === "") return null;
+  const path = translateContainerPathToHost(memberConfig, memberConfig.settings.logFile);
+  return path === null ? null : { path, logPath: `${findHostDataDirectory(memberConfig)}/current_logfiles` };
+}
+
+const exitChecks = listExitChecks("postgresql", [checkServerExit, checkDirectories()], { findOutputFile });
 const streamingChecks = [checkHasUpstream, ...listStreamingChecks(topology).map(offerRepointing)];
 
 export const postgresqlDiagnostics: EngineDiagnostics<typeof postgresqlSettings, Snapshot> = {
@@ -132,7 +142,7 @@ export const postgresqlDiagnostics: EngineDiagnostics<typeof postgresqlSettings,
       RepmgrRecordsWrong: "states-its-cause",
       RepmgrdNotRunning: "states-its-cause",
       ServerWillNotStart: "states-its-cause",
-      SynchronousStandbyMissing: "states-its-cause",
+      SynchronousStandbyMissing: [checkSynchronousStandbys],
     }),
   },
 };

@@ -1,6 +1,7 @@
 import type { Duplex } from "node:stream";
 import { createConnection, type Connection } from "mysql2";
 import { SshError } from "../../ssh/ssh-error";
+import { testLoginUser } from "../probe";
 import { ServiceProtocolError, type WireProtocolErrorKind } from "../wire-error";
 import { withDeadline } from "./deadline";
 import type { RawRow } from "./sql-sessions";
@@ -137,8 +138,6 @@ function replaceTlsUpgrade(connection: Connection, startTls: () => Promise<Duple
 }
 
 const greetingDeadlineMs = 5_000;
-/** No server has this account, so its refused logins lock nothing. */
-export const testLoginUser = "evenkeel_connection_test";
 
 /**
  * Ends a test connection with a login that the server will refuse. After `max_connect_errors` connections that end

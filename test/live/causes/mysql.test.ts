@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { mysqlOptionFile } from "../../../tools/lab/clusters/mysql";
 import { mysqlLogins } from "../../../tools/lab/clusters/mysql-host";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { mariadb, mysql8, startRecoveryCluster } from "../mysql/recovery-cluster";
@@ -150,4 +151,33 @@ printf garbage | dd of=$file bs=1 conv=notrunc seek=$(grep -abo marker-of-the-te
       expect(JSON.stringify(await app.ask("load:read", { clusterId, member: primary }))).toMatch(account);
     },
   );
+
+  it("live: mysql / causes: a replica that cannot log in, and one that cannot start, in MySQL 8", async () => {
+    const { lab, console: app, sql, untilHealthy } = await startRecoveryCluster(mysql8);
+    const [primary, , replica] = mysql8.hosts;
+    const reconnect = (options) => sql(replica, `STOP REPLICA; CHANGE REPLICATION SOURCE TO ${options}; START REPLICA`);
+    const repair = async (code) => {
+      const [command] = (await awaitCause(app, code)).commands;
+      await sql(command.node, command.text);
+      await untilHealthy();
+    };
+    // The source needs no key while it has the password in its cache.
+    await sql(primary, "FLUSH LOCAL PRIVILEGES");
+    await reconnect("GET_SOURCE_PUBLIC_KEY = 0");
+    await repair("mysql/cause.needs-public-key");
+
+    await sql(primary, `SET sql_log_bin = 0; REVOKE REPLICATION SLAVE ON *.* FROM ${mysqlLogins.replication.user}`);
+    await sql(replica, "STOP REPLICA; START REPLICA");
+    await repair("mysql/cause.no-privilege");
+
+    await sql(primary, "SET GLOBAL ssl_cert = '/missing.pem'; ALTER INSTANCE RELOAD TLS NO ROLLBACK ON ERROR");
+    await reconnect("SOURCE_SSL = 1");
+    await awaitCause(app, "investigate/tls.not-offered");
+
+    const line = await lab.run(
+      replica,
+      `systemctl stop mysqld; echo 'query_cache_size = 16M' >>${mysqlOptionFile}; systemctl start mysqld || true; wc -l <${mysqlOptionFile}`,
+    );
+    expect((await awaitCause(app, "mysql/cause.unknown-option")).cause).toContain(`${mysqlOptionFile}:${line.trim()}`);
+  });
 });

@@ -177,6 +177,8 @@ describe.skipIf(why !== null)(`Causes in Patroni ${why ?? ""}`, { timeout: 240_0
         .then(() => app.restart()),
     );
     await app.restart();
-    expect((await awaitCause(app, "investigate/directory-missing")).cause).toContain("/srv/archived");
+    expect((await awaitCause(app, "investigate/directory-missing")).commands).toEqual([
+      { node: leader, text: "install -d -o postgres /srv/archived" },
+    ]);
   });
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { assessRunLoss } from "../../../contract/logic/data-loss";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import {
   cleanUps,
@@ -73,7 +74,7 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
     );
     cleanUps.push(() => lab.run("p1", "rm /var/lib/postgresql/filler"));
     expect((await awaitCause(app, "postgresql/cause.wal-of-slot", 90_000)).cause).toContain("forgotten");
-    await expectRecovered(app, "postgresql/drop-slot", "forgotten");
+    expect(assessRunLoss(await expectRecovered(app, "postgresql/drop-slot", "forgotten")).answer).toBe("none");
     expect(Number.parseInt(await lab.run("p1", `du -sm ${data}/pg_wal`))).toBeLessThan(130);
   });
 
@@ -113,6 +114,46 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
     await lab.attempt("p2", `systemctl stop squatter; chmod 755 ${data}; systemctl start ${unit}`);
     await runRepair(lab, await awaitCause(app, "postgresql/cause.directory-mode"));
     await expectRecovered(app, "postgresql/start-standby", "p2");
+  });
+
+  it("live: postgresql / causes: a mistyped setting, which never reaches the logging collector's file", async () => {
+    const file = "/etc/postgresql/15/main/postgresql.conf";
+    cleanUps.push(() => lab.run("p3", `sed -i /shared_bufers/d ${file}; systemctl start ${unit}`));
+    await lab.attempt("p3", `echo 'shared_bufers = 64MB' >>${file}; systemctl restart ${unit}`);
+    const { cause, quotes } = await awaitCause(app, "postgresql/cause.file-rejected");
+    expect([cause, quotes]).toEqual([expect.stringContaining(file), [expect.stringContaining("shared_bufers")]]);
+  });
+
+  it("live: postgresql / causes: a standby that requires TLS from a primary without it", async () => {
+    const conninfo = (await sql("p3", "show primary_conninfo")).trim().replaceAll("'", "''");
+    cleanUps.push(() => set("p3", "primary_conninfo", conninfo));
+    await set("p1", "ssl", "off");
+    await set("p3", "primary_conninfo", `${conninfo} sslmode=require`);
+    expect((await awaitCause(app, "investigate/tls.not-offered")).repair).toContain("on p1 (ssl = on)");
+  });
+
+  it("live: postgresql / causes: a synchronous standby's name that no standby has, repaired by the given commands", async () => {
+    await set("p1", "synchronous_standby_names", "standby1");
+    cleanUps.push(() => set("p1", "synchronous_standby_names", ""));
+    const commit = sql("p1", "create table waited (n int)");
+    const { commands } = await awaitCause(app, "postgresql/cause.synchronous-names");
+    for (const { node, text } of commands) await lab.run(node, `runuser -u postgres -- psql <<'END'\n${text}\nEND`);
+    await commit;
+  });
+
+  it("live: postgresql / causes: a query whose lock holds up replay, ended by the given command", async () => {
+    await sql("p1", "create table held as select 1 n");
+    await set("p2", "max_standby_streaming_delay", "-1");
+    cleanUps.push(() => set("p2", "max_standby_streaming_delay", "30s"));
+    await expect.poll(() => sql("p2", "table held").catch(String), { timeout: 20_000 }).toBe("1\n");
+    const query = sql("p2", "select pg_sleep(150) from held").catch(String);
+    const countSleeping = () => sql("p2", "select count(*) from pg_stat_activity where wait_event = 'PgSleep'");
+    await expect.poll(countSleeping, { timeout: 20_000 }).toBe("1\n");
+    await sql("p1", "drop table held");
+    for (let count = 0; count < 6; count += 1) await switchWal();
+    const [command] = (await awaitCause(app, "postgresql/cause.replay-conflict")).commands;
+    await sql(command.node, command.text);
+    expect(await query).toContain("terminating connection");
   });
 
   it("live: postgresql / causes: a slot that does not exist, repaired by the given command", async () => {

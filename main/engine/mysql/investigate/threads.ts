@@ -59,10 +59,18 @@ function fetchRelayLogAgain({ replica: { node, memberState }, channel, source }:
   return [{ node, text: `${statements.join("; ")};` }];
 }
 
+/** Only the error says which of the accounts with this name the source has matched. */
+function grantReplication({ source, channel }: ReplicationLink): Cause["commands"] {
+  const account = /for user ('[\w.-]{1,128}'@'[\w.:%/-]{1,255}')/.exec(channel.receiverError?.text ?? "")?.[1];
+  if (source === null || account === undefined) return [];
+  return [{ node: source.node, text: `GRANT REPLICATION SLAVE ON *.* TO ${account};` }];
+}
+
 const receiverSigns: readonly ErrorSign[] = [
   {
     code: "mysql/cause.no-privilege",
     pattern: /REPLICATION (?:SLAVE|REPLICA) privilege|COM_REGISTER_\w+ failed: Access denied/,
+    listCommands: grantReplication,
   },
   {
     code: "mysql/cause.login-refused",

@@ -17,7 +17,7 @@ export interface ReplicationError {
 export function removeStatement({ text }: ReplicationError): string {
   const error = text.replace(/\.? Query: [^]*| See error log and\/or [^]*/, "");
   // A refused login has no data, and the redaction would take its last word for a password.
-  const isRefusedLogin = /\(using password: (?:YES|NO)\)$/.test(error);
+  const isRefusedLogin = /\(using password: (?:YES|NO)\)(?: \(Errno: \d+\))?$/.test(error);
   return (isRefusedLogin ? error : removeSensitiveText(error)).slice(0, 400);
 }
 

@@ -1,9 +1,7 @@
 // Tries the TLS handshake of a link on which a member reports a TLS error. It sends no account's name or password.
-import type { Certificate } from "../../../../contract/model/certificates";
+import { certificateSchema, type Certificate } from "../../../../contract/model/certificates";
 import type { Cause } from "../../../../contract/model/diagnosis";
-import { parseCertificate } from "../../../probe/certificates";
-import type { Reading, ServiceCall } from "../../../probe/probe";
-import { testLoginUser } from "../../../probe/wire/mysql-connection";
+import { testLoginUser, type Reading, type ServiceCall } from "../../../probe/probe";
 import type { CheckResult, Inquiry } from "../../api/investigation";
 import { createCause } from "./causes";
 import { isInContainer, type Link } from "./check-link";
@@ -23,7 +21,8 @@ export async function checkTlsLink({ servers, read, nowMs }: Inquiry<unknown>, l
   // From a container's host, the address may lead to another server.
   if (from === undefined || isInContainer(from)) return {};
   const ask = { kind: "certificate", of: buildHandshakeCall(link) } as const;
-  const cause = explainHandshake(link, await read(from.node, { ask, parse: parseCertificate }), nowMs);
+  const parse = (text: string): Certificate => certificateSchema.parse(JSON.parse(text));
+  const cause = explainHandshake(link, await read(from.node, { ask, parse }), nowMs);
   return { causes: cause === null ? [] : [cause] };
 }
 

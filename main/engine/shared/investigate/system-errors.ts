@@ -2,10 +2,11 @@
 import type { MessageCode } from "../../../../contract/i18n/message";
 import type { Cause } from "../../../../contract/model/diagnosis";
 import type { LogLine } from "../../../../contract/model/logs";
+import { quoteShellArgs } from "../../../ssh/quote";
 import type { Inquiry, InvestigatedServer } from "../../api/investigation";
 import { createCause, quoteLine } from "./causes";
 import { checkPaths, listDirectories } from "./check-paths";
-import { createPathStateProbe, listHostPaths } from "./path-state";
+import { canJudgeRights, createPathStateProbe, listHostPaths } from "./path-state";
 
 interface SystemError {
   readonly pattern: RegExp;
@@ -70,7 +71,9 @@ async function explainMissingDirectory(
   const state = reading?.kind === "value" ? reading.value[0] : undefined;
   if (state === undefined || state.seen === state.path || !state.mayEnter) return null;
   const facts = { member, node, account, path: state.path };
-  return createCause("investigate/directory-missing", facts, { quotes: [quoteLine(line)] });
+  const text = quoteShellArgs(["install", "-d", "-o", account, state.path]);
+  const commands = canJudgeRights(server) ? [{ node, text }] : [];
+  return createCause("investigate/directory-missing", facts, { quotes: [quoteLine(line)], commands });
 }
 
 /**

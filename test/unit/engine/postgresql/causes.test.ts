@@ -100,3 +100,18 @@ describe("a server that has exited", () => {
     expect(await diagnose("ServerStopped", `PANIC:  ${problem}`, `FATAL:  ${problem}`)).toEqual(["log.disk-full"]);
   });
 });
+
+it.each([
+  ["has expired", -1, "investigate/tls.expired"],
+  ["is current", 1, "postgresql/cause.tls"],
+])("a TLS error is followed by a handshake, whose certificate %s", async (_state, validUntil, code) => {
+  const certificate = { fingerprint: "AA", subject: "CN=p1", issuer: "CN=ca", validFrom: -9, validUntil };
+  const finding = { code: "postgresql/StandbyNotStreaming", subject: { kind: "member", member } };
+  const { causes } = await diagnoseFinding(postgresql, finding, {
+    snapshot,
+    servers: [createServer(member)],
+    logs: { [member]: `2026-11-24 10:58:12.345 UTC [57] ${refusal} SSL error: certificate verify failed` },
+    respond: ({ kind }) => (kind === "certificate" ? JSON.stringify(certificate) : undefined),
+  });
+  expect(causes).toMatchObject([{ message: { code }, quotes: [{ text: expect.stringContaining("verify failed") }] }]);
+});

@@ -35,13 +35,17 @@ function parseSessionCounts(text: string): readonly { readonly account: string; 
 const accountSql = "concat(usename, '@', coalesce(host(client_addr), 'local'))";
 const terminateSql = "format('SELECT pg_terminate_backend(%s);', pid)";
 
-/** Each statement returns at most one row, with the columns `holder` and `command`. */
+/**
+ * Each statement returns at most one row, with the columns `holder` and `command`. `pg_blocking_pids` returns nothing for
+ * the startup process.
+ */
 const holderStatements = {
   "idle-session": `SELECT concat(pid, ' (', ${accountSql}, ')') AS holder, ${terminateSql} AS command FROM pg_stat_activity
  WHERE state LIKE 'idle in transaction%' ORDER BY state_change LIMIT 1`,
   "replay-conflict": `SELECT concat(pid, ' (', ${accountSql}, ')') AS holder, ${terminateSql} AS command
  FROM pg_stat_activity a, (SELECT pid AS startup, wait_event_type AS kind, wait_event AS event FROM pg_stat_activity WHERE backend_type = 'startup') s
- WHERE CASE WHEN kind = 'Lock' THEN pid = ANY (pg_blocking_pids(startup))
+ WHERE CASE WHEN kind = 'Lock' THEN pid IN (SELECT held.pid FROM pg_locks held JOIN pg_locks wanted USING (locktype, database, relation)
+   WHERE wanted.pid = startup AND NOT wanted.granted AND held.granted AND held.pid <> startup)
   ELSE event = 'RecoveryConflictSnapshot' AND backend_xmin IS NOT NULL AND backend_type = 'client backend' AND pid <> pg_backend_pid() END
  ORDER BY age(backend_xmin) DESC NULLS LAST LIMIT 1`,
   "old-snapshot": `SELECT holder, command FROM (
