@@ -16,6 +16,7 @@ import {
   type SuggestedAction,
 } from "./suggested-actions";
 import { hasRecoveryTrait, hasRoleTrait, isSharedMessage } from "./traits";
+import { formatNameList } from "./verdicts";
 
 type HasMessage = (code: string) => boolean;
 
@@ -147,13 +148,31 @@ export function listFindingTasks(
   has: HasMessage,
 ): readonly IncidentTask[] {
   const stranded = findings.filter(({ code }) => code === strandedWritesCode);
-  return [
-    ...stranded.map((finding) => describeStrandedWrites(assessment.clusterId, finding, has)),
-    ...findings
-      .filter((one) => !stranded.includes(one))
-      .slice(0, maxFindingTasks)
-      .map((finding) => describeFinding(assessment, finding, has)),
-  ];
+  const others = findings.filter((one) => !stranded.includes(one));
+  const tasks = stranded.map((finding) => describeStrandedWrites(assessment.clusterId, finding, has));
+  const told = new Set<Finding>();
+  for (const finding of others) {
+    if (tasks.length === stranded.length + maxFindingTasks) break;
+    if (told.has(finding)) continue;
+    const task = describeFinding(assessment, finding, has);
+    // A task with a recovery keeps its own line, because each host needs its own run.
+    const alike = task.acts.length === 0 ? others.filter((one) => isAlikeOnOtherHost(finding, one)) : [];
+    for (const one of alike) told.add(one);
+    tasks.push(nameOtherHosts(task, alike));
+  }
+  return tasks;
+}
+
+function isAlikeOnOtherHost(one: Finding, other: Finding): boolean {
+  if (one.subject.kind !== "node" || other.subject.kind !== "node") return false;
+  return one.code === other.code && one.level === other.level && one.subject.node !== other.subject.node;
+}
+
+function nameOtherHosts(task: IncidentTask, alike: readonly Finding[]): IncidentTask {
+  if (alike.length === 0) return task;
+  const nodes = new Set(alike.flatMap(({ subject }) => (subject.kind === "node" ? [subject.node] : [])));
+  const others = createMessage("incident/task.other-hosts", { nodes: formatNameList([...nodes]) });
+  return { ...task, messages: task.messages.toSpliced(1, 0, others) };
 }
 
 function describeStrandedWrites(clusterId: string, finding: Finding, has: HasMessage): IncidentTask {

@@ -12,6 +12,7 @@ const faultKinds = {
   "directory-unwritable": { level: "critical", isOngoing: true },
   "history-unwritable": { level: "degraded", isOngoing: true },
   "journal-unusable": { level: "critical", isOngoing: true },
+  "journal-damaged": { level: "critical", isOngoing: true },
   "audit-log-unusable": { level: "critical", isOngoing: true },
   "channel-failing": { level: "degraded", isOngoing: true },
 } as const;
@@ -41,4 +42,24 @@ export function describeOwnFault({ kind: given, file, sentence, isNewer }: Corru
 
 export function createFaultNotice(kind: OwnFaultKind, subject: string, sentence: Message): CorruptFile {
   return { damageId: `${subject}.${kind}`, file: subject, kind, sentence };
+}
+
+/** The faults that are no longer listed while a worse one lasts, although they have not ended. */
+const hiddenKinds: Readonly<Partial<Record<OwnFaultKind, readonly OwnFaultKind[]>>> = {
+  "disk-full": ["disk-low", "history-unwritable"],
+  "directory-unwritable": ["disk-low", "disk-full", "history-unwritable"],
+};
+
+export function listHiddenKinds(kind: OwnFaultKind): readonly OwnFaultKind[] {
+  return hiddenKinds[kind] ?? [];
+}
+
+/** An empty list of incidents proves nothing if the history could not be read or is not being saved. */
+export function describeNoIncidents(problems: readonly Message[], notices: readonly CorruptFile[]): Message {
+  const isUnsaved = notices
+    .map(describeOwnFault)
+    .some(({ kind, subject }) =>
+      kind === "history-unwritable" ? subject === "past.sqlite" : listHiddenKinds(kind).includes("history-unwritable"),
+    );
+  return createMessage(isUnsaved || problems.length > 0 ? "incident/none-known" : "incident/none");
 }

@@ -1,7 +1,7 @@
 import { getMessageTemplate } from "../../contract/i18n/format-message";
 import { type Message, createMessage } from "../../contract/i18n/message";
 import { getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
-import { type OwnFault, describeOwnFault } from "../../contract/logic/own-faults";
+import { type OwnFault, describeOwnFault, listHiddenKinds } from "../../contract/logic/own-faults";
 import { listResumableSteps } from "../../contract/logic/resumable-steps";
 import type { Assessment } from "../../contract/model/assessment";
 import type { ScheduledRecovery } from "../../contract/model/automatic";
@@ -81,6 +81,7 @@ function toConcern({ kind, subject, level, title, sentence }: OwnFault): Concern
     subject,
     level,
     messages: [pausesRecovery ? createMessage("team/DataDamaged") : title, sentence],
+    hiddenCodes: listHiddenKinds(kind).map((one) => `store/fault.${one}`),
     ...(kind === "channel-failing" && { skippedChannel: subject }),
   };
 }

@@ -22,6 +22,8 @@ export interface Concern {
   readonly isCountdown?: true;
   /** The channel that the concern is about. */
   readonly skippedChannel?: string;
+  /** The codes of milder alerts that stay open, without reminders, for as long as this concern lasts. */
+  readonly hiddenCodes?: readonly string[];
 }
 
 export interface ReminderInput {
@@ -79,7 +81,9 @@ export function updateReminders(state: AlertState, input: ReminderInput): AlertS
     emit(alert, "firing");
     return [alert];
   });
-  for (const alert of known) if (!lasting.some(({ key }) => key === alert.key)) emit(alert, "resolved");
-  const active = [...state.active.filter((alert) => !known.includes(alert)), ...lasting];
+  const unlisted = known.filter((alert) => !lasting.some(({ key }) => key === alert.key));
+  const hidden = unlisted.filter(({ code }) => concerns.some(({ hiddenCodes }) => hiddenCodes?.includes(code)));
+  for (const alert of unlisted) if (!hidden.includes(alert)) emit(alert, "resolved");
+  const active = [...state.active.filter((alert) => !known.includes(alert)), ...hidden, ...lasting];
   return { ...next, active: active.sort((one, other) => one.key.localeCompare(other.key)) };
 }

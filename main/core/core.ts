@@ -187,6 +187,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
   const stopSelfChecks = startSelfChecks(context, {
     runner,
     holdsJournal: recovery.isAlone,
+    findJournalDamage: () => recovery.journal.findDamage(),
     listChannels: alerting.listStatus,
   });
 

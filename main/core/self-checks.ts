@@ -1,10 +1,10 @@
 // Looks for the ongoing faults of Evenkeel itself, and keeps the journal's reserve filled.
-import { statSync } from "node:fs";
 import { z } from "zod";
 import { type Message, createMessage } from "../../contract/i18n/message";
 import { createFaultNotice } from "../../contract/logic/own-faults";
 import type { AlertChannelStatus } from "../../contract/model/alerts";
 import type { CorruptFile } from "../../contract/model/corrupt-file";
+import { readFileVersion } from "../files/file-version";
 import { fillReserve, measureReserveBytes } from "../files/reserve";
 import { getUserFacingMessage } from "../ipc/user-facing-error";
 import type { RecoveryRunner } from "../recovery/runner";
@@ -16,6 +16,7 @@ import type { CoreContext } from "./context";
 interface SelfCheckDeps {
   readonly runner: Pick<RecoveryRunner, "barred" | "recordAbandonedRuns">;
   readonly holdsJournal: boolean;
+  readonly findJournalDamage: () => Message | null;
   readonly listChannels: () => readonly AlertChannelStatus[];
 }
 
@@ -49,16 +50,18 @@ export function startSelfChecks(context: CoreContext, deps: SelfCheckDeps): () =
   }
 
   function checkJournal(): readonly CorruptFile[] {
-    const problem = deps.holdsJournal ? deps.runner.barred() : null;
-    return problem === null ? [] : [createFaultNotice("journal-unusable", "journal.log", problem)];
+    if (!deps.holdsJournal) return [];
+    const blocker = deps.runner.barred();
+    if (blocker !== null) return [createFaultNotice("journal-unusable", "journal.log", blocker)];
+    const damage = deps.findJournalDamage();
+    return damage === null ? [] : [createFaultNotice("journal-damaged", "journal.log", damage)];
   }
 
   /** A log is verified in full, so only after it has changed. */
   function checkAuditLog(file: string): readonly CorruptFile[] {
     const path = context.getDataPath(file);
-    const stat = statSync(path, { throwIfNoEntry: false });
-    if (stat === undefined) return [];
-    const version = `${stat.ino} ${stat.size} ${stat.ctimeMs}`;
+    const version = readFileVersion(path);
+    if (version === null) return [];
     if (auditResults.get(file)?.version !== version)
       auditResults.set(file, { version, problem: findAuditLogProblem(path) });
     const problem = auditResults.get(file)?.problem ?? null;

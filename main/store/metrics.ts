@@ -266,6 +266,8 @@ function bufferSample(
   atMs: number,
   value: number,
 ): void {
+  // SQLite refuses NaN, and an infinity would spoil every mean that it is part of.
+  if (!Number.isFinite(value)) return;
   const key = `${atMs} ${clusterId} ${series}`;
   const bufferedEntry = buffered.get(key);
   if (bufferedEntry === undefined) {

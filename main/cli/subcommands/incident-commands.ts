@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { createMessage } from "../../../contract/i18n/message";
+import { type Message, createMessage } from "../../../contract/i18n/message";
+import { describeNoIncidents } from "../../../contract/logic/own-faults";
 import { joinClauses } from "../../../contract/logic/statements/incident";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { incidentFormats } from "../../../contract/model/history/incident";
@@ -60,7 +61,7 @@ const listIncidentsCommand: CliCommandUsingBackend = {
       joinClauses(summary.map(translateMessage), language),
     ]);
     if (rows.length > 0) printTable(context, [headings.map((code) => translate(code)), ...rows]);
-    else deps.out(translate("incident/none"));
+    else deps.out(translateMessage(await explainNoIncidents(context, problems)));
     for (const problem of problems) deps.err(translateMessage(problem));
     return 0;
   },
@@ -68,8 +69,12 @@ const listIncidentsCommand: CliCommandUsingBackend = {
 
 async function resolveIncidentId(context: CommandContext, id: string): Promise<string> {
   if (id !== "last") return id;
-  const { incidents } = await sendCoreRequest(context, "incidents:list", { clusterId: null, fromMs: 0 });
-  return incidents[0]?.incidentId ?? failCommand(context, createMessage("incident/none"));
+  const { incidents, problems } = await sendCoreRequest(context, "incidents:list", { clusterId: null, fromMs: 0 });
+  return incidents[0]?.incidentId ?? failCommand(context, await explainNoIncidents(context, problems));
+}
+
+async function explainNoIncidents(context: CommandContext, problems: readonly Message[]): Promise<Message> {
+  return describeNoIncidents(problems, await sendCoreRequest(context, "damage:read", undefined));
 }
 
 function printDocument({ deps }: CommandContext, { title, subtitle, headline, sections }: IncidentDocument): void {

@@ -5,7 +5,7 @@ import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
 import type { CorruptFile } from "../../../contract/model/corrupt-file";
 import { getFindingMessage } from "../../../contract/logic/findings";
-import { describeOwnFault } from "../../../contract/logic/own-faults";
+import { describeOwnFault, listHiddenKinds } from "../../../contract/logic/own-faults";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
@@ -97,13 +97,16 @@ function createFaultPrinter(context: CommandContext): (notices: readonly Corrupt
   const subtract = (all: readonly CorruptFile[], others: readonly CorruptFile[]): readonly CorruptFile[] =>
     all.filter(({ damageId }) => !others.some((one) => one.damageId === damageId));
   return (notices) => {
-    for (const { kind, title } of subtract(known, notices).map(describeOwnFault))
+    const hiddenKinds = notices.flatMap((one) => listHiddenKinds(describeOwnFault(one).kind));
+    const unlisted = subtract(known, notices);
+    const ended = unlisted.filter((one) => !hiddenKinds.includes(describeOwnFault(one).kind));
+    for (const { kind, title } of ended.map(describeOwnFault))
       printEvent(context, "fault-ended", `[ended] ${context.translate(title)}`, { fault: kind });
     for (const notice of subtract(notices, known))
       printEvent(context, "urgent", `[urgent] ${formatOwnFault(context, notice)}`, {
         fault: describeOwnFault(notice).kind,
       });
-    known = notices;
+    known = [...notices, ...subtract(unlisted, ended)];
   };
 }
 

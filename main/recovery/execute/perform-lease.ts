@@ -49,7 +49,7 @@ const holderFields = ["runId", "operator", "desktop", "action", "cluster"] as co
 /** Encodes the lease holder as a single ASCII token, regardless of the characters in its names. */
 function encodeLeaseHolder(holder: LeaseHolder): string {
   const values = holderFields.map((field) => Array.from(holder[field]).slice(0, maxFieldLengths[field]).join(""));
-  return Buffer.from(values.join("\n")).toString("base64url");
+  return Buffer.from(values.map((one) => one.replaceAll("\n", " ")).join("\n")).toString("base64url");
 }
 
 /**

@@ -13,8 +13,14 @@ import { dirname } from "node:path";
 import { type RunRecord, runRecordSchema } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import { buildHashChainedLine, initialChainDigest } from "../../files/hash-chain";
+import {
+  buildHashChainedLine,
+  hashChainStartPosition,
+  initialChainDigest,
+  readHashChainedLog,
+} from "../../files/hash-chain";
 import { renameWithRetry } from "../../files/file-in-use";
+import { readFileVersion } from "../../files/file-version";
 import { currentFormatVersion } from "../../files/format-version";
 import { writeWithReserve } from "../../files/reserve";
 import { requireReadable } from "../../files/storable-json";
@@ -43,6 +49,8 @@ export interface Journal {
   head(): string;
   /** Returns the reason that `runs` and `head` are incomplete, or null if the whole journal could be read. */
   problem(): Message | null;
+  /** Returns a message if the file no longer holds what this process has written. It is read only after it has changed. */
+  findDamage(): Message | null;
   close(): void;
 }
 
@@ -67,6 +75,7 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
   let earlier: ReadonlyMap<string, RunRecord> = before.runs;
   let hasFailed = false;
   let isClosed = false;
+  let checked = { version: readFileVersion(path), isIntact: true };
 
   const buildLine = (previous: string, run: RunRecord): ReturnType<typeof buildHashChainedLine> =>
     buildHashChainedLine(previous, {
@@ -127,6 +136,13 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
     }
   }
 
+  function isFileIntact(): boolean {
+    const stat = statSync(path, { throwIfNoEntry: false });
+    if (stat?.ino !== fstatSync(handle).ino || stat.size !== length) return false;
+    const chain = readHashChainedLog(path, hashChainStartPosition, () => true);
+    return chain.completeBytes === length && (chain.head ?? head) === head;
+  }
+
   if (length > segmentBytes) rotateSegment();
   return {
     write: (run) => {
@@ -146,6 +162,15 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
     runs: () => [...new Map([...earlier, ...latest]).values()],
     head: () => head,
     problem: () => before.problem,
+    findDamage: () => {
+      try {
+        const version = readFileVersion(path);
+        if (version !== checked.version) checked = { version, isIntact: isFileIntact() };
+        return checked.isIntact ? null : createMessage("recovery/journal-changed", { path });
+      } catch (error) {
+        return describeReadError(path, error);
+      }
+    },
     close: () => {
       isClosed = true;
       closeSync(handle);
@@ -288,6 +313,7 @@ export function readJournal(path: string): Journal {
       refresh();
       return problem;
     },
+    findDamage: () => null,
     close: () => undefined,
   };
 }

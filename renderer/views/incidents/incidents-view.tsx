@@ -1,11 +1,12 @@
 import { Alert } from "@mantine/core";
 import { type ReactElement, useState } from "react";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
+import { describeNoIncidents } from "../../../contract/logic/own-faults";
 import { joinClauses } from "../../../contract/logic/statements/incident";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { Timestamp } from "../../components/time";
 import { useTranslator } from "../../i18n/translator";
-import { navigate } from "../../state/store";
+import { navigate, useStore } from "../../state/store";
 import { IncidentStateTag } from "./incident-parts";
 import { useIncidentList } from "./use-incidents";
 
@@ -22,6 +23,7 @@ const headings = [
 export function IncidentsView(): ReactElement {
   const { t, translateMessage, language } = useTranslator();
   const [days, setDays] = useState(30);
+  const ownFaults = useStore((state) => state.corruptFiles);
   const reply = useIncidentList(null, days * 86_400_000);
   const { incidents, problems } = reply?.ok
     ? reply.value
@@ -47,7 +49,11 @@ export function IncidentsView(): ReactElement {
         </Alert>
       ))}
       {sorted.length === 0 ? (
-        reply?.ok !== false && <p className="card pad dim">{t(reply === null ? "ui/loading" : "incident/none")}</p>
+        reply?.ok !== false && (
+          <p className="card pad dim">
+            {reply === null ? t("ui/loading") : translateMessage(describeNoIncidents(problems, ownFaults))}
+          </p>
+        )
       ) : (
         <div className="card rows incident-list" role="table" aria-label={t("ui/incidents")}>
           <div className="head" role="row">

@@ -1,4 +1,5 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import {
   chmodSync,
   existsSync,
@@ -12,10 +13,14 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import fc from "fast-check";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { createSshLeaseClient } from "../../../main/recovery/execute/perform-lease";
 import { quoteShellArgs } from "../../../main/ssh/quote";
 import { detachedCommandRunnerScript } from "../../../main/ssh/shell/durable-script";
+import { parseLeaseState } from "../../../main/ssh/shell/lease";
 import { findStuckProcessShellFunction } from "../../../main/ssh/shell/lease-script";
+import { awkwardText } from "../../support/arbitrary";
 
 const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"], ["/bin/mksh"]] as const;
 const isRoot = process.getuid?.() === 0;
@@ -60,6 +65,27 @@ describe("a host's lease", () => {
     run(`ek_lease ${act} ${id} ${seconds} who-${id} || ek_stuck\necho "$said"`, by);
   const step = (id: string, leaseId: string, effect: string, by: By = {}, seconds = 60): string =>
     run(`ek_claim ${quoteShellArgs([base, id, "20", "1000", "nonce", leaseId, String(seconds)])}`, by, effect);
+
+  it("names its holder to another run, whatever the names contain", async () => {
+    const send = ({ act, id, who }) => {
+      const stdout = run(`ek_lease ${quoteShellArgs([act, id, "60", who])}\necho "$said"`);
+      return Promise.resolve(parseLeaseState("a", { ending: { kind: "exited" }, stdout }));
+    };
+    const { ask } = createSshLeaseClient({ node: () => ({ lease: send }) });
+    const shorten = (text) => [...text].slice(0, 40).join("").replaceAll("\n", " ").toWellFormed();
+    const name = fc.oneof(awkwardText, fc.constant("😀".repeat(50))).filter((text) => text !== "");
+    await fc.assert(
+      fc.asyncProperty(name, name, name, async (operator, desktop, cluster) => {
+        const [id, own] = [randomUUID(), { runId: randomUUID(), action: "a".repeat(80) }];
+        const holder = { ...own, operator, desktop, cluster };
+        const [taken, seen] = [await ask("a", "take", id, holder), await ask("a", "take", "rival", holder)];
+        await ask("a", "end", id, holder);
+        const names = { operator: shorten(operator), desktop: shorten(desktop), cluster: shorten(cluster) };
+        expect([taken, seen]).toMatchObject([{ kind: "held" }, { kind: "other", id, holder: { ...own, ...names } }]);
+      }),
+      { numRuns: 30, examples: [Array(3).fill("😀".repeat(50)), ["ann", "desk", "two\nlines"]] },
+    );
+  });
 
   for (const shell of shells)
     it.skipIf(!existsSync(shell[0]))(

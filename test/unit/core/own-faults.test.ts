@@ -1,9 +1,20 @@
 import { execFileSync } from "node:child_process";
-import { closeSync, mkdtempSync, openSync, renameSync, rmSync, statSync, writeFileSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  copyFileSync,
+  mkdtempSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { describeOwnFault } from "../../../contract/logic/own-faults";
+import { createFaultNotice, describeNoIncidents, describeOwnFault } from "../../../contract/logic/own-faults";
 import { alertChannelDefaults } from "../../../contract/model/alerts";
 import { listConcerns } from "../../../main/alerts/concerns";
 import { formatPrometheusMetrics } from "../../../main/alerts/prometheus";
@@ -128,6 +139,77 @@ it("does not warn of a large disk with little of it free, and does not flap at t
   ]);
 });
 
+const diskNotices = (...kinds) => kinds.map((kind) => createFaultNotice(kind, "", { code: "a", facts: {} }));
+const noRecoveries = {
+  inventory: { read: () => [] },
+  byItself: { upcoming: () => ({}) },
+  fences: { listBlocked: () => [] },
+};
+
+it("resolves the alert of a low disk when there is space again, and not when the disk is full", () => {
+  let state = emptyAlertState;
+  const sendFor = (...kinds) => {
+    const concerns = listConcerns({ ...noRecoveries, ownFaults: { list: () => diskNotices(...kinds) } });
+    const { queues, ...next } = updateReminders(state, {
+      ...{ channels: [{ ...alertChannelDefaults, name: "ops" }], clusters: [], nowMs: 1, isMuted: () => false },
+      concerns: concerns.map((one) => ({ ...one, sinceMs: 0 })),
+      translator: { format: ({ code }) => code },
+    });
+    state = { ...emptyAlertState, ...next };
+    return queues.flatMap(({ events }) => events).map(({ type, code }) => `${type} ${code}`);
+  };
+  expect([sendFor("disk-low"), sendFor("disk-full"), sendFor("disk-full"), sendFor().toSorted()]).toEqual([
+    ["firing store/fault.disk-low"],
+    ["firing store/fault.disk-full"],
+    [],
+    ["resolved store/fault.disk-full", "resolved store/fault.disk-low"],
+  ]);
+});
+
+it("says that no incident was recorded only if one would have been", () => {
+  const explain = (problems, ...kinds) => describeNoIncidents(problems, diskNotices(...kinds)).code;
+  expect([explain([]), explain([], "disk-low")]).toEqual(["incident/none", "incident/none"]);
+  for (const code of [explain([], "disk-full"), explain([], "directory-unwritable"), explain([{ code: "a" }])])
+    expect(code).toBe("incident/none-known");
+});
+
+describe("a journal that is damaged while it is open", () => {
+  const replace = (path) => (copyFileSync(path, `${path}.copy`), renameSync(`${path}.copy`, path));
+  it.each([
+    ["overwritten", (path) => zeroPage(path, 0)],
+    ["emptied", (path) => truncateSync(path, 0)],
+    ["replaced by a copy", replace],
+    ["removed", (path) => rmSync(path)],
+  ])("is noticed when %s, also after further writes", async (_name, damage) => {
+    const run = { ...(await createRunnerHarness(steps).run()), reason: "x".repeat(5_000) };
+    const path = join(makeDirectory(), "journal.log");
+    const journal = openJournal(path, systemClock, 20_000);
+    onTestFinished(() => journal.close());
+    // The file is rotated on the way.
+    do {
+      journal.write(run);
+      expect(journal.findDamage()).toBeNull();
+    } while (statSync(path).size > 0);
+    journal.write(run);
+    damage(path);
+    journal.write(run);
+    expect(journal.findDamage()?.code).toBe("recovery/journal-changed");
+  });
+
+  it("becomes a fault of a core that watches", async () => {
+    const directory = makeDirectory();
+    const core = createCore({
+      ...{ userDataDirectory: directory, version: "1.0.0", sshConfigPath: "/dev/null", watch: true, mayRecover: true },
+      shell: { keyStorage: unavailableKeyStorage },
+    });
+    onTestFinished(() => core.close());
+    const listKinds = async () => (await core.handle("damage:read", undefined)).value.map(({ kind }) => kind);
+    expect(await listKinds()).not.toContain("journal-damaged");
+    writeFileSync(join(directory, "journal.log"), "not what was written\n");
+    await vi.waitFor(async () => expect(await listKinds()).toContain("journal-damaged"), { timeout: 30_000 });
+  }, 60_000);
+});
+
 describe("a corrupt history", () => {
   async function recordEvents() {
     const path = join(makeDirectory(), "past.sqlite");
@@ -203,8 +285,10 @@ it("reports a modified audit log, a lasting failure and a failing channel to the
   expect(listKindsAfter(10_000)).toEqual(["audit-log-unusable"]);
   expect(listKindsAfter(120_000)).toEqual(["audit-log-unusable", "history-unwritable", "channel-failing"]);
 
-  const none = { inventory: { read: () => [] }, byItself: { upcoming: () => ({}) }, fences: { listBlocked: () => [] } };
-  const concerns = listConcerns({ ...none, ownFaults: { list: () => notices } }).map((one) => ({ ...one, sinceMs: 0 }));
+  const concerns = listConcerns({ ...noRecoveries, ownFaults: { list: () => notices } }).map((one) => ({
+    ...one,
+    sinceMs: 0,
+  }));
   const { active } = updateReminders(emptyAlertState, {
     ...{ concerns, channels, clusters: [], nowMs: 1, isMuted: () => false },
     translator: { format: ({ code }) => code },

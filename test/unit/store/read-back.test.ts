@@ -6,10 +6,12 @@ import fc from "fast-check";
 import { afterAll, expect, it, vi } from "vitest";
 import { maxSharedTextLength } from "../../../contract/logic/shared-text";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
+import { buildSeriesId } from "../../../contract/model/history/metric-history";
 import { runRecordSchema } from "../../../contract/model/recovery";
 import { systemClock } from "../../../main/clock";
 import { openJournal, readJournal } from "../../../main/recovery/journal/journal";
 import { createClusterStatusHistoryStore } from "../../../main/store/assessments";
+import { createMetricHistoryStore } from "../../../main/store/metrics";
 import { openAuditLog } from "../../../main/store/audit-log";
 import { openJsonDocument } from "../../../main/store/durable-file";
 import { createEventHistoryStore } from "../../../main/store/events";
@@ -19,7 +21,7 @@ import { closeFact, wasMaintenanceEnded } from "../../../main/team/fact-rules";
 import { createHostFactStore } from "../../../main/team/fact-store";
 import { arbitraryOf, awkwardText } from "../../support/arbitrary";
 import { openFixture } from "../upgrade/fixture";
-import { buildFindingAssessment } from "./sample-assessments";
+import { buildFindingAssessment, buildLagAssessment } from "./sample-assessments";
 
 vi.mock("../../../main/store/durable-file", { spy: true });
 vi.mock("../../../main/store/audit-log", { spy: true });
@@ -109,6 +111,28 @@ it("reads back every finding from both histories", async () => {
       await Promise.all([events.close(), known.close()]);
     }),
     runs,
+  );
+});
+
+it("reads back every metric sample, and leaves a gap for a value that is no finite number", async () => {
+  const value = fc.oneof(fc.double(), fc.constantFrom(Number.NaN, Infinity, -Infinity));
+  await fc.assert(
+    fc.asyncProperty(awkwardText, awkwardText, value, async (clusterId, member, given) => {
+      const open = () => createMetricHistoryStore({ path, nowMs: () => 20_000, maxBytes: 2 ** 24 });
+      const path = makePath("history");
+      const [writer, reader] = [open(), open()];
+      const assessment = buildLagAssessment(10_000, given, clusterId);
+      assessment.members[0].member = member;
+      writer.note(assessment);
+      await writer.close();
+      const series = buildSeriesId({ kind: "member", name: member, figure: assessment.members[0].figures[0].name });
+      const read = await reader.read(clusterId, [series], 0, 5_000);
+      await reader.close();
+      const stored = given + 0;
+      const points = Number.isFinite(given) ? [{ atMs: 10_000, low: stored, mean: stored, high: stored }] : [];
+      expect([writer.findWriteProblem(), read.problem, read.series]).toEqual([null, null, [{ series, points }]]);
+    }),
+    { numRuns: 30 },
   );
 });
 
