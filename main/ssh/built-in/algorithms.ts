@@ -1,4 +1,4 @@
-import { createDiffieHellmanGroup, generateKeyPairSync, getCiphers, getCurves } from "node:crypto";
+import { generateKeyPairSync, getCiphers, getCurves } from "node:crypto";
 import type { Algorithms, CipherAlgorithm, KexAlgorithm, MacAlgorithm } from "ssh2";
 
 /**
@@ -9,7 +9,6 @@ export interface CryptoCapabilities {
   readonly ciphers: ReadonlySet<string>;
   readonly curves: ReadonlySet<string>;
   readonly x25519: boolean;
-  readonly group14: boolean;
 }
 
 export function readCryptoCapabilities(): CryptoCapabilities {
@@ -17,7 +16,6 @@ export function readCryptoCapabilities(): CryptoCapabilities {
     ciphers: new Set(getCiphers()),
     curves: new Set(getCurves()),
     x25519: isSupported(() => generateKeyPairSync("x25519")),
-    group14: isSupported(() => createDiffieHellmanGroup("modp14")),
   };
 }
 
@@ -46,7 +44,8 @@ export function listAllowedAlgorithms(
     [can.curves.has("prime256v1"), "ecdh-sha2-nistp256"],
     [can.curves.has("secp384r1"), "ecdh-sha2-nistp384"],
     [can.curves.has("secp521r1"), "ecdh-sha2-nistp521"],
-    [can.group14, "diffie-hellman-group14-sha256"],
+    // Every runtime has this group. Trying it out would delay each start, because Electron then tests its prime.
+    [true, "diffie-hellman-group14-sha256"],
   ];
   const cipher: readonly (readonly [boolean, CipherAlgorithm])[] = [
     [can.ciphers.has("aes-128-gcm"), "aes128-gcm@openssh.com"],

@@ -135,8 +135,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")(
     });
 
     it("offers only algorithms that the runtime's crypto library supports", () => {
-      const none = { ciphers: new Set<string>(), curves: new Set<string>(), x25519: false, group14: false };
-      expect(listAllowedAlgorithms(none)).toMatchObject({ kex: [], cipher: [] });
+      const none = { ciphers: new Set<string>(), curves: new Set<string>(), x25519: false };
+      expect(listAllowedAlgorithms(none)).toMatchObject({ kex: ["diffie-hellman-group14-sha256"], cipher: [] });
       const boring = { ...readCryptoCapabilities(), ciphers: new Set(["aes-128-gcm", "aes-128-ctr"]) };
       expect(listAllowedAlgorithms(boring).cipher).toEqual(["aes128-gcm@openssh.com", "aes128-ctr"]);
     });
