@@ -8,6 +8,8 @@ import { createIpcFailure, validateIpcRequest, type IpcSender } from "./validate
 
 export interface CoreSupervisorDeps {
   readonly corePath: string;
+  /** From `forkCore`, in the same turn of the event loop, so that none of its events is missed. */
+  readonly firstProcess: UtilityProcess;
   readonly core: Omit<CoreDeps, "shell">;
   /** The URL origin of the app's own page. IPC requests from any other origin are rejected. */
   readonly origin: string;
@@ -29,6 +31,11 @@ const shutdownTimeoutMs = 5_000;
  * before collecting.
  */
 const heapGrowthFlag = "--js-flags=--heap-growing-percent=30";
+
+/** Launches a core process, which loads its code and then waits for `startCoreProcess`. */
+export function forkCore(corePath: string): UtilityProcess {
+  return utilityProcess.fork(corePath, [], { serviceName: "Evenkeel core", execArgv: [heapGrowthFlag] });
+}
 
 /**
  * Starts the core process and relays requests and events between it and the renderer, after validating each request.
@@ -70,8 +77,7 @@ export function startCoreProcess(deps: CoreSupervisorDeps): {
     if (preferences.ok) desktop.applyPreferences(preferences.value);
   }
 
-  function start(): void {
-    const child = utilityProcess.fork(deps.corePath, [], { serviceName: "Evenkeel core", execArgv: [heapGrowthFlag] });
+  function start(child: UtilityProcess): void {
     core = child;
     child.on("message", (message: MessageToElectron) => void handleCoreMessage(message));
     child.once("exit", () => {
@@ -82,7 +88,7 @@ export function startCoreProcess(deps: CoreSupervisorDeps): {
       }
       if (stopped) return;
       desktop.handleEvent("core:state", { state: "stopped" });
-      setTimeout(() => !stopped && start(), restartMs);
+      setTimeout(() => !stopped && start(forkCore(deps.corePath)), restartMs);
       restartMs = Math.min(maxRestartMs, restartMs * 2);
     });
     child.postMessage({ kind: "start", parts: deps.core } satisfies MessageToCore);
@@ -93,7 +99,8 @@ export function startCoreProcess(deps: CoreSupervisorDeps): {
       case "started":
         restartMs = firstRestartMs;
         startupError = null;
-        desktop.handleEvent("core:state", { state: "running" });
+        // The page's first requests wait for the first process. This event would make it load everything twice.
+        if (core !== deps.firstProcess) desktop.handleEvent("core:state", { state: "running" });
         return initializeDesktop();
       case "failed":
         console.error(message.problem);
@@ -135,7 +142,7 @@ export function startCoreProcess(deps: CoreSupervisorDeps): {
     if (rejection !== null) return rejection;
     return sendCoreRequest(name as RequestName, argument);
   });
-  start();
+  start(deps.firstProcess);
   return {
     power: (state) => postToCore({ kind: "power", state }),
     stop: async () => {

@@ -6,7 +6,7 @@ import { findDataDirectory } from "../store/data-directory";
 import { findNewerFormatFile } from "../store/newer-data";
 import { switchToTemporaryUserData, exitOnNewerDataFormat } from "./newer-data";
 import { runWithoutWindow } from "./command-line";
-import { startCoreProcess } from "./core-host";
+import { forkCore, startCoreProcess } from "./core-host";
 import { createNativeUiController } from "./desktop";
 import { readLoginShellEnvironment } from "./login-shell";
 import { appOrigin, createWindow, restrictRendererSession, registerAppUrlScheme } from "./window";
@@ -40,6 +40,9 @@ else if (app.requestSingleInstanceLock())
 else app.quit();
 
 function startApp(): void {
+  // The first rows wait for the core, which takes longer to load than the window.
+  const corePath = join(buildDirectory, "main", "core-process.cjs");
+  const firstProcess = forkCore(corePath);
   app.on("window-all-closed", () => app.quit());
   restrictRendererSession(join(buildDirectory, "renderer"));
   // Windows attributes notifications by this ID. It must be the installer's `appId`.
@@ -51,7 +54,8 @@ function startApp(): void {
   // start are ignored.
   app.on("second-instance", desktop.open).on("activate", desktop.open);
   const coreHost = startCoreProcess({
-    corePath: join(buildDirectory, "main", "core-process.cjs"),
+    corePath,
+    firstProcess,
     origin,
     window,
     desktop,

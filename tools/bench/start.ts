@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { once } from "node:events";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import type { Cluster } from "../../contract/model/inventory";
 import { launchApp, type LaunchedApp } from "../../test/app/launch";
@@ -11,7 +11,6 @@ import { findFreePort } from "../lab/free-port";
 import { ensureDisplay } from "../setup/display";
 import { electronProgram } from "../setup/electron-runtime.mjs";
 import { computeMedian } from "./measure";
-import { readProcessUsage } from "./real-app";
 import { measureScrolling } from "./scrolled";
 
 const clusterCount = 50;
@@ -44,13 +43,7 @@ export async function benchStart(times: number): Promise<void> {
       );
     });
     await once(unresponsiveServer.listen(port, "127.0.0.1"), "listening");
-    const shownMs: number[] = [];
-    const emptyMs: number[] = [];
-    while (shownMs.length < times) {
-      await withApp(directory, config, async (app) => void shownMs.push(await reportFirstPaint(app)));
-      emptyMs.push(await timeEmptyApp(join(directory, "empty")));
-    }
-    console.log(`  median: ${computeMedian(shownMs)} ms; an empty Electron window: ${computeMedian(emptyMs)} ms`);
+    await compareWithEmptyApp(directory, config, times);
   } finally {
     unresponsiveServer.close();
     endDisplay?.();
@@ -58,22 +51,57 @@ export async function benchStart(times: number): Promise<void> {
   }
 }
 
+/** Starts the two apps in turn and in the same way. The first round fills the caches and is not counted. */
+async function compareWithEmptyApp(directory: string, config: string, times: number): Promise<void> {
+  const emptyApp = writeEmptyApp(join(directory, "empty"));
+  const rounds: { readonly own: Start; readonly empty: Start }[] = [];
+  for (let round = 0; round <= times; round += 1) {
+    const own = await timeStart(".", "Last updated", { EVENKEEL_USER_DATA: directory, EVENKEEL_SSH_CONFIG: config });
+    const empty = await timeStart(emptyApp, "Empty", {});
+    if (round === 0) continue;
+    rounds.push({ own, empty });
+    console.log(`  first rows: ${describeStart(own)}\n  empty window: ${describeStart(empty)}`);
+  }
+  const ownMs = computeMedian(rounds.map(({ own }) => own.shownMs));
+  const emptyMs = computeMedian(rounds.map(({ empty }) => empty.shownMs));
+  const ratio = computeMedian(rounds.map(({ own, empty }) => own.shownMs / empty.shownMs));
+  console.log(`  median: ${ownMs} ms; an empty Electron window: ${emptyMs} ms; ratio ${ratio.toFixed(1)}, target 2`);
+}
+
 const emptyAppSource = `const { app, BrowserWindow } = require("electron");
 app.setPath("userData", __dirname);
 app.whenReady().then(() => {
-  const window = new BrowserWindow({ show: false });
-  window.once("ready-to-show", () => (console.log(Math.round(process.uptime() * 1000)), app.exit()));
+  const window = new BrowserWindow({ show: false, width: 1440, height: 900 });
+  window.once("ready-to-show", () => window.show());
   window.loadURL("data:text/html,Empty");
 });`;
 
-/** The peer: the time that Electron takes to paint one word. */
-async function timeEmptyApp(directory: string): Promise<number> {
+/** The peer: an app that shows one word in a window of the same size. */
+function writeEmptyApp(directory: string): string {
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, "main.cjs"), emptyAppSource);
   writeFileSync(join(directory, "package.json"), JSON.stringify({ name: "empty", version: "1.0.0", main: "main.cjs" }));
+  return directory;
+}
+
+interface Start {
+  readonly shownMs: number;
+  readonly processes: readonly { readonly name: string; readonly cpuMs: number }[];
+}
+
+/** Measures from the launch until the window has drawn `text`. No debugger is attached. */
+async function timeStart(app: string, text: string, variables: Readonly<Record<string, string>>): Promise<Start> {
   const sandbox = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-  const { stdout } = await promisify(execFile)(electronProgram(), [...sandbox, directory], { timeout: 30_000 });
-  return Number(stdout);
+  const args = [...sandbox, "-r", resolve("tools/bench/first-frame.cjs"), app];
+  const env = { ...process.env, ...variables, EVENKEEL_BENCH_TEXT: text };
+  const launchedAtMs = Date.now();
+  const { stdout } = await promisify(execFile)(electronProgram(), args, { env, timeout: 180_000 });
+  const { atMs, processes } = JSON.parse(stdout) as Pick<Start, "processes"> & { readonly atMs: number };
+  return { shownMs: atMs - launchedAtMs, processes };
+}
+
+function describeStart({ shownMs, processes }: Start): string {
+  return `${shownMs} ms; CPU time in ms: ${processes.map(({ name, cpuMs }) => `${name} ${cpuMs}`).join(", ")}`;
 }
 
 async function withApp(
@@ -88,21 +116,6 @@ async function withApp(
   } finally {
     await launched.app.close();
   }
-}
-
-async function reportFirstPaint({ app, page }: LaunchedApp): Promise<number> {
-  // The condition is checked on every frame.
-  const shown = await page.waitForFunction(
-    () => document.querySelector("main")?.textContent.includes("Last updated") === true && Date.now(),
-  );
-  const { startedAt, processes } = await app.evaluate((electron) => ({
-    startedAt: Date.now() - process.uptime() * 1_000,
-    processes: electron.app.getAppMetrics(),
-  }));
-  const usage = processes.map(({ pid, name, type }) => `${name ?? type} ${readProcessUsage(pid).cpuMs}`);
-  const shownMs = Math.round(Number(await shown.jsonValue()) - startedAt);
-  console.log(`  shown ${shownMs} ms after the start; CPU time in ms: ${usage.join(", ")}`);
-  return shownMs;
 }
 
 function buildCluster(at: number): Cluster {
