@@ -151,8 +151,12 @@ export function formatPlanSteps(translate: MessageFormatter, plan: Plan, detail:
 }
 
 function formatStepTitle(translate: MessageFormatter, step: PlanStep, index: number): string {
-  const code = isPermanentStep(step) ? "cli/plan.permanent-step" : "cli/plan.step";
-  return `  ${index + 1}. ${translate(createMessage(code, { title: translate(step.title), node: step.node }))}`;
+  const title = translate(step.title);
+  const namesHost = title.split(/[^\w.-]+/).includes(step.node);
+  const say = (code: MessageCode): string => translate(createMessage(code, { title, node: step.node }));
+  const number = `  ${index + 1}. `;
+  if (isPermanentStep(step)) return number + say(namesHost ? "cli/plan.permanent-title" : "cli/plan.permanent-step");
+  return number + (namesHost ? title : say("cli/plan.step"));
 }
 
 export function formatStep(
