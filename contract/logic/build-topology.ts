@@ -14,7 +14,10 @@ type TopologyInput = Pick<Assessment, "members" | "consistency" | "recoveries" |
 export function buildTopology(assessment: TopologyInput): Topology {
   const { parts = [], figures = [] } = assessment.drawing ?? {};
   const shown = new Map(
-    assessment.members.map((one) => [one.member, one.figures.filter(({ name }) => figures.includes(name))]),
+    assessment.members.map((one) => [
+      one.member,
+      figures.length === 0 ? [] : one.figures.filter(({ name }) => figures.includes(name)),
+    ]),
   );
   const placed = new Set(parts.flatMap(({ members }) => members));
   const rest = new Set([...shown.keys()].filter((member) => !placed.has(member)));
@@ -27,6 +30,7 @@ export function buildTopology(assessment: TopologyInput): Topology {
   const groupByMember = new Map(joined.flatMap((group) => group.members.map((member) => [member, group] as const)));
   for (const link of links) groupByMember.get(link.to)?.links.push(link);
   const successors = listTakeoverCandidates(assessment);
+  const successorSet = new Set(successors);
   const leaderCount = listLeaders(assessment).length;
   const best = successors.length > 1 && leaderCount <= 1 ? successors[0] : undefined;
   return {
@@ -35,7 +39,7 @@ export function buildTopology(assessment: TopologyInput): Topology {
       members: group.members.map((member) => ({
         member,
         figures: shown.get(member) ?? [],
-        isSuccessor: successors.includes(member),
+        isSuccessor: successorSet.has(member),
         ...(member === best && { isBest: true }),
       })),
     })),
@@ -47,7 +51,7 @@ function listReplicationLinks(assessment: TopologyInput): readonly ReplicationLi
   const findTable = (trait: Trait): ConsistencyDetailsTable | undefined =>
     consistency.tables.find(({ columns }) => columns.some(({ name }) => hasTrait(traits, name, trait)));
   const sources = findTable("link-source");
-  if (sources !== undefined) return sources.rows.flatMap((row) => parseLinkRow(traits, sources, row));
+  if (sources !== undefined) return parseLinkTable(traits, sources);
   const [leader, ...rivals] = listLeaders(assessment);
   const behind = findTable("link-lag");
   if (leader === undefined || rivals.length > 0 || behind === undefined) return [];
@@ -61,11 +65,20 @@ function listReplicationLinks(assessment: TopologyInput): readonly ReplicationLi
 
 type Row = ConsistencyDetailsTable["rows"][number];
 
-function parseLinkRow(traits: TraitTable | undefined, table: ConsistencyDetailsTable, row: Row): ReplicationLink[] {
-  const from = findCell(traits, table, row, "link-source");
-  if (from?.state !== "known") return [];
-  const state = getLinkState(traits, findCell(traits, table, row, "link-state"));
-  return [{ from: String(from.value), to: row.subject, state, lag: findCell(traits, table, row, "link-lag") }];
+function parseLinkTable(traits: TraitTable | undefined, table: ConsistencyDetailsTable): ReplicationLink[] {
+  const sourceAt = findColumnIndex(traits, table, "link-source");
+  const stateAt = findColumnIndex(traits, table, "link-state");
+  const lagAt = findColumnIndex(traits, table, "link-lag");
+  return table.rows.flatMap(({ subject, cells }) => {
+    const from = cells[sourceAt];
+    if (from?.state !== "known") return [];
+    const state = getLinkState(traits, cells[stateAt] ?? null);
+    return [{ from: String(from.value), to: subject, state, lag: cells[lagAt] ?? null }];
+  });
+}
+
+function findColumnIndex(traits: TraitTable | undefined, { columns }: ConsistencyDetailsTable, trait: Trait): number {
+  return columns.findIndex(({ name }) => hasTrait(traits, name, trait));
 }
 
 /** A replica that could not be queried does not count as cut off. */
@@ -76,11 +89,11 @@ function getLinkState(traits: TraitTable | undefined, link: ObservedMetric | nul
 
 export function findCell(
   traits: TraitTable | undefined,
-  { columns }: ConsistencyDetailsTable,
+  table: ConsistencyDetailsTable,
   row: Row,
   trait: Trait,
 ): ObservedMetric | null {
-  return row.cells[columns.findIndex(({ name }) => hasTrait(traits, name, trait))] ?? null;
+  return row.cells[findColumnIndex(traits, table, trait)] ?? null;
 }
 
 function listLeaders({ members }: Pick<Assessment, "members">): readonly string[] {
@@ -97,7 +110,8 @@ export function listTakeoverCandidates({
   const possible = offers.flatMap(({ targets }) =>
     targets.filter((one) => one.objections.length === 0 && !leaders.has(one.target)).map(({ target }) => target),
   );
-  return [...new Set(possible)].filter((target) => members.some(({ member }) => member === target));
+  const names = new Set(members.map(({ member }) => member));
+  return [...new Set(possible)].filter((target) => names.has(target));
 }
 
 /** Groups members that are connected by links, preserving their order. */

@@ -117,8 +117,10 @@ function buildChartMetrics(assessment: Assessment): readonly ChartMetric[] {
   ];
 }
 
+const limitTraits = limitedAmounts.map((amount) => `${amount}-limit` as const);
+
 export function isLimitMetric(traits: TraitTable | undefined, name: string): boolean {
-  return limitedAmounts.some((amount) => hasTrait(traits, name, `${amount}-limit`));
+  return limitTraits.some((trait) => hasTrait(traits, name, trait));
 }
 
 /** Finds among `names` the metric that holds the limit of the metric `name`. */
@@ -136,25 +138,46 @@ function getChartTitle(traits: TraitTable | undefined, name: string): string {
   return hasTrait(traits, name, "lag-time-title") ? "report/metric.lag-time" : name;
 }
 
+interface MetricRow {
+  readonly subject: string;
+  readonly figures: readonly NamedMetric[];
+}
+
+interface MetricGroup {
+  readonly name: string;
+  readonly all: NamedMetric[];
+  readonly subjects: string[];
+}
+
+function groupMetricsByName(rows: readonly MetricRow[]): ReadonlyMap<string, MetricGroup> {
+  const byName = new Map<string, MetricGroup>();
+  // Most rows list their metrics in the order of the row before, and comparing a name is cheaper than looking it up.
+  const byPosition: MetricGroup[] = [];
+  for (const { subject, figures } of rows)
+    figures.forEach((metric, at) => {
+      const { name } = metric;
+      let group = byPosition[at];
+      if (group?.name !== name) {
+        group = byName.get(name) ?? { name, all: [], subjects: [] };
+        byName.set(name, group);
+        byPosition[at] = group;
+      }
+      group.all.push(metric);
+      group.subjects.push(subject);
+    });
+  return byName;
+}
+
 function collectMetrics(
   traits: TraitTable | undefined,
   kind: "member" | "node",
-  rows: readonly { readonly subject: string; readonly figures: readonly NamedMetric[] }[],
+  rows: readonly MetricRow[],
 ): readonly ChartMetric[] {
-  const byName = new Map<string, { readonly all: NamedMetric[]; readonly subjects: string[] }>();
-  for (const { subject, figures } of rows)
-    for (const metric of figures) {
-      const group = byName.get(metric.name) ?? { all: [], subjects: [] };
-      if (group.all.length === 0) byName.set(metric.name, group);
-      group.all.push(metric);
-      group.subjects.push(subject);
-    }
+  const byName = groupMetricsByName(rows);
+  const names = [...byName.keys()];
   return [...byName].flatMap(([name, { all, subjects }]): readonly ChartMetric[] => {
     const unit = findUnit(all) ?? chartUnits.find((one) => hasTrait(traits, name, `in-${one}`));
     if (unit === undefined || isLimitMetric(traits, name)) return [];
-    const limits = (byName.get(findLimitName(traits, name, [...byName.keys()]) ?? "")?.all ?? [])
-      .flatMap(({ figure }) => getNumericMetricValue(figure) ?? [])
-      .filter((limit) => limit > 0);
     let lines: readonly MetricChartLine[] | undefined;
     return [
       {
@@ -170,10 +193,18 @@ function collectMetrics(
             return { subject, series: buildSeriesId({ kind, name: subject, figure: name }), figure };
           }));
         },
-        limit: limits.length > 0 ? Math.min(...limits) : all.some(({ fillsUp }) => fillsUp) ? 1 : null,
+        get limit() {
+          return findLowestLimit(all, byName.get(findLimitName(traits, name, names) ?? "")?.all ?? []);
+        },
       },
     ];
   });
+}
+
+function findLowestLimit(amounts: readonly NamedMetric[], limits: readonly NamedMetric[]): number | null {
+  const values = limits.map(({ figure }) => getNumericMetricValue(figure) ?? 0).filter((limit) => limit > 0);
+  if (values.length > 0) return Math.min(...values);
+  return amounts.some(({ fillsUp }) => fillsUp) ? 1 : null;
 }
 
 function findUnit(all: readonly NamedMetric[]): MetricUnit | undefined {

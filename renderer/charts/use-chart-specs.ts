@@ -13,23 +13,32 @@ export function useChartSpecs(
   metrics: readonly ChartMetric[],
   servers: readonly string[] | null = null,
 ): readonly ChartSpec[] {
-  const subjects = JSON.stringify(metrics.map(({ id, lines }) => [id, lines.map(({ subject }) => subject).sort()]));
+  const subjects = useStableValue(metrics.map((metric) => [metric.id, ...listSubjects(metric)]));
   // Choose the plotted lines again only when the set of available lines changes. Otherwise lines would appear and
   // disappear as their values change with each poll.
   // oxlint-disable-next-line react-hooks/exhaustive-deps
   const rankings = useMemo(() => metrics.map(sortChartLinesByValue), [subjects]);
   const chosen = members.filter(({ member }) => servers?.includes(member));
+  const listNames = (some: typeof members, isOfHosts: boolean): string[] =>
+    some.map(({ member, node }) => (isOfHosts ? node : member));
+  const [memberNames, hostNames] = [listNames(members, false), listNames(members, true)];
   return useStableValue(
     metrics.map((metric, at) => {
-      const names = (some: typeof members): string[] =>
-        some.map(({ member, node }) => (metric.group === "hosts" ? node : member));
-      const isFiltered = servers !== null && (metric.group === "servers" || metric.group === "hosts");
-      const visibleSubjects = (rankings[at] ?? []).filter((subject) => !isFiltered || names(chosen).includes(subject));
+      const isOfHosts = metric.group === "hosts";
+      const isFiltered = servers !== null && (metric.group === "servers" || isOfHosts);
+      const [ranked = [], chosenNames] = [rankings[at], listNames(chosen, isOfHosts)];
+      const visibleSubjects = isFiltered ? ranked.filter((subject) => chosenNames.includes(subject)) : ranked;
       const sorted =
         metric.group === "cluster"
           ? metric.lines.toSorted((one, other) => one.subject.localeCompare(other.subject))
           : metric.lines;
-      return buildChartSpec({ ...metric, lines: sorted }, visibleSubjects, names(members));
+      return buildChartSpec({ ...metric, lines: sorted }, visibleSubjects, isOfHosts ? hostNames : memberNames);
     }),
   );
+}
+
+/** Servers and hosts keep their order, but an engine lists the worst rows of a table first. */
+function listSubjects({ group, lines }: ChartMetric): readonly string[] {
+  const subjects = lines.map(({ subject }) => subject);
+  return group === "cluster" ? subjects.sort() : subjects;
 }

@@ -2,7 +2,7 @@ import { Tooltip } from "@mantine/core";
 import { memo, type ReactElement } from "react";
 import type { ObservedMetric } from "../../contract/model/metric";
 import { useTranslator } from "../i18n/translator";
-import { applyStructuralSharing } from "../state/structural-sharing";
+import { areDeeplyEqual } from "../state/structural-sharing";
 import { useOpenEvidenceDrawer } from "./evidence-drawer";
 
 /** In a crowded table, only paths and IDs may break inside a word. A short value such as a state stays on one line. */
@@ -15,29 +15,30 @@ function chooseLineBreaks(text: string): "never" | "between-words" | "anywhere" 
  * Shows a metric value as a button that opens the raw server response behind it. A missing or inapplicable value is
  * styled differently and has a tooltip with the reason.
  */
-export const MetricValueText = memo(
-  function MetricValueText({ figure }: { readonly figure: ObservedMetric }): ReactElement {
-    const { known, translateMessage, t } = useTranslator();
-    const show = useOpenEvidenceDrawer();
-    const { evidence } = figure;
-    const open = evidence === null ? undefined : () => show(evidence);
-    if (figure.state === "known") {
-      const text = known(figure);
-      const className = typeof figure.value === "number" ? "figure number" : "figure";
-      return (
-        <button type="button" className={className} data-breaks={chooseLineBreaks(text)} onClick={open}>
-          {text}
-        </button>
-      );
-    }
-    const reason = translateMessage(figure.reason);
+export const MetricValueText = memo(function MetricValueText({
+  figure,
+}: {
+  readonly figure: ObservedMetric;
+}): ReactElement {
+  const { known, translateMessage, t } = useTranslator();
+  const show = useOpenEvidenceDrawer();
+  const { evidence } = figure;
+  const open = evidence === null ? undefined : () => show(evidence);
+  if (figure.state === "known") {
+    const text = known(figure);
+    const className = typeof figure.value === "number" ? "figure number" : "figure";
     return (
-      <Tooltip label={reason} multiline maw={420} events={{ hover: true, focus: true, touch: true }}>
-        <button type="button" className={`figure ${figure.state}`} onClick={open} aria-label={reason}>
-          {figure.state === "missing" ? t("ui/missing") : "–"}
-        </button>
-      </Tooltip>
+      <button type="button" className={className} data-breaks={chooseLineBreaks(text)} onClick={open}>
+        {text}
+      </button>
     );
-  },
-  (before, now) => applyStructuralSharing(before.figure, now.figure) === before.figure,
-);
+  }
+  const reason = translateMessage(figure.reason);
+  return (
+    <Tooltip label={reason} multiline maw={420} events={{ hover: true, focus: true, touch: true }}>
+      <button type="button" className={`figure ${figure.state}`} onClick={open} aria-label={reason}>
+        {figure.state === "missing" ? t("ui/missing") : "–"}
+      </button>
+    </Tooltip>
+  );
+}, areDeeplyEqual);

@@ -273,10 +273,17 @@ function isClusterDisplayed(route: Route, { clusterId, nodes }: ClusterSummary):
  */
 export async function loadCluster(clusterId: string, row?: ClusterSummary): Promise<void> {
   const assessment = await unwrapOrShowError(request("cluster:read", { clusterId }));
-  useStore.setState(({ assessments, fleet }) => ({
+  useStore.setState(({ assessments, fleet, route }) => ({
     ...(row !== undefined && { fleet: updateFleetRow(fleet, row) }),
     ...(assessment !== null && {
-      assessments: { ...assessments, [clusterId]: reuseUnchangedParts(assessments[clusterId], assessment) },
+      assessments: {
+        ...assessments,
+        [clusterId]: reuseUnchangedParts(
+          assessments[clusterId],
+          assessment,
+          route.kind === "cluster" ? route.page : null,
+        ),
+      },
     }),
   }));
   // If the cluster's data is missing or stale, as after startup or system sleep, poll it now instead of waiting for its

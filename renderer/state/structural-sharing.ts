@@ -1,4 +1,5 @@
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
+import type { ClusterTab } from "./route";
 
 /** The rows of the fleet page by cluster id, in the order in which clusters were added. */
 export type Fleet = ReadonlyMap<string, ClusterSummary>;
@@ -60,12 +61,26 @@ export function createFleetSelector<T extends object>(
 /** From this many servers, the lists are virtualised, and rendering the visible rows is cheaper than comparing all. */
 const minLargeClusterServers = 50;
 
-/** Returns the new assessment with its unchanged parts reused, except the server and host metrics of a large cluster. */
-export function reuseUnchangedParts(before: Assessment | undefined, now: Assessment): Assessment {
+/** The parts that have rows for every server, with the tabs whose memoised charts and tables take them. */
+const tabsByLargePart: Readonly<Partial<Record<keyof Assessment, readonly ClusterTab[]>>> = {
+  members: [],
+  nodes: [],
+  balances: ["balance"],
+  consistency: ["balance", "consistency", "jobs", "topics"],
+};
+
+/**
+ * Returns the new assessment with its unchanged parts reused. In a large cluster, a large part is compared only if that
+ * saves the open tab from rendering it.
+ */
+export function reuseUnchangedParts(
+  before: Assessment | undefined,
+  now: Assessment,
+  tab: ClusterTab | null,
+): Assessment {
   if (before === undefined || now.members.length < minLargeClusterServers) return applyStructuralSharing(before, now);
-  const dropMetrics = (rows: readonly object[]): readonly object[] => rows.map((row) => ({ ...row, figures: null }));
-  const comparable = { ...before, members: dropMetrics(before.members), nodes: dropMetrics(before.nodes) };
-  return applyStructuralSharing(comparable, now);
+  const skipped = Object.entries(tabsByLargePart).filter(([, tabs]) => tab === null || !tabs.includes(tab));
+  return applyStructuralSharing({ ...before, ...Object.fromEntries(skipped.map(([part]) => [part, null])) }, now);
 }
 
 /**
@@ -86,6 +101,11 @@ export function applyStructuralSharing<T>(before: unknown, now: T): T {
   return (
     Array.isArray(now) ? shareItems(before as unknown[], now) : shareFields(before as Fields, now as Fields)
   ) as T;
+}
+
+/** For `memo`: compares props by content, for the rows of a list that is too long to be compared as a whole. */
+export function areDeeplyEqual(before: object, now: object): boolean {
+  return applyStructuralSharing(before, now) === before;
 }
 
 type Fields = Readonly<Record<string, unknown>>;

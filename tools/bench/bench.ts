@@ -66,6 +66,10 @@ async function runBenchmarks(): Promise<void> {
 async function benchTabs(times: number): Promise<void> {
   const { benchClusterTabs, buildManyServers } = await import("./cluster-tabs");
   const { assessLargeKafka } = await import("./kafka");
+  if (hasOption("--servers")) {
+    const count = readNumberOption("--servers");
+    return benchClusterTabs(`a cluster of ${count} servers`, buildManyServers(count), times);
+  }
   await benchClusterTabs("a cluster of 12 servers", buildManyServers(12), times);
   await benchClusterTabs("a cluster of 200 servers", buildManyServers(200), times);
   await benchClusterTabs("a Kafka cluster of 40,000 partitions", assessLargeKafka(), times);

@@ -1,5 +1,5 @@
 import { Alert, Anchor, Card, Group, Stack, Table, Text, Title } from "@mantine/core";
-import { useId, type ReactElement } from "react";
+import { memo, useId, type ReactElement } from "react";
 import type { SlotMap } from "../../../contract/model/consistency";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { MemberHealthAndMetrics } from "../../../contract/model/health";
@@ -18,7 +18,7 @@ interface SlotRingProps {
 }
 
 /** Shows slot ownership as a ring chart, with a table of the same data. */
-export function SlotRing({ map, members }: SlotRingProps): ReactElement {
+export const SlotRing = memo(function SlotRing({ map, members }: SlotRingProps): ReactElement {
   const { t, translateMessage, language } = useTranslator();
   const show = useOpenEvidenceDrawer();
   const id = useId();
@@ -159,7 +159,7 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
       </Group>
     </Card>
   );
-}
+});
 
 function Role({ role }: { readonly role: MemberHealthAndMetrics["role"] | undefined }): ReactElement {
   const { t } = useTranslator();

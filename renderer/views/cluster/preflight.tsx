@@ -1,5 +1,5 @@
 import { Alert, Button, Group, Loader, Modal, Stack, Text } from "@mantine/core";
-import { useEffect, useState, type ReactElement } from "react";
+import { memo, useEffect, useState, type ReactElement } from "react";
 import type { RequestOutput, RequestReply } from "../../../contract/ipc/channels";
 import type { HealthLevel } from "../../../contract/model/health";
 import {
@@ -23,7 +23,7 @@ const levelByStatus: Readonly<Record<PreflightStatus, HealthLevel>> = {
 };
 const wrappingStyle = { whiteSpace: "pre-wrap", overflowWrap: "anywhere" } as const;
 
-export function PreflightCard({ clusterId }: { readonly clusterId: string }): ReactElement {
+export const PreflightCard = memo(function PreflightCard({ clusterId }: { readonly clusterId: string }): ReactElement {
   const { t } = useTranslator();
   return (
     <Group component="section" className="card" justify="space-between" wrap="nowrap" px={14} py={10}>
@@ -31,7 +31,7 @@ export function PreflightCard({ clusterId }: { readonly clusterId: string }): Re
       <PreflightButton clusterId={clusterId} />
     </Group>
   );
-}
+});
 
 interface ReportProps {
   readonly clusterId: string;

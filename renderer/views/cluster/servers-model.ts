@@ -5,7 +5,7 @@ import { findLimitName, isLimitMetric } from "../../../contract/logic/chart-metr
 import type { Message } from "../../../contract/i18n/message";
 import { hasTrait } from "../../../contract/logic/traits";
 import { hostMetricNames, isHostMetric } from "../../../contract/model/host-codes";
-import type { TraitTable } from "../../../contract/model/traits";
+import { limitedAmounts, type TraitTable } from "../../../contract/model/traits";
 
 /**
  * A row of the server table: one database or service instance, with its own metrics and those of the host that it runs
@@ -16,6 +16,7 @@ export interface ServerRow {
   readonly level: HealthLevel;
   readonly role: ObservedMetric;
   readonly metrics: readonly NamedMetric[];
+  readonly hostMetrics: readonly NamedMetric[];
   /** The reason why none of this server's metrics could be read. Null if at least one was read. */
   readonly silent: Message | null;
 }
@@ -23,19 +24,21 @@ export interface ServerRow {
 export function buildServerRows({ members, nodes }: Assessment): readonly ServerRow[] {
   const metricsByHost = new Map(nodes.map(({ node, figures }) => [node, figures]));
   return members.map(({ member, node, level, role, figures }) => {
-    const missing = figures.filter(({ figure }) => figure.state === "missing");
+    const isSilent = figures.every(({ figure }) => figure.state === "missing");
     return {
       member,
       level,
       role,
-      metrics: figures.concat(metricsByHost.get(node) ?? []),
-      silent: figures.length > 0 && missing.length === figures.length ? getMissingReason(missing[0]?.figure) : null,
+      metrics: figures,
+      hostMetrics: metricsByHost.get(node) ?? [],
+      silent: isSilent ? getMissingReason(figures[0]?.figure) : null,
     };
   });
 }
 
-export function findServerMetric({ metrics }: ServerRow, name: string): ObservedMetric | undefined {
-  return metrics.find((one) => one.name === name)?.figure;
+export function findServerMetric({ metrics, hostMetrics }: ServerRow, name: string): ObservedMetric | undefined {
+  const isNamed = (one: NamedMetric): boolean => one.name === name;
+  return (metrics.find(isNamed) ?? hostMetrics.find(isNamed))?.figure;
 }
 
 function getMissingReason(metric: ObservedMetric | undefined): Message | null {
@@ -46,8 +49,12 @@ function getMissingReason(metric: ObservedMetric | undefined): Message | null {
  * Lists the metric names that can be columns of the server table, with database or service metrics before host metrics.
  */
 export function listServerTableColumns(traits: TraitTable | undefined, rows: readonly ServerRow[]): readonly string[] {
+  const lists = [...rows.map(({ metrics }) => metrics), ...rows.map(({ hostMetrics }) => hostMetrics)];
   const names = new Set<string>();
-  for (const { metrics } of rows) for (const { name } of metrics) names.add(name);
+  // Most rows repeat the names of the row before, and comparing a name is cheaper than adding it again.
+  lists.forEach((metrics, row) => {
+    metrics.forEach(({ name }, at) => name === lists[row - 1]?.[at]?.name || names.add(name));
+  });
   return [...names]
     .filter((name) => !isLimitMetric(traits, name))
     .toSorted((one, other) => Number(isHostMetric(one)) - Number(isHostMetric(other)));
@@ -68,14 +75,10 @@ export function getDefaultServerColumns(traits: TraitTable | undefined, all: rea
 
 /** Returns the configured limit for a metric, such as the connection limit, or null if it has none. */
 export function findMetricLimit(traits: TraitTable | undefined, name: string, row: ServerRow): number | null {
-  const limit = findServerMetric(
-    row,
-    findLimitName(
-      traits,
-      name,
-      row.metrics.map((one) => one.name),
-    ) ?? "",
-  );
+  if (!limitedAmounts.some((amount) => hasTrait(traits, name, amount))) return null;
+  const names = row.metrics.concat(row.hostMetrics).map((one) => one.name);
+  const limitName = findLimitName(traits, name, names);
+  const limit = limitName === undefined ? undefined : findServerMetric(row, limitName);
   return limit?.state === "known" && typeof limit.value === "number" && limit.value > 0 ? limit.value : null;
 }
 

@@ -7,6 +7,7 @@ import { HealthLevelIcon } from "../../components/level-icon";
 import { Timestamp } from "../../components/time";
 import { VirtualRows } from "../../components/virtual-rows";
 import { navigate } from "../../state/store";
+import { areDeeplyEqual } from "../../state/structural-sharing";
 import { ServerTable } from "./servers";
 
 /**
@@ -80,4 +81,4 @@ const HostRow = memo(function HostRow(
       </span>
     </div>
   );
-});
+}, areDeeplyEqual);

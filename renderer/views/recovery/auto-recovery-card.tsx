@@ -1,5 +1,5 @@
 import { Button, Modal, NativeSelect, SegmentedControl } from "@mantine/core";
-import { useEffect, useState, type ReactElement } from "react";
+import { memo, useEffect, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import {
   autoRecoveryKinds,
@@ -53,14 +53,17 @@ function NumberSelect({
 }
 
 /** Shows a cluster's automatic recovery settings and the log of automatic recoveries, including dry runs. */
-export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
+export const AutoRecoveryCard = memo(function AutoRecoveryCard({
+  clusterId,
+  name,
+  recoveries,
+}: Pick<Assessment, "clusterId" | "name" | "recoveries">): ReactElement | null {
   const { t, translateMessage, language } = useTranslator();
   const { title } = useActionLabels();
-  const { clusterId, recoveries } = assessment;
   const isOff = useStore(({ preferences }) => preferences.readOnly || preferences.automaticOff === true);
   const upcoming = useStore((state) => state.upcoming[clusterId]);
   const runs = Object.values(useStore((state) => state.runs)).filter((run) => run.clusterId === clusterId);
-  const startCheck = findStartCheckOffer(assessment, runs);
+  const startCheck = findStartCheckOffer({ recoveries }, runs);
   const [automation, setAutomation] = useState<AutoRecoveryStatus | null>(null);
   const [isConfirming, setConfirming] = useState(false);
   const [kindToConfirm, setKindToConfirm] = useState<AutoRecoveryKind>("fail-over");
@@ -130,7 +133,7 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
       <Modal
         opened={isConfirming}
         onClose={() => setConfirming(false)}
-        title={t("ui/auto-failover.confirm", { name: assessment.name })}
+        title={t("ui/auto-failover.confirm", { name })}
         closeButtonProps={{ "aria-label": t("ui/close") }}
       >
         <p>
@@ -185,4 +188,4 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
       )}
     </details>
   );
-}
+});

@@ -1,4 +1,4 @@
-import { useMemo, useState, type ReactElement } from "react";
+import { memo, useMemo, useState, type ReactElement } from "react";
 import { selectTopSuggestedActions } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import { listRootCauseFindings } from "../../../contract/logic/findings";
@@ -15,8 +15,7 @@ import { RecoveryTargetPicker } from "../../components/target-picker";
 const maxFindings = 20;
 const maxBlockers = 8;
 
-interface OffersProps {
-  readonly assessment: Assessment;
+interface OffersProps extends Pick<Assessment, "recoveries" | "findings"> {
   readonly isBlocked: boolean;
   readonly draw: (requested: RecoveryActionAndTarget) => void;
 }
@@ -25,9 +24,13 @@ interface OffersProps {
  * Lists a cluster's recoveries: those that resolve a finding, then maintenance actions, then a collapsed list of
  * blocked ones with reasons.
  */
-export function RecoveryActionList({ assessment, isBlocked, draw }: OffersProps): ReactElement {
+export const RecoveryActionList = memo(function RecoveryActionList({
+  recoveries,
+  findings,
+  isBlocked,
+  draw,
+}: OffersProps): ReactElement {
   const { t } = useTranslator();
-  const { recoveries, findings } = assessment;
   const suggested = useMemo(() => suggestTargets(findings, recoveries), [findings, recoveries]);
   const possible = recoveries.filter(isOfferAvailable);
   const recommended = possible.filter(({ action }) => suggested.has(action));
@@ -63,7 +66,7 @@ export function RecoveryActionList({ assessment, isBlocked, draw }: OffersProps)
       )}
     </>
   );
-}
+});
 
 function isOfferAvailable({ objections, targets }: RecoveryActionAvailability): boolean {
   return objections.length === 0 && targets.some((target) => target.objections.length === 0);

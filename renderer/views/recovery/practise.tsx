@@ -1,5 +1,5 @@
 import { NativeSelect } from "@mantine/core";
-import { useState, type ReactElement } from "react";
+import { memo, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { useTranslator } from "../../i18n/translator";
 
@@ -7,7 +7,10 @@ import { useTranslator } from "../../i18n/translator";
  * Shows the command for practising a recovery on a disposable test cluster. The installed app cannot start such a
  * cluster itself, because it does not include the server software.
  */
-export function RecoveryDrillCard({ recoveries, nodes }: Pick<Assessment, "recoveries" | "nodes">): ReactElement {
+export const RecoveryDrillCard = memo(function RecoveryDrillCard({
+  recoveries,
+  hostCount,
+}: Pick<Assessment, "recoveries"> & { readonly hostCount: number }): ReactElement {
   const { t } = useTranslator();
   const [chosen, choose] = useState(recoveries[0]?.action ?? "");
   return (
@@ -24,9 +27,9 @@ export function RecoveryDrillCard({ recoveries, nodes }: Pick<Assessment, "recov
           data={recoveries.map(({ action }) => ({ value: action, label: t(action) }))}
         />
         <code className="mono" style={{ userSelect: "all" }}>
-          npm run practise {chosen} {nodes.length}
+          npm run practise {chosen} {hostCount}
         </code>
       </div>
     </details>
   );
-}
+});

@@ -1,5 +1,5 @@
 import { Alert } from "@mantine/core";
-import { useEffect, useState, type ReactElement } from "react";
+import { useCallback, useEffect, useState, type ReactElement } from "react";
 import { findChecklistRun } from "../../../contract/logic/checklist";
 import { getRunStateKey } from "../../../contract/logic/run-caveat";
 import type { Assessment } from "../../../contract/model/assessment";
@@ -45,25 +45,29 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
   const [plan, setPlan] = useState<Plan | null>(null);
   const [refusal, setRefusal] = useState<readonly Message[]>([]);
   const [requested, setRequested] = useState<RecoveryActionAndTarget | null>(null);
-  const { clusterId } = assessment;
+  const { clusterId, name, recoveries, findings } = assessment;
   const own = sortRuns(Object.values(runs).filter((run) => run.clusterId === clusterId));
   const obstacles = [standingRefusal, journal.barred, getStalenessBlocker(assessment, now, language)].filter(
     (one) => one !== null,
   );
   const obstacle = obstacles[0] ?? null;
 
-  async function draw(reply: Promise<RequestReply<"recovery:plan">>, chosen?: RecoveryActionAndTarget): Promise<void> {
+  const draw = useCallback(async (reply: Promise<RequestReply<"recovery:plan">>, chosen?: RecoveryActionAndTarget) => {
     setRefusal([]);
     const response = await unwrapOrShowError(reply);
     setRequested(response?.state === "planned" ? null : (chosen ?? null));
     if (response?.state === "planned") setPlan(response.plan);
     if (response?.state === "refused") setRefusal(response.objections);
-  }
+  }, []);
   const planAfter: RollbackOrResumeHandler = ({ runId }, what) => draw(request(`recovery:plan-${what}`, { runId }));
-  const planAction = ({ action, target, options }: RecoveryActionAndTarget): Promise<void> => {
-    const chosen = { action, target, ...(options !== undefined && { options }) };
-    return draw(request("recovery:plan", { clusterId, ...chosen }), chosen);
-  };
+  const planAction = useCallback(
+    ({ action, target, options }: RecoveryActionAndTarget): Promise<void> => {
+      const chosen = { action, target, ...(options !== undefined && { options }) };
+      return draw(request("recovery:plan", { clusterId, ...chosen }), chosen);
+    },
+    [clusterId, draw],
+  );
+  const planOffer = useCallback((chosen: RecoveryActionAndTarget) => void planAction(chosen), [planAction]);
   useRequestedPlan(clusterId, wanted, planAction);
 
   // A failover and the fence of its returned host can both be waiting.
@@ -112,14 +116,15 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
       {change !== null && <NextSteps assessment={assessment} />}
       {!(isFirst && isRunUnresolved(newest)) && (
         <RecoveryActionList
-          assessment={assessment}
+          recoveries={recoveries}
+          findings={findings}
           isBlocked={obstacle !== null}
-          draw={(chosen) => void planAction(chosen)}
+          draw={planOffer}
         />
       )}
       <PreflightCard clusterId={clusterId} />
-      <AutoRecoveryCard assessment={assessment} />
-      <RecoveryDrillCard key={clusterId} nodes={assessment.nodes} recoveries={assessment.recoveries} />
+      <AutoRecoveryCard clusterId={clusterId} name={name} recoveries={recoveries} />
+      <RecoveryDrillCard key={clusterId} hostCount={assessment.nodes.length} recoveries={recoveries} />
       <section className="card">
         <h2 style={{ padding: "10px 14px 6px" }}>{t("ui/runs")}</h2>
         {journal.problem !== null && <Alert color="orange">{t("ui/runs-not-all")}</Alert>}
@@ -151,8 +156,7 @@ function useRequestedPlan(
     if (requested === null) return;
     navigateWithoutHistory({ kind: "cluster", clusterId, page: "recovery" });
     void draw(requested);
-    // oxlint-disable-next-line react/exhaustive-deps -- `draw` is made anew at every drawing, and a plan is asked for once
-  }, [clusterId, requested]);
+  }, [clusterId, requested, draw]);
 }
 
 /** A collapsed row for an earlier run. Its details are rendered only when it is expanded. */

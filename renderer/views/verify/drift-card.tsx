@@ -1,5 +1,5 @@
 import { Button, Group, Modal, Stack, Text, TextInput } from "@mantine/core";
-import { useCallback, useEffect, useState, type ReactElement } from "react";
+import { memo, useCallback, useEffect, useState, type ReactElement } from "react";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import type { DriftEntry, DriftReport } from "../../../contract/model/verification";
 import { request } from "../../api";
@@ -11,7 +11,7 @@ import { GuideDialog } from "./guide-dialog";
 
 const maxGaps = 5;
 
-export function DriftCard({ clusterId }: { readonly clusterId: string }): ReactElement {
+export const DriftCard = memo(function DriftCard({ clusterId }: { readonly clusterId: string }): ReactElement {
   const { t, translateMessage } = useTranslator();
   const [{ value: report, problem }, show] = useLastReply<DriftReport>();
   const [isReading, setReading] = useState(true);
@@ -79,7 +79,7 @@ export function DriftCard({ clusterId }: { readonly clusterId: string }): ReactE
       )}
     </section>
   );
-}
+});
 
 function DriftTable({
   entries,

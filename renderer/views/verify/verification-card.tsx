@@ -1,5 +1,5 @@
 import { Button, Checkbox, Group, Modal, NativeSelect, Progress, Stack, Text } from "@mantine/core";
-import { useCallback, useEffect, useState, type ReactElement } from "react";
+import { memo, useCallback, useEffect, useState, type ReactElement } from "react";
 import { describeEstimate, describeProgress, describeVerification } from "../../../contract/logic/verification";
 import type {
   VerificationEstimate,
@@ -32,7 +32,11 @@ function useVerificationStatus(clusterId: string): readonly [VerificationStatus 
   return [status, refresh];
 }
 
-export function VerificationCard({ clusterId }: { readonly clusterId: string }): ReactElement | null {
+export const VerificationCard = memo(function VerificationCard({
+  clusterId,
+}: {
+  readonly clusterId: string;
+}): ReactElement | null {
   const { t } = useTranslator();
   const [status, refresh] = useVerificationStatus(clusterId);
   if (status === null) return null;
@@ -82,7 +86,7 @@ export function VerificationCard({ clusterId }: { readonly clusterId: string }):
       {history.length > 0 && <History history={history} />}
     </section>
   );
-}
+});
 
 function CurrentResult({ summary }: { readonly summary: VerificationSummary }): ReactElement {
   const { t, translateMessage } = useTranslator();
