@@ -51,10 +51,14 @@ describe.skipIf(why !== null)(`Causes in Spark ${why ?? ""}`, { timeout: 300_000
 
   it("live: spark / master-on-loopback: names the entry in /etc/hosts, and then the restart", async () => {
     await site.run("so2", "systemctl stop spark-master");
+    await awaitCause(site.console, "investigate/shut-down");
     await site.run(
       "so1",
       String.raw`cp /etc/hosts /root/hosts; sed "/\bso1\b/s/^\S*/127.0.1.1/" /root/hosts > /etc/hosts; systemctl restart spark-master`,
     );
+    // A master that recovers its workers connects to them itself, so they fail only when they register again.
+    await site.run("so1", "until curl -s so1:8080/json/ | grep -q 'status.*ALIVE'; do sleep 1; done");
+    await Promise.all(["so2", "so3"].map((host) => site.run(host, "systemctl restart spark-worker")));
     expect((await awaitCause(site.console, "investigate/master.name-is-loopback", 180_000)).cause).toContain(
       "127.0.1.1",
     );

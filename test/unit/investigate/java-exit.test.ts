@@ -72,6 +72,12 @@ describe.each([
     expect(JSON.stringify(causes)).not.toContain("keystore");
   });
 
+  it("takes a signal that is logged as an error for a shutdown", async () => {
+    const stamp = heading.includes(`[${time}]`) ? `[${time}]` : time;
+    const { causes } = await diagnose(`${stamp} ERROR Daemon: RECEIVED SIGNAL 15: SIGTERM`);
+    expect(causes).toMatchObject([{ message: { code: "investigate/shut-down" } }]);
+  });
+
   it("does not blame an error that the server may have survived", async () => {
     const { causes, lastErrors } = await diagnose(`${time} ERROR Reloader: Cannot reload the keystore\n${trace}`);
     expect(causes).toEqual([]);

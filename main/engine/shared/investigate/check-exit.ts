@@ -41,7 +41,9 @@ async function explainServerExit(
   }
   const causes = listExplainedCauses(lines, member, cures);
   if (causes.length > 0) return { causes };
-  if (lines.length > 0) return { lastErrors: quotes };
+  // Hadoop and Spark log the signal that asks them to stop as an error.
+  const wasAskedToStop = lines.some(({ text }) => shutdownRequestPattern.test(text));
+  if (lines.length > 0 && !wasAskedToStop) return { lastErrors: quotes };
 
   const quiet = findRequestedShutdown(log.lines, server) ?? findReboot(log.lines, server);
   return quiet === null
