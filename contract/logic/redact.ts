@@ -20,7 +20,8 @@ const secretPatterns: readonly RegExp[] = [
   /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
   // A plain YAML scalar may contain spaces and ends at the end of the line or at a comment.
   new RegExp(String.raw`(^[ \t-]*${secretNamePattern}:[ \t]+)(?![ \t'"|>&*!{[])(?:(?! #)[^\n])+`, "gim"),
-  new RegExp(String.raw`(${secretNamePattern}\\?["']?\s*[=:]\s*)${value}`, "gi"),
+  // MySQL's refusal of a login says `(using password: YES)`, which is no secret.
+  new RegExp(String.raw`(${secretNamePattern}\\?["']?\s*[=:]\s*)(?!(?<=\(using password: )(?:YES|NO)\))${value}`, "gi"),
   // Matches a password in a logged SQL statement, such as `ALTER ROLE rep PASSWORD 'x'`.
   new RegExp(String.raw`(\b(?:password|identified by)\s+)(?=['"])${value}`, "gi"),
   // `requirepass foobared` in redis.conf, and the name/value pair that CONFIG GET returns.

@@ -2,6 +2,7 @@ import { quoteShellArgs } from "../../ssh/quote";
 import type { Check, EngineDiagnostics, Inquiry } from "../api/investigation";
 import { createCause, selectNamedIn, selectSubject } from "../shared/investigate/causes";
 import { checkExit } from "../shared/investigate/check-exit";
+import { checkHostReachable } from "../shared/investigate/check-host";
 import { checkLinks, type Link } from "../shared/investigate/check-link";
 import { checkLogs } from "../shared/investigate/check-logs";
 import { checkDirectories } from "../shared/investigate/check-paths";
@@ -192,7 +193,7 @@ export const patroniDiagnostics: EngineDiagnostics<typeof patroniSettings, Patro
       StoreNotSeen: storeChecks,
       StoreUnwell: storeChecks,
       FailsafeActive: storeChecks,
-      NotListed: storeChecks,
+      NotListed: [checkHostReachable, ...storeChecks],
       WatchdogFailed: [checkLogs({ failure: /watchdog/i, isLoggedOnce: true })],
       NoLeader: [checkLogs({ failure: /not the healthiest|exceeds maximum replication lag|not allowed to promote/ })],
       LeaderViewsDiffer: storeChecks,

@@ -144,6 +144,16 @@ describe.skipIf(why !== null)(`Causes in Patroni ${why ?? ""}`, { timeout: 240_0
     await runRepair(lab, await awaitCause(app, "patroni/cause.foreign-data"));
   });
 
+  it("live: patroni / causes: another program on the port of the REST API", async () => {
+    cleanUps.push(() => lab.run(replica, "systemctl stop squatter; systemctl reset-failed; systemctl restart patroni"));
+    await lab.run(
+      replica,
+      `systemctl stop patroni; systemd-run -q -u squatter python3 -m http.server 8008
+until ss -ltn | grep -q :8008; do sleep 0.1; done; systemctl start patroni`,
+    );
+    expect((await awaitCause(app, "patroni/cause.port-taken")).cause).toMatch(/8008.*python3/);
+  });
+
   it("live: patroni / causes: a replica whose WAL is gone is reinitialized", async () => {
     await patch(leader, { postgresql: { use_slots: false, parameters: { wal_keep_size: "16MB" } } });
     await lab.run(replica, "systemctl stop patroni");

@@ -68,3 +68,8 @@ it("finishes quickly on pathological input", () => {
   for (const hostile of ["a_".repeat(30_000), "password".repeat(8_000), "'".repeat(60_000), "x://".repeat(15_000)])
     expect(redact(hostile)).toBe(hostile);
 });
+
+it("keeps MySQL's note that a password was sent, but no password that looks like it", () => {
+  const refusal = "Access denied for user 'repl'@'%' (using password: YES) (Errno: 1045)";
+  expect([redact(refusal), redact("a password: YES)")]).toEqual([refusal, "a password: [removed]"]);
+});

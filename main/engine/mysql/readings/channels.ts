@@ -16,9 +16,7 @@ export interface ReplicationError {
 /** An applier's error can quote a whole statement or a key's value, which are the users' data. */
 export function removeStatement({ text }: ReplicationError): string {
   const error = text.replace(/\.? Query: [^]*| See error log and\/or [^]*/, "");
-  // A refused login has no data, and the redaction would take its last word for a password.
-  const isRefusedLogin = /\(using password: (?:YES|NO)\)(?: \(Errno: \d+\))?$/.test(error);
-  return (isRefusedLogin ? error : removeSensitiveText(error)).slice(0, 400);
+  return removeSensitiveText(error).slice(0, 400);
 }
 
 /** Returns true for the error of MySQL's parallel applier, which only points to that of a worker. */
