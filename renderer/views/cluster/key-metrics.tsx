@@ -66,10 +66,7 @@ function MetricTile({ metric, trend, clusterId, traits }: MetricTileProps): Reac
   const describeValue = (): string => {
     if (isMeasuring) return t("ui/key-figures.next-poll");
     if (value !== null && hasTrait(traits, metric.code ?? "", "cluster-wide")) return t("ui/key-figures.cluster");
-    const reasons = new Set(
-      lines.map(({ figure }) => figure.state === "missing" && figure.reason.code).filter(Boolean),
-    );
-    if (value === null && reasons.size <= 1) {
+    if (value === null && countMissingReasons(lines) <= 1) {
       const { figure } = lines.find((line) => line.figure.state === "missing") ?? lines[0] ?? {};
       return figure === undefined || figure.state === "known" ? "" : translateMessage(figure.reason);
     }
@@ -103,4 +100,8 @@ function MetricTile({ metric, trend, clusterId, traits }: MetricTileProps): Reac
       <Sparkline trend={trend} />
     </button>
   );
+}
+
+function countMissingReasons(lines: ChartMetric["lines"]): number {
+  return new Set(lines.flatMap(({ figure }) => (figure.state === "missing" ? [figure.reason.code] : []))).size;
 }

@@ -162,7 +162,8 @@ function TimelineChart({ history, fullSpan, load, marks, atMs, choose }: Timelin
   );
   const top = heights.marks + heights.strip + heights.label;
   const bottom = top + (points.length > 0 ? heights.load : 0);
-  const maxValue = Math.max(...points.map(({ value }) => value), 0) * 1.1 || 1;
+  const peak = Math.max(...points.map(({ value }) => value), 0);
+  const maxValue = peak * 1.1 || 1;
   const y = (value: number): number => bottom - (value / maxValue) * (bottom - top);
   const now = points.at(-1);
   // Formats a workload value. Counts are rounded to whole numbers, because averaging over a time step can produce
@@ -201,7 +202,7 @@ function TimelineChart({ history, fullSpan, load, marks, atMs, choose }: Timelin
             {t("ui/comma")}
             {t("ui/now-and-most", {
               now: formatValue(now.value),
-              most: formatValue(maxValue / 1.1),
+              most: formatValue(peak),
             })}
           </text>
         )}

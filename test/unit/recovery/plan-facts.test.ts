@@ -5,6 +5,7 @@ import { predictTopology } from "../../../contract/logic/predict-topology";
 import type { PlanEffect } from "../../../contract/model/plan-effects";
 import type { Plan } from "../../../contract/model/recovery";
 import type { Topology } from "../../../contract/model/topology";
+import { formatPlanSteps } from "../../../main/cli/run-text";
 import { warnOfFailedCheck } from "../../../main/engine/shared/safety/failed-check";
 import { createRunnerHarness } from "./runner-harness";
 
@@ -76,4 +77,15 @@ it("warns of a check that failed, but not of one that does not apply", () => {
       evidence: {} as never,
     });
   expect([warn("failed"), warn("not-there")]).toMatchObject([[{ facts: { checkProblem: "fake/exit-1" } }], []]);
+});
+
+it("adds a step's host to the summary only if its title does not name it", async () => {
+  const plan = await createPlan();
+  const steps = ["Stop db-1", "Stop db-10"].map((text) => ({ ...plan.steps[0], node: "db-1", title: say(text) }));
+  const translate = ({ code, facts }) =>
+    facts.text ?? `${facts.title}${code.endsWith("step") ? ` @${facts.node}` : ""}`;
+  expect(formatPlanSteps(translate, { ...plan, steps }, "titles").slice(2)).toEqual([
+    "  1. Stop db-1",
+    "  2. Stop db-10 @db-1",
+  ]);
 });
