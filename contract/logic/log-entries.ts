@@ -69,7 +69,7 @@ function isPlainError(line: PlainLogLine, last: readonly PlainLogLine[] = []): b
 }
 
 function isExceptionLine(body: string): boolean {
-  return /^[\w.$]{1,200}(?:Exception|Error|Throwable)(?::|$)/.test(body);
+  return /^[\w.$]{1,200}(?:Exception|Error|Throwable)(?:[:;]|$)/.test(body);
 }
 
 /** Lists the exceptions of an entry from the outermost to the innermost. Suppressed ones are indented, and left out. */

@@ -46,6 +46,9 @@ describe.skipIf(why !== null)(`Causes in HDFS ${why ?? ""}`, { timeout: 300_000 
     await Promise.all([site.kill("ho1", "namenode", "datanode"), site.kill("ho2", "datanode")]);
     const before = await listBlocks(blocks);
     await site.hdfs("namenode -format -force");
+    // For a later test. An empty include file admits every host.
+    await site.run("ho1", "touch /opt/include");
+    await site.set("ho1", "hdfs-site.xml", "dfs.hosts", "/opt/include");
     await site.start("ho1", "namenode");
     await awaitCause(site.app, "hdfs/cause.formatted", 120_000);
 
@@ -100,10 +103,9 @@ describe.skipIf(why !== null)(`Causes in HDFS ${why ?? ""}`, { timeout: 300_000 
   it("live: hdfs / not-included: names the include file that lacks a DataNode", async () => {
     await site.run("ho2", `chown -R hadoop: ${blocks}`);
     await site.run("ho1", "echo ho1 > /opt/include");
-    await site.set("ho1", "hdfs-site.xml", "dfs.hosts", "/opt/include");
     await site.hdfs("dfsadmin -refreshNodes");
     await site.start("ho2", "datanode");
-    expect((await awaitCause(site.app, "hdfs/log.not-included")).repair).toContain("-refreshNodes");
+    expect((await awaitCause(site.app, "hdfs/log.not-included")).repair).toContain("dfs.hosts");
   });
 
   it("live: hdfs / unknown-exception: gives the innermost exception and the edited file", async () => {
