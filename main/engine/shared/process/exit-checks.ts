@@ -96,7 +96,8 @@ function hasLaterFailure(output: LogExcerpt, log: LogExcerpt): boolean {
   const failedAtMs = explainExit(output).lines.at(-1)?.at ?? null;
   const loggedAtMs = log.lines.at(-1)?.at ?? null;
   if (failedAtMs === null || loggedAtMs === null) return false;
-  return failedAtMs - loggedAtMs > (explainExit(log).lines.length > 0 ? sameFailureMs : 0);
+  const mayBeSame = explainExit(log).lines.length > 0 && selectJvmComplaint(output.lines).length === 0;
+  return failedAtMs - loggedAtMs > (mayBeSame ? sameFailureMs : 0);
 }
 
 /** Output that is older than the log is from an earlier start. */
