@@ -41,7 +41,7 @@ export function assessRunLoss(run: RunRecord, measured: readonly LossComparison[
   const effects = hasSalvageFailed(run) ? listEffectsWithoutSalvage(incurred) : incurred;
   const comparisons = hasTakenEffect(run) ? mergeComparisons([...(run.comparisons ?? []), ...measured]) : [];
   // A protection that was given up puts later writes at risk, which the plan has said. The run itself lost none.
-  const direct = effects.filter(({ kind }) => kind !== "lost-protection");
+  const direct = effects.filter(({ isProtectionOnly }) => !isProtectionOnly);
   const loss = assessLoss(attributeToTarget(run.target, { effects: direct, comparisons }));
   const awaited = (run.deferredFences ?? [])
     .filter(({ member }) => effects.some(({ unsentBy }) => unsentBy === member))

@@ -31,7 +31,6 @@ const warningLevels: Readonly<Record<PlanEffectKind, RankedWarning["level"]>> = 
   "known-loss": "critical",
   "missing-data": "degraded",
   "possible-loss": "degraded",
-  "lost-protection": "degraded",
   "unreplicated-writes": "degraded",
   interruption: "note",
   change: "note",
@@ -90,7 +89,7 @@ function classifyInterruption(plan: Plan): keyof typeof interruptionLevels {
   if (hasRecoveryTrait(plan, "rejoin", "rewind", "rebuild")) return "only-target";
   if (plan.risk === "R0" || plan.risk === "R1" || hasRecoveryTrait(plan, "start")) return "none";
   if (plan.risk === "R2" || plan.effects?.some(({ kind }) => kind === "interruption")) return "brief";
-  if (plan.effects?.length && plan.effects.every(({ kind }) => kind === "lost-protection")) return "none";
+  if (plan.effects?.length && plan.effects.every(({ isProtectionOnly }) => isProtectionOnly)) return "none";
   // The level "may lose data" says nothing about clients.
   return hasRecoveryTrait(plan, "acts-on-row") ? "only-target" : "unknown";
 }

@@ -7,7 +7,6 @@ const riskByEffect: Readonly<Record<PlanEffectKind | "none", RecoveryRiskLevel>>
   interruption: "R2",
   "unreplicated-writes": "R2",
   "possible-loss": "R3",
-  "lost-protection": "R3",
   "known-loss": "R3",
   "missing-data": "R3",
   "second-leader": "R3",

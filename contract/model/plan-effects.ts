@@ -10,8 +10,6 @@ const planEffectKindSchema = z.enum([
   "unreplicated-writes",
   // There is a sign that confirmed writes may be lost, such as a replica that could not be compared.
   "possible-loss",
-  // No write is lost now, but a protection against a later loss is given up, such as a slot's WAL or synchronous commits.
-  "lost-protection",
   // Writes that a server is known to hold will be lost.
   "known-loss",
   // The successor may never have been sent some of the leader's data, as with a replication filter.
@@ -30,6 +28,8 @@ const plainEffectSchema = z.object({
   lostCount: z.number().optional(),
   /** The replaced leader whose writes are in question. A later comparison of that member takes the effect's place. */
   unsentBy: z.string().optional(),
+  /** For a possible loss: no write is lost now, but a protection is given up, such as a slot's WAL or synchronous commits. */
+  isProtectionOnly: z.literal(true).optional(),
 });
 
 /** What a plan does to clients or data. The plan's risk level is derived from its effects. */

@@ -13,6 +13,12 @@ export function stateEffect(
   return { warnings, effects: warnings.map((message) => ({ kind, message })) };
 }
 
+/** States that a plan loses no write itself, but gives up a protection against a later loss. */
+export function stateLostProtection(...messages: readonly (Message | null)[]): ReturnType<typeof stateEffect> {
+  const { warnings, effects } = stateEffect("possible-loss", ...messages);
+  return { warnings, effects: effects.map((one) => ({ ...one, isProtectionOnly: true })) };
+}
+
 /** Joins parts into one plan, with their steps in order. Plans are never merged by hand, which could drop a blocker or an effect. */
 export function mergePartialRecoveryPlans(...parts: readonly PartialRecoveryPlan[]): PlannedSteps {
   const collect = <T>(select: (part: PartialRecoveryPlan) => readonly T[] | undefined): readonly T[] =>

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { limitOnServer } from "../../../main/investigate/separate-sql";
 import { mysqlOptionFile } from "../../../tools/lab/clusters/mysql";
 import { mysqlLogins } from "../../../tools/lab/clusters/mysql-host";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
@@ -141,6 +142,10 @@ printf garbage | dd of=$file bs=1 conv=notrunc seek=$(grep -abo marker-of-the-te
       await expect.poll(listStale, { timeout: 30_000 }).toEqual([`${other}, ${replica}: locked`]);
       await alterAccount("ACCOUNT UNLOCK");
       await expect.poll(listStale, { timeout: 30_000 }).toEqual([]);
+
+      // With no connection left, an investigation uses the poll's, on which the server must end a slow statement.
+      const slow = limitOnServer({ kind: "mysql", statement: "SELECT 1 FROM lab.users WHERE SLEEP(20)" });
+      await expect(sql(primary, slow.statement)).rejects.toThrow(/ERROR (?:1969|3024)/);
 
       const { user, password } = mysqlLogins.application;
       await sql(primary, "SET GLOBAL max_connections = 20");

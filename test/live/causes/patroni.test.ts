@@ -191,4 +191,10 @@ until ss -ltn | grep -q :8008; do sleep 0.1; done; systemctl start patroni`,
       { node: leader, text: "install -d -o postgres /srv/archived" },
     ]);
   });
+
+  it("live: patroni / causes: a member that left the DCS because its host is down", async () => {
+    await lab.faults.switchOff(replica);
+    cleanUps.push(() => lab.faults.switchOn(replica));
+    expect((await awaitCause(app, "investigate/host-lost", 120_000)).finding).toContain("not registered in the DCS");
+  });
 });

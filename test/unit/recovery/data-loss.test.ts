@@ -4,6 +4,7 @@ import { assessRunLoss, describeLoss } from "../../../contract/logic/data-loss";
 import { getRunStateKey } from "../../../contract/logic/run-caveat";
 import type { LossComparison, PlanEffect } from "../../../contract/model/plan-effects";
 import { runRecordSchema } from "../../../contract/model/recovery";
+import { stateLostProtection } from "../../../main/engine/api/plan-parts";
 import { countExtraTransactions } from "../../../main/engine/mysql/recovery/history";
 import { createRunnerHarness } from "./runner-harness";
 
@@ -73,6 +74,6 @@ it.each([
 });
 
 it("doubts no write after a run that only gave up a protection", async () => {
-  const run = await failOver([{ kind: "lost-protection", message }]);
+  const run = await failOver(stateLostProtection(message).effects);
   expect([run.risk, assessRunLoss(run).answer]).toEqual(["R3", "none"]);
 });

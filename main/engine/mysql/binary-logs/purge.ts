@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryOption } from "../../../../contract/model/recovery";
 import { quoteMysqlString } from "../../../probe/parse/mysql-quote";
-import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
+import { mergePartialRecoveryPlans, stateLostProtection, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { Step } from "../../api/recovery";
 import { listBackupNeeds } from "../../api/known-backups";
 import { resolveHostPath } from "../../shared/paths";
@@ -71,7 +71,7 @@ function planPurge(
     ...(readerCount > 0 ? [createMessage("mysql/warning.purge-with-readers", { member, count: readerCount })] : []),
   ];
   return mergePartialRecoveryPlans(
-    stateEffect("lost-protection", breaksRestore ? createMessage("mysql/warning.purge-breaks-restore") : null),
+    stateLostProtection(breaksRestore ? createMessage("mysql/warning.purge-breaks-restore") : null),
     {
       steps: [...(isFull ? [buildDeleteStep(server, purgeable, purge)] : []), purge],
       warnings,

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
-import { stateEffect } from "../../api/plan-parts";
+import { stateEffect, stateLostProtection } from "../../api/plan-parts";
 import { isOptionOn } from "../readings/option-files";
 import { isSemiSyncStrict, type SemiSyncSourceSettings, type ServerVariables } from "../readings/server-state";
 import type { MysqlServer, RunningServer } from "../snapshot";
@@ -91,14 +91,12 @@ export function planSourceSemiSync(target: RunningServer, old: MysqlServer | nul
     getCurrentValues({ ...state, semiSyncReplica, semiSyncSource: { ...settings, prefix: own.prefix } });
   if (replicaCount >= count)
     return { values: getValues(wanted), warnings: [], goal: [conditions.acknowledged({ member, count })] };
+  const warning = createMessage("mysql/warning.too-few-acknowledge", { member, count });
   // Semi-synchronous replication stays enabled, so it resumes as soon as enough replicas are back.
   return {
     values: getValues({ ...wanted, waitsWithoutReplicas: false }),
     goal: [],
-    ...stateEffect(
-      isSemiSyncStrict(wanted) ? "lost-protection" : "change",
-      createMessage("mysql/warning.too-few-acknowledge", { member, count }),
-    ),
+    ...(isSemiSyncStrict(wanted) ? stateLostProtection(warning) : stateEffect("change", warning)),
   };
 }
 

@@ -6,7 +6,7 @@ import { conditions, listUnchangedTopologyPreconditions } from "./conditions";
 import { buildDropSlotStep, buildPreStopCheckpointStep, getSlotName, buildDropInactiveSlotStep } from "./steps";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { findSlot, getConfiguredSlot, isSlotFromFormerPrimary } from "../server-lookup";
-import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { mergePartialRecoveryPlans, stateLostProtection } from "../../api/plan-parts";
 
 /**
  * Drops an inactive replication slot to free the WAL that it retains. If the slot is on the primary, its consumer must
@@ -14,7 +14,7 @@ import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
  */
 export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/drop-slot",
-  baseEffect: "lost-protection",
+  baseEffect: "possible-loss",
   answers: [
     "postgresql/SlotRetainsWal",
     "postgresql/SlotInactive",
@@ -128,5 +128,5 @@ function assessSlotDrop(server: PostgresServerSnapshot, slot: string): Pick<Plan
     findSlot(server, slot)?.kind === "logical"
       ? "postgresql/warning.drops-logical-slot"
       : "postgresql/warning.drops-slot";
-  return stateEffect("lost-protection", createMessage(code, { slot, member: server.member }));
+  return stateLostProtection(createMessage(code, { slot, member: server.member }));
 }

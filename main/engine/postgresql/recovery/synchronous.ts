@@ -4,7 +4,7 @@ import { isListedAsSynchronous, getSyncStandbyCommitRequirement, parseRequiredSt
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";
-import { type PartialRecoveryPlan, stateEffect } from "../../api/plan-parts";
+import { type PartialRecoveryPlan, stateLostProtection } from "../../api/plan-parts";
 
 /**
  * Returns an error message if commits would hang on this server after its promotion, because too few of the given
@@ -122,5 +122,5 @@ export function planDisableSyncReplication(
     },
   };
   const warning = createMessage("postgresql/warning.disables-synchronous", { ...shortage.facts, restore });
-  return { steps: [step], ...stateEffect("lost-protection", warning) };
+  return { steps: [step], ...stateLostProtection(warning) };
 }

@@ -63,7 +63,7 @@ describe("purging binary logs", () => {
     expect(planPurge(caughtUp, { backups }).refusal).toBe("mysql/purge.kept-for-unread-backup");
     expect(planPurge(caughtUp, { backups, options: { ignoreBackups: 1 } })).toMatchObject({
       sent: [purgeTo("bin.1000001")],
-      effects: ["lost-protection"],
+      effects: ["possible-loss"],
     });
   });
 
