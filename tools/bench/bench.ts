@@ -1,7 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { cpus, loadavg, totalmem } from "node:os";
+import { currentBuild, ensureEarlierBuild, type Build } from "./earlier-build";
 import { benchFleet, fleetRecipes } from "./fleet/fleet";
 import { benchLabCycles, buildLabImages, selectLabCycleBenchmarks } from "./lab-cycle";
+import { benchServerCost, serverCostRecipe } from "./server-cost";
 import { selectVerifySubjects } from "./verify/subjects";
 
 const hasOption = (option: string): boolean => process.argv.includes(option);
@@ -47,7 +49,9 @@ const allBenchmarks: typeof usualBenchmarks = {
       seconds: readNumberOption("--seconds", 60),
       isReplayed: hasOption("--replay"),
       isOverloaded: hasOption("--overload"),
+      builds: listBuilds(),
     }),
+  "--server-cost": () => benchServerCost(listBuilds(), readNumberOption("--seconds", 60)),
 };
 
 const labCycles = selectLabCycleBenchmarks(process.argv);
@@ -60,7 +64,7 @@ async function runBenchmarks(): Promise<void> {
     `${processors.length} processors (${processors[0]?.model ?? "unknown"}), ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.versions.node}, load ${loadavg()[0]?.toFixed(1) ?? "unknown"} before`,
   );
   for (const option of selected) await allBenchmarks[option]?.();
-  if (labCycles.length > 0) await benchLabCycles(labCycles, readNumberOption("--seconds", 60));
+  if (labCycles.length > 0) await benchLabCycles(labCycles, listBuilds(), readNumberOption("--seconds", 60));
 }
 
 async function benchTabs(times: number): Promise<void> {
@@ -73,6 +77,12 @@ async function benchTabs(times: number): Promise<void> {
   await benchClusterTabs("a cluster of 12 servers", buildManyServers(12), times);
   await benchClusterTabs("a cluster of 200 servers", buildManyServers(200), times);
   await benchClusterTabs("a Kafka cluster of 40,000 partitions", assessLargeKafka(), times);
+}
+
+/** Returns this checkout's build, and with `--against COMMIT` that commit's too. */
+function listBuilds(): readonly Build[] {
+  if (!hasOption("--against")) return [currentBuild];
+  return [currentBuild, ensureEarlierBuild(process.argv[process.argv.indexOf("--against") + 1] ?? "")];
 }
 
 function readNumberList(option: string): readonly number[] {
@@ -110,6 +120,7 @@ if (process.getuid?.() === 0 && !isInNetworkNamespace()) {
     ...[...labCycles, ...selectVerifySubjects(process.argv)].map(({ name }) => name),
     ...(selected.includes("--cli") ? ["patroni"] : []),
     ...(selected.includes("--fleet") ? fleetRecipes : []),
+    ...(selected.includes("--server-cost") ? [serverCostRecipe] : []),
   ]);
   process.exitCode = rerunInNamespace();
 } else await runBenchmarks();

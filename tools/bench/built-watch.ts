@@ -56,9 +56,10 @@ export async function startBuiltWatch(
   cliPath = builtCli,
 ): Promise<BuiltWatch> {
   const directory = createDataDirectory(clusters);
-  const profiling = process.argv.includes("--profile")
-    ? ["--cpu-prof", "--cpu-prof-dir=artifacts", `--cpu-prof-name=${name}.cpuprofile`]
-    : [];
+  const profiling =
+    process.argv.includes("--profile") && cliPath === builtCli
+      ? ["--cpu-prof", "--cpu-prof-dir=artifacts", `--cpu-prof-name=${name}.cpuprofile`]
+      : [];
   const child = spawn(
     process.execPath,
     [...profiling, cliPath, "watch", "--json", "--data", directory, "--ssh-config", sshConfigPath],

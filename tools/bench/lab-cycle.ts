@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Cluster } from "../../contract/model/inventory";
 import { getClusterRecipe } from "../lab/clusters/recipes";
@@ -5,6 +6,7 @@ import { buildClusterLayers } from "../lab/hosts/layers";
 import { ensureRootFileSystem } from "../lab/hosts/root-filesystem";
 import { startLab, checkLabRequirements, type Lab } from "../lab/start-lab";
 import { discoverCluster, startBuiltWatch, type BuiltWatch } from "./built-watch";
+import type { Build } from "./earlier-build";
 import { printTable } from "./measure";
 
 /**
@@ -58,51 +60,81 @@ export async function buildLabImages(names: readonly string[]): Promise<void> {
     await buildClusterLayers(getClusterRecipe(name), await ensureRootFileSystem(console.log), console.log);
 }
 
-/** Monitors each real cluster with its own `watch`, at the default interval, and divides all its CPU time by its polls. */
-export async function benchLabCycles(selected: readonly LabCycleBenchmark[], seconds: number): Promise<void> {
+/**
+ * Monitors each real cluster with its own `watch` of each build, all at once and at the default interval, and divides all
+ * the CPU time of each by its polls.
+ */
+export async function benchLabCycles(
+  selected: readonly LabCycleBenchmark[],
+  builds: readonly Build[],
+  seconds: number,
+): Promise<void> {
   const names = selected.map(({ name }) => name);
   const skipReason = checkLabRequirements(...names);
   if (skipReason !== null) return console.log(`The polling benchmarks are skipped: ${skipReason}`);
   const lab = await startLab(names);
   const watches: BuiltWatch[] = [];
+  const prepare = async ({ name, engine = name, title, seedHost }: LabCycleBenchmark) => {
+    const cluster = await discoverCluster(lab.sshConfigPath, seedHost, engine);
+    const warmUp = async (build: Build) => {
+      const watch = await startBuiltWatch(name, lab.sshConfigPath, [cluster], build.cliPath);
+      watches.push(watch);
+      for (let count = 0; count < warmUpPolls; count += 1)
+        await watch.ask("cluster:refresh", { clusterId: cluster.clusterId });
+      return async () => [title, build.name, ...(await measurePolls(watch, cluster, seconds))];
+    };
+    return Promise.all(builds.map(warmUp));
+  };
   try {
-    const measurements = await Promise.all(
-      selected.map(async ({ name, engine = name, title, seedHost }) => {
-        const cluster = await discoverCluster(lab.sshConfigPath, seedHost, engine);
-        const watch = await startBuiltWatch(name, lab.sshConfigPath, [cluster]);
-        watches.push(watch);
-        for (let count = 0; count < warmUpPolls; count += 1)
-          await watch.ask("cluster:refresh", { clusterId: cluster.clusterId });
-        return async () => [title, ...(await measurePolls(lab, watch, cluster, seconds))];
-      }),
-    );
+    const measurements = (await Promise.all(selected.map(prepare))).flat();
+    const shellsBefore = await listShells(lab);
     printTable(
-      ["Cluster", "CPU per poll", "Memory", "Hosts whose shell started a process"],
+      ["Cluster", "Build", "CPU per poll", "Received per poll", "Packets per poll", "Memory"],
       await Promise.all(measurements.map((run) => run())),
     );
+    const forking = [...(await listShells(lab))].filter(([host, shell]) => shell !== shellsBefore.get(host));
+    console.log(`Hosts whose shell started a process: ${forking.map(([host]) => host).join(", ") || "none"}`);
   } finally {
     await Promise.all(watches.map((watch) => watch.stop()));
     await lab.stop();
   }
 }
 
-async function measurePolls(
-  lab: Lab,
-  watch: BuiltWatch,
-  { clusterId, nodes }: Cluster,
-  seconds: number,
-): Promise<readonly string[]> {
-  const read = async () => {
-    const shells = await Promise.all(nodes.map(({ node }) => lab.run(node, listShellsScript)));
-    return { shells, ...watch.readUsage(), pollCount: Number((await watch.ask("cluster:read", { clusterId }))?.cycle) };
-  };
-  const before = await read();
-  if (before.shells.includes("")) throw new Error("the shell of a host was not found");
+/** A host that belongs to none of the monitored clusters has no shell. */
+async function listShells(lab: Lab): Promise<ReadonlyMap<string, string>> {
+  const read = async ({ name }: { name: string }) => [name, await lab.run(name, listShellsScript)] as const;
+  const shells = new Map(await Promise.all(lab.hosts.map(read)));
+  if ([...shells.values()].every((shell) => shell === "")) throw new Error("no host's shell was found");
+  return shells;
+}
+
+async function measurePolls(watch: BuiltWatch, { clusterId }: Cluster, seconds: number): Promise<readonly string[]> {
+  const countPolls = async (): Promise<number> => Number((await watch.ask("cluster:read", { clusterId }))?.cycle);
+  // The requests for the count are left outside the measurement.
+  const pollsBefore = await countPolls();
+  const before = { ...watch.readUsage(), ...readTraffic(watch.pid) };
   await pause(seconds * 1_000);
-  const after = await read();
+  const after = { ...watch.readUsage(), ...readTraffic(watch.pid) };
+  const pollCount = (await countPolls()) - pollsBefore;
+  const perPoll = (name: keyof typeof after): number => (after[name] - before[name]) / pollCount;
   return [
-    `${((after.cpuMs - before.cpuMs) / (after.pollCount - before.pollCount)).toFixed(0)} ms`,
+    `${perPoll("cpuMs").toFixed(0)} ms`,
+    `${(perPoll("receivedBytes") / 1_024).toFixed(1)} KiB`,
+    perPoll("packetCount").toFixed(0),
     `${((after.nowMB * 1e6) / 2 ** 20).toFixed(0)} MiB`,
-    String(after.shells.filter((output, at) => output !== before.shells[at]).length),
   ];
+}
+
+/**
+ * Adds up the counters of a process's open TCP connections. Packets are those with data, in both directions.
+ * ```
+ * ESTAB 0 0 10.0.0.254:40112 10.0.0.31:22 users:(("node",pid=4711,fd=25)) cubic … bytes_received:8121 data_segs_out:40 data_segs_in:52 …
+ * ```
+ */
+function readTraffic(pid: number): { readonly receivedBytes: number; readonly packetCount: number } {
+  const lines = execFileSync("ss", ["--tcp", "--info", "--processes", "--oneline", "--numeric"], { encoding: "utf8" });
+  const own = lines.split("\n").filter((line) => line.includes(`pid=${pid},`));
+  const add = (name: string): number =>
+    own.reduce((sum, line) => sum + Number(new RegExp(` ${name}:(\\d+)`).exec(line)?.[1] ?? 0), 0);
+  return { receivedBytes: add("bytes_received"), packetCount: add("data_segs_in") + add("data_segs_out") };
 }

@@ -5,6 +5,7 @@ import type { Cluster } from "../../../contract/model/inventory";
 import { writeFileAtomically } from "../../../main/store/durable-file";
 import { startLab, type Lab } from "../../lab/start-lab";
 import { discoverCluster, isHealthy, startBuiltWatch, waitUntil, type BuiltWatch } from "../built-watch";
+import type { Build } from "../earlier-build";
 import { printTable } from "../measure";
 import { nameRealHosts, nameReplayedHosts, prepareHosts } from "./host-names";
 import { measureOverload } from "./overload";
@@ -24,6 +25,8 @@ export interface FleetOptions {
   readonly isReplayed: boolean;
   /** Slows the hosts for two minutes, instead of measuring the steady state. */
   readonly isOverloaded: boolean;
+  /** Each build is measured in turn, because one of them can fill a processor. */
+  readonly builds: readonly Build[];
 }
 
 /**
@@ -31,12 +34,10 @@ export interface FleetOptions {
  * name has its own SSH connection and database sessions. The cluster that is made to fail is never replayed.
  */
 export async function benchFleet(hostCounts: readonly number[], options: FleetOptions): Promise<void> {
-  const { seconds, isReplayed, isOverloaded } = options;
   const lab = await startLab(fleetRecipes);
   try {
-    const copied = lab.hosts.filter(({ cluster }) => cluster !== "patroni");
-    const copiedNames = copied.map(({ name }) => name);
-    await prepareHosts(lab, copiedNames, isReplayed ? 0 : Math.max(...hostCounts));
+    const copiedNames = listCopiedHosts(lab).map(({ name }) => name);
+    await prepareHosts(lab, copiedNames, options.isReplayed ? 0 : Math.max(...hostCounts));
     const originals = await Promise.all(
       Object.entries(seeds).map(([engine, host]) => discoverCluster(lab.sshConfigPath, host, engine)),
     );
@@ -47,22 +48,33 @@ export async function benchFleet(hostCounts: readonly number[], options: FleetOp
         ...victims,
         ...Array.from({ length }, (_, at) => originals.map((one) => copyCluster(one, at))).flat(),
       ];
-      const names = isReplayed ? await nameReplayedHosts(lab.sshConfigPath, copied) : nameRealHosts(lab.sshConfigPath);
-      const watch = await startBuiltWatch(`fleet-${hostCount}`, names.sshConfigPath, isReplayed ? clusters : victims);
-      try {
-        const startedAtMs = Date.now();
-        if (isReplayed) await waitUntil("the first polls", () => watch.levels.size === clusters.length, 600_000);
-        else await addInBatches(watch, clusters);
-        console.log(`  ${watch.levels.size} clusters polled in ${formatSeconds(Date.now() - startedAtMs)}`);
-        await pause(settleMs);
-        await (isOverloaded ? measureOverload(lab, watch, copiedNames) : measureFleet(lab, watch, seconds));
-      } finally {
-        await watch.stop();
-        names.stop();
-      }
+      for (const build of options.builds) await benchBuild(lab, build, clusters, options);
     }
   } finally {
     await lab.stop();
+  }
+}
+
+const listCopiedHosts = (lab: Lab): Lab["hosts"] => lab.hosts.filter(({ cluster }) => cluster !== "patroni");
+
+/** The first cluster is the one that is made to fail. */
+async function benchBuild(lab: Lab, build: Build, clusters: readonly Cluster[], options: FleetOptions): Promise<void> {
+  const { seconds, isReplayed, isOverloaded } = options;
+  const copied = listCopiedHosts(lab);
+  const copiedNames = copied.map(({ name }) => name);
+  const names = isReplayed ? await nameReplayedHosts(lab.sshConfigPath, copied) : nameRealHosts(lab.sshConfigPath);
+  const saved = isReplayed ? clusters : clusters.slice(0, 1);
+  const watch = await startBuiltWatch(`fleet-${clusters.length}`, names.sshConfigPath, saved, build.cliPath);
+  try {
+    const startedAtMs = Date.now();
+    if (isReplayed) await waitUntil("the first polls", () => watch.levels.size === clusters.length, 600_000);
+    else await addInBatches(watch, clusters);
+    console.log(`  ${build.name}: ${watch.levels.size} clusters polled in ${formatSeconds(Date.now() - startedAtMs)}`);
+    await pause(settleMs);
+    await (isOverloaded ? measureOverload(lab, watch, copiedNames) : measureFleet(lab, watch, seconds));
+  } finally {
+    await watch.stop();
+    names.stop();
   }
 }
 

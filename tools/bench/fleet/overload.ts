@@ -18,6 +18,7 @@ interface Usage {
 }
 
 export async function measureOverload(lab: Lab, watch: BuiltWatch, hosts: readonly string[]): Promise<void> {
+  const intervalMs = await measureIntervalMs(watch);
   const before = await readUsage(lab, watch, hosts);
   for (const host of hosts) lab.faults.slowCpu(host, slowCpuPercent);
   await pause(slowMs);
@@ -30,6 +31,7 @@ export async function measureOverload(lab: Lab, watch: BuiltWatch, hosts: readon
   printTable(
     ["Measurement", `${watch.levels.size} clusters`],
     [
+      ["Time between two polls of a healthy cluster", formatWait(intervalMs)],
       ["Clusters that were not healthy at the release", String(sickCount)],
       ["Until every cluster was polled again", formatWait(polledMs)],
       ["Until every cluster was healthy again", formatWait(healthyMs)],
@@ -39,6 +41,14 @@ export async function measureOverload(lab: Lab, watch: BuiltWatch, hosts: readon
       ["Evenkeel's memory in MiB", compare("memoryMiB")],
     ],
   );
+}
+
+/** The interval grows with the fleet and with what a poll costs on this machine. */
+async function measureIntervalMs(watch: BuiltWatch): Promise<number> {
+  const readPollTime = async (): Promise<number> => (await watch.ask("fleet:read", undefined)).at(-1)?.takenAt ?? 0;
+  const polledAtMs = await readPollTime();
+  while ((await readPollTime()) === polledAtMs) await pause(1_000);
+  return (await readPollTime()) - polledAtMs;
 }
 
 async function timeReturn(watch: BuiltWatch): Promise<Record<"polledMs" | "healthyMs", number | null>> {

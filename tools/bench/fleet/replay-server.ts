@@ -9,7 +9,7 @@ import type { Duplex } from "node:stream";
 import { setTimeout as pause } from "node:timers/promises";
 import ssh2, { type Client, type ClientChannel, type Connection, type ServerChannel } from "ssh2";
 import { corkUntilNextTick } from "../../../main/cork";
-import { shellLauncherCommand } from "../../../main/ssh/shell/launch";
+import { buildGuardedShellScript, shellLauncherCommand } from "../../../main/ssh/shell/launch";
 
 type Response = readonly { readonly afterMs: number; readonly text: string; readonly isError: boolean }[];
 
@@ -17,7 +17,11 @@ type Response = readonly { readonly afterMs: number; readonly text: string; read
 const maxAgeMs = 30_000;
 const quietMs = 400;
 const noncePattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?=[ +=-])/;
+/** PostgreSQL's Parse message, with a length and a statement name. */
+const preparesStatementPattern = /P[^]{4}evenkeel_/;
 const recordedNonce = "00000000-0000-0000-0000-000000000000";
+
+const [guardStart = "", guardEnd = ""] = buildGuardedShellScript("first input").split("first input");
 
 const [keyFile = "", sshPort, ...addresses] = process.argv.slice(2);
 const privateKey = readFileSync(keyFile);
@@ -73,6 +77,12 @@ async function replay(channel: ServerChannel, response: Response, edit = (text: 
   }
 }
 
+/** A persistent shell's first input arrives as a quoted argument of the script that guards the shell. */
+function removeGuard(input: string): string {
+  if (!input.startsWith(guardStart) || !input.endsWith(guardEnd)) return input;
+  return input.slice(guardStart.length, -guardEnd.length).replaceAll("'\\''", "'");
+}
+
 function createHost(real: Client): (connection: Connection) => void {
   const recall = createCache();
 
@@ -93,7 +103,7 @@ function createHost(real: Client): (connection: Connection) => void {
     const bodies = new Map<string, string>();
     let [input, setup] = ["", ""];
     channel.on("data", (chunk: Buffer) => {
-      input += chunk.toString("latin1");
+      input = removeGuard(input + chunk.toString("latin1"));
       const [line, nonce = "", names = ""] = /(?:^|\n)ek (\S+) (.*)\n$/.exec(input) ?? [];
       if (line === undefined) return;
       const [head = "", ...definitions] = `\n${input.slice(0, -line.length)}`.split(/^(?=ek\d+\(\) \{$)/m);
@@ -110,19 +120,21 @@ function createHost(real: Client): (connection: Connection) => void {
     });
   }
 
-  /** The first request logs in to the service, so a later one is recorded after it. */
+  /** Earlier requests have logged in to the service and prepared statements, so a new one is recorded after them. */
   function serveStream(channel: ServerChannel, target: string, dial: () => Promise<ClientChannel>): void {
-    let first: string | null = null;
+    const earlier = new Set<string>();
     let replayed = Promise.resolve();
     channel.on("data", (chunk: Buffer) => {
-      const [login, request] = [first, chunk.toString("latin1")];
-      first ??= request;
-      const response = recall(`${target} ${login === null} ${request}`, async () => {
+      const request = chunk.toString("latin1");
+      const response = recall(`${target} ${request}`, async () => {
+        const all = [...earlier];
+        const history = earlier.has(request) ? all.slice(0, all.indexOf(request)) : all;
         const stream = await dial();
         const send = (text: string): Promise<void> => (stream.write(text, "latin1"), waitForQuiet(stream));
-        if (login !== null) await send(login);
+        for (const text of history) await send(text);
         return record(stream, () => send(request));
       });
+      if (earlier.size === 0 || preparesStatementPattern.test(request)) earlier.add(request);
       replayed = replayed.then(async () => replay(channel, await response));
     });
     channel.on("end", () => channel.close());

@@ -67,6 +67,13 @@ ${host.name === all[0]?.name ? buildEnableUnitsScript("postgresql.service") : `r
   },
 };
 
+/** The same cluster with Prometheus's exporters installed and not started. */
+export const postgresqlExporters: ClusterRecipe = {
+  ...postgresql,
+  name: "postgresql-exporters",
+  layers: [{ name: "exporters", version: "1" }],
+};
+
 async function addStandbys(
   runOn: HostScriptRunner,
   primary: HostWithAddress,

@@ -18,7 +18,7 @@ import { galera, mariadb, mariadbCopies, mariadbWithPercona } from "./mariadb";
 import { monitoring } from "./monitoring";
 import { mysql, mysqlGroup } from "./mysql";
 import { patroni, patroni4 } from "./patroni";
-import { postgresql } from "./postgresql";
+import { postgresql, postgresqlExporters } from "./postgresql";
 import { redisCluster } from "./redis-cluster";
 import { redisReplication } from "./redis-replication";
 import { redisSentinel } from "./redis-sentinel";
@@ -39,6 +39,7 @@ export const clusterRecipes: readonly ClusterRecipe[] = [
   sentinelTls,
   postgresql,
   postgresqlBackups,
+  postgresqlExporters,
   postgresqlRepmgr,
   patroni,
   patroni4,

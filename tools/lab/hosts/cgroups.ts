@@ -52,6 +52,12 @@ export function setCpuShare(groups: LabCgroups, host: string, percent: number | 
   else writeFileSync(join(getUnifiedPath(groups), host, "cpu.max"), `${quotaUs ?? "max"} ${periodUs}`);
 }
 
+/** Returns the CPU time that all processes of the host have used, including those that have exited. */
+export function readCpuTimeMs(groups: LabCgroups, host: string): number {
+  const stat = readFileSync(join(getUnifiedPath(groups), host, "cpu.stat"), "utf8");
+  return Number(/^usage_usec (\d+)$/m.exec(stat)?.[1]) / 1_000;
+}
+
 export function setHostFrozen(groups: LabCgroups, host: string, frozen: boolean): void {
   writeFileSync(join(getUnifiedPath(groups), host, "cgroup.freeze"), frozen ? "1" : "0");
 }
