@@ -94,11 +94,11 @@ export function getBalanceHealthLevel(balance: ClusterLoadDistribution): HealthL
   return balance.verdict === "balanced" ? "ok" : null;
 }
 
-function findImbalance(balance: ClusterLoadDistribution, { recoveries }: VerdictInput): readonly Concern[] {
+function findImbalance(balance: ClusterLoadDistribution, assessment: VerdictInput): readonly Concern[] {
   if (balance.verdict !== "skewed") return [];
   const { measure, plan, shares } = balance;
   const { above, below } = findImbalancedMembers(balance);
-  const offer = recoveries.find(({ action }) => action === plan?.action);
+  const offer = assessment.recoveries.find(({ action }) => action === plan?.action);
   const target = offer?.targets.find((one) => one.target === plan?.target);
   const blockers = [...(offer?.objections ?? []), ...(target?.objections ?? [])];
   const count = above.length + below.length;

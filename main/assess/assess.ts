@@ -165,7 +165,7 @@ export function buildAssessment<
       ...(entry.role.state === "missing" && !maintained.has(entry.node) ? [{ level: "unknown" } as const] : []),
     ]),
   }));
-  return {
+  const assessment: Omit<Assessment, "recoveries"> = {
     clusterId: cluster.clusterId,
     name: cluster.name,
     engine: engine.id,
@@ -194,10 +194,11 @@ export function buildAssessment<
     ifHostGone: groupCoLocatedMembers(entries).flatMap((own) =>
       engine.failureImpact(snapshot, own).filter(({ member }) => own.has(member)),
     ),
-    recoveries: buildRecoveryOffers(engine, snapshot).map((offer) => blockUntilConfirmed(offer, found)),
     ...(engine.drawing && { drawing: engine.drawing(snapshot) }),
     evidence: [...input.evidence],
   };
+  const get = deferRecoveryOffers(engine, snapshot, found);
+  return Object.defineProperty(assessment, "recoveries", { get, enumerable: true }) as Assessment;
 }
 
 function filterMaintenance({ members }: Cluster, all: MaintenanceByHost): MaintenanceByHost {
@@ -334,6 +335,19 @@ function buildNodeViews<F extends SettingFields, P extends Probes, S, HF extends
     transport: input.transports.get(node) ?? null,
     figures: [...(entries.find((entry) => entry.node === node)?.figures ?? [])],
   }));
+}
+
+/**
+ * The offers take a third of an assessment's work, and nothing reads them while a cluster is healthy and not on screen.
+ * A closure inside `buildAssessment` would keep the previous assessment in memory, and with it all earlier ones.
+ */
+function deferRecoveryOffers<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  snapshot: S,
+  findings: readonly Finding[],
+): () => RecoveryActionAvailability[] {
+  let offers: RecoveryActionAvailability[] | undefined;
+  return () => (offers ??= buildRecoveryOffers(engine, snapshot).map((offer) => blockUntilConfirmed(offer, findings)));
 }
 
 function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(

@@ -40,10 +40,12 @@ const correlatedFailureMs = 10 * 60_000;
  * over.
  */
 export function chooseAutoRecovery(
-  { findings, recoveries }: Assessment,
+  assessment: Assessment,
   allowed: AutoRecoveryPolicy,
   isSkipped: (action: string, target: string) => boolean = () => false,
 ): AutoRecoveryRequest | null {
+  if (assessment.findings.length === 0) return null;
+  const { findings, recoveries } = assessment;
   const certain = findings.filter(({ level }) => level === "critical" || level === "degraded");
   for (const mode of ["on", "dry-run"] as const) {
     for (const kind of autoRecoveryKinds.filter((one) => allowed[one] === mode))

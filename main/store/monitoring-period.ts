@@ -66,7 +66,7 @@ export function updateMonitoringPeriod(
       ? before
       : null;
   const fromMs = ongoingPeriod?.fromMs ?? takenAt;
-  const shown = listObservedStates({ ...assessment, level: getServiceLevel(assessment) });
+  const shown = listObservedStates(assessment, getServiceLevel(assessment));
   /**
    * Returns the start time of a new event: when its state was first seen, if that was between the previous poll and
    * this one, and otherwise the time of this poll.
@@ -112,7 +112,10 @@ function addPreviousPoll(told: HistoryEvent, previousPollMs: number): HistoryEve
   return canBeginIncident ? { ...told, previousPollMs } : told;
 }
 
-function listObservedStates({ level, findings, members, takenAt }: Assessment): ReadonlyMap<string, ObservedState> {
+function listObservedStates(
+  { findings, members, takenAt }: Assessment,
+  level: Assessment["level"],
+): ReadonlyMap<string, ObservedState> {
   const worst = findings.filter((one) => one.level === level).map(({ firstSeenAt }) => firstSeenAt);
   const shown = new Map<string, ObservedState>([
     [`level ${level}`, { told: { kind: "level", level }, sinceMs: Math.min(takenAt, ...worst) }],

@@ -47,5 +47,6 @@ export function mergePartialRecoveryPlans(...parts: readonly PartialRecoveryPlan
 }
 
 export function removeDuplicates<T>(values: readonly T[]): readonly T[] {
+  if (values.length < 2) return values;
   return [...new Map(values.map((one) => [JSON.stringify(one), one])).values()];
 }
