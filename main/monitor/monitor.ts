@@ -11,7 +11,7 @@ import type { Clock } from "../clock";
 import type { BackupReference } from "../engine/api/backups";
 import type { AnyEngine, EngineMemory } from "../engine/api/engine";
 import type { ProbeResultWithRawResponse } from "../probe/probe";
-import type { ProbeRunner } from "../probe/run-probes";
+import type { ProbePurpose, ProbeRunner } from "../probe/run-probes";
 import type { ClusterObserver } from "../recovery/ports";
 import type { SshConnectionPool } from "../ssh/access";
 import { pollClusterMembers, type ClusterPollResults } from "./gather";
@@ -31,6 +31,7 @@ import {
 } from "./poll-scheduler";
 import type { MetricBaselines } from "./metric-history-cache";
 import { sampleUntilSettled } from "./sampling";
+import { createSteadiness, type Steadiness } from "./steadiness";
 
 /**
  * Polls each monitored cluster and keeps its assessment up to date. It also provides fresh readings to running
@@ -118,6 +119,7 @@ export interface MonitorDeps {
 interface MonitoredCluster {
   readonly cluster: Cluster;
   readonly pace: PollScheduler;
+  readonly steadiness: Steadiness;
   assessment: Assessment | null;
   isPollExpedited: boolean;
   /** The number of slow polls in a row. */
@@ -257,18 +259,21 @@ export function createMonitor(options: MonitorDeps): Monitor {
     );
     const spread = createPollSpreader(deps.random());
     const isWatched = (): boolean => watched.get(cluster.clusterId) === entry;
-    const poll = async (): Promise<void> => {
+    const poll = async (isDue: boolean): Promise<void> => {
+      const isRoutine = isDue && !entry.isPollExpedited && entry.steadiness.isSteady(deps.clock.monotonicMs());
       entry.isPollExpedited = false;
       if (isWatched()) recount(entry);
       entry.uncheckedNodes.clear();
       liveness.disarm(cluster.clusterId);
-      const { assessment, taken, startedAt } = await cycle(entry.isOneShot === true);
+      const { assessment, taken, startedAt } = await cycle(entry.isOneShot === true, isRoutine ? "routine" : "cycle");
+      entry.steadiness.note(assessment, deps.clock.monotonicMs());
       const pollDelayMs = Math.round(entry.pace.getDelayMs());
-      entry.assessment = {
-        ...assessment,
+      const marks = {
         ...(startedAt <= invalidatedAt && { staleAfterMs: 0 }),
         ...(deps.watch && pollDelayMs > maxPollDelayMs && { pollDelayMs }),
       };
+      // A copy would compute the assessment's recovery offers.
+      entry.assessment = Object.keys(marks).length === 0 ? assessment : { ...assessment, ...marks };
       entry.taken = taken;
       entry.slowPollCount = assessment.tookMs < slowPollMs ? 0 : entry.slowPollCount + 1;
       entry.hostLostAtMs = peers.verdict() === "confirmed" ? (entry.hostLostAtMs ?? deps.clock.monotonicMs()) : null;
@@ -283,6 +288,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
     };
     const entry: MonitoredCluster = {
       cluster,
+      steadiness: createSteadiness(),
       assessment: null,
       isPollExpedited: false,
       slowPollCount: 0,
@@ -295,10 +301,10 @@ export function createMonitor(options: MonitorDeps): Monitor {
         // Log a polling error instead of letting it crash the process. Errors from a cluster that has been removed are
         // not logged, because closing its connections causes them.
         failed: (error) => void (isWatched() && logMonitorError(cluster.name, error)),
-        turn: async () => {
+        turn: async (isDue) => {
           for (let pollCount = 1; ; pollCount += 1) {
             const before = entry.assessment?.findings ?? [];
-            await poll();
+            await poll(isDue && pollCount === 1);
             const isUnconfirmed =
               peers.verdict() === "suspected" ||
               shouldRepollToConfirmFindings(entry.assessment?.findings ?? [], before);
@@ -355,6 +361,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
       const seen = await pollClusterMembers(deps, engine, cluster.members, last as never, "recovery");
       lastObservations.set(cluster.clusterId, seen as never);
       recoveryPollTimes.set(cluster.clusterId, startedAt);
+      watched.get(cluster.clusterId)?.steadiness.disturb(deps.clock.monotonicMs());
       const snapshot = engine.snapshot(seen.members);
       if (engine.remember) deps.remember?.(cluster.clusterId, engine.remember(snapshot));
       return { snapshot, takenAt: startedAt };
@@ -370,6 +377,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
       lastObservations.clear();
       for (const entry of watched.values()) {
         liveness.disarm(entry.cluster.clusterId);
+        entry.steadiness.disturb(invalidatedAt);
         if (entry.assessment !== null) {
           entry.assessment = { ...entry.assessment, staleAfterMs: 0 };
           deps.announce(entry.assessment, null);
@@ -442,7 +450,7 @@ function createPollCycle(
   cluster: Cluster,
   onObserved: (seen: ClusterPollResults<never, never>) => void,
   findRecoveryPollTime: () => number | undefined,
-): (isOneShot: boolean) => Promise<PollResult> {
+): (isOneShot: boolean, purpose: ProbePurpose) => Promise<PollResult> {
   const hosts = cluster.nodes.map((node) => ({ member: "host", node: node.node, settings: {} }));
   return deps.getEngineForCluster(cluster).open((engine) =>
     deps.host.open((host) => {
@@ -453,7 +461,7 @@ function createPollCycle(
         last: RecentMetricSamples;
       } | null = null;
       let count = 0;
-      return async (isOneShot: boolean): Promise<PollResult> => {
+      return async (isOneShot: boolean, purpose: ProbePurpose): Promise<PollResult> => {
         const startedAt = deps.clock.monotonicMs();
         const pauseMs = deps.watch ? deps.getPauseMs() : 0;
         const polling = { access: deps.access, take: deps.take, nextPollInMs: pauseMs > deps.pauseMs() ? pauseMs : 0 };
@@ -463,7 +471,7 @@ function createPollCycle(
             engine,
             cluster.members,
             previous?.engine ?? null,
-            "cycle",
+            purpose,
             findRecoveryPollTime(),
           ),
           pollClusterMembers(polling, host, hosts, previous?.host ?? null),

@@ -22,7 +22,8 @@ const timerSlackMs = 500;
  */
 export function createPollScheduler(deps: {
   readonly pauseMs: () => number;
-  readonly turn: () => Promise<void>;
+  /** `isRoutine` is true if the poll is merely due, and nobody has asked for it. */
+  readonly turn: (isRoutine: boolean) => Promise<void>;
   readonly failed: (error: unknown) => void;
   /** Queues a poll that is due, or that `soon` has requested. If omitted, there is no limit. */
   readonly runLimited?: (task: () => Promise<void>, isRequested: boolean) => Promise<void>;
@@ -57,7 +58,7 @@ export function createPollScheduler(deps: {
     const own = (queuedToken ??= { isRequested });
     own.isRequested = isRequested;
     void runLimited(async () => {
-      if (queuedToken === own) await now();
+      if (queuedToken === own) await now(!own.isRequested);
     }, isRequested).catch(deps.failed);
   }
 
@@ -67,30 +68,30 @@ export function createPollScheduler(deps: {
     if (!stopped && queuedToken?.isRequested !== true && running === null) enqueue(true);
   }
 
-  function run(): Promise<void> {
+  function run(isRoutine: boolean): Promise<void> {
     if (timer !== null) clearTimeout(timer);
     timer = null;
     queuedToken = null;
     // A poll that is requested before its time says nothing about the schedule.
     if (running === null && performance.now() > dueAtMs - timerSlackMs)
       delayMs = Math.max(0, performance.now() - dueAtMs);
-    running ??= deps.turn().finally(() => {
+    running ??= deps.turn(isRoutine).finally(() => {
       running = null;
       schedule();
     });
     return running;
   }
 
-  async function now(): Promise<void> {
+  async function now(isRoutine: boolean): Promise<void> {
     if (stopped) return;
     // Wait for the poll in progress to finish, and then start a new one. The poll in progress may have read the cluster
     // before a change that the caller wants to see.
     await running?.catch(deps.failed);
-    await run();
+    await run(isRoutine);
   }
 
   return {
-    now,
+    now: () => now(false),
     soon: () => void request(),
     start,
     forgetDelay: () => void ([dueAtMs, delayMs] = [Infinity, 0]),

@@ -344,6 +344,11 @@ export interface Probe<T> {
   readonly everyMs?: number;
   /** If set, a result is not reused once a recovery has polled the cluster, because the recovery may change the value. */
   readonly isChangedByRecoveries?: true;
+  /**
+   * Lets the routine polls of a steady cluster keep a value for longer than `everyMs`, behind a cheap sign of change. A
+   * poll that a user, a failed liveness check or a recovery asks for ignores this.
+   */
+  readonly reuse?: ProbeReuse<T>;
   /** If set, a request that got no response is also not repeated before `everyMs`, to spare a slow service. */
   readonly cachesFailure?: true;
   /**
@@ -373,6 +378,13 @@ export interface Probe<T> {
    * not available, and ParseError if the text is not recognized.
    */
   parse(text: string): T;
+}
+
+export interface ProbeReuse<T> {
+  /** The age at which the value is read again in any case. */
+  readonly forMs: number;
+  /** Decides from the member's probes that have no `reuse`, in this poll and the previous one. Must have no side effects. */
+  isUnchanged(earlier: ValueReading<T>, others: Readings<Probes>, othersBefore: Readings<Probes>): boolean;
 }
 
 /** Read-only requests that depend on each other's responses, such as a list of jobs and then each job's details. */
@@ -447,6 +459,8 @@ export type Reading<T> =
   | { readonly kind: "value"; readonly value: T; readonly evidence: Evidence }
   | { readonly kind: "not-there"; readonly reason: Message; readonly evidence: Evidence }
   | { readonly kind: "failed"; readonly reason: Message; readonly evidence: Evidence };
+
+export type ValueReading<T> = Extract<Reading<T>, { readonly kind: "value" }>;
 
 export type Probes = Readonly<Record<string, Probe<unknown>>>;
 export type ProbeValue<P> = P extends Probe<infer T> ? T : never;

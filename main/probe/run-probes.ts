@@ -19,6 +19,7 @@ import {
   type SeriesResponses,
 } from "./probe";
 import { formatTranscriptSection } from "./parse/series";
+import { findServiceTimeout, isReusable } from "./reuse";
 import { runSeries } from "./run-series";
 import { formatProbeQuery } from "./format-query";
 import { testConnections } from "./test-connections";
@@ -26,7 +27,8 @@ import { ServiceProtocolError } from "./wire-error";
 import { OutcomeUnknownError } from "./wire/service-login";
 import { type ServiceClient } from "./wire/wire";
 
-export type ProbePurpose = "cycle" | "recovery";
+/** `routine` is a `cycle` that nobody asked for, of a steady cluster. Only it honours `Probe.reuse`. */
+export type ProbePurpose = "routine" | "cycle" | "recovery";
 
 /** Runs an engine's probes against one member and returns a reading for each. Never rejects. */
 export type ProbeRunner = (
@@ -54,55 +56,91 @@ export interface ProbeRunnerDeps {
   readonly maxStoredRawBytes?: number;
 }
 
+/** What the probes of one member share during one poll. */
+interface MemberPoll {
+  readonly deps: ProbeRunnerDeps;
+  readonly access: HostSshClient;
+  readonly probes: Probes;
+  readonly purpose: ProbePurpose;
+  /** The readings of the probes that are not conditional, as far as they have finished. */
+  readonly others: Record<string, Reading<unknown>>;
+  readonly othersBefore: Readings<Probes>;
+}
+
+interface DueProbe {
+  readonly name: string;
+  readonly id: EvidenceId;
+  readonly probe: Probe<unknown>;
+  readonly earlier: ProbeResultWithRawResponse | undefined;
+}
+
+/** Most probes of a poll are skipped or cached, and those cost no promise. */
+type StartedProbe = ProbeResultWithRawResponse | Promise<ProbeResultWithRawResponse>;
+
+/** Probes run in three rounds: those that are sent in any case, those that may be reused, and the conditional ones. */
 export function createProbeRunner(deps: ProbeRunnerDeps): ProbeRunner {
   return async (access, member, probes, previous, purpose = "cycle") => {
+    const all = Object.entries(probes).map(([name, probe]): DueProbe => {
+      const id = buildProbeResultId(access.node, member, name);
+      return { name, id, probe, earlier: previous.get(id) };
+    });
+    const unconditional = all.filter(({ probe }) => !isConditional(probe));
+    const othersBefore: Record<string, Reading<unknown>> = {};
+    for (const { name, earlier } of unconditional) if (earlier !== undefined) othersBefore[name] = earlier.reading;
+    const poll: MemberPoll = { deps, access, probes, purpose, others: {}, othersBefore };
+    // A probe that the last poll could not have reused is not held back, which would cost a round trip.
+    const heldBack = unconditional.filter((due) => mayReuse(poll, due, othersBefore));
+    const rounds = [
+      [unconditional.filter((due) => !heldBack.includes(due)), startProbe],
+      [heldBack, startUnlessUnchanged],
+      [all.filter(({ probe }) => isConditional(probe)), startIfNeeded],
+    ] as const;
     const results: Record<string, ProbeResultWithRawResponse> = {};
-    const others: Record<string, Reading<unknown>> = {};
-    const othersBefore: Record<string, Reading<unknown> | undefined> = {};
-
-    /** Most probes of a poll are skipped or cached, and those cost no promise. */
-    const start = (
-      probe: Probe<unknown>,
-      id: EvidenceId,
-      earlier: ProbeResultWithRawResponse | undefined,
-      known: Readings<Probes>,
-    ): ProbeResultWithRawResponse | Promise<ProbeResultWithRawResponse> => {
-      if (probe.asked === (purpose === "recovery" ? "in-cycles" : "for-recoveries"))
-        return createSkippedReading(deps, access, id, probe, "probe/asked-seldom");
-      // A negative age means that this computer's clock was set back, so the probe runs again.
-      const ageMs = deps.clock.nowMs() - (earlier?.reading.evidence.takenAt ?? 0);
-      if (earlier !== undefined && ageMs >= 0 && ageMs < getCacheTtlMs(earlier.reading, probe)) return earlier;
-      if (probe.series === undefined) return runWithHidepidFallback(deps, access, id, probe, earlier);
-      const input = { series: probe.series, others: known, earlier: earlier?.responses ?? new Map() };
-      return runSeriesProbe(deps, access, id, probe, input);
-    };
-
-    const all = Object.entries(probes);
-    const first = all
-      .filter(([, probe]) => !isConditional(probe))
-      .map(([name, probe]) => {
-        const id = buildProbeResultId(access.node, member, name);
-        const earlier = previous.get(id);
-        othersBefore[name] = earlier?.reading;
-        return { name, result: start(probe, id, earlier, {}) };
-      });
-    for (const { name, result } of first) {
-      const settled = result instanceof Promise ? await result : result;
-      results[name] = settled;
-      others[name] = settled.reading;
+    for (const [round, start] of rounds) {
+      const started = round.map((due) => ({ due, result: start(poll, due) }));
+      for (const { due, result } of started) {
+        const settled = result instanceof Promise ? await result : result;
+        results[due.name] = settled;
+        if (!isConditional(due.probe)) poll.others[due.name] = settled.reading;
+      }
     }
-    const rest = all
-      .filter(([, probe]) => isConditional(probe))
-      .map(([name, probe]) => {
-        const id = buildProbeResultId(access.node, member, name);
-        const why = findSkipReason(probe, others, othersBefore);
-        if (why !== null) return { name, result: createSkippedReading(deps, access, id, probe, why) };
-        const built = probe.buildQuery === undefined ? probe : { ...probe, ask: probe.buildQuery(others) };
-        return { name, result: start(built, id, previous.get(id), others) };
-      });
-    for (const { name, result } of rest) results[name] = result instanceof Promise ? await result : result;
     return results;
   };
+}
+
+function mayReuse(poll: MemberPoll, { probe, earlier }: DueProbe, others: Readings<Probes>): boolean {
+  if (poll.purpose !== "routine" || probe.reuse === undefined) return false;
+  return isReusable(probe, earlier?.reading, poll.deps.clock.nowMs(), others, poll.othersBefore);
+}
+
+function startProbe({ deps, access, purpose, others }: MemberPoll, { id, probe, earlier }: DueProbe): StartedProbe {
+  if (probe.asked === (purpose === "recovery" ? "in-cycles" : "for-recoveries"))
+    return createSkippedReading(deps, access, id, probe, "probe/asked-seldom");
+  // A negative age means that this computer's clock was set back, so the probe runs again.
+  const ageMs = deps.clock.nowMs() - (earlier?.reading.evidence.takenAt ?? 0);
+  if (earlier !== undefined && ageMs >= 0 && ageMs < getCacheTtlMs(earlier.reading, probe)) return earlier;
+  if (probe.series === undefined) return runWithHidepidFallback(deps, access, id, probe, earlier);
+  const known = isConditional(probe) ? others : {};
+  const input = { series: probe.series, others: known, earlier: earlier?.responses ?? new Map() };
+  return runSeriesProbe(deps, access, id, probe, input);
+}
+
+function startUnlessUnchanged(poll: MemberPoll, due: DueProbe): StartedProbe {
+  const { id, probe, earlier } = due;
+  if (earlier !== undefined && mayReuse(poll, due, poll.others)) return earlier;
+  const reason = findServiceTimeout(probe, poll.probes, poll.others);
+  if (reason === null) return startProbe(poll, due);
+  const evidence = startEvidence(poll.deps, poll.access, id, probe)("failed", "");
+  return { reading: { kind: "failed", reason, evidence }, raw: "" };
+}
+
+function startIfNeeded(poll: MemberPoll, due: DueProbe): StartedProbe {
+  const { id, probe, earlier } = due;
+  const why = findSkipReason(probe, poll.others, poll.othersBefore);
+  if (why !== null) return createSkippedReading(poll.deps, poll.access, id, probe, why);
+  if (earlier !== undefined && mayReuse(poll, due, poll.others)) return earlier;
+  if (probe.buildQuery === undefined) return startProbe(poll, due);
+  return startProbe(poll, { ...due, probe: { ...probe, ask: probe.buildQuery(poll.others) } });
 }
 
 const isConditional = (probe: Probe<unknown>): boolean => probe.asked === "when-silent" || "isNeeded" in probe;

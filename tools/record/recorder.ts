@@ -64,13 +64,13 @@ export function openRecorder(sshConfigPath: string, databasePassword: string | n
   };
 }
 
-interface ProbeClient {
+export interface ProbeClient {
   readonly access: SshConnectionPool;
   readonly take: ProbeRunner;
   close(): Promise<void>;
 }
 
-function openProbeClient(sshConfigPath: string, databasePassword: string | null): ProbeClient {
+export function openProbeClient(sshConfigPath: string, databasePassword: string | null): ProbeClient {
   const clock = systemClock;
   const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
   const access = createSshConnectionPool({

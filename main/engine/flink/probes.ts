@@ -5,6 +5,7 @@ import {
   ValueUnavailableError,
   type HttpLogin,
   type Probe,
+  type ProbeReuse,
   type Probes,
   type Readings,
   type SeriesResponses,
@@ -88,28 +89,42 @@ function createAddressesProbe(memberConfig: FlinkMemberConfig): Probe<readonly s
 
 function createJobManagerProbes(memberConfig: FlinkMemberConfig): FlinkProbes {
   const login = buildRestLogin(memberConfig);
-  const call = buildGetCall(login, "/jobmanager/config");
   return {
     // A standby answers `/config` itself, but passes `/overview` on to the leader, which may be dead.
     answer: { ask: buildGetCall(login, "/config"), parse: parseVersion },
-    configuration: createSeriesProbe(call, {
-      listRequests: () => [{ name: "configuration", call, isEssential: true, condense: condenseConfiguration }],
-      combine: (responses) => {
-        const text = responses.get("configuration")?.outcome;
-        if (typeof text !== "string") throw new ParseError("the JobManager's configuration", "");
-        const configuration = parseConfiguration(text);
-        if (isOwnJobManager(memberConfig.settings, configuration)) return configuration;
-        throw new ValueUnavailableError(
-          createMessage("flink/other-cluster", { port: String(memberConfig.settings.port) }),
-        );
-      },
-    }),
+    configuration: { ...createConfigurationProbe(memberConfig), reuse: reuseConfiguration },
     ...createElectionProbe(memberConfig, null),
     report: { ...createReportProbe(memberConfig), isNeeded: mayLead },
     storageSpace: storageSpaceProbe,
     recoveryFiles: createRecoveryFilesProbe(memberConfig),
   };
 }
+
+function createConfigurationProbe(memberConfig: FlinkMemberConfig): Probe<JobManagerConfiguration> {
+  const call = buildGetCall(buildRestLogin(memberConfig), "/jobmanager/config");
+  return createSeriesProbe(call, {
+    listRequests: () => [{ name: "configuration", call, isEssential: true, condense: condenseConfiguration }],
+    combine: (responses) => {
+      const text = responses.get("configuration")?.outcome;
+      if (typeof text !== "string") throw new ParseError("the JobManager's configuration", "");
+      const configuration = parseConfiguration(text);
+      if (isOwnJobManager(memberConfig.settings, configuration)) return configuration;
+      throw new ValueUnavailableError(
+        createMessage("flink/other-cluster", { port: String(memberConfig.settings.port) }),
+      );
+    },
+  });
+}
+
+/** A JobManager reads its configuration only when it starts. */
+const reuseConfiguration: ProbeReuse<JobManagerConfiguration> = {
+  forMs: 300_000,
+  isUnchanged: ({ evidence }, others) => {
+    const { answer, liveness } = getFlinkReadings(others);
+    if (answer?.kind !== "value" || liveness?.kind !== "value" || liveness.value.kind !== "running") return false;
+    return (liveness.value.ageMs ?? 0) > liveness.evidence.takenAt - evidence.takenAt;
+  },
+};
 
 /** Restores the types of the readings that the probe runner passes to a conditional probe. */
 function getFlinkReadings(readings: Readings<Probes>): Partial<Readings<FlinkProbes>> {

@@ -29,6 +29,7 @@ import {
 } from "./server-state";
 import { type CatalogProbes, createCatalogProbes } from "./catalog";
 import { type LockProbes, createLockProbes } from "./locks";
+import { reuseProcess, reuseVariables } from "./change-signs";
 import { createSqlProbe, getSessions, getVariables } from "./sql-probe";
 
 export interface BinaryLogStatus extends BinlogPosition {
@@ -103,7 +104,7 @@ const historyLengthStatement =
 export function createMysqlProbes({ settings }: MysqlMemberConfig): MysqlProbes {
   const matcher = getProcessMatcher(settings);
   return {
-    variables: createSqlProbe(settings, [variablesStatement], parseVariables),
+    variables: { ...createSqlProbe(settings, [variablesStatement], parseVariables), reuse: reuseVariables },
     channels: createSqlProbe(settings, channelStatements, parseChannels),
     gtids: createSqlProbe(settings, [gtidStatement], parseGtidState),
     sessions: createSqlProbe(settings, sessionsStatements, parseSessions),
@@ -153,7 +154,11 @@ export function createMysqlProbes({ settings }: MysqlMemberConfig): MysqlProbes 
         Object.values(others).some((one) => one.kind === "failed" && one.reason.code === "wire/permission-denied"),
     },
     bootOptions: createBootOptionsProbe(settings),
-    liveness: { ask: { kind: "read", script: buildLivenessScript(matcher) }, parse: parseLiveness },
+    liveness: {
+      ask: { kind: "read", script: buildLivenessScript(matcher) },
+      parse: parseLiveness,
+      reuse: reuseProcess,
+    },
     activity: createActivityProbe(matcher, settings.port),
     serviceManager: createServiceManagerProbe(settings.control),
     ...createLockProbes(settings),

@@ -315,13 +315,17 @@ export interface GtidState {
     readonly binlogState: Gtids;
     readonly replicaPosition: Gtids;
   } | null;
+  /** Shows when the variables must be read again. Older recordings lack it. */
+  readonly writeSwitches?: Pick<ServerVariables, "isReadOnly" | "isSuperReadOnly" | "isOffline">;
 }
 
 /**
- * Only MySQL runs the first comment, and only MariaDB the second. SHOW VARIABLES is not used, because it cuts values
+ * Only MySQL runs the first two comments, and only MariaDB the last. SHOW VARIABLES is not used, because it cuts values
  * off at 1,024 characters.
  */
-export const gtidStatement = `SELECT /*!50700 @@global.gtid_executed AS gtid_executed, @@global.gtid_purged AS gtid_purged */
+export const gtidStatement = `SELECT @@global.read_only AS read_only,
+ /*!50708 @@global.super_read_only AS super_read_only, @@global.offline_mode AS offline_mode, */
+ /*!50700 @@global.gtid_executed AS gtid_executed, @@global.gtid_purged AS gtid_purged */
  /*M! @@global.gtid_binlog_pos AS gtid_binlog_pos, @@global.gtid_binlog_state AS gtid_binlog_state, @@global.gtid_slave_pos AS gtid_slave_pos */`;
 
 export function parseOnlyRow(what: string, response: string): SqlRow {
@@ -335,7 +339,7 @@ export function parseGtidState(response: string): GtidState {
   const read = (column: string): Gtids => normalizeGtids(row.text(column));
   if (row.has("gtid_executed")) {
     const executed = read("gtid_executed");
-    return { executed, history: executed, purged: read("gtid_purged"), mariadb: null };
+    return { executed, history: executed, purged: read("gtid_purged"), mariadb: null, ...readWriteSwitches(row) };
   }
   const mariadb = {
     binlogPosition: read("gtid_binlog_pos"),
@@ -347,6 +351,21 @@ export function parseGtidState(response: string): GtidState {
     history: uniteGtids(mariadb.binlogState, mariadb.replicaPosition),
     purged: null,
     mariadb,
+    ...readWriteSwitches(row),
+  };
+}
+
+/** A switch that is off reads 0, except `read_only` in MariaDB 12, which reads OFF. */
+function readWriteSwitches(row: SqlRow): Pick<GtidState, "writeSwitches"> {
+  if (!row.has("read_only")) return {};
+  const findFlag = (column: string): boolean | null =>
+    row.has(column) ? !["0", "OFF"].includes(row.text(column)) : null;
+  return {
+    writeSwitches: {
+      isReadOnly: findFlag("read_only") === true,
+      isSuperReadOnly: findFlag("super_read_only"),
+      isOffline: findFlag("offline_mode") === true,
+    },
   };
 }
 

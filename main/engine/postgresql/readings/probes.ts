@@ -19,6 +19,12 @@ import {
   parsePostgresqlHealthStats,
   type PostgresqlHealthStats,
 } from "../../shared/postgresql-server/health-indicators";
+import {
+  fileReuseMs,
+  reuseUntilReload,
+  reuseWhileEmpty,
+  settingsReuseMs,
+} from "../../shared/postgresql-server/change-signs";
 import { commitWaitCountSql } from "../../shared/postgresql-server/stalls";
 import { parseServiceControl } from "../../shared/control/service-control";
 import { parseConninfo, buildConninfoHasSecretsSql, buildRedactedConninfoSql } from "../conninfo";
@@ -417,12 +423,23 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
   const sql = createSqlProbeFactory(login);
   return {
     state: sql(serverStateSql, parseServerState),
-    replication: sql(replicationSql, parseConnectedReplicas),
+    replication: { ...sql(replicationSql, parseConnectedReplicas), reuse: reuseWhileEmpty("postgresql", "hasSenders") },
     ...createSharedPostgresProbes("postgresql", login, dataDirectory, fileAccount),
     sizes: sql(databaseSizeSql, parseDatabaseSize, sizesIntervalMs),
-    replay: sql(replayStateSql, parseReplay),
-    addresses: { ask: { kind: "read", script: listHostAddressesScript }, parse: parseAddresses },
-    liveness: { ask: read(buildLivenessScript(dataDirectory, unitFile)), parse: parseLiveness },
+    replay: {
+      ...sql(replayStateSql, parseReplay),
+      reuse: reuseUntilReload("postgresql", settingsReuseMs, (_, { isInRecovery }) => !isInRecovery),
+    },
+    addresses: {
+      ask: { kind: "read", script: listHostAddressesScript },
+      parse: parseAddresses,
+      reuse: reuseUntilReload("postgresql", fileReuseMs),
+    },
+    liveness: {
+      ask: read(buildLivenessScript(dataDirectory, unitFile)),
+      parse: parseLiveness,
+      reuse: reuseUntilReload("postgresql", fileReuseMs, (process) => process.kind === "running" && !process.isStopped),
+    },
     activity: {
       ask: read(
         buildProcessActivityScript("running", buildLivenessScript(dataDirectory, unitFile), socketPort || port),

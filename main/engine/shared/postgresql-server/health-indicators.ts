@@ -1,4 +1,5 @@
 import type { SqlRow } from "../../../probe/parse/rows";
+import { changeSignsSelectSql, readChangeSigns, type ChangeSigns } from "./change-signs";
 import { readWriteProgress, walFlushProgressSelectSql, type DiskWriteProgress } from "./stalls";
 
 /**
@@ -16,6 +17,7 @@ export interface PostgresqlHealthStats extends DiskWriteProgress {
   readonly startsReadOnly: boolean;
   /** The databases and roles that have reached their own CONNECTION LIMIT, or null if there are none. */
   readonly exhaustedLimits: string | null;
+  readonly signs?: ChangeSigns;
 }
 
 /**
@@ -31,6 +33,7 @@ export const healthStatsSelectSql = `(SELECT max(age(datfrozenxid)) FROM pg_data
   UNION ALL SELECT 'ROLE ' || rolname FROM pg_roles r WHERE rolconnlimit > 1 AND NOT (rolsuper OR rolreplication)
    AND rolconnlimit <= (SELECT count(*) FROM pg_stat_activity WHERE usesysid = r.oid AND backend_type = 'client backend')
  ) limits(name)) AS exhausted_limits,
+ ${changeSignsSelectSql},
  ${walFlushProgressSelectSql}`;
 
 /**
@@ -41,6 +44,7 @@ export function parsePostgresqlHealthStats(row: SqlRow): PostgresqlHealthStats {
   const number = (column: string): number | null => (row.has(column) ? row.numberOrNull(column) : null);
   return {
     ...readWriteProgress(row),
+    ...readChangeSigns(row),
     oldestTransactionAge: number("transaction_age"),
     oldestMultixactAge: number("multixact_age"),
     checksumFailures: number("checksum_failures"),

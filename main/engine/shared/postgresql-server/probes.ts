@@ -11,6 +11,7 @@ import {
   type Readings,
 } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
+import { reuseUntilReload, reuseWhileEmpty, settingsReuseMs } from "./change-signs";
 import { type DataFiles, buildDataFilesScript, parseDataFiles } from "./data-files";
 import { type HbaRule, hbaRulesSql, parseHbaRules } from "./hba-rules";
 import { type LockQueue, lockQueuesSql, parseLockQueues } from "./lock-queues";
@@ -247,6 +248,8 @@ export function createSqlProbeFactory(
 }
 
 const configurationIntervalMs = 30_000;
+/** These views read the files as they are now, so an edit shows in them before any reload. */
+const configurationFileReuseMs = 60_000;
 const staleLoginIntervalMs = 60_000;
 
 function isArchiveModeOn(others: Readings<Probes>): boolean {
@@ -273,6 +276,7 @@ export function createSharedPostgresProbes(
   const argv = ["/bin/sh", "-c", walDiskScript, "sh", dataDirectory] as const;
   const readConfiguration = <T>(statement: string, parse: (text: string) => T): Probe<T> => ({
     ...sql(statement, parse, configurationIntervalMs),
+    reuse: reuseUntilReload(engine, configurationFileReuseMs),
     isChangedByRecoveries: true,
   });
   const findState = (others: Readings<Probes>): SessionCounts | null => {
@@ -285,10 +289,14 @@ export function createSharedPostgresProbes(
     (others: Readings<Probes>) =>
       findState(others) !== null && mayReadViews(others, ...views);
   return {
-    parameters: readConfiguration(parametersSql, parseParameters),
+    parameters: {
+      ...readConfiguration(parametersSql, parseParameters),
+      reuse: reuseUntilReload(engine, settingsReuseMs),
+    },
     hbaRules: { ...readConfiguration(hbaRulesSql, parseHbaRules), isNeeded: requireViews("pg_hba_file_rules") },
     configurationErrors: {
       ...readConfiguration(configurationErrorsSql, parseNameColumn),
+      reuse: reuseUntilReload(engine, configurationFileReuseMs, (errors) => errors.length === 0),
       isNeeded: requireViews("pg_hba_file_rules", "pg_file_settings"),
     },
     lockQueues: {
@@ -310,8 +318,8 @@ export function createSharedPostgresProbes(
       isNeeded: ({ liveness }) =>
         liveness?.kind === "value" && (liveness.value as ProcessRunningState).kind === "not-running",
     },
-    slots: sql(slotsSql, parseSlots),
-    slotsEachMinute: sql(slotsSql, parseSlots, slotsIntervalMs),
+    slots: { ...sql(slotsSql, parseSlots), reuse: reuseWhileEmpty(engine, "hasSlots") },
+    slotsEachMinute: { ...sql(slotsSql, parseSlots, slotsIntervalMs), reuse: reuseWhileEmpty(engine, "hasSlots") },
     walDisk: {
       // If `df` must run as another OS account (`fileAccount`), use a `read` query, which runs in a shell that stays
       // open for that account. Calling sudo for each check would add a line to the host's log every minute.
@@ -322,8 +330,14 @@ export function createSharedPostgresProbes(
       parse: createWalDiskParser(engine),
       everyMs: walDiskIntervalMs,
     },
-    prepared: sql(preparedTransactionsSql, parsePreparedTransactions),
-    archiving: sql(archivingSql, parseArchiving, archivingIntervalMs),
+    prepared: {
+      ...sql(preparedTransactionsSql, parsePreparedTransactions),
+      reuse: reuseWhileEmpty(engine, "hasPreparedTransactions"),
+    },
+    archiving: {
+      ...sql(archivingSql, parseArchiving, archivingIntervalMs),
+      reuse: reuseUntilReload(engine, settingsReuseMs, ({ mode }) => mode === "off"),
+    },
     unarchived: {
       ...sql(unarchivedFileSql, parseUnarchivedFile, archivingIntervalMs),
       isNeeded: (others) => requireViews("archive_status")(others) && isArchiveModeOn(others),
