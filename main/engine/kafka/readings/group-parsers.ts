@@ -146,14 +146,16 @@ export function listServerSidePartitions(member: JsonFieldReader): readonly stri
 
 /**
  * Counts the messages written to a broker between two polls, from the growth of its partitions' end offsets. Only
- * partitions that the broker led in both polls are counted. Returns null if all the partitions that it now leads are
- * new to it.
+ * partitions that the broker led in both polls are counted, because another may have moved here with its messages.
+ * Returns null if only such other partitions can have been written to.
  */
 export function countWrittenMessages(before: PartitionOffsets, now: PartitionOffsets): number | null {
-  let count = now.size === 0 ? 0 : null;
+  let count = 0;
+  let hasUncounted = false;
   for (const [partition, end] of now) {
     const earlier = before.get(partition);
-    if (earlier !== undefined) count = (count ?? 0) + Math.max(0, end - earlier);
+    if (earlier === undefined) hasUncounted ||= end > 0;
+    else count += Math.max(0, end - earlier);
   }
-  return count;
+  return count === 0 && hasUncounted ? null : count;
 }
