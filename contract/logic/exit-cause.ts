@@ -100,7 +100,12 @@ export function selectExitCauseLines<L extends PlainLogLine>(log: readonly L[]):
   const details = entries
     .filter(([head]) => head.text.includes("FATAL CONFIG FILE ERROR"))
     .flatMap((entry) => entry.slice(1, 4));
+  // Hadoop's XML parser gives the place on the line after its exception: ` at [row,col,system-id]: [3,77,"file:/…"]`.
+  const positions = entries
+    .flat()
+    .filter((line, at, all) => /^\s*at \[row,col/.test(getLineBody(line)) && added.some((one) => one === all[at - 1]));
   const shown = new Set([
+    ...positions,
     ...chosen.slice(-maxLines),
     ...added,
     ...details.filter(({ text }) => !text.includes(">>> ")),

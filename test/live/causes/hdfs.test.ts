@@ -108,9 +108,13 @@ describe.skipIf(why !== null)(`Causes in HDFS ${why ?? ""}`, { timeout: 300_000 
     expect((await awaitCause(site.app, "hdfs/log.not-included")).repair).toContain("dfs.hosts");
   });
 
-  it("live: hdfs / unknown-exception: gives the innermost exception and the edited file", async () => {
+  it("live: hdfs / unknown-exception: gives the line of a rejected number, and else the exception and the edited file", async () => {
     await site.set("ho2", "hdfs-site.xml", "dfs.datanode.max.locked.memory", "1p");
     await site.restart("ho2", "datanode");
+    expect((await awaitCause(site.app, "investigate/not-a-number")).cause).toMatch(/line \d+ of \S+hdfs-site\.xml/);
+
+    await site.set("ho2", "hdfs-site.xml", "dfs.datanode.max.locked.memory", 2 ** 50);
+    await site.start("ho2", "datanode");
     const { cause, repair } = await awaitCause(site.app, "investigate/java-failure");
     expect(cause).toContain("dfs.datanode.max.locked.memory");
     expect(repair).toContain(`${configurationDirectory}/hdfs-site.xml`);
@@ -130,7 +134,7 @@ describe.skipIf(why !== null)(`Causes in HDFS ${why ?? ""}`, { timeout: 300_000 
     await site.run("ho2", `sed -i '0,/<.property>/s//<\\/propery>/' ${configurationDirectory}/hdfs-site.xml`);
     await site.start("ho2", "datanode");
     const { quotes } = await awaitCause(site.app, "hdfs/log.bad-configuration");
-    expect(quotes.join()).toMatch(/hdfs-site\.xml; lineNumber: \d+/);
+    expect(quotes.join()).toMatch(/\[\d+,\d+,"file:\S+hdfs-site\.xml"\]/);
   });
 
   it("live: hdfs / image-damaged: says that the only NameNode cannot load its image", async () => {

@@ -1,5 +1,8 @@
 // Exits of Java servers for reasons that no log pattern knows.
-import { describe, expect, it } from "vitest";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/catalogue";
 import { cassandra } from "../../../main/engine/cassandra";
@@ -82,5 +85,42 @@ describe.each([
     const { causes, lastErrors } = await diagnose(`${time} ERROR Reloader: Cannot reload the keystore\n${trace}`);
     expect(causes).toEqual([]);
     expect(lastErrors.at(-1).text).toContain(root);
+  });
+});
+
+describe("a DataNode's configuration", () => {
+  function diagnose(settings, log) {
+    const directory = mkdtempSync(`${tmpdir()}/java-exit-`);
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    writeFileSync(`${directory}/settings`, settings);
+    const files = { directories: [], configuration: [`${directory}/absent`, `${directory}/settings`] };
+    return diagnoseFinding(
+      hdfs,
+      { code: "hdfs/DataNodeStopped", subject: { kind: "member", member: "a" } },
+      {
+        servers: [createServer("a", { files })],
+        snapshot: hdfs.open((one) => one.snapshot(replayCase(one, "healthy"))),
+        logs: { a: log },
+        respond: ({ command: { argv } }) => execFileSync(argv[0], argv.slice(1), { encoding: "utf8" }),
+      },
+    );
+  }
+
+  it.each([
+    ["<name>a</name>\n<value>1.5g</value>", "investigate/not-a-number", "2"],
+    ["# a=1.5g\nb=125g\nc = 1.5g", "investigate/not-a-number", "3"],
+    ["a: 1.5g\nb: 1.5g", "investigate/java-failure", undefined],
+  ])("is searched for a rejected number: %j", async (settings, code, line) => {
+    const log = `${time} ERROR DataNode: Exception in secureMain\njava.lang.NumberFormatException: For input string: "1.5g"`;
+    const [{ message }] = (await diagnose(settings, log)).causes;
+    expect([message.code, message.facts.line]).toEqual([code, line]);
+  });
+
+  it("is quoted with the place at which the XML is malformed", async () => {
+    const log = `${time} ERROR org.apache.hadoop.conf.Configuration: error parsing conf hdfs-site.xml
+com.ctc.wstx.exc.WstxParsingException: Unexpected close tag </propery>; expected </property>.
+ at [row,col,system-id]: [3,77,"file:/etc/hadoop/hdfs-site.xml"]
+\tat com.ctc.wstx.sr.StreamScanner.constructWfcException(StreamScanner.java:621)`;
+    expect((await diagnose("", log)).causes[0].quotes.at(-1).text).toContain("[3,77,");
   });
 });

@@ -11,6 +11,7 @@ import { listEditedFiles } from "../investigate/edited-files";
 import type { ServerEngineId } from "../messages";
 import { checkPortConflict } from "../network/port-conflict";
 import { checkJavaFailure } from "./java-exit";
+import { checkRejectedNumber } from "./rejected-number";
 
 /** A start script's file for standard output and error, which it empties at each start, and the log beside it. A `*` stands for Flink's number. */
 export interface OutputFile {
@@ -32,16 +33,16 @@ const outputScript = loadScript(new URL("./read-newer-output.sh", import.meta.ur
 const sameFailureMs = 5_000;
 
 /**
- * Puts the check of the port before an engine's own checks, and that for an unknown Java exception after them. In place of
- * the log, all of them get the server's output if only that explains the exit: a rejected option or configuration never
- * reaches the log file.
+ * Puts the checks of the port and of a rejected number before an engine's own, and that for an unknown Java exception after
+ * them. In place of the log, all of them get the server's output if only that explains the exit: a rejected option or
+ * configuration never reaches the log file.
  */
 export function listExitChecks<S>(
   engine: ServerEngineId,
   checks: readonly Check<S>[],
   { select = selectSubject, findOutputFile, announcements = [] }: ExitOptions<S> = {},
 ): readonly Check<S>[] {
-  const all = [checkPortConflict(engine, select), ...checks, checkJavaFailure(select)];
+  const all = [checkPortConflict(engine, select), checkRejectedNumber(select), ...checks, checkJavaFailure(select)];
   return all.map((check) => async (original: Inquiry<S>) => {
     const readLog: Inquiry<S>["readLog"] = (server, source) =>
       source === undefined
