@@ -1,5 +1,6 @@
 import { useVirtualizer, type Range } from "@tanstack/react-virtual";
-import { useEffect, useRef, useState, type ReactElement, type RefObject } from "react";
+import { useRef, type ReactElement } from "react";
+import { useIsInSight } from "./use-is-in-sight";
 
 interface VirtualRowsProps<Row> {
   readonly rows: readonly Row[];
@@ -10,7 +11,7 @@ interface VirtualRowsProps<Row> {
 /**
  * Lists with fewer rows than this are rendered whole, so that screen readers and the browser's search can see all rows.
  */
-const minVirtualRows = 50;
+export const minVirtualRows = 50;
 const viewport = { width: 0, height: 456 };
 
 const rowsPerBlock = 6;
@@ -63,19 +64,4 @@ export function VirtualRows<Row>({ rows, renderRow }: VirtualRowsProps<Row>): Re
       </div>
     </div>
   );
-}
-
-/** Returns true while the element is in or near the visible part of the page. */
-function useIsInSight(element: RefObject<HTMLElement | null>, isEnabled: boolean): boolean {
-  const [isInSight, setInSight] = useState(false);
-  useEffect(() => {
-    if (!isEnabled || element.current === null) return;
-    const observer = new IntersectionObserver((entries) => setInSight(entries.at(-1)?.isIntersecting ?? false), {
-      root: element.current.closest("main"),
-      rootMargin: "200px 0px",
-    });
-    observer.observe(element.current);
-    return () => observer.disconnect();
-  }, [element, isEnabled]);
-  return isInSight;
 }

@@ -65,6 +65,8 @@ const minLargeClusterServers = 50;
 const tabsByLargePart: Readonly<Partial<Record<keyof Assessment, readonly ClusterTab[]>>> = {
   members: [],
   nodes: [],
+  evidence: [],
+  recoveries: ["balance", "consistency", "jobs", "topics", "recovery"],
   balances: ["balance"],
   consistency: ["balance", "consistency", "jobs", "topics"],
 };

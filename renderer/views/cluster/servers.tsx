@@ -1,6 +1,6 @@
 import { Button, Menu } from "@mantine/core";
 import { IconCheck, IconChevronDown, IconChevronUp, IconColumns3 } from "@tabler/icons-react";
-import { memo, useCallback, useState, type CSSProperties, type ReactElement } from "react";
+import { memo, useCallback, useRef, useState, type CSSProperties, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { hasTrait } from "../../../contract/logic/traits";
@@ -10,7 +10,8 @@ import { MetricValueText } from "../../components/metric-value-text";
 import { HealthLevelIcon } from "../../components/level-icon";
 import { SearchField } from "../../components/search-field";
 import { UsageBar } from "../../components/usage-bar";
-import { VirtualRows } from "../../components/virtual-rows";
+import { useIsInSight } from "../../components/use-is-in-sight";
+import { minVirtualRows, VirtualRows } from "../../components/virtual-rows";
 import { useStableValue } from "../../state/use-stable-value";
 import { matchesSearch } from "../fleet/fleet-model";
 import {
@@ -27,8 +28,29 @@ import { useSavedColumns } from "./use-saved-columns";
 
 const minSearchRows = 10;
 
+interface ServerTableProps {
+  readonly assessment: Assessment;
+}
+
 /** A searchable, sortable table with one row per member and user-selectable columns. */
-export function ServerTable({ assessment }: { readonly assessment: Assessment }): ReactElement {
+export function ServerTable({ assessment }: ServerTableProps): ReactElement {
+  const card = useRef<HTMLElement>(null);
+  const isLong = assessment.members.length >= minVirtualRows;
+  const isInSight = useIsInSight(card, isLong);
+  return (
+    <section ref={card} className="card">
+      <ServerTableContent assessment={assessment} isHidden={isLong && !isInSight} />
+    </section>
+  );
+}
+
+/** A long table has no rows while it is scrolled out of the window, so a poll need not render it. */
+const ServerTableContent = memo<ServerTableProps & { readonly isHidden: boolean }>(
+  FilteredServerTable,
+  (before, now) => before.isHidden && now.isHidden && before.assessment.clusterId === now.assessment.clusterId,
+);
+
+function FilteredServerTable({ assessment }: ServerTableProps): ReactElement {
   const { t, known } = useTranslator();
   const rows = buildServerRows(assessment);
   const [text, setText] = useState("");
@@ -48,7 +70,7 @@ export function ServerTable({ assessment }: { readonly assessment: Assessment })
     minWidth: 240 + columns.length * 106,
   } as CSSProperties;
   return (
-    <section className="card">
+    <>
       <div className="row between" style={{ padding: "10px 14px 4px" }}>
         <h2>{t("ui/servers")}</h2>
         <span className="row">
@@ -74,7 +96,7 @@ export function ServerTable({ assessment }: { readonly assessment: Assessment })
         </div>
       </div>
       {found.length === 0 && text !== "" && <p className="pad dim">{t("ui/find.nothing")}</p>}
-    </section>
+    </>
   );
 }
 

@@ -11,7 +11,9 @@ import { chooseDefaultServer, listTopologyMembers, pickServerFigures } from "./t
 /** The topology, beside a panel for the selected server. */
 export function TopologyCard({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { t } = useTranslator();
-  const topology = useStableValue(buildTopology(assessment));
+  // The cards take their figures from the context, so that a changed value does not change the topology.
+  const drawing = assessment.drawing && { ...assessment.drawing, figures: [] };
+  const topology = useStableValue(buildTopology({ ...assessment, ...(drawing && { drawing }) }));
   const servers = useStableValue(listTopologyMembers(assessment));
   const [picked, select] = useState<string | null>(null);
   const getFigures = useCallback((member: string) => pickServerFigures(assessment, member), [assessment]);
