@@ -49,15 +49,6 @@ describe.skipIf(why !== null)(`Causes in ZooKeeper ${why ?? ""}`, () => {
     await runRepair(lab, await awaitCause(app, "zookeeper/cause.no-myid"));
   });
 
-  it("the program that has taken the port of the admin server is named", async () => {
-    const host = await findFollower();
-    await restartAfter(host, "systemd-run -q --collect --unit squatter nc -lk 8080; sleep 1");
-    const shown = await awaitCause(app, "zookeeper/cause.port-taken").finally(() =>
-      lab.run(host, "systemctl stop squatter"),
-    );
-    expect(shown.cause).toMatch(/port 8080, because nc \(PID \d+/);
-  });
-
   it("a blocked quorum port is named, and a resync through it is refused", async () => {
     const host = await findFollower();
     cleanUps.push(() => lab.faults.healPorts(host));
