@@ -51,7 +51,11 @@ describe.skipIf(why !== null)(`Causes in Redis replication ${why ?? ""}`, () => 
   });
 
   it("a rejected password is named, and is not quoted", async () => {
-    cleanUps.push(() => cli("g2", "config set masteruser '' masterauth ''"));
+    cleanUps.push(
+      () => cli("g2", "config set masteruser '' masterauth ''"),
+      // A user that only the master has is a warning of its own, and users are not read in every poll.
+      () => cli("g1", "acl deluser copier").then(() => app.restart()),
+    );
     await cli("g1", "acl setuser copier on '>right' +@all");
     await cli("g2", "config set masteruser copier masterauth wrong-secret");
     await dropLink("g2");
