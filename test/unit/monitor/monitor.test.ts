@@ -25,17 +25,20 @@ function createTestMonitor(options: {
   /** Completes the pending polls, either normally or with an exception. */
   readonly read: (how?: "throws") => Promise<void>;
   readonly begun: () => number;
+  readonly purposes: string[];
 } {
   const clock = createFakeClock();
   const announced: Assessment[] = [];
   const waiting: { resolve: (taken: Record<string, never>) => void; reject: (error: Error) => void }[] = [];
   let started = 0;
+  const purposes: string[] = [];
   const node = { node: "n1", state: () => ({ state: "idle" }), transport: () => null };
   const monitor = createMonitor({
     clock,
     access: { node: () => node } as unknown as SshConnectionPool,
-    take: () =>
+    take: (_access, _member, _probes, _previous, purpose) =>
       new Promise((resolve, reject) => {
+        purposes.push(purpose);
         started += 1;
         waiting.push({ resolve, reject });
       }),
@@ -55,6 +58,7 @@ function createTestMonitor(options: {
     clock,
     announced,
     begun: () => started,
+    purposes,
     read: async (how) => {
       await turn();
       for (const { resolve, reject } of waiting.splice(0))
@@ -80,6 +84,30 @@ function engineThatSees(isLost: () => boolean): AnyEngine {
     }),
   );
 }
+
+describe("a routine poll", () => {
+  it("is one that is merely due, on a steady cluster", async () => {
+    const { monitor, announced, read, purposes } = createTestMonitor({ watch: true, pauseMs: () => 500 });
+    const { clusterId } = fakeCluster;
+    const members = [{ member: "m", node: "n1", settings: {} }];
+    /** `ask` is called before the next poll is due. */
+    const isNextPollRoutine = async (ask: () => unknown): Promise<boolean> => {
+      const count = announced.length;
+      purposes.length = 0;
+      ask();
+      while (announced.length === count) await read();
+      return purposes.includes("routine");
+    };
+    expect(await isNextPollRoutine(() => monitor.add({ ...fakeCluster, members }))).toBe(false);
+    expect(await isNextPollRoutine(() => undefined)).toBe(true);
+    expect(await isNextPollRoutine(() => monitor.refresh(clusterId))).toBe(false);
+    expect(await isNextPollRoutine(() => monitor.refreshSoon(clusterId))).toBe(false);
+    expect(await isNextPollRoutine(() => monitor.expeditePoll(clusterId))).toBe(false);
+    expect(await isNextPollRoutine(() => undefined)).toBe(true);
+    expect(await isNextPollRoutine(() => monitor.distrust())).toBe(false);
+    monitor.close();
+  });
+});
 
 describe("a new critical finding", () => {
   const levels = (announced: readonly Assessment[]): readonly string[] => announced.map(({ level }) => level);

@@ -22,10 +22,10 @@ function createHost() {
   };
   const access = {
     node: "n1",
-    read: async (script: string) => {
+    read: (script: string) => {
       host.sent.push(script);
-      if (script === "sign" && host.sign instanceof Error) throw host.sign;
-      return { stdout: script === "sign" ? host.sign : script, droppedBytes: 0 };
+      if (script === "sign" && host.sign instanceof Error) return Promise.reject(host.sign);
+      return Promise.resolve({ stdout: script === "sign" ? host.sign : script, droppedBytes: 0 });
     },
   } as unknown as HostSshClient;
   const take = createProbeRunner({ clock, wire: {} as never });

@@ -18,6 +18,6 @@ it("compares a large part only for the tabs that show it", () => {
     const shared = reuseUnchangedParts(before, structuredClone(before), tab);
     return ["members", "balances", "consistency", "recoveries"].filter((part) => shared[part] === before[part]);
   };
-  expect(listReused("overview")).toEqual(["recoveries"]);
+  expect(listReused("overview")).toEqual([]);
   expect(listReused("consistency")).toEqual(["consistency", "recoveries"]);
 });
