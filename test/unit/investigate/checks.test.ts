@@ -11,6 +11,7 @@ import { parseClientHosts } from "../../../main/engine/shared/investigate/check-
 import { checkDiskUsage } from "../../../main/engine/shared/investigate/check-disk";
 import { parseListeners } from "../../../main/engine/shared/investigate/check-link";
 import { createAccessGuard } from "../../../main/investigate/guarded-access";
+import { replayCase } from "../../../tools/record/case";
 import { createInquiry, createServer, diagnoseFinding } from "../../support/inquiry";
 
 const subject = { kind: "member", member: "g1" };
@@ -284,4 +285,21 @@ describe("the guard on an investigation's commands", () => {
     await expect(guarded.run({ argv: ["du"] }, limits)).rejects.toThrow("investigate/timed-out-before");
     expect(host.sent).toEqual(["du"]);
   });
+});
+
+it("a replica's short write, which Redis logs without an error, leads to its full disk", async () => {
+  const snapshot = redis.open((engine) => engine.snapshot(replayCase(engine, "healthy")));
+  const finding = { code: "redis-replication/ReplicaLinkDown", subject, firstSeenAt: nowMs };
+  const log = line(
+    "11:59:58",
+    "Write error or short write writing to the DB dump file needed for MASTER <-> REPLICA synchronization: short write",
+  );
+  const respond = () => pathState("drwx", "/var/lib/redis", 0);
+  const diagnosis = await diagnoseFinding(redis, finding, {
+    snapshot,
+    servers: [server()],
+    logs: { g1: log },
+    respond,
+  });
+  expect(listCodes(diagnosis)).toEqual(["investigate/disk-full"]);
 });

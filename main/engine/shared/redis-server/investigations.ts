@@ -40,11 +40,14 @@ export function createRedisInvestigations<S>(topology: RedisTopology<S>): Invest
       checkLinks(listMasterLink(topology)),
       checkReplicaLog(topology.engine),
       checkFullSync(topology.engine),
+      // A write that fills the disk is logged as a "short write", without the system's error.
+      checkDirectories(),
     ],
     ReplicaCopying: [keepOnlyCauses(checkReplicaLog(topology.engine)), keepOnlyCauses(checkFullSync(topology.engine))],
     FullCopies: [
       keepOnlyCauses(checkFullSync(topology.engine)),
       keepOnlyCauses(checkReplicaLog(topology.engine, selectUnlinkedReplicas(topology))),
+      keepOnlyCauses(checkDirectories(selectUnlinkedReplicas(topology))),
     ],
     ReplicaLagging: [checkLinks(listMasterLink(topology)), checkLogs()],
     PersistenceFails: [checkPersistenceLog(topology.engine), checkDirectories()],
