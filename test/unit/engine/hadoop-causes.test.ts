@@ -179,6 +179,8 @@ describe("a job's exception", () => {
         location: "",
       });
     expect(classify("shop.Job.map(Job.java:9)").facts).toEqual({ frame: "shop.Job.map(Job.java:9)" });
+    const wrapped = "shop.Job.map(Job.java:9)\nCaused by: java.lang.IllegalStateException\n\t... 14 more";
+    expect(classify(wrapped).facts).toEqual({ frame: "shop.Job.map(Job.java:9)" });
     expect(classify("org.apache.flink.runtime.Scheduler.run(Scheduler.java:9)")).toBeNull();
   });
 });

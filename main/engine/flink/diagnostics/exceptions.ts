@@ -64,9 +64,9 @@ export function classifyException({ trace, task, location }: JobException): { co
     const found = headings.map((line) => pattern.exec(line)).findLast((match) => match !== null);
     if (found) return { code, facts: { task, location, ...found.groups } };
   }
-  const frames = [
-    ...trace.slice(Math.max(0, trace.lastIndexOf("\nCaused by: "))).matchAll(/^\s+at (?:\S+\/)?(\S+\(.*\))/gm),
-  ];
+  // Java omits the frames that an exception shares with the one around it, which may be all of them.
+  const innermost = trace.split("\nCaused by: ").findLast((part) => /^\s+at /m.test(part)) ?? "";
+  const frames = [...innermost.matchAll(/^\s+at (?:\S+\/)?(\S+\(.*\))/gm)];
   const frame = frames.map(([, text = ""]) => text).find((text) => !runtimeFramePattern.test(text));
   if (task === "") return frame === undefined ? null : { code: "flink/cause.job-code-ended", facts: { frame } };
   return frame === undefined
