@@ -168,7 +168,16 @@ function listSuspectEntries<L extends PlainLogLine>(run: readonly L[]): readonly
     const isCritical = entry.some(({ explanation }) => explanation?.level === "critical");
     return isErrorEntry(entry) || (isCritical && (!noticePattern.test(body) || exitNoticePattern.test(body)));
   });
-  return own.slice(0, lastAt + 1);
+  return removeFailedCleanUp(own.slice(0, lastAt + 1));
+}
+
+/** Kafka shuts down what a failed start has left. If that fails too, its last lines report only the second error. */
+function removeFailedCleanUp<L extends PlainLogLine>(entries: readonly LogEntry<L>[]): readonly LogEntry<L>[] {
+  const startAt = entries.findLastIndex(([head]) => /Fatal error during \w+ startup/.test(head.text));
+  const hasFailedAgain = entries.slice(startAt).some(([head]) => /Fatal error during \w+ shutdown/.test(head.text));
+  const exitAt = entries.findIndex(([head], at) => at > startAt && head.text.includes("Exiting Kafka"));
+  if (startAt < 0 || exitAt < 0 || !hasFailedAgain) return entries;
+  return entries.filter((_, at) => at <= startAt || at > exitAt);
 }
 
 /** In a running PostgreSQL server, FATAL ends only the process that logs it, unless the postmaster reports that exit. */

@@ -75,6 +75,16 @@ describe.each([
     expect(JSON.stringify(causes)).not.toContain("keystore");
   });
 
+  if (id === "kafka")
+    it("gives the error of the start, and not that of the clean-up after it", async () => {
+      const second = "java.util.concurrent.ExecutionException: a publisher is not installed";
+      const { causes } = await diagnose(
+        `[${time}] ERROR [BrokerServer id=3] Fatal error during broker startup. Prepare to shutdown\n${trace}
+[${time}] ERROR [BrokerServer id=3] Fatal error during broker shutdown.\n${second}\n${heading}\n${second}`,
+      );
+      expect(causes.map(({ message }) => format(message))).toEqual([`a ended with this error: ${root}`]);
+    });
+
   it("takes a signal that is logged as an error for a shutdown", async () => {
     const stamp = heading.includes(`[${time}]`) ? `[${time}]` : time;
     const { causes } = await diagnose(`${stamp} ERROR Daemon: RECEIVED SIGNAL 15: SIGTERM`);
