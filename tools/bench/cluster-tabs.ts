@@ -11,8 +11,6 @@ import { measureScrolling } from "./scrolled";
 const tabs = ["Balance", "Consistency", "Metrics", "Servers", "Logs", "Recoveries", "Health"];
 /** Long enough for a tab to load its history and draw it. */
 const settleMs = 700;
-/** Five minutes on one tab. The first polls run code that the JIT compiler has not optimized yet. */
-const pollCount = 60;
 const historyLines = "figure .recharts-line-curve";
 
 interface GalleryWindow {
@@ -156,14 +154,13 @@ export async function benchClusterTabs(label: string, assessment: Assessment, ti
       await openTab(page, name);
       const readingMs: number[] = [];
       let redraws = 0;
-      for (let turn = 1; turn <= pollCount; turn += 1) {
+      for (let turn = 1; turn <= times; turn += 1) {
         await prepareReading(page, varyReading(assessment, turn));
         readingMs.push(await measureCpuMs(session, async () => void (redraws += await deliverReading(page))));
       }
-      const [firstMs, laterMs] = [readingMs.slice(0, times), readingMs.slice(-times)].map(computeMedian);
       const lineCount = await page.locator(historyLines).count();
       console.log(
-        `  ${name}: opens in ${computeMedian(openMs.get(name) ?? []).toFixed(0)} ms; a reading takes ${firstMs?.toFixed(1)} ms at first and ${laterMs?.toFixed(1)} ms after ${pollCount} polls, and redraws ${redraws} of ${lineCount} history lines; ${await measureScrolling(page)}`,
+        `  ${name}: opens in ${computeMedian(openMs.get(name) ?? []).toFixed(0)} ms; a reading takes ${computeMedian(readingMs).toFixed(1)} ms and redraws ${redraws} of ${lineCount} history lines; ${await measureScrolling(page)}`,
       );
     }
   }, "real");
