@@ -128,7 +128,13 @@ describe("a DataNode under jsvc", () => {
     ["first", controller + jvm],
     ["last", jvm + controller],
   ])("has the PID of its controller and the state of its JVM, with the controller listed %s", (_, rows) => {
-    expect(parseJsvcLiveness(rows + uptime)).toEqual({ kind: "running", pid: 99, isStopped: true, ageMs: 10_000 });
+    expect(parseJsvcLiveness(rows + uptime)).toEqual({
+      kind: "running",
+      pid: 99,
+      isStopped: true,
+      ageMs: 10_000,
+      bootAgeMs: 100_000,
+    });
   });
 
   it("counts as running while only the controller is left, because that starts another JVM", () => {
