@@ -1,7 +1,7 @@
 import { describe, it } from "vitest";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
-import { createRetryingClient } from "./clients";
-import { failEveryStep, useSite } from "./harness";
+import { parseNumbers, startLedgerClient } from "./clients";
+import { failEveryRehearsalStep, failEveryStep, useSite } from "./harness";
 
 async function leaveTwoStandbys({ lab }, active: string) {
   const hosts = active === "h1" ? ["h2", "h1"] : ["h1", "h2"];
@@ -37,13 +37,19 @@ sed -i '/automatic-failover.enabled/s/true/false/' ${siteFile}; systemctl start 
 
 describe.skipIf(checkLabRequirements("hdfs") !== null)("failed steps in hdfs", { timeout: 600_000 }, () => {
   const site = useSite("hdfs", "hdfs", "h1", (lab) =>
-    createRetryingClient(["h1", "h2"], (host) =>
-      lab.run("h3", `curl -sSf -m 5 -X PUT 'http://${host}:9870/webhdfs/v1/${Date.now()}?op=MKDIRS&user.name=hdfs'`),
+    startLedgerClient(
+      ["h1", "h2"],
+      (host, id) =>
+        lab.run("h3", `curl -sSf -m 5 -X PUT 'http://${host}:9870/webhdfs/v1/written/${id}?op=MKDIRS&user.name=hdfs'`),
+      async (host) =>
+        parseNumbers(
+          await lab.run("h3", `curl -sSf 'http://${host}:9870/webhdfs/v1/written?op=LISTSTATUS&user.name=hdfs'`),
+          /"pathSuffix":"(\d+)"/g,
+        ),
     ),
   );
 
-  it("live: hdfs / failover: survives the failure of each step", () =>
-    failEveryStep(site, { action: "hdfs/failover" }));
+  it("live: hdfs / failover: survives the failure of each step of a rehearsal", () => failEveryRehearsalStep(site));
 
   it("live: hdfs / restart-daemon: survives the failure of each step", () =>
     failEveryStep(site, { action: "hdfs/restart-daemon", role: /standby$/ }));

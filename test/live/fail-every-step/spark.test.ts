@@ -1,5 +1,5 @@
 import { describe, it } from "vitest";
-import { failEveryStep, useSite } from "./harness";
+import { failEveryRehearsalStep, failEveryStep, useSite } from "./harness";
 import { createSparkJob } from "../../../tools/lab/clusters/spark";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { createRetryingClient } from "./clients";
@@ -10,8 +10,7 @@ describe.skipIf(checkLabRequirements("spark-job") !== null)("failed steps in spa
     createRetryingClient(["sp1"], (host) => createSparkJob(lab.run, host).waitForSum()),
   );
 
-  it("live: spark / failover: survives the failure of each step", () =>
-    failEveryStep(site, { action: "spark/failover" }));
+  it("live: spark / failover: survives the failure of each step of a rehearsal", () => failEveryRehearsalStep(site));
 
   it("live: spark / restart-daemon: survives the failure of each step", () =>
     failEveryStep(site, { action: "spark/restart-daemon", role: /running$/ }));

@@ -1,7 +1,7 @@
 import { describe, it } from "vitest";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
 import { createRetryingClient } from "./clients";
-import { failEveryStep, useSite } from "./harness";
+import { failEveryRehearsalStep, failEveryStep, useSite } from "./harness";
 
 describe.skipIf(checkLabRequirements("yarn") !== null)("failed steps in yarn", { timeout: 600_000 }, () => {
   const site = useSite("yarn", "yarn", "y1", (lab) =>
@@ -13,8 +13,7 @@ describe.skipIf(checkLabRequirements("yarn") !== null)("failed steps in yarn", {
     ),
   );
 
-  it("live: yarn / failover: survives the failure of each step", () =>
-    failEveryStep(site, { action: "yarn/failover" }));
+  it("live: yarn / failover: survives the failure of each step of a rehearsal", () => failEveryRehearsalStep(site));
 
   it("live: yarn / restart-daemon: survives the failure of each step", () =>
     failEveryStep(site, { action: "yarn/restart-daemon", role: /standby$/ }));
