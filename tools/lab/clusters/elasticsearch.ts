@@ -215,7 +215,8 @@ chmod 755 /usr/local/bin/start-node`;
 }
 
 function buildStartByHand({ version }: SearchCluster): string {
-  return `cat > /usr/local/bin/start-node <<'END'
+  return `touch /var/log/opensearch/start.out
+cat > /usr/local/bin/start-node <<'END'
 #!/bin/sh
 cd /opt/opensearch-${version}
 exec prlimit --nofile=16384 setsid setpriv --reuid opensearch --regid opensearch --init-groups \\
