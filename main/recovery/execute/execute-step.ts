@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { redact } from "../../../contract/logic/redact";
 import type { Cluster } from "../../../contract/model/inventory";
-import type { RecoveryStepCommand, PoweredOffHost } from "../../engine/api/recovery";
+import type { RecoveryStepCommand, PoweredOffHost, StepResult } from "../../engine/api/recovery";
 import { wasStepSent } from "../journal/run-state";
 import { isCustomCommand } from "../plan/custom-command";
 import { isRestartUnsafeAfterTakeover } from "../plan/guards";
 import type { StepOutcome } from "../ports";
-import { pollClusterAndConfirmLease } from "./check-step";
+import { describeInternalError, pollClusterAndConfirmLease } from "./check-step";
 import { checkRollbackUnsafe, getRunStep, redactMessage, saveRunStepChange, shouldStopAt } from "./live-run";
 import type { ActiveRecoveryRunHandle, ExecutionDeps, RunExecutionContext, StepFailure } from "./live-run";
 import { fillInPlaceholder } from "./placeholders";
@@ -99,7 +99,7 @@ async function verifyAnsweredStep(
   performed: StepOutcome & { readonly kind: "answered" },
 ): Promise<StepFailure | null> {
   const output = redact(performed.output);
-  const result = effect.readResult?.(performed.output) ?? null;
+  const result = readStepResult(effect, performed);
   const problem = result !== null && "problem" in result ? result.problem : performed.problem;
   if (effect.powersOff !== undefined && problem === null) {
     const reason = await waitForSilence(deps, work.cluster, effect.powersOff);
@@ -117,6 +117,18 @@ async function verifyAnsweredStep(
     fillInPlaceholder(deps, live, work, index + 1, effect.yields, result.value);
   }
   return verifyStep(deps, live, work, index, { effect, output, problem });
+}
+
+/** The output of a failed command need not have the expected form. That fails the step, and does not put the run in doubt. */
+function readStepResult(
+  { readResult }: RecoveryStepCommand,
+  { output, problem }: StepOutcome & { readonly kind: "answered" },
+): StepResult | null {
+  try {
+    return readResult?.(output) ?? null;
+  } catch (error) {
+    return { problem: problem ?? describeInternalError(error) };
+  }
 }
 
 /** A power controller or a cloud API may answer before the host is off. */

@@ -13,10 +13,12 @@ function createYieldingHarness(extraArgument = "<value>", extras = {}) {
     { name: "a", undo: "none" },
     { name: "b", undo: "none" },
   ]);
-  const readResult = (output) =>
-    output === "failure"
+  const readResult = (output) => {
+    if (output === "garbled") throw new Error("not JSON");
+    return output === "failure"
       ? { problem: createMessage("fake/failed") }
       : { value: output, description: createMessage("fake/got", { output }) };
+  };
   harness.engine.open(({ recoveries: [recovery] }) => {
     const plan = recovery.plan.bind(recovery);
     recovery.plan = (...given) => {
@@ -64,6 +66,13 @@ describe("a value that a step yields", () => {
     const harness = createYieldingHarness();
     harness.service.output = "failure";
     expect(await harness.run()).toMatchObject({ state: "failed", verdict: { code: "fake/failed" } });
+    expect(harness.service.sends).toEqual(["turn on a"]);
+  });
+
+  it("fails the step if its output cannot be interpreted", async () => {
+    const harness = createYieldingHarness();
+    harness.service.output = "garbled";
+    expect(await harness.run()).toMatchObject({ state: "failed", verdict: { facts: { problem: "not JSON" } } });
     expect(harness.service.sends).toEqual(["turn on a"]);
   });
 
