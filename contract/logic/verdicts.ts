@@ -191,6 +191,9 @@ export function evaluateConsistency(assessment: VerdictInput): HealthLevelWithHe
       const name = (agrees: boolean | null): string =>
         formatNameList(members.filter((one) => one.agrees === agrees).map(({ member }) => member));
       if (verdict === "holds") return [];
+      // Stopped servers are not asked, so there may be no one to name.
+      if (verdict === "unknown" && members.every(({ agrees }) => agrees !== null))
+        return [unknown(createMessage("report/verdict.partly-read", { what: claim }))];
       if (verdict === "unknown")
         return [unknown(createMessage("report/verdict.no-response", { claim, members: name(null) }))];
       const details = [createMessage("report/verdict.differs", { claim, members: name(false) })];

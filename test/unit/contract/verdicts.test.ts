@@ -69,6 +69,15 @@ describe("the status of a cluster", () => {
     expect(evaluateConsistency({ ...now, findings: [] }).level).toBe("critical");
   });
 
+  it("names no server for a comparison in which none took part", () => {
+    const now = read("yarn/healthy");
+    const [first] = now.consistency.witnesses;
+    const witnesses = [{ ...first!, verdict: "unknown" as const, witnesses: [] }];
+    expect(evaluateConsistency({ ...now, consistency: { ...now.consistency, witnesses } }).details).toEqual([
+      { code: "report/verdict.partly-read", facts: { what: first!.claim } },
+    ]);
+  });
+
   it("has a message for every verdict in every recorded case", () => {
     const has = (code: string) => code in catalogues.en;
     const wrong = listRecordedClusterIds()
