@@ -15,7 +15,7 @@ const managerEndPattern =
   /Failed with result|Deactivated successfully|: Succeeded\.|entered failed state|(?:^|: )Stopped /;
 const managerStartPattern = /(?:^|: )Start(?:ing|ed) |Scheduled restart job/;
 const firstLinePattern =
-  /LOG: {2}starting PostgreSQL|oO0OoO0OoO0Oo|\*\*\* FATAL CONFIG FILE ERROR|starting as process \d|\[Note\] Starting MariaDB|etcdmain: etcd Version|"msg":"Running: "|STARTUP_MSG: Starting| Starting \w+ \(Version: |Reading configuration from: |Registered .?kafka:type=kafka\.Log4jController|Configuration location: |\] version\[\d[^\]]*\], pid\[/;
+  /LOG: {2}starting PostgreSQL|oO0OoO0OoO0Oo|\*\*\* FATAL CONFIG FILE ERROR|starting as process \d|\[Note\] Starting MariaDB|etcdmain: etcd Version|"msg":"Running: "|STARTUP_MSG: Starting|conf\.HiveConf: Found configuration file|STARTING (?:service|executorService) H| Starting \w+ \(Version: |Reading configuration from: |Registered .?kafka:type=kafka\.Log4jController|Configuration location: |\] version\[\d[^\]]*\], pid\[/;
 const lastLinePattern =
   /LOG: {2}database system is shut down|ready to exit, bye bye|: Shutdown complete|^pg_ctl: could not start server/;
 const entryStartPattern =

@@ -4,7 +4,7 @@ import type { Finding } from "../model/health";
 
 export type ClusterHostsAndDependencies = Pick<
   ClusterSummary,
-  "clusterId" | "engine" | "nodes" | "aliases" | "dependencies"
+  "clusterId" | "engine" | "nodes" | "aliases" | "provides" | "dependencies"
 >;
 
 export interface ClusterDependency {
@@ -36,7 +36,7 @@ export function findDependency(
   from: ClusterHostsAndDependencies,
   on: ClusterHostsAndDependencies,
 ): ClusterDependency | null {
-  const hosts = from.dependencies?.find(({ engine }) => engine === on.engine)?.hosts;
+  const hosts = from.dependencies?.find(({ engine }) => engine === on.engine || engine === on.provides)?.hosts;
   if (hosts === undefined) return null;
   const isConfigured = hosts.length > 0;
   const isMatch = isConfigured

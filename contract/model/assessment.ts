@@ -101,6 +101,8 @@ export const clusterSummarySchema = z.object({
    * where the service runs.
    */
   dependencies: z.array(z.object({ engine: z.string(), hosts: z.array(z.string()) })).optional(),
+  /** Another engine whose service this cluster provides, as Patroni provides PostgreSQL. */
+  provides: z.string().optional(),
   /**
    * Each host with the roles of this cluster's servers on it; absent before the first poll. A value that could not be
    * read is null.

@@ -142,10 +142,16 @@ export type Trait =
   | TableTrait
   | ColumnTrait
   | ClaimTrait
+  /** On a warning of a leader change: some server could not replicate from the successor. No rehearsal accepts that. */
+  | "cannot-follow"
   /** A tolerance that counts the leader with its successors, and falls to zero without a sole leader. */
   | "leadership"
   /** On an engine's title: its clusters keep no copies of their users' data. */
-  | "no-data";
+  | "no-data"
+  /** Beside `no-data`: the copies are kept by a service below, but the data still needs a backup of its own. */
+  | "needs-backup"
+  /** On an engine's title: its clusters keep copies, which Evenkeel cannot compare. */
+  | "no-verification";
 
 /** Not an enum, so that a trait from a later version is ignored. Read it with the functions in `logic/traits.ts`. */
 export const traitsSchema = z.array(z.string());

@@ -4,7 +4,9 @@ import { elasticsearch } from "./elasticsearch";
 import { etcd } from "./etcd";
 import { flink } from "./flink";
 import { kafka } from "./kafka";
+import { hbase } from "./hbase";
 import { hdfs } from "./hdfs";
+import { hive } from "./hive";
 import { linuxEngine } from "./linux";
 import { mysql } from "./mysql";
 import { patroni } from "./patroni";
@@ -30,6 +32,8 @@ export const engines: readonly AnyEngine[] = [
   kafka,
   hdfs,
   yarn,
+  hbase,
+  hive,
   flink,
   spark,
   cassandra,

@@ -47,3 +47,7 @@ export function listHostAliases(cluster: Cluster): string[] {
   );
   return [...aliases, ...new Set(declared)];
 }
+
+export function describeProvidedService(cluster: Cluster): Pick<ClusterSummary, "provides"> {
+  return findEngine(cluster).open(({ provides }) => (provides === undefined ? {} : { provides }));
+}

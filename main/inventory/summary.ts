@@ -14,7 +14,7 @@ import { getStatusAtLastPoll } from "../../contract/logic/verdicts";
 import { hasTrait, hasRoleTrait, listEngineTabs } from "../../contract/logic/traits";
 import { hostMetricNames } from "../../contract/model/host-codes";
 import type { TraitTable } from "../../contract/model/traits";
-import { listClusterDependencies, listHostAliases } from "./dependencies";
+import { describeProvidedService, listClusterDependencies, listHostAliases } from "./dependencies";
 import { buildFleetFigures } from "../../contract/logic/statements/fleet-figures";
 
 /** The maximum number of consequences of a cluster's worst finding that are shown on the cluster's card. */
@@ -57,6 +57,7 @@ export function buildClusterSummary(
     nodes: cluster.nodes.map(({ node }) => node),
     aliases: listHostAliases(cluster),
     dependencies: listClusterDependencies(cluster),
+    ...describeProvidedService(cluster),
     reachableNodeCount:
       assessment?.nodes.filter(({ reachability }) => reachability.state === "reachable").length ?? null,
     level: assessment === null ? "unknown" : getShownClusterLevel(assessment),

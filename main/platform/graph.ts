@@ -2,7 +2,7 @@ import { groupRelatedClusters, listRequiredClusters, type ClusterDependency } fr
 import type { Cluster } from "../../contract/model/inventory";
 import { defaultStartRank } from "../engine/api/engine";
 import { findEngine } from "../engine/find-engine";
-import { listClusterDependencies, listHostAliases } from "../inventory/dependencies";
+import { describeProvidedService, listClusterDependencies, listHostAliases } from "../inventory/dependencies";
 
 export interface PlatformGraph {
   /** Each cluster comes after those that it relies on. */
@@ -29,6 +29,7 @@ function buildGraphs(inventory: readonly Cluster[]): readonly PlatformGraph[] {
     nodes: cluster.nodes.map(({ node }) => node),
     aliases: listHostAliases(cluster),
     dependencies: listClusterDependencies(cluster),
+    ...describeProvidedService(cluster),
   }));
   return groupRelatedClusters(layout).map(({ clusters, dependencies }) =>
     buildGraph(

@@ -52,6 +52,12 @@ export function findServiceFault(assessment: Assessment): Finding | undefined {
   );
 }
 
+/** A confirmed fault counts with any absent member, since the one that matters may be a single primary among its replicas. */
+function isDown(assessment: Assessment): boolean {
+  const [fault, absence] = [findServiceFault(assessment), measureAbsence(assessment)];
+  return fault !== undefined && (absence >= 0.5 || (absence > 0 && fault.level === "critical"));
+}
+
 export interface PlatformContext {
   /** The current assessments of the clusters that this one relies on, directly or not, in the order in which they start. */
   readonly required: readonly Assessment[];
@@ -61,7 +67,7 @@ export interface PlatformContext {
 export function addOutageCause(assessment: Assessment, { required, dependentNames }: PlatformContext): Assessment {
   const fault = findServiceFault(assessment);
   if (fault === undefined || assessment.findings.some(isFindingSeenOnlyOnce)) return assessment;
-  const root = required.find((one) => measureAbsence(one) >= 0.5 && findServiceFault(one) !== undefined);
+  const root = required.find(isDown);
   const isAllAbsent = measureAbsence(assessment) === 1;
   if (root === undefined && !isAllAbsent) return assessment;
   const { code, facts }: Pick<Finding, "code" | "facts"> =

@@ -35,6 +35,8 @@ function buildQueryText(access: HostSshClient, query: ProbeQuery): string {
     case "cql":
     case "jmx":
     case "hadoop":
+    case "hbase":
+    case "hive":
     case "certificate":
       return `${formatServiceCall(query)}\n-- ${formatServiceCallAddress(query)}`;
   }
@@ -69,6 +71,10 @@ export function formatServiceCall(call: SshForwardedCall): string {
       return `${call.request} ${JSON.stringify(call.ofEvery === undefined ? call.body : { ofEvery: call.ofEvery })}`;
     case "hadoop":
       return `${call.protocol}.${call.method}(${call.request === undefined ? "" : JSON.stringify(call.request)})`;
+    case "hbase":
+      return `${call.method}(${call.params === undefined ? "" : JSON.stringify(call.params)})`;
+    case "hive":
+      return call.request;
     case "certificate":
       return "TLS handshake, to read the certificate";
   }
@@ -97,6 +103,8 @@ export function formatServiceCallAddress(call: SshForwardedCall): string {
     case "kafka":
       return formatDialTarget(call.login.target);
     case "hadoop":
+    case "hbase":
+    case "hive":
       return `${call.login.user}@${formatDialTarget(call.login.target)}`;
     case "certificate":
       return formatDialTarget(getServiceAddress(call.of).target);

@@ -44,6 +44,8 @@ function toCheapestCall({ ask }: Probe<unknown>): ServiceCall | null {
     case "znode":
     case "jmx":
     case "hadoop":
+    case "hbase":
+    case "hive":
     case "certificate":
       return null;
   }

@@ -2,6 +2,9 @@ import type { Certificate } from "../../contract/model/certificates";
 import type { Evidence, EvidenceId } from "../../contract/model/metric";
 import type { Message } from "../../contract/i18n/message";
 import type { Command, DialTarget } from "../ssh/access";
+import type { ProtobufFields } from "./parse/protobuf";
+import type { HbaseMethodName } from "./wire/hbase/methods";
+import type { HiveRequestName } from "./wire/hive/methods";
 import type { KafkaRequestName, KafkaFieldSelection } from "./wire/kafka/codec";
 
 /**
@@ -44,7 +47,9 @@ export type ServiceCall =
   | KafkaCall
   | CqlCall
   | JmxCall
-  | HadoopCall;
+  | HadoopCall
+  | HbaseCall
+  | HiveCall;
 
 /**
  * A request for the TLS certificate of a service. `of` is any call to that service, and supplies only the address and
@@ -324,12 +329,19 @@ export interface HadoopLogin {
   readonly user: string;
 }
 
-/**
- * A protobuf message keyed by field number. Each value is a number (also used for booleans), a string or a nested
- * message.
- */
-export interface ProtobufFields {
-  readonly [field: number]: number | string | ProtobufFields;
+/** An HBase RPC call. `wire/hbase/methods.ts` defines each method's parameters, and the fields of its JSON response. */
+export interface HbaseCall {
+  readonly kind: "hbase";
+  readonly login: HadoopLogin;
+  readonly method: HbaseMethodName;
+  readonly params?: Readonly<Record<string, string | boolean>>;
+}
+
+/** Thrift requests to a Hive metastore or a HiveServer2. `wire/hive/methods.ts` defines the fields of the JSON response. */
+export interface HiveCall {
+  readonly kind: "hive";
+  readonly login: HadoopLogin & { readonly transport: "plain" | "framed" | "sasl"; readonly tls: TlsOptions | null };
+  readonly request: HiveRequestName;
 }
 
 /** A query and the parser for its response, defined together so that they stay consistent. */

@@ -357,6 +357,8 @@ export async function sendProbeQuery(
     case "cql":
     case "jmx":
     case "hadoop":
+    case "hbase":
+    case "hive":
     case "certificate":
       return callWithRetry(deps.wire, access, query, limits);
   }

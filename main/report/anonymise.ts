@@ -14,6 +14,8 @@ const standardAccounts = new Set([
   "yarn",
   "flink",
   "spark",
+  "hbase",
+  "hive",
   "cassandra",
   "elasticsearch",
   "opensearch",

@@ -126,6 +126,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "main/engine/flink/memory": ["zod"],
   "main/engine/elasticsearch/recent-events": ["zod"],
   "main/engine/shared/views/counter-rates": ["zod"],
+  "main/engine/shared/health/recent-events": ["zod"],
   "main/engine/shared/safety/last-leader": ["main/engine/api/", "zod"],
   "main/engine/mysql/recovery/memory": ["main/engine/api/", "main/engine/shared/", "main/engine/mysql/", "zod"],
   "main/engine/shared/hadoop/configuration": ["fast-xml-parser"],

@@ -29,6 +29,7 @@ const usualBenchmarks: Readonly<Record<string, () => unknown>> = {
   "--kafka": async () => (await import("./kafka")).benchKafka(scale(2, 9)),
   "--cassandra": async () => (await import("./cassandra")).benchCassandra(scale(3, 15)),
   "--hdfs": async () => (await import("./hdfs")).benchHdfs(scale(3, 15)),
+  "--hbase": async () => (await import("./hbase")).benchHbase(scale(3, 15)),
   "--yarn": async () => (await import("./yarn")).benchYarn(scale(3, 15)),
 };
 

@@ -41,6 +41,9 @@ const benchmarks: readonly LabCycleBenchmark[] = [
   },
   { option: "--mysql-cycle", name: "mysql", title: "MySQL, a primary and two replicas", seedHost: "my1" },
   { option: "--flink-cycle", name: "flink", title: "Flink, two JobManagers and two TaskManagers", seedHost: "f1" },
+  { option: "--hdfs-cycle", name: "hdfs", title: "HDFS, two NameNodes and three DataNodes", seedHost: "h1" },
+  { option: "--hive-cycle", name: "hive", title: "Hive, two metastores and two HiveServer2s", seedHost: "hv3" },
+  { option: "--hbase-cycle", name: "hbase", title: "HBase, two Masters and two RegionServers", seedHost: "hb3" },
   {
     option: "--spark-cycle",
     name: "spark-job",

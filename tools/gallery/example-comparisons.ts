@@ -23,7 +23,7 @@ export async function buildExampleVerification(
   { clusterId, engine, members }: Cluster,
   nowMs: number,
 ): Promise<VerificationStatus | null> {
-  if (engine === "flink" || engine === "spark" || engine === "yarn") return null;
+  if (["flink", "hbase", "hive", "spark", "yarn"].includes(engine)) return null;
   if (clusterId !== exampleClusterId) return { current: null, units: [], history: [], everyMs: null };
   const [leader = "", ...replicas] = members.map(({ member }) => member);
   const units = ["customers", "counters", "import", "orders", "payments"].map((table, at) => {

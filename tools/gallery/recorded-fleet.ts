@@ -54,6 +54,8 @@ const displayNames: Readonly<Record<string, string>> = {
   "redis-replication/healthy": "counters",
   "mysql/healthy": "accounts",
   "flink/healthy": "enrichment",
+  "hive/healthy": "warehouse",
+  "hbase/healthy": "profiles",
   "spark/healthy": "nightly-etl",
   "kafka/healthy-combined": "telemetry",
   "kafka/last-copy-killed": "clickstream",

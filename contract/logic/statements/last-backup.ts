@@ -9,8 +9,9 @@ export function summarizeBackups({
   engine,
   traits,
 }: Pick<Assessment, "backups" | "engine" | "traits">): LastBackup {
-  if (backups === undefined)
-    return { state: hasTrait(traits, `${engine}/title`, "no-data") ? "not-needed" : "not-tracked" };
+  const isNeeded =
+    !hasTrait(traits, `${engine}/title`, "no-data") || hasTrait(traits, `${engine}/title`, "needs-backup");
+  if (backups === undefined) return { state: isNeeded ? "not-tracked" : "not-needed" };
   if (backups.sources.length === 0) return { state: "no-source" };
   const [newest] = backups.sources
     .flatMap(({ reading, problem }) => {

@@ -85,6 +85,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   peerLinks?(snapshot: S): readonly ReplicationConnection[];
   /** Lists the clusters of other engines that a member relies on, so that the platform view can name one as a cause. */
   dependencies?(memberConfig: MemberConfig<F>): MemberDependencies;
+  /** The engine whose service this one provides too. A dependency on that engine can then be on a cluster of this one. */
+  readonly provides?: string;
   /** Lists the names that other clusters' settings may use in place of this cluster's hosts, such as an HDFS nameservice. */
   aliases?(memberConfig: MemberConfig<F>): readonly string[];
   readonly health: readonly HealthRule<S>[];
@@ -121,6 +123,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   describeClients?(snapshot: S): ClientPath;
   /** Lists the servers whose saved settings make them refuse writes after a restart, even as the leader. */
   listStartingReadOnly?(snapshot: S): readonly string[];
+  /** Lists the other tools on the hosts that may replace a failed leader, such as repmgrd. It needs the readings of a recovery. */
+  listFailoverTools?(snapshot: S): readonly string[];
   /** Absent if Evenkeel reads no backups for the engine. */
   readonly backups?: EngineBackups<S>;
   /** Null if the engine has no useful logs. */

@@ -6,6 +6,7 @@ import type { RecoveryTrait } from "../../../contract/model/traits";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type {
   HadoopCall,
+  HbaseCall,
   HttpCall,
   JmxCall,
   KafkaCall,
@@ -151,7 +152,14 @@ export interface SecretLookupQuery {
 }
 /** With `secretInput`, the secret replaces the `?` at the end of `statement` or of a `prelude` statement, as a string literal. */
 export type MysqlStepCall = MysqlCall & { readonly secretInput?: SecretLookupQuery };
-export type RecoveryStepServiceRequest = PostgresCall | MysqlStepCall | RedisCall | HttpCall | KafkaCall | HadoopCall;
+export type RecoveryStepServiceRequest =
+  | PostgresCall
+  | MysqlStepCall
+  | RedisCall
+  | HttpCall
+  | KafkaCall
+  | HadoopCall
+  | HbaseCall;
 
 /**
  * A condition that a recovery checks against the cluster's state. Its code identifies both the check function and the

@@ -12,3 +12,9 @@ declare module "../shared/messages" {
     hdfs: true;
   }
 }
+
+declare module "../shared/daemons/messages" {
+  interface DaemonEngines {
+    hdfs: "with-master";
+  }
+}

@@ -74,6 +74,7 @@ export const patroni = defineEngine(
       members: listPatroniMembers,
       peerLinks: listPatroniPeerLinks,
       versions: patroniVersions,
+      provides: "postgresql",
       dependencies: ({ settings: { storeKind, storeHost } }) => ({
         ...(storeKind === "zookeeper" && { zookeeper: "" }),
         ...(storeKind.startsWith("etcd") && { etcd: storeHost }),

@@ -5,7 +5,7 @@ import type { ApplicationReport } from "./readings/applications";
 import type { ListedApplication } from "./readings/daemons";
 import type { Stream } from "./readings/driver";
 import type { SparkMemberConfig } from "./settings";
-import type { StateTimers } from "./timers";
+import type { StateTimers } from "../shared/health/state-timers";
 
 export interface Application extends ListedApplication {
   readonly label: string;

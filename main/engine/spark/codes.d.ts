@@ -12,3 +12,9 @@ declare module "../shared/messages" {
     spark: true;
   }
 }
+
+declare module "../shared/daemons/messages" {
+  interface DaemonEngines {
+    spark: "with-master";
+  }
+}

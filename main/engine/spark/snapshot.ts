@@ -12,7 +12,7 @@ import { type SparkProbes, type SparkReadings, getValue, maxOpenLogs } from "./p
 import { type RecoveryStore, type SparkConfiguration, readRecoveryStore } from "./readings/configuration";
 import type { ListedWorker, MasterStatus } from "./readings/daemons";
 import { type SparkMemberConfig, type SparkMemberKind, getMemberKind, type sparkSettings } from "./settings";
-import { type StateTimers, createStateTimers } from "./timers";
+import { type StateTimers, createStateTimers } from "../shared/health/state-timers";
 import { createCounterRates } from "../shared/views/counter-rates";
 import { driverPollMs } from "./readings/applications";
 import { measureTaskRate } from "./task-rate";

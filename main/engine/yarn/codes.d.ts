@@ -12,3 +12,9 @@ declare module "../shared/messages" {
     yarn: true;
   }
 }
+
+declare module "../shared/daemons/messages" {
+  interface DaemonEngines {
+    yarn: "with-master";
+  }
+}

@@ -1,4 +1,11 @@
-import type { ProtobufFields } from "../probe";
+/**
+ * A protobuf message keyed by field number. Each value is a number (also used for booleans), a string, a nested
+ * message, or a list for a repeated field.
+ */
+export interface ProtobufFields {
+  readonly [field: number]: ProtobufValue | readonly ProtobufValue[];
+}
+type ProtobufValue = number | string | ProtobufFields;
 
 /**
  * The fields of a decoded protobuf message, by field number. Varints are numbers, and all other values are raw bytes.
@@ -7,15 +14,16 @@ export type DecodedProtobufFields = ReadonlyMap<number, number | Buffer>;
 
 export function encodeProtobufFields(fields: ProtobufFields): Buffer {
   return Buffer.concat(
-    Object.entries(fields).flatMap(([name, value]: readonly [string, ProtobufFields[number]]) => {
-      const field = Number(name);
-      if (typeof value === "number") return [encodeVarint(field * 8), encodeVarint(value)];
-      return [
-        encodeVarint(field * 8 + 2),
-        addLengthPrefix(typeof value === "string" ? Buffer.from(value) : encodeProtobufFields(value)),
-      ];
-    }),
+    Object.entries(fields).flatMap(([field, values]: readonly [string, ProtobufFields[number]]) =>
+      [values].flat().flatMap((value) => encodeField(Number(field), value)),
+    ),
   );
+}
+
+function encodeField(field: number, value: ProtobufValue): readonly Buffer[] {
+  if (typeof value === "number") return [encodeVarint(field * 8), encodeVarint(value)];
+  const bytes = typeof value === "string" ? Buffer.from(value) : encodeProtobufFields(value);
+  return [encodeVarint(field * 8 + 2), addLengthPrefix(bytes)];
 }
 
 /** Prefixes the bytes with their length as a varint. */
@@ -51,6 +59,42 @@ export function decodeProtobufFields(bytes: Buffer): DecodedProtobufFields {
     fields.set(Math.floor(tag / 8), readFieldValue(reader, tag % 8));
   }
   return fields;
+}
+
+/**
+ * Names the fields to read from a message, each with its number and type. A function converts a text.
+ * A repeated field must not be packed.
+ */
+export interface ProtobufShape {
+  readonly [name: string]: readonly [field: number, type: ScalarType | ProtobufShape, repeated?: "repeated"];
+}
+type ScalarType = "number" | "flag" | "text" | ((text: string) => string);
+
+/** Decodes the fields that the shape names and skips the others. Throws RangeError if a field has another type. */
+export function decodeProtobufMessage(bytes: Buffer, shape: ProtobufShape): Readonly<Record<string, unknown>> {
+  const wanted = Object.entries(shape);
+  const message: Record<string, unknown> = {};
+  for (const [name, [, , repeated]] of wanted) if (repeated) message[name] = [];
+  const reader = createByteReader(bytes);
+  while (reader.left() > 0) {
+    const tag = reader.number();
+    const raw = readFieldValue(reader, tag % 8);
+    const found = wanted.find(([, [field]]) => field === Math.floor(tag / 8));
+    if (found === undefined) continue;
+    const [name, [, type]] = found;
+    const list = message[name];
+    if (Array.isArray(list)) list.push(convertValue(name, raw, type));
+    else message[name] = convertValue(name, raw, type);
+  }
+  return message;
+}
+
+function convertValue(name: string, raw: number | Buffer, type: ScalarType | ProtobufShape): unknown {
+  const isVarint = type === "number" || type === "flag";
+  if (isVarint !== (typeof raw === "number")) throw new RangeError(`the field ${name} has another type`);
+  if (typeof raw === "number") return type === "flag" ? raw !== 0 : raw;
+  if (typeof type === "object") return decodeProtobufMessage(raw, type);
+  return typeof type === "function" ? type(raw.toString()) : raw.toString();
 }
 
 function readFieldValue(reader: Reader, kind: number): number | Buffer {

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { Duplex } from "node:stream";
 import type { HostSshClient } from "../../ssh/access";
-import type { HadoopCall } from "../probe";
+import type { HadoopCall, HadoopLogin } from "../probe";
 import { ServiceProtocolError } from "../wire-error";
 import { catchStreamListenerErrors } from "./stream-guard";
 import { withDeadline } from "./deadline";
@@ -39,19 +39,38 @@ export async function sendHadoopRpc(
   beforeSend: () => void,
 ): Promise<string> {
   const about = { service: call.login.service, node: access.node };
-  const stream = await access.dial(call.login.target, { deadlineMs });
-  catchStreamListenerErrors(stream, about).await(maxBytes);
+  const packet = await exchangePackets(access, call.login, buildRequest(call), { deadlineMs, maxBytes, beforeSend });
+  return decodeResponse(packet, call, about);
+}
+
+/** Sends a request over a dedicated connection, and returns the first length-prefixed packet of the response. */
+export async function exchangePackets(
+  access: HostSshClient,
+  { service, target }: HadoopLogin,
+  request: Buffer,
+  limits: { readonly deadlineMs: number; readonly maxBytes: number; beforeSend(): void },
+): Promise<Buffer> {
+  const about = { service, node: access.node };
+  const { deadlineMs } = limits;
+  const stream = await access.dial(target, { deadlineMs });
+  catchStreamListenerErrors(stream, about).await(limits.maxBytes);
   try {
-    beforeSend();
-    stream.write(buildRequest(call));
+    limits.beforeSend();
+    stream.write(request);
     const responsePromise = withDeadline(readResponsePacket(stream, about), deadlineMs, about, () => undefined);
-    const packet = await responsePromise.catch((error: unknown) => {
+    return await responsePromise.catch((error: unknown) => {
       throw error instanceof ServiceProtocolError ? new OutcomeUnknownError(error) : error;
     });
-    return decodeResponse(packet, call, about);
   } finally {
     stream.destroy();
   }
+}
+
+export function buildPacket(...parts: readonly Buffer[]): Buffer {
+  const body = Buffer.concat(parts);
+  const length = Buffer.alloc(4);
+  length.writeUInt32BE(body.length);
+  return Buffer.concat([length, body]);
 }
 
 function buildRequest({ login, protocol, method, request }: HadoopCall): Buffer {
@@ -59,10 +78,7 @@ function buildRequest({ login, protocol, method, request }: HadoopCall): Buffer 
   const clientId = randomBytes(8).toString("hex");
   const packet = (header: typeof firstCall, ...parts: readonly Buffer[]): Buffer => {
     const head = { 1: protobufRpcKind, 2: 0, 3: header.callId, 4: clientId, 5: header.retryCount };
-    const body = Buffer.concat([addLengthPrefix(encodeProtobufFields(head)), ...parts.map(addLengthPrefix)]);
-    const length = Buffer.alloc(4);
-    length.writeUInt32BE(body.length);
-    return Buffer.concat([length, body]);
+    return buildPacket(addLengthPrefix(encodeProtobufFields(head)), ...parts.map(addLengthPrefix));
   };
   return Buffer.concat([
     connectionHeader,
@@ -89,7 +105,9 @@ function readResponsePacket(stream: Duplex, about: ErrorContext): Promise<Buffer
           : new ServiceProtocolError("connection-lost", { ...about, problem: error.message }),
       );
     stream.on("error", lost);
-    stream.once("close", () => lost(new Error("the connection closed before the response was complete")));
+    // An SSH channel stays half open after the server has closed its side.
+    for (const event of ["end", "close"])
+      stream.once(event, () => lost(new Error("the connection closed before the response was complete")));
     stream.on("data", (chunk: Buffer) => {
       received = Buffer.concat([received, chunk]);
       if (received.length >= 4 && received.length - 4 >= received.readUInt32BE())
@@ -118,7 +136,7 @@ function decodeResponse(packet: Buffer, { login }: HadoopCall, about: ErrorConte
   throw new ServiceProtocolError("statement-failed", { ...about, problem });
 }
 
-function decodeOrThrow<T>(about: ErrorContext, read: () => T): T {
+export function decodeOrThrow<T>(about: ErrorContext, read: () => T): T {
   try {
     return read();
   } catch (error) {

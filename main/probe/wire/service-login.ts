@@ -63,6 +63,8 @@ export function getServiceAddress(call: ServiceCall): {
       return { service: call.login.service ?? "Redis", ...call.login };
     case "http":
     case "hadoop":
+    case "hbase":
+    case "hive":
       return call.login;
     case "kafka":
       return { service: "Kafka", ...call.login };

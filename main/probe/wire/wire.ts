@@ -6,6 +6,8 @@ import { getServiceAddress, OutcomeUnknownError, type ServicePasswordProvider } 
 import { fetchServerCertificate, supportsTls, withTls, type PinnedCertificateStore } from "./tls";
 import { createCqlClient } from "./cql";
 import { sendHadoopRpc } from "./hadoop";
+import { sendHbaseRpc } from "./hbase/rpc";
+import { sendHiveRequest } from "./hive/connection";
 import { watchDisconnects } from "./disconnects";
 import { createHttpClient } from "./http";
 import { readJmxBeans } from "./jmx/jmx";
@@ -87,6 +89,10 @@ export function createServiceClient(
         return cql.call(access, call, deadlineMs, maxBytes);
       case "hadoop":
         return sendHadoopRpc(access, call, deadlineMs, maxBytes, beforeSend);
+      case "hbase":
+        return sendHbaseRpc(access, call, deadlineMs, maxBytes, beforeSend);
+      case "hive":
+        return sendHiveRequest(access, call, deadlineMs, maxBytes);
     }
   }
 
@@ -148,8 +154,8 @@ function withBeforeSendCheck(access: HostSshClient, beforeSend: () => void): Hos
 const tlsTestTimeoutMs = 2_000;
 
 function mayRequireTls(call: ServiceCall): boolean {
-  // Hadoop RPC has its own encryption and does not use TLS.
-  if (call.kind === "hadoop") return false;
+  // Hadoop RPC has its own encryption, and Evenkeel has no setting for HBase RPC over TLS.
+  if (call.kind === "hadoop" || call.kind === "hbase") return false;
   // Evenkeel has no setting for JMX over TLS.
   if (call.kind === "jmx") return false;
   // Do not test for TLS after a failed znode read, because a ZooKeeper server without a quorum also closes every

@@ -68,6 +68,7 @@ export function createRecoveryStepExecutor(deps: {
       case "redis":
       case "kafka":
       case "hadoop":
+      case "hbase":
         return formatServiceCall(effect);
       case "calls":
         return effect.calls.map(formatServiceCall).join(";\n");
@@ -257,10 +258,11 @@ function prependInput(command: Command, text: string): Command {
 /** Returns the error reported in a service's response, or null if there is none. */
 function findResponseError(effect: RecoveryStepServiceRequest, node: string, output: string): Message | null {
   switch (effect.kind) {
-    // The PostgreSQL, MySQL and Hadoop clients throw on errors, so their responses never contain one.
+    // The PostgreSQL, MySQL, Hadoop and HBase clients throw on errors, so their responses never contain one.
     case "mysql":
     case "postgres":
     case "hadoop":
+    case "hbase":
       return null;
     case "redis": {
       const problem = getRedisError(parseRedisReply("the reply", output));

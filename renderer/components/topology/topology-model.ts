@@ -151,7 +151,7 @@ export function takeMostSevere<T>(
 
 /** Maps each server to its name without the service, as in `h1:datanode`, if its group's title stands for that service. */
 export function shortenMemberNames({ title, members }: TopologyGroup): readonly (readonly [string, string])[] {
-  const suffix = /:[a-z]+$/.exec(members[0]?.member ?? "")?.[0];
+  const suffix = /:[a-z]+\d?$/.exec(members[0]?.member ?? "")?.[0];
   const isShared = title !== null && suffix !== undefined && members.every((one) => one.member.endsWith(suffix));
   return members.map(({ member }) => [member, isShared ? member.slice(0, -suffix.length) : member]);
 }

@@ -43,7 +43,7 @@ export function HealthFacts({ assessment }: { readonly assessment: Assessment })
       <LeaderFact clusterId={clusterId} leadership={leadership} isNow={isNow} />
       <RedundancyFact tolerances={tolerances} shortages={shortages} />
       <BackupFact clusterId={clusterId} backup={backup} />
-      {!hasTrait(traits, `${engine}/title`, "no-data") && (
+      {!(["no-data", "no-verification"] as const).some((trait) => hasTrait(traits, `${engine}/title`, trait)) && (
         <VerificationFact clusterId={clusterId} last={assessment.consistency.verification} />
       )}
     </div>

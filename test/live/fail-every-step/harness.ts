@@ -234,7 +234,8 @@ async function failNextStep({ app }: Site, plan: Plan, tried: Set<string>, isOut
     const run = await app.ended(await app.approve({ state: "planned", plan }));
     const description = describeRun(run);
     console.info(description);
-    const reached = fault.injected;
+    // A step whose work is already done sends nothing that could fail.
+    const reached = run.steps[indexes[0]]?.state === "already" ? [indexes[0]] : fault.injected;
     expect(reached[0], `the fault was not injected: ${description}`).toBe(indexes[0]);
     for (const at of reached) tried.add(listStepNames(plan)[at]);
     if (indexes.length === 0) expect(run.state, description).toBe("done");

@@ -101,7 +101,9 @@ const offeredDespite = new Set([
 describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ id, engine }) => {
   const all = listCaseNames(id);
   const names = chooseLength({
-    short: all.filter((name) => /^(split|split-view|two-primaries|quorum-lost)$/.test(name)),
+    short: all.filter((name) =>
+      /^(split|split-view|two-primaries|quorum-lost|regions-closed|servers-stopped)$/.test(name),
+    ),
     long: all,
   });
 

@@ -41,6 +41,12 @@ it("reports the impact of losing each server of a healthy cluster", () => {
         "f2:taskmanager: ok: the jobs that use this TaskManager restart from their last checkpoints on the others",
         "f3:taskmanager: ok: the jobs that use this TaskManager restart from their last checkpoints on the others",
       ],
+      "hbase": [
+        "hb1:master: ok: hb2:master takes over automatically",
+        "hb2:master: ok: hb1:master would have no failover candidate left",
+        "hb2:regionserver: ok: its regions reopen on the other servers after up to 20 s and the replay of its log",
+        "hb3:regionserver: ok: its regions reopen on the other servers after up to 20 s and the replay of its log",
+      ],
       "hdfs": [
         "h1:namenode: ok: h2:namenode takes over automatically",
         "h2:namenode: ok: h1:namenode would have no failover candidate left",
@@ -52,6 +58,12 @@ it("reports the impact of losing each server of a healthy cluster", () => {
         "h1:datanode: ok: at least 7 blocks stay under-replicated until this DataNode returns, because no other DataNode can take a new replica",
         "h2:datanode: ok: at least 7 blocks stay under-replicated until this DataNode returns, because no other DataNode can take a new replica",
         "h3:datanode: ok: at least 7 blocks stay under-replicated until this DataNode returns, because no other DataNode can take a new replica",
+      ],
+      "hive": [
+        "hv2:hiveserver2: ok: its sessions and queries end, and new ones can use another HiveServer2",
+        "hv2:metastore: ok: its clients reconnect to another metastore",
+        "hv3:hiveserver2: ok: its sessions and queries end, and new ones can use another HiveServer2",
+        "hv3:metastore: ok: its clients reconnect to another metastore",
       ],
       "kafka": [
         "q1: ok: the other members elect a new leader",

@@ -19,11 +19,11 @@ const withOwnCommands = applyCustomStopStartCommands(underAmbari, {
 
 describe("files that a manager rewrites", () => {
   it.each([
-    [hdfs, "empty-datanode", "decommission"],
-    [hdfs, "return-datanode", "recommission"],
-    [yarn, "empty-nodemanager", "decommission"],
-    [yarn, "return-nodemanager", "recommission"],
-  ])("are not edited: %#, %s", (engine, action, task) => {
+    ["empty-datanode", "decommission", hdfs],
+    ["return-datanode", "recommission", hdfs],
+    ["empty-nodemanager", "decommission", yarn],
+    ["return-nodemanager", "recommission", yarn],
+  ])("are not edited by %s", (action, task, engine) => {
     const listObjections = (settings: object) =>
       editCase(engine, "healthy")
         .set(/./, settings)

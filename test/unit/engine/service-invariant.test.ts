@@ -21,6 +21,8 @@ const canServe: Record<string, (up: CountUp, all: CountUp) => boolean> = {
   yarn: (up) => up(/role\.active/) > 0 && up(/:nodemanager/) > 0,
   // The members of a Flink cluster on YARN only read the application.
   flink: (up, all) => all(/:flink/) > 0 || (up(/role\.leader/) > 0 && up(/:taskmanager/) > 0),
+  hive: (up) => up(/:metastore/) > 0 && up(/:hiveserver2/) > 0,
+  hbase: (up) => up(/role\.active/) > 0 && up(/:regionserver/) > 0,
   spark: (up, all) => up(/role\.active/) > 0 && (all(/:spark/) > 0 || up(/:worker/) > 0),
   // The lab's topics have three replicas and `min.insync.replicas=2`.
   kafka: (up, all) => up(/^[kmvw]/) >= 2 && (all(/^[qm]/) === 0 || up(/^[qm]/) * 2 > all(/^[qm]/)),

@@ -85,6 +85,8 @@ const linesByEngine: Record<string, Record<string, string>> = {
     "map-count":
       "bootstrap check failure [1] of [1]: max virtual memory areas vm.max_map_count [65530] is too low, increase to at least [262144]",
   },
+  hive: { ...java, "bad-configuration": "Caused by: com.ctc.wstx.exc.WstxParsingException: Illegal character entity" },
+  hbase: { ...java, "bad-configuration": "ERROR [main] conf.Configuration: error parsing conf hbase-site.xml" },
   spark: { ...java, "bad-configuration": "org.apache.spark.SparkException: Invalid master URL: spark://sp1" },
   flink: {
     ...java,

@@ -13,7 +13,10 @@ import { createCounterRates } from "../../../main/engine/shared/views/counter-ra
 import { extractMetricSamples } from "../../../main/store/metric-samples";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 
-it.each(engines.map(({ id }) => id))("the first key metric of %s is a rate of work, summed over the servers", (id) => {
+// Hive counts no requests unless its metrics are turned on.
+const counting = engines.map(({ id }) => id).filter((id) => id !== "hive");
+
+it.each(counting)("the first key metric of %s is a rate of work, summed over the servers", (id) => {
   const assessment = buildCaseAssessment(`${id}/healthy`, 0);
   const metrics = listChartMetrics(assessment);
   const [first] = pickKeyMetrics(assessment, metrics);

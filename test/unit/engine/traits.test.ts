@@ -30,6 +30,8 @@ describe("outside an engine's folder", () => {
     "main/engine/shared/client-routing/routing.ts": ["postgresql"],
     "main/engine/shared/hadoop/": ["hdfs", "yarn"],
     "main/engine/shared/yarn-applications/": ["yarn"],
+    // Recognises servers of clusters that were never added, for which no engine runs.
+    "main/platform/dependents.ts": ["hbase", "hive"],
   };
 
   /** Finds an engine's code in a string or a pattern, and a comparison of `engine` with its ID. */

@@ -12,6 +12,8 @@ import { findPlatformGraph } from "../../../main/platform/graph";
 import { findUnapprovedChange } from "../../../main/platform/plan";
 import type { PlannedSteps } from "../../../main/engine/api/recovery";
 import { hdfs } from "../../../main/engine/hdfs";
+import { hive } from "../../../main/engine/hive";
+import { mysql } from "../../../main/engine/mysql";
 import { zookeeper } from "../../../main/engine/zookeeper";
 import { buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
 import { editCase } from "../../support/field-cases";
@@ -30,6 +32,21 @@ describe("a platform's outage", () => {
     expect(listRoots(explain(stoppedZooKeeper))).toEqual(["platform/Outage"]);
     expect(listRoots(explain(stoppedHdfs, stoppedZooKeeper))).toEqual(["platform/DependencyDown"]);
     expect(listRoots(explain(stoppedHdfs, editCase(zookeeper, "healthy").assess()))).toEqual(["platform/Outage"]);
+  });
+
+  it("has a dead primary as its cause, although most of that cluster runs", () => {
+    const failing = editCase(hive, "database-down").assess();
+    const withoutPrimary = editCase(mysql, "leader-killed").assess();
+    expect(listRoots(explain(failing, withoutPrimary))).toEqual(["platform/DependencyDown"]);
+    expect(listRoots(explain(failing, editCase(mysql, "healthy").assess()))).toContain("hive/NoMetastore");
+  });
+
+  it("takes a Patroni cluster for the PostgreSQL that another cluster names", () => {
+    const [patroni, warehouse] = [buildCaseCluster("patroni/healthy"), buildCaseCluster("hive/healthy")];
+    const database = `postgresql://${patroni.nodes[0].node}/hive`;
+    const members = warehouse.members.map((one) => ({ ...one, settings: { ...one.settings, database } }));
+    const graph = findPlatformGraph([patroni, { ...warehouse, members }], warehouse.clusterId);
+    expect(graph.listRequired(warehouse.clusterId)).toEqual([patroni]);
   });
 
   it("mentions other clusters only if some rely on it", () => {

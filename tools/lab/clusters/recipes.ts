@@ -10,10 +10,12 @@ import { flink, flink1 } from "./flink";
 import { flinkYarn, flinkYarnSession } from "./flink-yarn";
 import { hadoop } from "./hadoop";
 import { hadoop2 } from "./hadoop-2";
+import { hbase } from "./hbase";
 import { hdfs } from "./hdfs";
 import { hdfsByHand } from "./hdfs-by-hand";
 import { hdfsFederated } from "./hdfs-federated";
 import { hdfsKerberos } from "./hdfs-kerberos";
+import { hadoopStack, hive } from "./hive";
 import { kafka, kafka2, kafkaCombined, kafkaZooKeeper } from "./kafka";
 import { galera, mariadb, mariadbCopies, mariadbWithPercona } from "./mariadb";
 import { monitoring } from "./monitoring";
@@ -71,6 +73,9 @@ export const clusterRecipes: readonly ClusterRecipe[] = [
   yarn,
   hadoop,
   hadoop2,
+  hbase,
+  hive,
+  hadoopStack,
   flink,
   flink1,
   flinkYarn,

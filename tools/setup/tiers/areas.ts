@@ -18,7 +18,7 @@ const areasByPath: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^test\/(unit|recordings|fixtures|windows)\/|^test\/.*\.ts$|^tools\/(bench|drill|record|walk|wine)\//, []],
   [/^main\/engine\/shared\/postgresql-server\//, ["postgresql", "patroni"]],
   [/^main\/engine\/shared\/redis-server\//, ["redis-cluster", "redis-replication", "redis-sentinel"]],
-  [/^main\/engine\/shared\/(hadoop|daemons|yarn-applications)\//, ["hdfs", "yarn", "flink", "spark"]],
+  [/^main\/engine\/shared\/(hadoop|daemons|yarn-applications)\//, ["hdfs", "yarn", "flink", "spark", "hbase", "hive"]],
   [/^main\/(engine|assess|backups|discover|investigate|load|logs|verify)\//, ["engines", "core"]],
   [
     /^main\/(recovery|monitor|core|automatic|credentials|inventory|ipc|leaders|maintenance|platform|preflight|team)\//,

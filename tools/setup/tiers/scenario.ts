@@ -26,7 +26,7 @@ export function getFileStem(file: string): string {
  * time out.
  */
 export function isJvmTestFile(file: string): boolean {
-  return /hdfs|yarn|hadoop|kafka|cassandra|flink|spark|elasticsearch|by-rack/.test(file);
+  return /hdfs|yarn|hadoop|hbase|hive|kafka|cassandra|flink|spark|elasticsearch|by-rack/.test(file);
 }
 
 /** Whether `npm run test:lab ENGINE` runs a scenario: by its file's name, by its title, or else by the names of its suites. */

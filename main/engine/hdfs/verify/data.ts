@@ -73,7 +73,12 @@ function createScannerUnit(dataNode: DataNode, { send }: DataIo): DataUnit {
       await send(node, { kind: "http", login, method: "GET", path: "/blockScannerReport" }),
     );
     if (status !== 200) throw new ValueUnavailableError(createMessage("probe/answered-status", { status }));
-    const settings = await createHadoopSettingSource("hdfs", dataNode, login, send).readRunning?.();
+    const settings = await createHadoopSettingSource(
+      ["core-site.xml", "hdfs-site.xml"],
+      dataNode,
+      login,
+      send,
+    ).readRunning?.();
     // The setting's value 0 selects the default.
     return assessScannerReport(
       body,

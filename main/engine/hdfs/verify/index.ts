@@ -24,7 +24,7 @@ export const hdfsComparison: EngineComparison<HdfsSnapshot> = {
   listSettingSources: ({ daemons }, send) =>
     daemons.map((daemon) =>
       createHadoopSettingSource(
-        "hdfs",
+        ["core-site.xml", "hdfs-site.xml"],
         daemon,
         daemon.kind === "zkfc" ? null : buildHdfsHttpLogin(daemon.memberConfig),
         send,

@@ -5,7 +5,7 @@ import type { ConfirmedOrSuspectedProblem, HealthRule } from "../../api/rules";
 import type { ShortfallKind } from "../../api/safety";
 import { isMemberStateUnknown } from "../process/member-process";
 import type { BaseDaemonStatus } from "./daemon-state";
-import type { DaemonEngine } from "./messages";
+import type { MasterEngine } from "./messages";
 
 type Master = BaseDaemonStatus<unknown>;
 
@@ -30,7 +30,7 @@ export function classifyNonStandby({ memberState }: Master): ShortfallKind {
 
 /** Returns a blocker if a master was not read or is not monitored, because it may be active. */
 export function checkMastersRead(
-  engine: DaemonEngine,
+  engine: MasterEngine,
   masters: readonly Master[],
   unmonitored: readonly string[] = [],
 ): Message | null {
@@ -39,14 +39,14 @@ export function checkMastersRead(
   return members === "" ? null : createMessage(`${engine}/not-all-seen`, { members });
 }
 
-export function checkOnlyActive(engine: DaemonEngine, masters: readonly Master[], member: string): Message | null {
+export function checkOnlyActive(engine: MasterEngine, masters: readonly Master[], member: string): Message | null {
   const unread = checkMastersRead(engine, masters);
   if (unread !== null || findActiveMaster(masters)?.member === member) return unread;
   return createMessage(`${engine}/not-the-one-active`, { member, active: joinMemberNames(listActiveMasters(masters)) });
 }
 
 export function detectNoActiveMaster(
-  engine: DaemonEngine,
+  engine: MasterEngine,
   masters: readonly Master[],
   listUnmonitored: () => readonly string[],
 ): readonly ConfirmedOrSuspectedProblem[] {

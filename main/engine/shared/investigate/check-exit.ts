@@ -12,7 +12,7 @@ import { explainPathError } from "./system-errors";
 export type ExitCures = Readonly<Record<string, readonly string[]>>;
 
 const shutdownRequestPattern =
-  /received (?:smart|fast|immediate) shutdown request|User requested shutdown|Received SIG(?:TERM|INT)|Normal shutdown|Received SHUTDOWN from|RECEIVED SIGNAL (?:15|TERM)|due to signal SIGTERM|received (?:signal|terminated signal)|Announcing shutdown|\] stopping \.\.\.$|^systemd\[\d+\]: Stopping /i;
+  /received (?:smart|fast|immediate) shutdown request|User requested shutdown|Received SIG(?:TERM|INT)|Normal shutdown|Received SHUTDOWN from|RECEIVED SIGNAL (?:15|TERM)|due to signal SIGTERM|received (?:signal|terminated signal)|Announcing shutdown|\] stopping \.\.\.$|STOPPED: Shutdown hook|^systemd\[\d+\]: Stopping /i;
 /** A server that still logs this long after a shutdown request did not follow it. */
 const maxShutdownMs = 10 * 60_000;
 

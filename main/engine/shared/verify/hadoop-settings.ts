@@ -5,7 +5,6 @@ import { quoteShellArgs } from "../../../ssh/quote";
 import { parseHadoopConfiguration } from "../hadoop/configuration";
 import { parseJsonObject } from "../../../probe/parse/json";
 import { buildSiteXmlFilterScript } from "../hadoop/site-filter";
-import { listSiteFilePaths } from "../hadoop/start-files/probes";
 import type { SendQuery, SettingChange, SettingSource, SettingValues } from "./api";
 import { correctInFile } from "./instructions";
 import { filterSettings, locateFile } from "./setting-values";
@@ -14,7 +13,7 @@ interface HadoopDaemon {
   readonly member: string;
   readonly node: string;
   readonly kind: string;
-  readonly memberConfig: Parameters<typeof listSiteFilePaths>[1];
+  readonly memberConfig: { readonly settings: { readonly configurationDirectory: string; readonly control: string } };
 }
 
 /** Only settings with such names leave a host's files. They hold numbers, flags and class names. */
@@ -34,16 +33,19 @@ function formatProperty(name: string, value: string): string {
   return `<property><name>${name}</name><value>${text}</value></property>`;
 }
 
-/** `login` is null for a daemon that has no web server. */
+/** `names` lists the site files, with the service's own last. `login` is null for a daemon whose web server is not asked. */
 export function createHadoopSettingSource(
-  engine: "hdfs" | "yarn",
+  names: readonly [...string[], string],
   { member, node, kind, memberConfig }: HadoopDaemon,
   login: HttpLogin | null,
   send: SendQuery,
 ): SettingSource {
+  const ownFile = names.at(-1) ?? "";
   const readFile = async (): Promise<SettingValues> => {
-    const paths = listSiteFilePaths(engine, memberConfig).map((path) => locateFile(memberConfig, path));
-    const script = `${buildSiteXmlFilterScript(filePatterns)}\nif [ -r ${quoteShellArgs(paths.slice(0, 1))} ]; then hx_read "" ${quoteShellArgs(paths)}; else echo unread core-site.xml; fi`;
+    const paths = names.map((name) =>
+      locateFile(memberConfig, `${memberConfig.settings.configurationDirectory}/${name}`),
+    );
+    const script = `${buildSiteXmlFilterScript(filePatterns)}\nif [ -r ${quoteShellArgs(paths.slice(0, 1))} ]; then hx_read "" ${quoteShellArgs(paths)}; else echo unread ${names[0]}; fi`;
     const configuration = parseHadoopConfiguration(await send(node, { kind: "read", script }));
     if (configuration.unread.length > 0)
       throw new ValueUnavailableError(
@@ -55,7 +57,7 @@ export function createHadoopSettingSource(
   /** The file that the daemon took each value from, such as `core-site.xml` or `hdfs-default.xml`. */
   let resources: SettingValues = new Map();
   const correct = (change: SettingChange) => {
-    const usual = /^(dfs|yarn)\./.test(change.setting) ? `${engine}-site.xml` : "core-site.xml";
+    const usual = /^(dfs|yarn)\./.test(change.setting) || names.length === 1 ? ownFile : "core-site.xml";
     const name = /^[\w-]+-site\.xml$/.exec(resources.get(change.setting) ?? "")?.[0] ?? usual;
     return correctInFile(node, `${memberConfig.settings.configurationDirectory}/${name}`, change, formatProperty);
   };

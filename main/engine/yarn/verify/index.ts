@@ -18,5 +18,12 @@ export const yarnComparison: EngineComparison<YarnSnapshot> = {
     },
   },
   listSettingSources: ({ daemons }, send) =>
-    daemons.map((daemon) => createHadoopSettingSource("yarn", daemon, buildYarnHttpLogin(daemon.memberConfig), send)),
+    daemons.map((daemon) =>
+      createHadoopSettingSource(
+        ["core-site.xml", "yarn-site.xml"],
+        daemon,
+        buildYarnHttpLogin(daemon.memberConfig),
+        send,
+      ),
+    ),
 };

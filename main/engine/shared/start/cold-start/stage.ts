@@ -53,6 +53,7 @@ export interface StartStage<M> {
   readonly joinsLast?: boolean;
   /** The default is the data in the engine's facts about a start. */
   readonly readData?: (member: M) => MemberData;
+  /** Without it, the engine knows no positions, and the plan names only the members that may lack data. */
   readonly formatPosition?: (position: LogPosition, member: M) => string;
   /** The last step's postconditions become part of the goal. A blocker leaves only this member stopped. */
   readonly planStart: (member: M, turn: StartTurn<M>) => PartialRecoveryPlan;

@@ -108,7 +108,8 @@ function planStage<M extends MemberWithProcess>(
   const { rule, isFormed = false } = stage;
   const order = orderStarts(candidates, rule, isFormed);
   const seen = candidates.filter(({ state }) => state !== "unknown");
-  const positions = rule.kind === "any" || isFormed ? [] : describePositions(seen, stage.formatPosition);
+  const described = stage.formatPosition ? seen : seen.filter(({ data }) => data.kind !== "present");
+  const positions = rule.kind === "any" || isFormed ? [] : describePositions(described, stage.formatPosition);
   const unseen = joinMembers(candidates.filter((one) => !seen.includes(one)));
   const reasons = [
     ...(unseen === "" ? [] : [createMessage("outage/unseen", { members: unseen })]),

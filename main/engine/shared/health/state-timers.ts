@@ -1,4 +1,4 @@
-/** Measures how long states have lasted, which Spark does not report. A state that a poll does not measure has ended. */
+/** Measures how long states have lasted, where the server does not report it. A state that a poll does not measure has ended. */
 export interface StateTimers {
   readonly nowMs: number;
   measureMs(state: string, seenAtMs?: number): number;

@@ -1,0 +1,212 @@
+import { createMessage } from "../../../../contract/i18n/message";
+import type { CheckResult, EngineDiagnostics, Inquiry, InvestigatedServer } from "../../api/investigation";
+import { listLogDirectory, listZooKeeperLinks } from "../../shared/hadoop/investigations";
+import { createCause, selectLeaders, selectNamedIn } from "../../shared/investigate/causes";
+import { checkExit } from "../../shared/investigate/check-exit";
+import { checkHostReachable } from "../../shared/investigate/check-host";
+import { checkLinks, type Link } from "../../shared/investigate/check-link";
+import { checkLogs, type LogSign } from "../../shared/investigate/check-logs";
+import { declareInvestigations } from "../../shared/investigate/declare";
+import { checkPortConflict } from "../../shared/network/port-conflict";
+import { findOutputBesideLog, listExitChecks } from "../../shared/process/exit-checks";
+import { abortReasons, hdfsErrors, longPausePattern } from "../logs";
+import { getValue } from "../probes";
+import { parseStartupStage } from "../readings/rpc";
+import { buildRpcCall, getSiteFile, type hbaseSettings } from "../settings";
+import { findDaemon, isLostUnnoticed, type HbaseSnapshot } from "../snapshot";
+import { checkAbort } from "./abort";
+
+type HbaseInquiry = Inquiry<HbaseSnapshot>;
+
+const state = (...causes: Parameters<typeof createCause>): Promise<CheckResult> =>
+  Promise.resolve({ causes: [createCause(...causes)] });
+
+/** No recovery of HBase helps until HDFS works again. */
+const hdfsSigns = hdfsErrors.map((sign): LogSign => ({ ...sign, describe: () => ({ recoveries: [] }) }));
+const openingSigns = [
+  ...hdfsSigns,
+  ...abortReasons.filter(({ code }) => /coprocessor|corrupt-file|codec|class-missing/.test(code)),
+];
+
+function selectRunning(kind: "master" | "regionserver") {
+  return ({ snapshot, servers }: HbaseInquiry): readonly InvestigatedServer[] =>
+    servers.filter(({ member, isStopped }) => !isStopped && findDaemon(snapshot, member)?.kind === kind);
+}
+
+function checkAllStopped(daemons: "masters" | "servers") {
+  return ({ snapshot }: HbaseInquiry): Promise<CheckResult> =>
+    snapshot[daemons].every(({ memberState }) => memberState.kind === "stopped")
+      ? state(`hbase/cause.${daemons}-stopped`, {}, { repair: null })
+      : Promise.resolve({});
+}
+
+/** A backup takes over only when the session of the Master that died has expired. */
+function checkElectionWait({ snapshot: { masters }, finding, nowMs }: HbaseInquiry): Promise<CheckResult> {
+  const backup = masters.find(({ memberState }) => memberState.kind === "standby");
+  const timeoutMs = backup?.memberConfig.settings.sessionTimeoutMs ?? 0;
+  const isWaiting =
+    masters.some(({ memberState: { kind } }) => kind === "stopped" || kind === "hung") &&
+    nowMs - finding.firstSeenAt < timeoutMs;
+  return backup !== undefined && isWaiting
+    ? state("hbase/cause.election-wait", { member: backup.member, timeoutMs })
+    : Promise.resolve({});
+}
+
+function listZooKeeperLinksOfSubject({ snapshot, finding }: HbaseInquiry): readonly Link[] {
+  const daemon = findDaemon(snapshot, String(finding.facts["member"]));
+  return daemon === null ? [] : listZooKeeperLinks(daemon.member, daemon.memberConfig.settings.zooKeepers);
+}
+
+function listMasterLink({ snapshot: { leader }, finding }: HbaseInquiry): readonly Link[] {
+  const [host, port] = leader?.addresses[0]?.split(",") ?? [];
+  const from = String(finding.facts["member"]);
+  return host === undefined
+    ? []
+    : [{ from, to: leader?.member, host, port: Number(port), listenSetting: "hbase.master.ipc.address" }];
+}
+
+/** The stage is no cause, but shows whether a slow start advances. */
+async function reportStartupStage({ snapshot: { starting }, read }: HbaseInquiry): Promise<CheckResult> {
+  if (starting === null || starting.master.memberConfig.settings.kerberos) return {};
+  const { member, node, memberConfig } = starting.master;
+  const ask = buildRpcCall(memberConfig, "GetClusterStatus", { tasks: true });
+  const stage = await read(node, { ask, parse: parseStartupStage, maxBytes: 64 << 20 });
+  return stage.kind === "value"
+    ? { lastErrors: [{ member, at: null, text: stage.value }] }
+    : { unread: [stage.reason] };
+}
+
+const startSigns: readonly LogSign[] = [
+  ...hdfsSigns,
+  {
+    code: "hbase/cause.system-table-offline",
+    pattern:
+      /(?<table>hbase:(?:meta|namespace))\S* is NOT online; state=\{(?<region>\w+) .{0,300}ServerCrashProcedures=false/,
+  },
+  {
+    code: "hbase/cause.waits-for-servers",
+    pattern: /Waiting on regionserver count=(?<count>\d+);.{0,40}min=(?<wanted>\d+)/,
+    describe: ({ count, wanted }) => (Number(count) < Number(wanted) ? {} : null),
+  },
+];
+
+function checkSessionWait({ snapshot }: HbaseInquiry): Promise<CheckResult> {
+  const lost = snapshot.servers.filter(isLostUnnoticed);
+  const [first] = lost;
+  if (first === undefined) return Promise.resolve({});
+  const members = lost.map(({ member }) => member).join(", ");
+  return state("hbase/cause.session-wait", { members, timeoutMs: first.memberConfig.settings.sessionTimeoutMs });
+}
+
+/** A recovery that has logged no known error and is not overdue needs no other explanation. */
+function checkReplayInTime({ finding }: HbaseInquiry): Promise<CheckResult> {
+  return finding.level === "critical" ? Promise.resolve({}) : state("hbase/cause.replaying", {}, { repair: null });
+}
+
+function listProcedures({ snapshot: { procedures } }: HbaseInquiry): Promise<CheckResult> {
+  const unread = (procedures ?? [])
+    .slice(0, 3)
+    .map(({ type, id }) => createMessage("hbase/procedure-runs", { type, id: String(id) }));
+  return Promise.resolve({ unread });
+}
+
+function checkStoreFiles({ snapshot, finding }: HbaseInquiry): Promise<CheckResult> {
+  const server = findDaemon(snapshot, String(finding.facts["member"]));
+  const [files, limit] = [
+    getValue(server?.readings.server)?.maxStoreFiles ?? 0,
+    server?.memberConfig.settings.blockingStoreFiles ?? 0,
+  ];
+  return files > limit ? state("hbase/cause.store-files", { ...finding.facts, files, limit }) : Promise.resolve({});
+}
+
+const exitChecks = [
+  checkAbort,
+  ...listExitChecks<HbaseSnapshot>("hbase", [checkExit()], {
+    findOutputFile: (snapshot, member) =>
+      findOutputBesideLog(findDaemon(snapshot, member)?.memberConfig.settings.logFile),
+  }),
+];
+
+const regionChecks = [
+  checkLogs({
+    of: selectRunning("regionserver"),
+    signs: openingSigns,
+    failure: /Failed (?:to )?open|Failed log splitting|log splitting of \S+ failed/,
+  }),
+  checkLogs({ of: selectLeaders, signs: openingSigns, failure: /STUCK Region-In-Transition/ }),
+  listProcedures,
+];
+
+export const hbaseDiagnostics: EngineDiagnostics<typeof hbaseSettings, HbaseSnapshot> = {
+  listFiles: (memberConfig) => ({
+    directories: listLogDirectory(memberConfig.settings),
+    configuration: [getSiteFile(memberConfig), `${memberConfig.settings.configurationDirectory}/hbase-env.sh`],
+  }),
+  investigations: declareInvestigations<HbaseSnapshot>("hbase", {
+    DaemonStopped: exitChecks,
+    KeepsRestarting: exitChecks,
+    NoActiveMaster: [checkAllStopped("masters"), checkElectionWait, checkLogs({ of: selectRunning("master") })],
+    MasterStarting: [
+      checkLogs({
+        signs: startSigns,
+        endedBy:
+          /Finished waiting on RegionServer count|Starting the Region procedure store|Recovered RegionProcedureStore/,
+      }),
+      checkLogs({ of: selectRunning("regionserver"), signs: openingSigns }),
+      reportStartupStage,
+    ],
+    NoZooKeeper: [checkLinks(listZooKeeperLinksOfSubject)],
+    NoRegionServer: [checkAllStopped("servers"), checkLogs({ of: selectRunning("regionserver") })],
+    RegionServerDead: [
+      checkHostReachable,
+      checkPortConflict("hbase"),
+      checkAbort,
+      checkLinks(listZooKeeperLinksOfSubject),
+    ],
+    RegionServerNotRegistered: [
+      checkLinks(listZooKeeperLinksOfSubject),
+      checkLinks(listMasterLink),
+      checkLogs({
+        signs: [...hdfsSigns, ...abortReasons],
+        failure: /error telling master we are up|reportForDuty failed/,
+      }),
+    ],
+    RegionsRecovering: [checkSessionWait, ...regionChecks, checkReplayInTime],
+    RegionsStuck: regionChecks,
+    LongPause: [
+      checkLogs({
+        signs: [
+          { code: "hbase/cause.paused", pattern: longPausePattern, within: /GC pool '.{1,60}' had collection/ },
+          { code: "hbase/cause.host-paused", pattern: longPausePattern, within: /No GCs detected/ },
+        ],
+        failure: longPausePattern,
+        isLoggedOnce: true,
+      }),
+    ],
+    WritesBlocked: [checkLogs({ signs: hdfsSigns, failure: /Over memstore limit|Blocking updates/ }), checkStoreFiles],
+    CallsRejected: [checkLogs({ signs: hdfsSigns, failure: /responseTooSlow/ })],
+    ReplicationBehind: [
+      checkLogs({
+        of: selectNamedIn("members"),
+        signs: [
+          {
+            code: "hbase/cause.peer-table-missing",
+            pattern: /(?:TableNotFound|NoSuchColumnFamily)Exception/,
+            within: /[Rr]eplicat/,
+          },
+          {
+            code: "hbase/cause.peer-zookeeper",
+            pattern:
+              /replicationSource.{0,400}(?:Connection refused|ConnectionLoss|Could not connect to Peer ZK|Unable to (?:read|get) .{0,40}cluster)/,
+          },
+        ],
+        failure: /Can't replicate|replicationSource/,
+      }),
+    ],
+    RegionsClosed: "states-its-cause",
+    RegionHoles: [checkLogs({ of: selectLeaders, failure: /CatalogJanitor: .{0,40}hole=/ })],
+    RegionOverlaps: [checkLogs({ of: selectLeaders, failure: /CatalogJanitor: .{0,2000}overlap=/ })],
+    RegionsOnUnknownServers: "states-its-cause",
+    TwoActiveMasters: "states-its-cause",
+  }),
+};

@@ -1,0 +1,85 @@
+import en from "./messages.en.json";
+import zhCN from "./messages.zh-CN.json";
+import { defineEngine } from "../api/engine";
+import { createConditionEvaluator } from "../api/recovery";
+import { groupDaemonsByKind } from "../shared/daemons/daemon-groups";
+import { daemonMessages } from "../shared/daemons/messages";
+import { mergeWithSharedMessages } from "../shared/messages";
+import { hbaseDiagnostics } from "./diagnostics";
+import { hbaseDiscovery } from "./discovery";
+import { hbaseComparison } from "./drift";
+import { assessHbaseFailureImpact } from "./failure-impact";
+import { daemonRules } from "./health/daemons";
+import { regionRules } from "./health/regions";
+import { hbaseLogs } from "./logs";
+import { createHbaseProbes } from "./probes";
+import { hbaseEvaluators } from "./recovery/conditions";
+import { assignRegions, recoverUnknownServers, returnServer, runBalancer } from "./recovery/regions";
+import { failoverMaster, restartDaemon, rollingRestart } from "./recovery/restart";
+import { startCluster, stopCluster } from "./recovery/whole-cluster";
+import { hbaseSafetyFacts } from "./safety";
+import { hbaseSettings, listHbaseDependencies, serviceNames } from "./settings";
+import { buildHbaseSnapshot, findDaemon } from "./snapshot";
+import { assessHbaseTolerance } from "./tolerance";
+import { traits } from "./traits";
+import { assessHbaseBalance } from "./views/balance";
+import { assessHbaseConsistency } from "./views/consistency";
+import { listHbaseMembers } from "./views/members";
+
+/** The engine for Apache HBase in distributed mode. */
+export const hbase = defineEngine({
+  id: "hbase",
+  settings: hbaseSettings,
+  messages: mergeWithSharedMessages("hbase", { en, "zh-CN": zhCN }, daemonMessages),
+  traits,
+  startRank: 60,
+  discovery: hbaseDiscovery,
+  keyMetrics: ["figure.requests", "figure.regions", "figure.inTransition", "figure.compactionQueue"],
+  probes: createHbaseProbes,
+  snapshot: buildHbaseSnapshot,
+  versions: {
+    products: { HBase: { reads: ["2.2", "2.6"], recovers: ["2.2", "2.6"] } },
+    reported: ({ leader, starting }) => {
+      const { member = "", readings } = leader ?? starting?.master ?? {};
+      const status = readings?.status;
+      return status?.kind === "value"
+        ? [{ member, product: "HBase", version: status.value.version, evidence: status.evidence.id }]
+        : [];
+    },
+    // Only the active Master tells the version, so a daemon that is down must be startable without it.
+    isVersionIndependent: (action, target, snapshot) =>
+      action === restartDaemon.action
+        ? ["stopped", "hung"].includes(findDaemon(snapshot, target)?.memberState.kind ?? "")
+        : [startCluster, stopCluster].some((one) => one.action === action),
+  },
+  remember: ({ memory }) => memory,
+  members: listHbaseMembers,
+  drawing: ({ daemons }) => ({
+    figures: ["hbase/figure.regions"],
+    parts: groupDaemonsByKind(serviceNames, daemons).filter((part) => part.members.length > 0),
+  }),
+  dependencies: listHbaseDependencies,
+  health: [...daemonRules, ...regionRules],
+  balance: assessHbaseBalance,
+  consistency: assessHbaseConsistency,
+  comparison: () => hbaseComparison,
+  tolerance: assessHbaseTolerance,
+  failureImpact: assessHbaseFailureImpact,
+  logs: hbaseLogs,
+  diagnostics: hbaseDiagnostics,
+  recoveries: [
+    startCluster,
+    restartDaemon,
+    failoverMaster,
+    rollingRestart,
+    runBalancer,
+    returnServer,
+    assignRegions,
+    recoverUnknownServers,
+    stopCluster,
+  ],
+  safety: hbaseSafetyFacts,
+  // It includes every restart, and the failover if there is a backup Master.
+  preflight: { routine: [rollingRestart.action] },
+  evaluateCondition: createConditionEvaluator(hbaseEvaluators),
+});

@@ -1,0 +1,15 @@
+# shellcheck shell=sh
+# Finds an HBase daemon's configuration directory among the candidates, and prints it with the host's names and the wanted properties.
+#   ROOT DAEMON_SCRIPT CANDIDATE...
+root=$1
+[ ! -x "$root$2" ] || echo "script $2"
+shift 2
+echo "name $(hostname)"
+echo "name $(hostname -f 2>/dev/null)"
+for directory; do
+  [ -r "$root$directory/hbase-site.xml" ] || continue
+  echo "directory $directory"
+  hx_read "$root" "$root$directory/hbase-site.xml"
+  break
+done
+exit 0
