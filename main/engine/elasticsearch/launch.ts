@@ -54,6 +54,8 @@ export function detectServiceControl(
   server: HostProcess,
   installation: Installation,
 ): ServiceControl {
+  // The launcher's own entry takes its child for a second server in the unit.
+  if (server.service.kind !== "plain") return server.service;
   const { home, configFile, started } = installation;
   const args = installation.args ?? ["-d"];
   const directoryArgument = server.argv.find((arg) => /^-D(?:es|opensearch)\.path\.conf=/.test(arg));

@@ -1,6 +1,7 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("elasticsearch", {
+  "no-verification": ["elasticsearch/title"],
   "split-brain": ["elasticsearch/TwoMasters"],
   "run-effect": [
     "elasticsearch/ReplicasUnassigned",

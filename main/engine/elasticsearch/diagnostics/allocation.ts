@@ -147,6 +147,11 @@ const knownDeciders: readonly (readonly [decider: string, code: MessageCode, act
   ["node_version", "elasticsearch/cause.older-node"],
 ];
 
+/** Replaces the ID in `failed shard on node [Vo1npEWQRJCwF34LqH-N4g]`. */
+function nameNodesIn(snapshot: SearchSnapshot, text: string): string {
+  return text.replaceAll(/(?<=node )\[([\w-]{22})\]/g, (_whole, id: string) => nameNode(snapshot, id));
+}
+
 function explainRefusal(
   snapshot: SearchSnapshot,
   shard: Shard,
@@ -156,7 +161,13 @@ function explainRefusal(
   const known = knownDeciders.find(([name]) => node.refusals.some(({ decider }) => decider === name));
   const { decider = "", said = "" } = node.refusals.find((one) => one.decider === known?.[0]) ?? node.refusals[0] ?? {};
   const member = nameNode(snapshot, node.id);
-  const facts = { shard: formatShard(shard), index: shard.index, member, decider, failure };
+  const facts = {
+    shard: formatShard(shard),
+    index: shard.index,
+    member,
+    decider,
+    failure: nameNodesIn(snapshot, failure),
+  };
   const quotes = decider === "max_retry" ? [] : [{ member: snapshot.master?.member ?? member, at: null, text: said }];
   const [, code = "elasticsearch/cause.refused", action] = known ?? [];
   if (decider === "enable" && said.includes("index setting"))

@@ -69,6 +69,7 @@ const twoMasters: SearchRule = {
 const stateNotRecovered: SearchRule = {
   code: "elasticsearch/StateNotRecovered",
   level: "critical",
+  explains: ["elasticsearch/NodePartlyRead"],
   find: ({ master, view }) =>
     master !== null && view?.blockIds.includes(blockIds.stateNotRecovered) === true
       ? [{ subject: { kind: "cluster" }, facts: { member: master.member }, evidence: [master.view.evidence.id] }]

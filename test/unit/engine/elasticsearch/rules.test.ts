@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { elasticsearch } from "../../../../main/engine/elasticsearch";
+import { detectServiceControl, locateInstallation } from "../../../../main/engine/elasticsearch/launch";
 import { explainUnassignedCopy } from "../../../../main/engine/elasticsearch/diagnostics/allocation";
-import { locateInstallation } from "../../../../main/engine/elasticsearch/launch";
 import { nodeFileFilter, parseNodeFile } from "../../../../main/engine/elasticsearch/node-file";
 import { computeMinFreeBytes } from "../../../../main/engine/elasticsearch/readings/cluster-settings";
 import { parseExplanation } from "../../../../main/engine/elasticsearch/readings/explanation";
@@ -182,4 +182,12 @@ describe("the allocator's answer", () => {
     });
     expect(cause.message.facts.failure).toBe("MapperParsingException[failed to parse …");
   });
+});
+
+it("controls a node of version 8 by its unit, although its launcher is the unit's main process", () => {
+  const unit = { kind: "systemd", unit: "elasticsearch.service" };
+  const launcher = { pid: 7, argv: ["java", "org.elasticsearch.launcher.CliToolLauncher"], service: { kind: "plain" } };
+  const server = { pid: 8, parentPid: 7, argv: ["java"], workingDirectory: "/", service: unit };
+  const installation = locateInstallation("elasticsearch", server, [{ ...launcher, workingDirectory: "/" }, server]);
+  expect(detectServiceControl("elasticsearch", server, installation)).toBe(unit);
 });
