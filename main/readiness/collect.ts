@@ -74,6 +74,7 @@ async function readPlanFacts(deps: ReadinessDeps, cluster: Cluster): Promise<Pla
     return {
       preflight,
       clients: engine.describeClients?.(snapshot) ?? { kind: "by-protocol" },
+      failoverTools: engine.listFailoverTools?.(snapshot) ?? [],
       startingReadOnly: engine.listStartingReadOnly?.(snapshot) ?? [],
     };
   });

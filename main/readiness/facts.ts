@@ -38,6 +38,7 @@ export interface PlanFacts {
   readonly clients: ClientPath;
   /** The members that refuse writes after a restart, whatever their role was. */
   readonly startingReadOnly: readonly string[];
+  readonly failoverTools: readonly string[];
 }
 
 export interface ReadinessFacts extends ObservedCluster {

@@ -33,7 +33,8 @@ export function startSurvey(deps: Services): Survey {
 
   const observe = memoize(async (cluster: Cluster): Promise<ObservedCluster> => {
     const own = dependencies.filter(({ from }) => from === cluster.clusterId);
-    const isMonitored = (engine: string): boolean => own.some(({ on }) => deps.findCluster(on)?.engine === engine);
+    const isMonitored = (engine: string): boolean =>
+      rows.some((row) => own.some(({ on }) => on === row.clusterId) && [row.engine, row.provides].includes(engine));
     const named = rows.find(({ clusterId }) => clusterId === cluster.clusterId)?.dependencies ?? [];
     const unmonitored = named.filter(({ engine, hosts }) => hosts.length > 0 && !isMonitored(engine));
     return { ...(await pollCluster(deps, cluster, own)), unmonitored };

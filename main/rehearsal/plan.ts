@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { createMessage, type Message, type MessageParam } from "../../contract/i18n/message";
 import { rankWarnings } from "../../contract/logic/plan-facts";
-import { isSharedMessage } from "../../contract/logic/traits";
+import { hasTrait, isSharedMessage } from "../../contract/logic/traits";
 import type { Cluster } from "../../contract/model/inventory";
 import type { Plan } from "../../contract/model/recovery";
 import type { RehearsalPlan } from "../../contract/model/rehearsal";
@@ -26,13 +26,14 @@ export async function draftRehearsal(
   cluster: Cluster,
   target?: string,
 ): Promise<RehearsalDraft | Refusal> {
-  const { snapshot, route, fault, leaders } = await deps.getEngineForCluster(cluster).open(async (engine) => {
+  const { snapshot, route, fault, leaders, traits } = await deps.getEngineForCluster(cluster).open(async (engine) => {
     const seen = (await deps.observer.observe(engine, cluster)).snapshot;
     const observation = createSnapshotConditionChecker(engine, seen);
     return {
       snapshot: seen as unknown,
       route: chooseRoute(engine, seen, target),
       fault: findCriticalFinding(observation.describeSuccess()),
+      traits: engine.traits,
       leaders: observation.listLeaders(),
     };
   });
@@ -44,6 +45,8 @@ export async function draftRehearsal(
   const response = await deps.runner.plan(cluster, route.action, route.target);
   if (response.state === "refused") return response;
   if (response.plan.risk === "R3") return { objections: describeRiskToData(response.plan) };
+  const stranded = response.plan.warnings.filter(({ code }) => hasTrait(traits, code, "cannot-follow"));
+  if (stranded.length > 0) return { objections: stranded };
   const obstacles = removeDuplicates([
     ...route.wayBack.blockers,
     ...(await listRestartObstacles(deps, cluster, route, snapshot)),

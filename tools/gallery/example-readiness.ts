@@ -51,6 +51,7 @@ export function buildCaseFacts(clusterId: string, nowMs: number): ReadinessFacts
         preflight: { clusterId, name: cluster.name, takenAt: nowMs, problems: [], recoveries },
         clients: needsAddress ? { kind: "no-address", routers: "" } : { kind: "by-protocol" },
         startingReadOnly: [],
+        failoverTools: [],
       },
     },
     boots: cluster.members.map(({ member, node }) => ({ member, node, conditions: [{ value: { isMet: true } }] })),

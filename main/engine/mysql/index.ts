@@ -3,6 +3,7 @@ import { createConditionEvaluator } from "../api/recovery";
 import { mysqlBackups } from "./backups";
 import { addressCheckMessages, withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { clientRoutingMessages, withClientRouting } from "../shared/client-routing/with-client-routing";
+import { listHaManagers } from "../shared/safety/other-managers";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { mysqlAddressCheck } from "./advertised-addresses";
 import { computeMysqlBalance } from "./views/balance";
@@ -78,6 +79,7 @@ export const mysql = defineEngine(
         backups: mysqlBackups,
         recoveries: mysqlRecoveries,
         safety: mysqlSafety,
+        listFailoverTools: ({ servers }) => listHaManagers(servers),
         listStartingReadOnly: ({ servers }) =>
           servers.filter((server) => willStartReadOnly(server) === true).map(({ member }) => member),
         preflight: mysqlPreflight,

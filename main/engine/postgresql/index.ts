@@ -10,6 +10,7 @@ import { postgresqlLogs } from "./logs";
 import { listPostgresqlMembers } from "./views/members";
 import { clientRoutingMessages, withClientRouting } from "../shared/client-routing/with-client-routing";
 import { postgresqlClientRoutingAdapter } from "./client-routing";
+import { listHaManagers } from "../shared/safety/other-managers";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { postgresqlServerMessages } from "../shared/postgresql-server/messages";
 import { postgresqlPreflight } from "./preflight";
@@ -65,6 +66,7 @@ export const postgresql = defineEngine(
     messages,
     traits,
     discovery: postgresqlDiscovery,
+    listFailoverTools: ({ servers }) => listHaManagers(servers),
     keyMetrics: ["figure.transactions", "figure.lagBytes", "figure.connections", "figure.longestTransaction"],
     probes: createPostgresqlProbes,
     snapshot: buildPostgresClusterSnapshot,

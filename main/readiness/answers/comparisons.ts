@@ -89,13 +89,21 @@ export function answerSettings({ cluster, drift }: ReadinessFacts): Verdict {
   return { ...found, answer: "yes", summary: createMessage("readiness/short.yes") };
 }
 
+/** The other entries are a successor's shortfalls, which have a code in place of a setting's name. */
+function isAboutSetting({ details }: DriftEntry): boolean {
+  return details.some(({ facts }) => facts["shortfall"] === undefined || facts["setting"] !== undefined);
+}
+
 function buildDriftRisk(cluster: Cluster, entries: readonly DriftEntry[]): FoundRisk {
   const { name } = cluster;
-  const settings = [...new Set(entries.map(({ setting }) => setting))];
+  const settings = [...new Set(entries.filter(isAboutSetting).map(({ setting }) => setting))];
   return {
     identity: entries.map(({ code }) => code).sort(),
     level: "watch",
-    problem: createMessage("readiness/risk.settings", { settings: formatNameList(settings), count: settings.length }),
+    problem:
+      settings.length === 0
+        ? createMessage("readiness/risk.successor")
+        : createMessage("readiness/risk.settings", { settings: formatNameList(settings), count: settings.length }),
     reasons: entries.flatMap(({ setting, details }) =>
       // A successor's shortfall is a whole sentence. The other details only list servers and their value.
       details.map(({ code, facts }) =>

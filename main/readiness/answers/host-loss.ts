@@ -58,13 +58,16 @@ export function answerHostLoss(
   if (worst === "unknown" || unmonitored.length > 0)
     return { ...found, answer: "unknown", summary: createMessage("readiness/short.unknown") };
   const manual = ofHosts.filter(({ loss }) => loss.effect === "failover");
+  const tools =
+    manual.length > 0 && facts.plans.problem === undefined ? facts.plans.value.failoverTools.join(", ") : "";
   const details = [
     ...removeDuplicates(manual.flatMap(({ loss }) => explainLoss(loss))),
+    ...(tools === "" ? [] : [createMessage("readiness/host-loss.tools", { tools })]),
     createMessage("readiness/host-loss.method", {
       count: ofHosts.filter(({ domain }) => domain.kind === "host").length,
     }),
   ];
-  return { ...found, answer: "yes", summary: summarizeSurvival(manual.length > 0, ofPlaces), details };
+  return { ...found, answer: "yes", summary: summarizeSurvival(manual.length > 0, tools, ofPlaces), details };
 }
 
 function isSingleMachine({ kind }: FailureDomain): boolean {
@@ -81,10 +84,11 @@ function summarizeStops(predictions: readonly DomainPrediction[]): Message {
     : createMessage("readiness/short.needs-hosts", { count: hosts.length });
 }
 
-function summarizeSurvival(needsFailover: boolean, ofPlaces: readonly FoundRisk[]): Message {
+function summarizeSurvival(needsFailover: boolean, tools: string, ofPlaces: readonly FoundRisk[]): Message {
   const [place] = ofPlaces;
   if (place !== undefined)
     return createMessage("readiness/short.not-place", { kind: place.problem.facts["kind"] ?? "" });
+  if (tools !== "") return createMessage("readiness/short.by-tool", { tools });
   return createMessage(needsFailover ? "readiness/short.by-failover" : "readiness/short.yes");
 }
 

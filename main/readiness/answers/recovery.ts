@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { groupBy, removeDuplicates } from "../../../contract/logic/lists";
-import { hasRecoveryTrait } from "../../../contract/logic/traits";
+import { hasRecoveryTrait, hasTrait } from "../../../contract/logic/traits";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { groupPreflightBlockers, type RecoveryActionPreflightResult } from "../../../contract/model/preflight";
 import type { ReadinessFix } from "../../../contract/model/readiness";
@@ -33,7 +33,8 @@ export function answerRecovery(facts: ReadinessFacts): Verdict {
   const { cluster, plans } = facts;
   const unchecked = createMessage("readiness/risk.recovery-unchecked");
   if (plans.problem !== undefined) return leaveUnanswered(cluster, unchecked, [plans.problem]);
-  const { recoveries, problems, takenAt } = plans.value.preflight;
+  const { problems, takenAt } = plans.value.preflight;
+  const recoveries = plans.value.preflight.recoveries.map((one) => blockIfStranding(facts, one));
   const working = recoveries.filter(({ status }) => status === "would-work");
   const blocked = listBlockerRisks(facts, listBlockers(facts, recoveries));
   const risks = [...blocked, ...listDataLossRisks(facts)];
@@ -47,6 +48,20 @@ export function answerRecovery(facts: ReadinessFacts): Verdict {
   if (working.length === 0)
     return leaveUnanswered(cluster, unchecked, removeDuplicates(recoveries.flatMap((one) => one.reasons)));
   return { answer: "yes", summary: createMessage("readiness/short.yes"), details, atMs: takenAt };
+}
+
+/** A switchover that leaves a server unable to follow is allowed with a warning, but it would not end well. */
+function blockIfStranding(
+  { assessment }: ReadinessFacts,
+  result: RecoveryActionPreflightResult,
+): RecoveryActionPreflightResult {
+  const offer = assessment.recoveries.find(({ action }) => action === result.action);
+  if (offer === undefined || !hasRecoveryTrait(offer, "switchover") || result.status !== "would-work") return result;
+  const checks = result.checks.map((check) => ({
+    ...check,
+    blockers: check.warnings.filter(({ code }) => hasTrait(assessment.traits, code, "cannot-follow")),
+  }));
+  return checks.some(({ blockers }) => blockers.length > 0) ? { ...result, status: "partly", checks } : result;
 }
 
 /** Returns the fix for the first blocker if a dry run has shown that no failover would work, and otherwise null. */

@@ -38,6 +38,19 @@ describe("recoveries", () => {
     expect(hostLoss.fix).toEqual(recovery.fix);
   });
 
+  it("does not say that a switchover would work if the old primary could not follow", () => {
+    const warnings = [createMessage("postgresql/successor.refuses-standbys", { member: "pg-2", members: "pg-1" })];
+    const checks = [{ target: "pg-2", scenario: null, blockers: [], warnings }];
+    const recoveries = [{ action: "postgresql/switchover", status: "would-work", checks, reasons: [] }];
+    const change = withPlans(({ preflight }) => ({ preflight: { ...preflight, recoveries } }));
+    expect(ask("recovery", postgresql, change).said).toBe("no: Blocked");
+  });
+
+  it("names a tool that may fail over without the operator", () => {
+    const change = withPlans(() => ({ failoverTools: ["repmgrd"] }));
+    expect(ask("host-loss", postgresql, change).said).toBe("yes: By repmgrd or you");
+  });
+
   it("keeps a blocked restart from counting as critical", () => {
     const change = block(/restart/, noSudo);
     expect(ask("recovery", postgresql, change).risks).toEqual([expect.stringMatching(/^watch: /)]);

@@ -91,4 +91,11 @@ function printAnswers({ clusters }: Pick<Readiness, "clusters">): void {
       .join(", "),
   ]);
   printTable(["Question", "Answers"], rows);
+  const obstacles = clusters.flatMap(({ risks }) =>
+    risks.flatMap(({ question, reasons }) => (question === "recovery" ? reasons.slice(0, 1) : [])),
+  );
+  printTable(
+    ["Obstacle to a recovery", "Clusters"],
+    groupBy(obstacles, ({ code }) => code).map((same) => [same[0].code, String(same.length)]),
+  );
 }

@@ -55,6 +55,10 @@ interface MemberWithManagers {
   readonly managers: Reading<readonly string[]>;
 }
 
+export function listHaManagers(members: readonly Pick<MemberWithManagers, "managers">[]): readonly string[] {
+  return [...new Set(members.flatMap(({ managers }) => (managers.kind === "value" ? managers.value : [])))];
+}
+
 /**
  * States, for a plan that stops or replaces a leader, that another tool could promote a second one. A reachable host
  * whose processes could not be listed, as with `hidepid`, only adds a warning.
