@@ -163,10 +163,11 @@ it("the fleet counts a host once", () => {
   expect(countFleetHosts(rows)).toEqual({ all: 3, unreachable: 1 });
 });
 
-it.each(engines.map(({ id }) => id))("Metrics opens with a dozen charts for %s", (id) => {
+it.each(engines.map(({ id }) => id))("Metrics opens with up to a dozen charts for %s", (id) => {
   const assessment = read(`${id}/healthy`);
   const ids = pickFeaturedMetrics(assessment, listChartMetrics(assessment)).map((one) => one.id);
-  expect(ids).toHaveLength(12);
+  // Hive has only three metrics of its own, and all are shown.
+  expect(ids).toHaveLength(id === "hive" ? 9 : 12);
   expect(ids).toEqual(expect.arrayContaining(["node/linux/figure.cpu", "node/linux/figure.fullestDisk"]));
 });
 
