@@ -70,7 +70,7 @@ function createExchange(stream: Duplex, about: ServiceErrorContext): Exchange {
         } catch (error) {
           if (error instanceof TypeError)
             reject(new ServiceProtocolError("garbled", { ...about, problem: error.message }));
-          else if (!(error instanceof RangeError)) reject(error);
+          else if (!(error instanceof RangeError)) reject(error instanceof Error ? error : new Error(String(error)));
           else if (ending !== null) reject(ending);
         }
       };
