@@ -22,7 +22,8 @@ const canServe: Record<string, (up: CountUp, all: CountUp) => boolean> = {
   // The members of a Flink cluster on YARN only read the application.
   flink: (up, all) => all(/:flink/) > 0 || (up(/role\.leader/) > 0 && up(/:taskmanager/) > 0),
   hive: (up) => up(/:metastore/) > 0 && up(/:hiveserver2/) > 0,
-  hbase: (up) => up(/role\.active/) > 0 && up(/:regionserver/) > 0,
+  // RegionServers keep serving while an elected Master starts. Only a start that lasts raises an alarm.
+  hbase: (up) => up(/:master .*role\.(active|starting)/) > 0 && up(/:regionserver/) > 0,
   spark: (up, all) => up(/role\.active/) > 0 && (all(/:spark/) > 0 || up(/:worker/) > 0),
   // The lab's topics have three replicas and `min.insync.replicas=2`.
   kafka: (up, all) => up(/^[kmvw]/) >= 2 && (all(/^[qm]/) === 0 || up(/^[qm]/) * 2 > all(/^[qm]/)),
