@@ -104,7 +104,7 @@ function buildSettings(context: DiscoveryContext, kind: DaemonKind, process: Hos
   const findLines = (word: string): readonly string[] => output.match(new RegExp(`(?<=^${word} ).+`, "gm")) ?? [];
   const configuredName = site.setting(`hbase.${kind}.hostname`) ?? site.setting(`hbase.unsafe.${kind}.hostname`);
   const names = [...(configuredName === null ? [] : [configuredName]), ...findLines("name")];
-  // The RPC server listens only on the address of the host's name, unless it is told otherwise.
+  // By default, the RPC server listens only on the address of the host's name.
   const rpcHost = site.setting(`hbase.${kind}.ipc.address`) ?? names[0] ?? "";
   const webHost = site.setting(`hbase.${kind}.info.bindAddress`) ?? "";
   const web = mapServerAddressToHost(process, getConnectHost(webHost), own.httpPort);

@@ -38,7 +38,7 @@ export const cells: Cells = {
     target: "e2",
     cause: "etcd/quota-lower",
   },
-  rightfulLeader: "A leader without a quorum steps down by itself, so Evenkeel fences none.",
+  rightfulLeader: "A leader without a quorum steps down automatically, so Evenkeel fences none.",
   twoLeaders: [
     { recording: "split-view", cause: "etcd/TwoLeaders" },
     { recording: "lone-member", cause: "etcd/ClusterIdDiffers" },

@@ -46,7 +46,7 @@ export const cells: Cells = {
   emptyStart: "The applications are in the state store, of which no daemon holds a copy.",
   wrongRole: { ...failover, cause: "spark/holds.several-active" },
   hungServer: { recording: "leader-hung", action: "restart-daemon", target: "sp1:master" },
-  independentReplicas: "A new master contacts the workers by itself.",
+  independentReplicas: "A new master contacts the workers automatically.",
   rollingRestart: {
     ...failover,
     action: "rolling-restart",

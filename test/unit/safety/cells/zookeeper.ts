@@ -69,7 +69,7 @@ export const cells: Cells = {
     },
   ],
   successorDiffers: digestDiffers,
-  rightfulLeader: "A leader without a quorum steps down by itself, so Evenkeel fences none.",
+  rightfulLeader: "A leader without a quorum steps down automatically, so Evenkeel fences none.",
   twoLeaders: [
     { recording: "split-view", cause: "zookeeper/TwoLeaders" },
     { recording: "serves-alone", cause: "zookeeper/ServesAlone" },
