@@ -1,4 +1,5 @@
 import { defineConfig } from "vitest/config";
+import { bundleSources } from "./tools/setup/bundled-sources";
 import { SummaryLineReporter } from "./tools/setup/closing-line-reporter";
 import { isolatedPool } from "./tools/setup/isolation/isolated-pool";
 import { findLabFiles, findLinuxUnitFiles, findMockingFiles } from "./tools/setup/test-files";
@@ -81,6 +82,7 @@ export default defineConfig({
       },
       {
         extends: true,
+        plugins: [bundleSources()],
         test: {
           name: "live on the lab",
           include: labFiles,

@@ -18,14 +18,26 @@ function findTestFiles(pattern: RegExp): readonly string[] {
     .sort();
 }
 
+/** Helpers are shared by many test files. */
+const importsByFile = new Map<string, readonly string[]>();
+
+/** Lists the project's modules that a file loads. */
+export function listImports(file: string): readonly string[] {
+  const imports =
+    importsByFile.get(file) ??
+    [...readFileSync(file, "utf8").matchAll(/(?:^(?:import (?!type ).*|\}) from |await import\()"(\.[^"]+)"/gm)]
+      .map(([, path]) => join(dirname(file), path ?? "").replaceAll("\\", "/"))
+      .flatMap((path) => [`${path}.ts`, `${path}/index.ts`])
+      .filter((path) => existsSync(path));
+  importsByFile.set(file, imports);
+  return imports;
+}
+
 /** Lists a test file and the test helpers that it imports. The lab's own code is excluded, because it mentions every cluster. */
 export function listWithHelpers(file: string, seen = new Set<string>()): readonly string[] {
   if (seen.has(file)) return [];
   seen.add(file);
-  const helpers = [...readFileSync(file, "utf8").matchAll(/^(?:import (?!type ).*|\}) from "(\.[^"]+)";$/gm)]
-    .map(([, path]) => join(dirname(file), path ?? "").replaceAll("\\", "/"))
-    .flatMap((path) => [`${path}.ts`, `${path}/index.ts`])
-    .filter((path) => /^(test|tools\/(demo|drill))\//.test(path) && existsSync(path));
+  const helpers = listImports(file).filter((path) => /^(test|tools\/(demo|drill))\//.test(path));
   return [file, ...helpers.flatMap((helper) => listWithHelpers(helper, seen))];
 }
 
