@@ -21,13 +21,12 @@ export const searchComparison: EngineComparison<SearchSnapshot> = {
       behaviour: /^(?:action|search|script|reindex)\./,
     },
   },
-  listSettingSources: ({ nodes, master }, send) =>
+  listSettingSources: ({ nodes }, send) =>
     nodes.map((one): SettingSource => {
       const { member, node, memberConfig } = one;
       const { configFile, account } = memberConfig.settings;
       return {
         member,
-        isLeader: one === master,
         group: [isMasterEligible(one) ? "master" : [], getTier(one) || []].flat().join(" ") || "coordinating",
         readRunning: async () =>
           parseNodeSettings(await send(node, buildGetCall(buildLogin(memberConfig.settings), nodeSettingsPath))),

@@ -4,6 +4,7 @@ import { elasticsearch } from "../../../../main/engine/elasticsearch";
 import { detectServiceControl, locateInstallation } from "../../../../main/engine/elasticsearch/launch";
 import { explainUnassignedCopy } from "../../../../main/engine/elasticsearch/diagnostics/allocation";
 import { nodeFileFilter, parseNodeFile } from "../../../../main/engine/elasticsearch/node-file";
+import { searchComparison } from "../../../../main/engine/elasticsearch/drift";
 import { computeMinFreeBytes } from "../../../../main/engine/elasticsearch/readings/cluster-settings";
 import { parseExplanation } from "../../../../main/engine/elasticsearch/readings/explanation";
 import { advanceEventSample, summarizeRecentEvents } from "../../../../main/engine/elasticsearch/recent-events";
@@ -190,4 +191,9 @@ it("controls a node of version 8 by its unit, although its launcher is the unit'
   const server = { pid: 8, parentPid: 7, argv: ["java"], workingDirectory: "/", service: unit };
   const installation = locateInstallation("elasticsearch", server, [{ ...launcher, workingDirectory: "/" }, server]);
   expect(detectServiceControl("elasticsearch", server, installation)).toBe(unit);
+});
+
+it("does not prefer the elected master's settings, because clients work with every node", () => {
+  const sources = searchComparison.listSettingSources(engine.snapshot(replayCase(engine, "healthy")), null);
+  expect(sources.map(({ isLeader = false }) => isLeader)).toEqual([false, false, false]);
 });
