@@ -186,3 +186,17 @@ export interface StandaloneCommand extends CommandHelp {
 }
 
 export type CommandDefinition = CliCommandUsingBackend | StandaloneCommand;
+
+/** Returns an option's help text. A command that accepts other values than the rest has a message of its own. */
+export function describeOption(
+  name: OptionName,
+  commandName: string,
+  findText: (code: string) => string | undefined,
+): string {
+  const own = findText(`cli/option.${name}.${commandName.split(" ")[0]}`);
+  if (own !== undefined) return own;
+  const description = findText(`cli/option.${name}`);
+  if (description === undefined) throw new Error(`The option --${name} has no message cli/option.${name}.`);
+  const { choices }: OptionDefinition = optionDefinitions[name];
+  return choices === undefined ? description : `${description} (${choices.join(", ")})`;
+}

@@ -2,6 +2,7 @@ import { Command, CommanderError, Option } from "commander";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { UsageError, type CommandOutput } from "./context";
 import {
+  describeOption,
   globalOptions,
   optionDefinitions,
   type CommandDefinition,
@@ -153,9 +154,10 @@ function buildProgram(
       subcommandTerm: (command) => `${command.name()} ${command.usage().replace(/ ?\[OPTIONS\]$/, "")}`.trim(),
     })
     .addHelpText("after", `\n${text("cli/details")}`);
-  const addOptions = (command: Command, names: readonly OptionName[]): void =>
-    names.forEach((name) => command.addOption(createOption(name, text(`cli/option.${name}`))));
-  addOptions(program, globalOptions);
+  const findText = (code: string): string | undefined => (isKnownMessageCode(code) ? text(code) : undefined);
+  const addOptions = (command: Command, commandName: string, names: readonly OptionName[]): void =>
+    names.forEach((name) => command.addOption(createOption(name, describeOption(name, commandName, findText))));
+  addOptions(program, "", globalOptions);
   const commands = new Map<string, Command>();
   for (const { name, options, examples, ...definition } of all) {
     const [head = "", tail] = name.split(" ");
@@ -173,16 +175,16 @@ function buildProgram(
         `${details}\n${text("cli/title.examples")}\n${examples.map((one) => `  evenkeel ${one}`).join("\n")}`,
       )
       .action(() => undefined);
-    addOptions(command, options);
+    addOptions(command, name, options);
     commands.set(name, command);
   }
   return { program, commands };
 }
 
 function createOption(name: OptionName, description: string): Option {
-  const { value, choices, isRepeatable }: OptionDefinition = optionDefinitions[name];
+  const { value, isRepeatable }: OptionDefinition = optionDefinitions[name];
   const flags = value === undefined ? `--${name}` : `--${name} <${value}>`;
-  const option = new Option(flags, choices === undefined ? description : `${description} (${choices.join(", ")})`);
+  const option = new Option(flags, description);
   return isRepeatable ? option.argParser((next, before: string[] | undefined) => [...(before ?? []), next]) : option;
 }
 

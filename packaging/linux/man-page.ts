@@ -1,4 +1,4 @@
-import { globalOptions, optionDefinitions } from "../../main/cli/definition";
+import { describeOption, globalOptions, optionDefinitions } from "../../main/cli/definition";
 import type { CommandDefinition, OptionDefinition, OptionName } from "../../main/cli/definition";
 
 /** Builds evenkeel(1) from the command definitions and English messages that `--help` uses. */
@@ -9,21 +9,19 @@ export function buildManPage(
 ): string {
   const paragraphs = (key: string): readonly string[] =>
     (messages[`cli/${key}`]?.split("\n") ?? []).flatMap((line) => [".PP", escapeRoff(line)]);
-  const describeOption = (name: OptionName): readonly string[] => {
-    const { value, choices }: OptionDefinition = optionDefinitions[name];
-    const description = messages[`cli/option.${name}`];
-    if (description === undefined) throw new Error(`The option --${name} has no message cli/option.${name}.`);
+  const formatOption = (name: OptionName, commandName: string): readonly string[] => {
+    const { value }: OptionDefinition = optionDefinitions[name];
     return [
       ".TP",
       `\\fB${escapeRoff(`--${name}`)}\\fR${value === undefined ? "" : ` \\fI${escapeRoff(value)}\\fR`}`,
-      escapeRoff(choices === undefined ? description : `${description} (${choices.join(", ")})`),
+      escapeRoff(describeOption(name, commandName, (code) => messages[code])),
     ];
   };
   const describeCommand = ({ name, arguments: operands, options, examples }: CommandDefinition): readonly string[] => [
     `.SS ${escapeRoff(`${name} ${operands.toUpperCase().replaceAll(/[<>]/g, "")}`.trim())}`,
     ...paragraphs(`about.${name.replace(" ", ".")}`).slice(1),
     ...paragraphs(`details.${name.replace(" ", ".")}`),
-    ...options.flatMap(describeOption),
+    ...options.flatMap((option) => formatOption(option, name)),
     ...[".PP", ".EX", ...examples.map((example) => escapeRoff(`evenkeel ${example}`)), ".EE"],
   ];
   return [
@@ -31,7 +29,7 @@ export function buildManPage(
     ...[".SH NAME", "evenkeel \\- monitor and recover data clusters over SSH"],
     ...[".SH SYNOPSIS", "\\fBevenkeel\\fR [\\fICOMMAND\\fR [\\fIOPTIONS\\fR]]"],
     ...[".SH DESCRIPTION", "Without a command, evenkeel opens its window.", ...paragraphs("details")],
-    ...[".SH OPTIONS", ...globalOptions.flatMap(describeOption)],
+    ...[".SH OPTIONS", ...globalOptions.flatMap((option) => formatOption(option, ""))],
     ...[".SH COMMANDS", ...commands.flatMap(describeCommand)],
     ...[".SH FILES", ".TP", ".I ~/.config/Evenkeel", "Clusters, settings, history and the recovery journal."],
     ...[".SH SEE ALSO", ".BR ssh_config (5)", ""],

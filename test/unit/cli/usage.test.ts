@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
+import { readinessReportFormats } from "../../../contract/model/history/report";
 import { getConfirmationFromOptions } from "../../../main/cli/approve-plan";
 import { runCommand } from "../../../main/cli/command";
 import { commandNames } from "../../../main/cli/commands";
@@ -95,6 +96,17 @@ describe("help", () => {
       expect(out).not.toMatch(/cli\/[a-z]/);
       for (const option of options) expect(out).toContain(`--${option}`);
     }
+  });
+
+  it("offers only the values that the command accepts", async () => {
+    const readHelp = async (line: string) =>
+      (await runBare([...line.split(" "), "--help"])).out.replaceAll(/\s+/g, " ");
+    expect(await readHelp("report")).toMatch(/figures\.csv.*or last/);
+    expect(await readHelp("readiness")).not.toContain("figures.csv");
+    for (const format of readinessReportFormats)
+      expect(await readHelp("readiness")).toMatch(new RegExp(` ${format}\\b`));
+    for (const command of ["incidents", "incidents list"])
+      expect(await readHelp(command)).toContain("or 2w; default 30d");
   });
 
   it("has only examples that parse", () => {
