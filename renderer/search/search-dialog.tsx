@@ -242,7 +242,7 @@ function useNavigationResults(): readonly SearchResult[] {
   };
   const settings: SearchResult = {
     id: "settings",
-    label: t("ui/settings"),
+    label: t("ui/app-settings"),
     about: "",
     keywords: t("ui/find.words.preferences"),
     sign: <IconSettings size={16} aria-hidden />,

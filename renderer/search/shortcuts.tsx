@@ -30,7 +30,7 @@ const shortcutActions = {
 
 const shortcutHelp = [
   [`${modifierKeyLabel} K`, "ui/key.find"],
-  [`${modifierKeyLabel} ,`, "ui/settings"],
+  [`${modifierKeyLabel} ,`, "ui/app-settings"],
   ["/", "ui/key.filter"],
   ["?", "ui/key.help"],
   [isMac ? "⌘ [  ⌘ ]" : "Alt ←  Alt →", "ui/key.back"],

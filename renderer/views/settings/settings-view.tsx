@@ -19,7 +19,7 @@ export function SettingsView(): ReactElement {
     void unwrapOrShowError(request("preferences:write", { ...preferences, ...changed }));
   return (
     <Stack maw={520}>
-      <Title order={1}>{t("ui/settings")}</Title>
+      <Title order={1}>{t("ui/app-settings")}</Title>
       <Input.Wrapper label={t("ui/language")} labelElement="div">
         <SegmentedControl
           fullWidth
