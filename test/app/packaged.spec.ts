@@ -252,14 +252,6 @@ test("a CLI command runs without a display and writes a PDF", () => {
   expect(readFileSync(path, "latin1")).toMatch(/^%PDF-[^]*\/Type \/Page\b/);
 });
 
-test("the smoke test of the release workflow passes", () => {
-  const script = ["tools/setup/smoke-test.ts", "/usr/bin/evenkeel", `${opt}/evenkeel`, "--no-sandbox"];
-  const env = { PATH: "/usr/bin:/bin", HOME: mkdtempSync(join(directory, "home-")), DISPLAY: process.env["DISPLAY"] };
-  expect(execFileSync(process.execPath, ["--import", "tsx", ...script], { env, encoding: "utf8" })).toContain(
-    "opens its window",
-  );
-});
-
 test("hostile arguments and environment start nothing but the app", async () => {
   const marker = join(directory, "ran");
   const script = `require("fs").writeFileSync(${JSON.stringify(marker)}, "")`;

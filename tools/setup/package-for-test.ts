@@ -44,17 +44,29 @@ export function readBuilderConfig(): BuilderConfig {
   return parse(readFileSync("electron-builder.yml", "utf8")) as BuilderConfig;
 }
 
+/** Returns the paths of the packages. */
+export async function packageForTest(directory: string): Promise<{ readonly deb: string; readonly rpm: string }> {
+  const output = await runBuilder(directory, ["deb", "rpm"]);
+  return { deb: findPackage(output, ".deb"), rpm: findPackage(output, ".rpm") };
+}
+
+/** Returns the directory that the packages install as /opt/Evenkeel, without the time that compressing it takes. */
+export async function packageDirectoryForTest(directory: string): Promise<string> {
+  return findPackage(await runBuilder(directory, ["dir"]), "-unpacked");
+}
+
 /**
  * Packages the built app according to electron-builder.yml, but into a test directory and with the locally available
- * Electron. Returns the paths of the packages.
+ * Electron. Returns the output directory.
  */
-export async function packageForTest(directory: string): Promise<{ readonly deb: string; readonly rpm: string }> {
+async function runBuilder(directory: string, targets: readonly string[]): Promise<string> {
+  const output = join(directory, "packages");
   const program = electronProgram();
   const declared = readBuilderConfig();
   const known = Object.keys(await readElectronFuses(program));
   const configuration = {
     ...declared,
-    directories: { ...(declared["directories"] as object), output: join(directory, "packages") },
+    directories: { ...(declared["directories"] as object), output },
     electronVersion: readFileSync(join(dirname(program), "version"), "utf8").trim(),
     electronDist: dirname(program),
     electronFuses: Object.fromEntries(Object.entries(declared.electronFuses).filter(([name]) => known.includes(name))),
@@ -63,18 +75,15 @@ export async function packageForTest(directory: string): Promise<{ readonly deb:
   };
   const path = join(directory, "electron-builder.yml");
   writeFileSync(path, stringify(configuration));
-  execFileSync("npx", ["electron-builder", "--linux", "deb", "rpm", "--config", path], {
+  execFileSync("npx", ["electron-builder", "--linux", ...targets, "--config", path], {
     stdio: ["ignore", "ignore", "inherit"],
     env: { ...process.env, CUSTOM_FPM_PATH: resolve("packaging/linux/fpm-substitute.mjs") },
   });
-  return {
-    deb: findPackage(join(directory, "packages"), ".deb"),
-    rpm: findPackage(join(directory, "packages"), ".rpm"),
-  };
+  return output;
 }
 
-function findPackage(directory: string, extension: string): string {
-  const [first, ...others] = readdirSync(directory).filter((name) => name.endsWith(extension));
-  if (first === undefined || others.length > 0) throw new Error(`Expected one ${extension} file in ${directory}.`);
+function findPackage(directory: string, suffix: string): string {
+  const [first, ...others] = readdirSync(directory).filter((name) => name.endsWith(suffix));
+  if (first === undefined || others.length > 0) throw new Error(`Expected one *${suffix} in ${directory}.`);
   return join(directory, first);
 }

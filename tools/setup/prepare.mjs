@@ -30,7 +30,7 @@ const packages = {
   // openssh-server is not required, because the demo has a built-in SSH server for machines without sshd.
   ssh: ["openssh-client", "procps", "util-linux"],
   tests: ["openssh-server", "openssh-client", "putty-tools", "libpam-oath", "procps", "util-linux"],
-  // Only CI installs these packages. Elsewhere, a test that needs a missing one is skipped with the reason.
+  // Only CI and `npm run test:all` install these packages. Elsewhere, a test that needs a missing one is skipped with the reason.
   ci: [
     ...["git", "rpm", "man-db", "shellcheck"],
     ...["postgresql", "ansible-core", "sudo", "zsh", "mksh", "fish", "tcsh", "busybox", "gnome-keyring", "dbus"],

@@ -14,12 +14,14 @@ import { readResults } from "./tiers/results";
 import { runPhases, type RunResults } from "./tiers/run-phases";
 import { saveDurations } from "./tiers/save-durations";
 import { estimateRunSeconds, listStages } from "./tiers/schedule";
+import { parseShard } from "./tiers/shards";
 import { getStageId } from "./tiers/stages";
 
 interface Options {
   readonly list?: true;
   readonly stage?: readonly string[];
   readonly resume?: true;
+  readonly shard?: string;
   readonly base?: string;
   readonly budget: boolean;
   readonly minutes: number;
@@ -44,6 +46,7 @@ const command = new Command("run-tests")
   .option("--list", "print what would run and why, and run nothing")
   .option("--stage <names...>", "run only these stages, or the test files whose paths start like this")
   .option("--resume", "skip the files that have passed, unless a change has affected them since")
+  .option("--shard <number/count>", "all: run one of several parts of about equal length, such as 3/12")
   .option("--base <commit>", "ci: test what changed since this commit (or set EVENKEEL_CI_BASE)")
   .option("--no-budget", "ci: run every test that the change affects, however long that takes")
   .option("--minutes <number>", "ci: the time limit, including the installation", Number, 40)
@@ -81,6 +84,7 @@ function checkOptions(): void {
     ["base", "budget", "minutes", "only"].some((name) => command.getOptionValueSource(name) === "cli")
   )
     throw new Error("--base, --no-budget, --minutes and --only are options of .ci/run.");
+  if (options.shard !== undefined && tier !== "all") throw new Error("--shard is an option of npm run test:all.");
   if (!(options.minutes > 0)) throw new Error("--minutes must be a positive number.");
 }
 
@@ -93,7 +97,7 @@ async function makePlan(): Promise<TestPlan> {
 
 async function planTier(): Promise<TestPlan> {
   if (tier === "lab") return planLab(engine, engineIds);
-  if (tier === "all") return planAll(engineIds);
+  if (tier === "all") return planAll(engineIds, options.shard === undefined ? undefined : parseShard(options.shard));
   if (tier === "default") return planDefault();
   const base = [options.base, process.env.EVENKEEL_CI_BASE].find((one) => (one ?? "") !== "");
   return planCi({ base, hasBudget: options.budget, isCoreOnly: options.only === "core" }, engineIds);
@@ -133,7 +137,7 @@ async function runPlan({ phases }: TestPlan): Promise<RunResults> {
     resume: options.resume === true,
     getRemainingSeconds: () => limitSeconds - getElapsedSeconds(),
   });
-  if (tier === "all") await writeCoveragePage(run);
+  if (tier === "all" && options.shard === undefined) await writeCoveragePage(run);
   return run;
 }
 

@@ -1,14 +1,16 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { findMachineFiles } from "../../../tools/setup/test-files";
 import { findArea, listAffectedAreas } from "../../../tools/setup/tiers/areas";
 import type { SelectableTest } from "../../../tools/setup/tiers/catalogue";
-import { findRequiredTests, findStaleCoreRows } from "../../../tools/setup/tiers/core-scenarios";
+import { findRequiredTests, findStaleCoreRows, packagedStartFile } from "../../../tools/setup/tiers/core-scenarios";
 import { sumSeconds } from "../../../tools/setup/tiers/durations";
 import { countSkipped, evaluateCheck } from "../../../tools/setup/tiers/outcome";
 import { computeFingerprint, findReusableResult } from "../../../tools/setup/tiers/results";
-import { fitStage } from "../../../tools/setup/tiers/schedule";
+import { arrangeFiles, fitStage, listStages, runInSequence } from "../../../tools/setup/tiers/schedule";
 import { budgetSeconds, selectForCi } from "../../../tools/setup/tiers/selection";
-import { defineFileStages } from "../../../tools/setup/tiers/stages";
+import { parseShard, selectShard } from "../../../tools/setup/tiers/shards";
+import { buildStage, defineFileStages, getStageId, unitStage } from "../../../tools/setup/tiers/stages";
 
 const engines = ["etcd", "hdfs", "yarn", "flink"];
 
@@ -100,6 +102,12 @@ describe("the selection", () => {
     expect(countOrdinary(defineFile("hdfs", "hdfs", ["A", ...listRows(20), "failover"]))).toBe(20);
   });
 
+  it("starts the packaged app whatever changed", () => {
+    const start = { ...all[0], file: packagedStartFile, title: "", suite: "app", area: "packaging" };
+    expect(findMachineFiles()).toContain(packagedStartFile);
+    expect(select(["electron.vite.config.ts"], [...all, start], "always")).toContain(start);
+  });
+
   it("reports an engine without its recovery", () => {
     expect(findStaleCoreRows(all, ["kafka"]).join()).toContain('kafka.test.ts has no scenario "member-killed"');
   });
@@ -132,5 +140,30 @@ describe("the stage of a file", () => {
     expect(isReused("README.md", evaluateCheck(["broken"]))).toBe(false);
     expect(isReused("README.md", countSkipped("no lab"))).toBe(false);
     expect(isReused("README.md", evaluateCheck([]), etcd.requiredPart)).toBe(false);
+  });
+});
+
+describe("shards", () => {
+  const files = Array.from({ length: 60 }, (_, index) =>
+    defineFile(`etcd-${index}`, "etcd", listRows(1 + index)),
+  ).flat();
+  const phases = [runInSequence(unitStage, buildStage), ...arrangeFiles(defineFileStages(files, files))];
+  const split = (count: number) =>
+    Array.from({ length: count }, (_, index) => listStages(selectShard(phases, { number: index + 1, count })));
+
+  it.each([1, 5, 12, 70])("run every stage once among %i, and each builds the app", (count) => {
+    const listIds = (stages) => stages.filter((stage) => stage !== buildStage).map(getStageId);
+    expect(split(count).flatMap(listIds).toSorted()).toEqual(listIds(listStages(phases)).toSorted());
+    expect(split(count).filter((stages) => !stages.includes(buildStage))).toEqual([]);
+  });
+
+  it("are about equally long, and the first has fewer files because it runs the other stages", () => {
+    const [first, ...others] = split(5).map((stages) => sumSeconds(stages.flatMap(({ tests = [] }) => tests)));
+    expect(Math.max(...others) - Math.min(...others)).toBeLessThan(100);
+    expect(first).toBeLessThan(Math.min(...others) - 1_000);
+  });
+
+  it.each(["3", "0/4", "5/4", "1/0", "1.5/4", ""])("reject %j", (text) => {
+    expect(() => parseShard(text)).toThrow("such as 3/12");
   });
 });

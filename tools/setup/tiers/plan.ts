@@ -11,6 +11,7 @@ import { countSkipped, evaluateCheck, type TestOutcome } from "./outcome";
 import { isScenarioForEngine } from "./scenario";
 import { arrangeFiles, listStages, runInSequence, type TestPhase } from "./schedule";
 import { describeSelection, selectForCi, type CiSelection } from "./selection";
+import { selectShard, type Shard } from "./shards";
 import * as stages from "./stages";
 
 interface CiRequest {
@@ -101,18 +102,16 @@ export async function planLab(engine: string | undefined, engines: readonly stri
   };
 }
 
-export async function planAll(engines: readonly string[]): Promise<TestPlan> {
+export async function planAll(engines: readonly string[], shard?: Shard): Promise<TestPlan> {
   const all = await listSelectableTests(engines);
   const first = planDefault(stages.longUnitStage);
-  return {
-    ...first,
-    phases: [
-      ...first.phases,
-      runInSequence(stages.typedLintStage),
-      ...arrangeFiles(stages.defineFileStages(all, all)),
-      runInSequence(stages.windowsStage),
-    ],
-  };
+  const phases = [
+    ...first.phases,
+    runInSequence(stages.typedLintStage),
+    ...arrangeFiles(stages.defineFileStages(all, all)),
+    runInSequence(stages.windowsStage),
+  ];
+  return { ...first, phases: shard === undefined ? phases : selectShard(phases, shard) };
 }
 
 export async function planCi(

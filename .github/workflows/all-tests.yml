@@ -1,0 +1,48 @@
+# Runs every test, including those that .ci/run leaves out for its budget.
+name: All tests
+
+on:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  shard:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: ${{ runner.temp }}/micromamba
+          init-shell: none
+      - name: Make room for the lab's layers
+        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet /opt/ghc
+      # The lab takes packages from the system that it runs on, which must be Debian 12. It needs namespaces, cgroups and
+      # loop devices, and mounts overlays, which cannot be written to the container's own overlay.
+      - name: Run the shard
+        run: >
+          docker run --rm --init --privileged --cgroupns host --shm-size 2g --env CI=true
+          --volume /dev:/dev --tmpfs /run:exec,dev,suid --volume /tmp --volume /var/cache/evenkeel-lab
+          --volume "$RUNNER_TEMP/micromamba:/usr/local/bin/micromamba:ro"
+          --volume "$PWD:/checkout" --workdir /checkout node:22-bookworm
+          sh -ec 'chmod 1777 /tmp; git config --global safe.directory "*"; npm run test:all -- --shard "$0"'
+          "${{ matrix.shard }}/${{ strategy.job-total }}"
+      - if: always()
+        run: sudo chown --recursive "$USER" .
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-results-${{ matrix.shard }}
+          path: |
+            artifacts/test-results.json
+            artifacts/lab-logs
+            test-results
