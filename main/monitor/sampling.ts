@@ -7,7 +7,7 @@ import type { Engine } from "../engine/api/engine";
 import type { SettingFields } from "../engine/api/member";
 import { justStartedCode, type Probes } from "../probe/probe";
 import type { ClusterPollResults } from "./gather";
-import { listSuspectedStalls } from "./suspected-stalls";
+import { listSuspectedStalls, type SuspectedStall } from "./suspected-stalls";
 import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
 
 const sampleIntervalMs = 1_000;
@@ -42,11 +42,11 @@ export async function sampleUntilSettled<F extends SettingFields, P extends Prob
   const isSettled =
     !needsRates && latest.assessment.level === "ok" && engine.isSettledByOnePoll?.(engine.snapshot(first));
   const minCycle = isSettled === true ? 1 : 2;
-  while (needsAnotherPoll(latest.assessment, stalls.length > 0, minCycle) && clock.monotonicMs() < untilMs) {
+  while (needsAnotherPoll(latest.assessment, stalls, minCycle) && clock.monotonicMs() < untilMs) {
     await pause(sampleIntervalMs);
     latest = await refresh();
     if (latest === null) return;
-    if (stalls.length === 0 || latest.assessment.level === "critical") continue;
+    if (stalls.length === 0 || isCriticalCauseKnown(latest.assessment, stalls)) continue;
     // A busy server always has work waiting. Reading its cached counters early shows at once that they move.
     const suspected = new Set(stalls.flatMap(({ evidence }) => evidence));
     const { members, taken } = latest.seen;
@@ -66,15 +66,24 @@ export function canReuseAssessment(assessment: Assessment, changedAtMs: number, 
     nowMs - takenAt <= maxReusedAgeMs &&
     takenAt - tookMs > changedAtMs &&
     nodes.every(({ reachability }) => reachability.state !== "connecting") &&
-    !needsAnotherPoll(assessment, false)
+    !needsAnotherPoll(assessment, [])
   );
 }
 
-function needsAnotherPoll(assessment: Assessment, isStallSuspected: boolean, minCycle = 2): boolean {
-  const { level, cycle, nodes, findings } = assessment;
-  if (level === "critical" || nodes.every(({ reachability }) => reachability.state !== "reachable")) return false;
+function needsAnotherPoll(assessment: Assessment, stalls: readonly SuspectedStall[], minCycle = 2): boolean {
+  const { cycle, nodes, findings } = assessment;
+  if (isCriticalCauseKnown(assessment, stalls)) return false;
+  if (nodes.every(({ reachability }) => reachability.state !== "reachable")) return false;
   const isUnsettled = findings.some(isFindingSeenOnlyOnce) || isStartAwaited(assessment);
-  return cycle < minCycle || isStallSuspected || isUnsettled || hasUnsettledDisagreement(assessment);
+  return cycle < minCycle || stalls.length > 0 || isUnsettled || hasUnsettledDisagreement(assessment);
+}
+
+/** A critical cluster is reported at once, unless all that is critical may be the symptom of a stall. */
+function isCriticalCauseKnown({ level, findings }: Assessment, stalls: readonly SuspectedStall[]): boolean {
+  if (level !== "critical") return false;
+  const symptoms = stalls.flatMap(({ explains }) => explains);
+  const causes = findings.filter((one) => one.level === "critical" && one.explainedBy === null);
+  return causes.length === 0 || causes.some(({ code }) => !symptoms.includes(code));
 }
 
 /** A server that has just started may exit again. Once that has been seen, a further poll could only miss it. */

@@ -11,6 +11,8 @@ const stallLengthsMs = [15_000, 30_000];
 export interface SuspectedStall {
   readonly code: FindingCode;
   readonly evidence: readonly EvidenceId[];
+  /** The findings that would be its symptoms. */
+  readonly explains: readonly FindingCode[];
 }
 
 /**
@@ -31,7 +33,7 @@ export function listSuspectedStalls<F extends SettingFields, P extends Probes, S
         .find(snapshot)
         .flatMap(({ level, unconfirmedReason, evidence }: ConfirmedOrSuspectedProblem) =>
           (level ?? rule.level) === "critical" && unconfirmedReason === undefined
-            ? [{ code: rule.code, evidence }]
+            ? [{ code: rule.code, evidence, explains: rule.explains ?? [] }]
             : [],
         ),
     );

@@ -59,6 +59,48 @@ it.each([
   expect(cycle).toBe(pollCount);
 });
 
+it.each([
+  ["may be a symptom of the stall", "fake/TwoLeaders", 16],
+  ["has another cause", "fake/NoSpace", 1],
+])("waits for a stall in a critical cluster only if its finding %s", async (_what, code, pollCount) => {
+  const clock = createFakeClock();
+  const read = () => ({
+    kind: "value",
+    value: new Map([["7", 1]]),
+    evidence: { id: "threads", takenAt: clock.nowMs() },
+  });
+  const find = ([{ previous, readings }]) =>
+    findDiskStall(previous?.threads, readings.threads) ? [{ evidence: [] }] : [];
+  const rule = { code: "fake/WritesStalled", level: "critical", explains: ["fake/TwoLeaders"], find };
+  const first = read();
+  const poll = () => ({ members: [{ previous: { threads: first }, readings: { threads: read() } }], taken: new Map() });
+  let cycle = 0;
+  const assess = ({ members }) => ({
+    cycle: (cycle += 1),
+    level: "critical",
+    nodes: [{ reachability: { state: "reachable" } }],
+    findings: [
+      {
+        code: find(members).length > 0 ? rule.code : code,
+        level: "critical",
+        explainedBy: null,
+        subject: { kind: "cluster" },
+      },
+    ],
+    consistency: { witnesses: [] },
+  });
+  await sampleUntilSettled(
+    { snapshot: (members) => members, health: [rule] },
+    {
+      clock,
+      pause: clock.pause,
+      peek: () => Promise.resolve(poll()),
+      refresh: () => Promise.resolve({ assessment: assess(poll()), seen: poll() }),
+    },
+  );
+  expect(cycle).toBe(pollCount);
+});
+
 it("waits for a server that has just started, until it is seen to restart", async () => {
   const clock = createFakeClock();
   const subject = { kind: "member", member: "a" };
