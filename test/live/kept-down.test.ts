@@ -38,7 +38,7 @@ setsid chpst -u redis ${command} &
 while sleep 1; do pgrep -x ${redis} >/dev/null || { sleep ${seconds}; setsid chpst -u redis ${command} & }; done
 END
 chmod 755 /usr/local/sbin/look-after-redis
-cd / && setsid /usr/local/sbin/look-after-redis </dev/null >/dev/null 2>&1 &`;
+cd / && setsid --fork /usr/local/sbin/look-after-redis </dev/null >/dev/null 2>&1`;
 
 /**
  * Only one server may accept a shard's writes, no matter what restarts the replaced master. These tests use Redis

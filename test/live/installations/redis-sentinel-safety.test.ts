@@ -82,6 +82,8 @@ describe.skipIf(siteSkipReason !== null)(
       await expectRefusal("restart-member", replica, "next-start.access");
       await site.run(second, `${cli} config rewrite`);
       expect.soft(await console.plan(`${engine}/restart-member`, replica)).toMatchObject({ plan: { warnings: [] } });
+      // If this replica is promoted below, the other servers would be reported for lacking its user.
+      await site.run(second, `${cli} acl deluser report; ${cli} config rewrite`);
 
       await site.runOnAll("echo 'rename-command CONFIG hidden' >> /srv/kv/redis.conf; systemctl restart kv");
       expect((await waitForFinding(console, "FailoverBlocked")).tolerances[1].tolerates).toBe(0);

@@ -60,6 +60,8 @@ describe.skipIf(process.platform !== "linux")("shell snippets", () => {
     const child = spawn("sh", ["-c", "read x", "a b", "", "-Dc=\\d"]);
     onTestFinished(() => void child.kill());
     await once(child, "spawn");
+    // The event can come before the kernel has published the new program's arguments.
+    await expect.poll(() => readFileSync(`/proc/${child.pid}/cmdline`, "utf8")).toContain("read x");
     const script = `BASH_VERSION='${version}'; ${buildReadCommandLineScript(`/proc/${child.pid}`)}; printf %s "$line"`;
     expect(execFileSync("bash", ["-c", script], { encoding: "utf8" })).toBe("sh-cread xa b-Dc=\\d");
   });
