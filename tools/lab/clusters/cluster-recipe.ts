@@ -77,7 +77,8 @@ export async function waitForOutput(
   withinMs = 120_000,
 ): Promise<void> {
   let last = "";
-  for (const end = Date.now() + withinMs; Date.now() < end; await pause(50)) {
+  // The attempts become less frequent, because they take CPU time away from the server that is starting.
+  for (let count = 1, end = Date.now() + withinMs; Date.now() < end; await pause(Math.min(100 * count++, 700))) {
     last = await runOn(host, script).catch((error: unknown) => String(error));
     if (typeof expected === "string" ? last.includes(expected) : expected.test(last)) return;
   }
