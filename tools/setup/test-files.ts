@@ -25,7 +25,7 @@ const importsByFile = new Map<string, readonly string[]>();
 export function listImports(file: string): readonly string[] {
   const imports =
     importsByFile.get(file) ??
-    [...readFileSync(file, "utf8").matchAll(/(?:^(?:import (?!type ).*|\}) from |await import\()"(\.[^"]+)"/gm)]
+    [...readFileSync(file, "utf8").matchAll(/(?:^(?:(?:im|ex)port (?!type ).*|\}) from |await import\()"(\.[^"]+)"/gm)]
       .map(([, path]) => join(dirname(file), path ?? "").replaceAll("\\", "/"))
       .flatMap((path) => [`${path}.ts`, `${path}/index.ts`])
       .filter((path) => existsSync(path));

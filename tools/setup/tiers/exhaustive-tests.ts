@@ -1,11 +1,12 @@
 /**
- * The unit test files that simulate long histories or try every variation of the recordings. `npm test` leaves them out to
- * stay within its budget. `npm run test:unit` and every CI run include them.
+ * The unit test files that simulate long histories, try every variation of the recordings or are otherwise slow. `npm test`
+ * leaves them out to stay within its budget. `npm run test:unit` and every CI run include them.
  */
 export const exhaustiveFiles: readonly string[] = [
   "assess/anomalies",
   "contract/host-stop-oracle",
   "contract/verdicts",
+  "core/own-faults",
   "engine/cassandra/replace",
   "engine/engine-messages",
   "engine/failed-readings",
@@ -14,18 +15,23 @@ export const exhaustiveFiles: readonly string[] = [
   "engine/fuzz",
   "engine/missing-fields",
   "engine/partial-inventory",
+  "engine/recording-invariants",
   "engine/service-invariant",
   "engine/unreachable-addresses",
   "engine/yarn/start-files",
+  "monitor/overload",
   "readiness/loss",
   "recovery/event-orders",
   "recovery/faults",
   "recovery/interrupted-switchover",
-  "recovery/journal",
   "recovery/two-instances",
+  "renderer/health-models",
   "report/anonymise",
   "safety/server-files",
+  "safety/table",
   "store/events",
   "store/metrics",
-  "upgrade/released-formats",
+  "store/read-back",
+  "upgrade/fallback",
+  "upgrade/released-commands",
 ].map((name) => `test/unit/${name}.test.ts`);
