@@ -104,7 +104,7 @@ it("names the limit for an ssh_config with too many hosts", () => {
   writeFileSync(path, Array.from({ length: 150_000 }, (_, at) => `Host h${at}\n`).join(""));
   expect(run("import", path, "--ssh-config", path, "--data", directory)).toMatchObject({
     status: 3,
-    stdout: expect.stringContaining("50,000 hosts in ssh_config"),
+    stdout: expect.stringContaining("exceeds the limit of 50,000 hosts"),
   });
 });
 

@@ -17,6 +17,7 @@ test("a failover can be practised on a cluster whose primary was killed for the 
     await page.getByRole("button", { name: /^Fail over to p\d$/ }).click();
     await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible(patient);
     await page.getByText("Practise a recovery").click();
+    await page.getByRole("combobox", { name: "Practise a recovery" }).selectOption("postgresql/switchover");
     await page.getByText("npm run practise postgresql/switchover 4").scrollIntoViewIfNeeded();
     await saveScreenshot(page, "practise");
     await page.getByRole("tab", { name: "Health" }).click();

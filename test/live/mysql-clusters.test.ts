@@ -78,7 +78,10 @@ describe.skipIf(whyNoGroup !== null)(`Group Replication on the lab ${whyNoGroup 
   it("live: mysql / group: finds all members from one, and offers no asynchronous recovery", async () => {
     const seen = await seat.console.until(isHealthy);
     expect(listRoles(seen)).toEqual(["primary", "secondary", "secondary"]);
-    expect([seen.tolerances.map(({ tolerates }) => tolerates), listLeaderChanges(seen)]).toEqual([[1, 1], []]);
+    expect(seen.tolerances.map(({ tolerates }) => tolerates)).toEqual([1, 1]);
+    // The group's own switchover is the only change of leader on offer.
+    expect(listAvailableTargets(seen, "mysql/switchover")).toEqual(["gr2", "gr3"]);
+    expect(listLeaderChanges(seen)).toEqual(["gr2", "gr3"]);
     await recordCase("healthy-group", "Nothing was changed.");
   });
 
