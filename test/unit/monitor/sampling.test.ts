@@ -64,13 +64,9 @@ it.each([
   ["has another cause", "fake/NoSpace", 1],
 ])("waits for a stall in a critical cluster only if its finding %s", async (_what, code, pollCount) => {
   const clock = createFakeClock();
-  const read = () => ({
-    kind: "value",
-    value: new Map([["7", 1]]),
-    evidence: { id: "threads", takenAt: clock.nowMs() },
-  });
+  const read = () => ({ kind: "value", evidence: { id: "threads", takenAt: clock.nowMs() } });
   const find = ([{ previous, readings }]) =>
-    findDiskStall(previous?.threads, readings.threads) ? [{ evidence: [] }] : [];
+    readings.threads.evidence.takenAt - previous.threads.evidence.takenAt >= 15_000 ? [{ evidence: [] }] : [];
   const rule = { code: "fake/WritesStalled", level: "critical", explains: ["fake/TwoLeaders"], find };
   const first = read();
   const poll = () => ({ members: [{ previous: { threads: first }, readings: { threads: read() } }], taken: new Map() });

@@ -31,7 +31,5 @@ export const exhaustiveFiles: readonly string[] = [
   "safety/table",
   "store/events",
   "store/metrics",
-  "store/read-back",
-  "upgrade/fallback",
   "upgrade/released-commands",
 ].map((name) => `test/unit/${name}.test.ts`);
