@@ -22,10 +22,9 @@ describe.skipIf(why !== null)(`recoveries that could not work ${why ?? ""}`, () 
     await lab.faults.kill("p1", unit);
     await lab.run("p2", buildSql("select pg_promote()"));
     await untilOffered("rebuild-from-primary");
-    expect(await console.plan("postgresql/rebuild-from-primary", "p1")).toMatchObject({
-      state: "refused",
-      objections: [{ code: "postgresql/refill.login-fails" }, { code: "postgresql/cannot-reach-primary" }],
-    });
+    expect(await console.plan("postgresql/rebuild-from-primary", "p1")).toMatchObject(
+      refusedWith("postgresql/cannot-reach-primary"),
+    );
     await lab.faults.healPartitions();
     expect(await console.plan("postgresql/rejoin-as-standby", "p1")).toMatchObject(
       refusedWith("postgresql/has-diverged"),

@@ -48,15 +48,13 @@ type CommandPrerequisite = { readonly blocker: Message } & (
   /** A read-only command that exits with 0 if it finds the obstacle. */
   | { readonly kind: "finds-nothing"; readonly command: Command }
   /**
-   * Like `finds-nothing`, for a command that reads a secret from its standard input. The command's output becomes the
-   * parameter `problem` of the blocker. The plan is refused with `withoutSecret` if the secret cannot be read.
+   * Like `finds-nothing`, for a login. The command's output becomes the parameter `problem` of the blocker. A secret goes
+   * to its standard input, and the plan is refused with `withoutSecret` if that cannot be read.
    */
-  | {
-      readonly kind: "logs-in";
-      readonly command: Command;
-      readonly secretInput: SecretLookupQuery;
-      readonly withoutSecret: Message;
-    }
+  | ({ readonly kind: "logs-in"; readonly command: Command } & (
+      | { readonly secretInput: SecretLookupQuery; readonly withoutSecret: Message }
+      | { readonly secretInput?: undefined }
+    ))
 );
 
 /**

@@ -28,16 +28,7 @@ export async function verifyPrerequisite(
   fetchSecret?: SecretFetcher,
 ): Promise<readonly HostCheckResult[]> {
   if (needed.kind === "validates") return runValidator(access, needed);
-  if (needed.kind === "logs-in") {
-    const stdin =
-      (await fetchSecret?.(needed.secretInput)) ?? createMessage("probe/secret-missing", { node: access.node });
-    if (typeof stdin !== "string")
-      return [needed.withoutSecret, ...(stdin.code === "probe/secret-missing" ? [] : [stdin])];
-    const output = await runIfSudoAllows(access, { ...needed.command, stdin }, limits);
-    if (output === null || !hasZeroExitCode(output)) return [];
-    const { code, facts } = needed.blocker;
-    return [{ code, facts: { ...facts, problem: redact(output.stdout).trim().slice(0, maxProblemLength) } }];
-  }
+  if (needed.kind === "logs-in") return testLogin(access, needed, fetchSecret);
   if (needed.kind === "finds-nothing") {
     const output = await runIfSudoAllows(access, needed.command, limits);
     return output !== null && hasZeroExitCode(output) ? [needed.blocker] : [];
@@ -45,6 +36,25 @@ export async function verifyPrerequisite(
   // Dial twice, so that a few lost packets do not block a recovery.
   const isCutOff = (await reachesNone(access, needed.targets)) && (await reachesNone(access, needed.targets));
   return isCutOff ? [needed.blocker] : [];
+}
+
+async function testLogin(
+  access: HostSshClient,
+  needed: Extract<HostPrerequisite, { kind: "logs-in" }>,
+  fetchSecret?: SecretFetcher,
+): Promise<readonly HostCheckResult[]> {
+  let { command } = needed;
+  if (needed.secretInput !== undefined) {
+    const stdin =
+      (await fetchSecret?.(needed.secretInput)) ?? createMessage("probe/secret-missing", { node: access.node });
+    if (typeof stdin !== "string")
+      return [needed.withoutSecret, ...(stdin.code === "probe/secret-missing" ? [] : [stdin])];
+    command = { ...command, stdin };
+  }
+  const output = await runIfSudoAllows(access, command, limits);
+  if (output === null || !hasZeroExitCode(output)) return [];
+  const { code, facts } = needed.blocker;
+  return [{ code, facts: { ...facts, problem: redact(output.stdout).trim().slice(0, maxProblemLength) } }];
 }
 
 async function runValidator(

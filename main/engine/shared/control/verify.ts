@@ -70,11 +70,17 @@ export async function verifyPlanCommandsOnHost(
     intent.isOnlyFenced ? [] : (findUnit(control)?.unit ?? []),
   );
   const tools = runs.filter(({ controls }) => controls === undefined).map(({ command }) => command.argv[0]);
+  const prerequisites = removeDuplicates(effects.flatMap((effect) => effect.prerequisites ?? [])).filter(
+    (one) => one.kind !== "starts-as",
+  );
+  const routes = prerequisites.filter(({ kind }) => kind === "reaches-any");
+  const cutOff = (await Promise.all(routes.map((one) => verifyPrerequisite(access, one)))).flat();
   const checks = [
     () => verifyTools(access, tools, commands),
     ...planned.map((member) => () => verifyMember(access, member, startedUnits)),
-    ...removeDuplicates(effects.flatMap(({ prerequisites = [] }) => prerequisites))
-      .filter((one) => one.kind !== "starts-as")
+    ...prerequisites
+      // Without a route, a login would only report the same cause again, after a timeout.
+      .filter(({ kind }) => kind !== "reaches-any" && (kind !== "logs-in" || cutOff.length === 0))
       .map((one) => () => verifyPrerequisite(access, one, fetchSecret)),
   ];
   const results: HostCheckResult[] = [];
@@ -85,7 +91,7 @@ export async function verifyPlanCommandsOnHost(
       if (!(error instanceof VerificationAborted)) throw error;
       results.push(error.blocker);
     }
-  return removeDuplicates(results);
+  return removeDuplicates([...results, ...cutOff]);
 }
 
 /** Lists the servers that the commands stop, start or give a role. */

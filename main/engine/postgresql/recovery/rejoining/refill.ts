@@ -40,16 +40,7 @@ function listLoginTests({ primary, target, upstream }: StandbySetupParameters): 
   const { command, secretInput } = test;
   const { member } = target;
   const blocker = createMessage("postgresql/refill.login-fails", { member, source: primary.member, problem: "" });
-  if (secretInput === undefined)
-    return [
-      {
-        kind: "validates",
-        command,
-        complaint: { source: "^psql: .*", flags: "m" },
-        message: blocker,
-        isWarning: false,
-      },
-    ];
+  if (secretInput === undefined) return [{ kind: "logs-in", command, blocker }];
   const withoutSecret = createMessage("postgresql/refill.login-not-read", { member, node: secretInput.node });
   return [{ kind: "logs-in", command, secretInput, blocker, withoutSecret }];
 }
