@@ -155,10 +155,13 @@ export function listDrift(
     const findings = group.map(identifySuccessorDifference).sort();
     const same = between.find((one) => one.setting === setting);
     if (same !== undefined) entries.delete(same);
+    // A difference that is not about one setting has only an internal name, so it goes by its members.
+    const isSetting = same !== undefined || group[0].facts["setting"] !== undefined;
+    const members = group.flatMap(({ subject }) => ("member" in subject ? (subject.member ?? []) : []));
     entries.add({
       code: same?.code ?? computeCode(findings),
       kind: "between-servers",
-      setting,
+      setting: isSetting ? setting : formatNameList([...new Set(members)]),
       consequence: findConsequence(rules, setting) === "data" ? "data" : "failover",
       details: same?.details ?? group.map(({ facts }) => ({ code: String(facts["shortfall"]), facts })),
       findings,

@@ -62,6 +62,14 @@ it("lists a successor difference once, under a code that changes with the value"
   expect(list("50")[0]!.findings).not.toEqual(list("40")[0]!.findings);
 });
 
+it("names a successor difference without a setting after its members", () => {
+  const differences = ["b", "c"].map((member) => ({
+    subject: { kind: "object", object: "candidate.no-binary-log", member },
+    facts: { member, currentLeader: "a", shortfall: "mysql/candidate.no-binary-log" },
+  }));
+  expect(listDrift([], rules, differences)).toMatchObject([{ setting: "b, c" }]);
+});
+
 it("finds changes against a stored baseline", () => {
   const before = new Map(
     [createServer("a", { x: "1", own: "1" }), createServer("b", { x: "2", other: "1" })].map(({ member, values }) => [
