@@ -15,6 +15,14 @@ export class SummaryLineReporter implements Reporter {
     this.filter = vitest.config.testNamePattern;
   }
 
+  /** A lab file can run for half an hour, and Vitest prints nothing until it ends. */
+  onTestCaseResult(test: TestCase): void {
+    const { state, errors = [] } = test.result();
+    if (test.project.name !== "live on the lab" || state === "skipped") return;
+    const seconds = Math.round((test.diagnostic()?.duration ?? 0) / 1000);
+    console.log(`${state} in ${seconds} s: ${test.name}${errors.length > 0 ? quoteError(test) : ""}`);
+  }
+
   onTestModuleEnd(module: TestModule): void {
     const logs = getLogDirectory(module.moduleId);
     const hasRetried = [...module.children.allTests()].some((test) => test.diagnostic()?.flaky === true);
