@@ -29,6 +29,9 @@ export class TunnelSocket extends Duplex {
 
   /** Destroys the socket with the given error, because the underlying SSH connection was lost. */
   lose(error: SshError): void {
+    // An error without a listener would end the process, and the socket may have no user yet. The connection reports
+    // the same loss.
+    this.once("error", () => undefined);
     this.destroy(error);
   }
 

@@ -330,6 +330,13 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")(
       expect([error.kind, error.facts.file]).toEqual(["known-hosts-unusable", closed]);
     });
 
+    // The tunnel is open by then, and nothing reads from it yet. Vitest fails the run on an uncaught exception.
+    it("does not crash if the known_hosts of a host behind a bastion cannot be read", async () => {
+      const bastion = login(sshd, knownHosts(`[127.0.0.1]:${sshd.port} ${keyOf(sshd, "ssh-ed25519")}`));
+      const error = await getConnectError(login(twin, directory, { jumps: [bastion] }));
+      expect([error.kind, error.facts.file]).toEqual(["known-hosts-unusable", directory]);
+    });
+
     it("refuses a new key that cannot be saved", async () => {
       const closed = join(directory, "closed");
       writeFileSync(closed, "");
