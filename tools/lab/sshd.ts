@@ -189,7 +189,7 @@ function readChildPids(pid: number): string {
   }
 }
 
-function killIfRunning(pid: number): void {
+export function killIfRunning(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch (error) {

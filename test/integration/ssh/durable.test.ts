@@ -8,7 +8,7 @@ import { systemClock } from "../../../main/clock";
 import { runCommandAtMostOnce, fetchCommandOutcome } from "../../../main/recovery/execute/perform-durably";
 import type { SshConnectionPool, Command } from "../../../main/ssh/access";
 import { detachedRunnerScriptSha256 } from "../../../main/ssh/shell/durable-run";
-import { listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
+import { killIfRunning, listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
 import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
 import { startRelay } from "./relay";
 
@@ -154,7 +154,7 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
       .runDurably(id, buildMarkerCommand("cut", `until [ -e ${go} ]; do sleep 0.05; done; exit 3`), limits);
     while (effects("cut") === 0) await pause(20);
     for (const pid of listDescendantPids(sshd.pid)) {
-      if (readProcessName(pid) === "sshd") process.kill(pid, "SIGKILL");
+      if (readProcessName(pid) === "sshd") killIfRunning(pid);
     }
     expect(await running).toEqual({ kind: "unseen" });
     access.retryNow(["node"]);

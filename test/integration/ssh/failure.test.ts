@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { getEventListeners } from "node:events";
 import { readFileSync } from "node:fs";
 import type { SshConnectionPool, Command, HostSshClient } from "../../../main/ssh/access";
-import { listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
+import { killIfRunning, listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
 import { buildLoopbackLogin, tryConnect } from "./fake-user";
 import { isSshdMissing, getErrorKind, createSshFixture, type SshFixture } from "./real-node";
 import { startRelay, type RelayFault } from "./relay";
@@ -228,7 +228,7 @@ describe.skipIf(isSshdMissing)("a failing connection", () => {
     expect(await end(["sh", "-c", "kill -9 $(ps -o sid= -p $$)"])).toEqual({ kind: "no-frame" });
     const running = end(["sleep", "20"]);
     await pause(1_000);
-    for (const pid of listDescendantPids(sshd.pid)) if (nameOf(pid) === "sshd") process.kill(pid, "SIGKILL");
+    for (const pid of listDescendantPids(sshd.pid)) if (nameOf(pid) === "sshd") killIfRunning(pid);
     expect(await running).toEqual({ kind: "lost" });
   });
 });

@@ -15,7 +15,7 @@ import { SshError } from "../../../main/ssh/ssh-error";
 import { userInfo } from "node:os";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startRelay } from "./relay";
-import { listDescendantPids, startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
+import { killIfRunning, listDescendantPids, startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 
 const limits = { deadlineMs: 5_000, maxBytes: 100_000 };
 
@@ -198,7 +198,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node beh
     );
     // Waits for the command to start, because a disconnect before sending would count as not sent instead of lost.
     await expect.poll(() => existsSync(started), { timeout: 15_000 }).toBe(true);
-    for (const pid of listDescendantPids(sshd.pid)) process.kill(pid, "SIGKILL");
+    for (const pid of listDescendantPids(sshd.pid)) killIfRunning(pid);
     expect((await running).ending).toEqual({ kind: "lost" });
     expect(node.state().state).toBe("broken");
   });

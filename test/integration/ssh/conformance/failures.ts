@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { CommandOutput, HostSshClient } from "../../../../main/ssh/access";
-import { listDescendantPids } from "../../../../tools/lab/sshd";
+import { killIfRunning, listDescendantPids } from "../../../../tools/lab/sshd";
 import { startRelay } from "../relay";
 import { buildHostConfig, getErrorKind, type Transport, type TransportFixture } from "../transport-fixture";
 import { limits, tryLogin, writeKnownHosts, type ConformanceCase } from "./helpers";
@@ -72,7 +72,7 @@ export const failureCases: readonly ConformanceCase[] = [
       const { node } = world.reach(transport, buildHostConfig(world, "single"));
       await node.ready();
       const running = await startMarkedCommand(world, node);
-      for (const pid of listDescendantPids(world.servers.single.pid)) process.kill(pid, "SIGKILL");
+      for (const pid of listDescendantPids(world.servers.single.pid)) killIfRunning(pid);
       return [(await running.output).ending, node.state().state];
     },
     expected: [{ kind: "lost" }, "broken"],
