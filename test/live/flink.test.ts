@@ -310,8 +310,10 @@ describe.skipIf(why !== null)(`Flink on the lab ${why ?? ""}`, { timeout: 300_00
         ({ code, explainedBy }) => code === "flink/NoLeader" && explainedBy === "flink/ZooKeeperUnavailable",
       ),
     );
-    expect(listFindings(seen)).toEqual(["critical flink/ZooKeeperUnavailable"]);
+    // Which of the two comes first depends on whether ZooKeeper's own cluster has been polled yet.
+    expect(listFindings(seen).join()).toMatch(/^critical (flink\/ZooKeeperUnavailable|platform\/DependencyDown)$/);
     await console.until(async () => (await listBlamedEngines(console)).join() === "zookeeper");
+    expect(listFindings(await console.read())).toEqual(["critical platform/DependencyDown"]);
     await recordCase("quorum-lost", "The only ZooKeeper server was killed.");
   });
 
