@@ -1,7 +1,7 @@
 // The order in which stages run, and what gives way when time is short.
 import { needsLab } from "./catalogue";
 import { sumSeconds } from "./durations";
-import type { TestStage } from "./stages";
+import { getStageId, type TestStage } from "./stages";
 
 /** A queue of stages, of which `width` run at a time. */
 export interface TestLane {
@@ -13,6 +13,8 @@ export interface TestLane {
 export type TestPhase = readonly TestLane[];
 
 const concurrentLabs = 2;
+/** These files keep every processor busy. Beside them, a lab's clusters would time out and fail over. */
+const exclusiveFiles: readonly string[] = ["test/integration/ssh/connection-limits.test.ts"];
 
 export function runInSequence(...stages: readonly TestStage[]): TestPhase {
   return [{ width: 1, stages }];
@@ -34,12 +36,14 @@ export function arrangeFiles(files: readonly TestStage[]): readonly TestPhase[] 
   const labs = files
     .filter(({ tests = [] }) => tests.some(needsLab))
     .toSorted((one, other) => estimateStageSeconds(other) - estimateStageSeconds(one));
+  const exclusive = files.filter((stage) => exclusiveFiles.includes(getStageId(stage)));
   return [
     [
-      { width: 1, stages: files.filter((stage) => !labs.includes(stage)) },
+      { width: 1, stages: files.filter((stage) => !labs.includes(stage) && !exclusive.includes(stage)) },
       { width: concurrentLabs, stages: labs.filter(({ name }) => name !== "heavy-lab") },
     ],
     [{ width: concurrentLabs, stages: labs.filter(({ name }) => name === "heavy-lab") }],
+    runInSequence(...exclusive),
   ];
 }
 
