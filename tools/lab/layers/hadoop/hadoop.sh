@@ -22,7 +22,8 @@ case $word in
   nodemanager) class=yarn.server.nodemanager.NodeManager ;;
   rmadmin) class=yarn.client.cli.RMAdminCLI ;;
   node) class=yarn.client.cli.NodeCLI ;;
-  *) echo "$(basename "$0"): the lab's knows no \"$word\"" >&2 && exit 1 ;;
+  application) class=yarn.client.cli.ApplicationCLI && set -- "$word" "$@" ;;
+  *) echo "The lab's ${0##*/} has no command \"$word\"." >&2 && exit 1 ;;
 esac
 options=("-Dproc_$word" "-Xmx${heap}m" -Xss512k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dhadoop.home.dir=$home")
 # YARN's web servers make classes through Java's own, which Java 17 closes.
