@@ -227,10 +227,10 @@ done; runuser -u yarn -- yarn rmadmin -refreshQueues 2>&1`,
     const before = await ensureApplicationRuns();
     decommissionedHost = ["y3", "y2", "y1"].find((host) => containersOn(before, host) > 0) ?? "";
     const member = `${decommissionedHost}:nodemanager`;
-    expect(await console.plan("yarn/restart-daemon", member)).toMatchObject({
-      state: "refused",
-      objections: [{ code: "yarn/runs-containers" }],
-    });
+    // The ResourceManager counts a container before the NodeManager has launched it.
+    await expect
+      .poll(() => console.plan("yarn/restart-daemon", member), { timeout: 60_000, interval: 1_000 })
+      .toMatchObject({ state: "refused", objections: [{ code: "yarn/runs-containers" }] });
     expect(summarizeRun(await console.recover("yarn/empty-nodemanager", member))).toBe("done");
     await console.until(hasOnly("watch yarn/NodeManagerEmptying"));
     await recordCase("emptying", "A NodeManager with running containers is being emptied.");
