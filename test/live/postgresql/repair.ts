@@ -70,20 +70,7 @@ export function defineRepairScenarios(): void {
     expect(await sql(first, "select id from orders")).toBe("17\n");
   });
 
-  it("live: postgresql / roll-back-prepared: manually rolls back an abandoned prepared transaction in its own database", async () => {
-    const first = await waitForHealthyPrimary();
-    await sql(first, "create database elsewhere");
-    await lab.run(
-      first,
-      `cd / && runuser -u postgres -- psql -qAtX -d elsewhere -c "begin; create table half (id int); prepare transaction 'half'"`,
-    );
-    await console.until((seen) => offered(seen, "roll-back-prepared").includes("half"), 150_000);
-    expect(summarizeRun(await console.recover("postgresql/roll-back-prepared", "half"))).toBe("done");
-    expect(await sql(first, "select count(*) from pg_prepared_xacts")).toBe("0\n");
-    await sql(first, "drop database elsewhere");
-  });
-
-  it("live: postgresql / roll-back-prepared: the server receives exactly the displayed statement, whatever characters the transaction ID contains", async () => {
+  it("live: postgresql / roll-back-prepared: the server receives exactly the displayed statement in the right database, whatever characters the ID contains", async () => {
     const first = await waitForHealthyPrimary();
     const names = ["it's; drop table kept_by_name; --", "\\' or \\\\'", "{{gid}} $1 $$ %s", "two\nlines", "预备'事务"];
     const input = (text: string): Promise<string> =>
@@ -94,13 +81,18 @@ export function defineRepairScenarios(): void {
       await input(
         `begin; create table of_name_${at} (); prepare transaction E'${name.replaceAll("\\", "\\\\").replaceAll("'", "''")}'`,
       );
+    await input(
+      "create database elsewhere;\n\\connect elsewhere\nbegin; create table half (); prepare transaction 'half'",
+    );
+    cleanUps.push(() => sql(first, "drop database elsewhere"));
     await sql(first, "alter system set log_statement = 'all'");
     cleanUps.push(async () => {
       await sql(first, "alter system reset log_statement");
       await sql(first, "select pg_reload_conf()");
     });
     await sql(first, "select pg_reload_conf()");
-    await console.until((seen) => names.every((name) => offered(seen, "roll-back-prepared").includes(name)), 150_000);
+    await console.until((seen) => offered(seen, "roll-back-prepared").length === names.length + 1, 150_000);
+    expect(summarizeRun(await console.recover("postgresql/roll-back-prepared", "half"))).toBe("done");
     const shown: (string | undefined)[] = [];
     for (const name of names) {
       const run = await console.recover("postgresql/roll-back-prepared", name);
