@@ -1,6 +1,8 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../../../contract/i18n/message";
 import type { SuspectedProblem, HealthRule } from "../../api/rules";
+import type { Reading } from "../../../probe/probe";
+import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
 import { buildPreventStartupCommands } from "../recovery/fencing/start-lock";
 import { isOutOfConnections } from "../../shared/postgresql-server/health";
@@ -177,13 +179,22 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
                   ),
                 ]
               : []),
-            ...[server.replication, server.slots, server.prepared].flatMap((reading) =>
+            ...listExpectedReadings(server).flatMap((reading) =>
               reading.kind === "value" ? [] : [buildPartialReadFinding(server, reading.evidence.id, reading.reason)],
             ),
           ],
     ),
   },
 ];
+
+/** Lists the readings without which a responding server cannot be called healthy. */
+function listExpectedReadings(server: PostgresServerSnapshot): readonly Reading<unknown>[] {
+  const { state, replication, slots, prepared, archiving, configurationErrors, replay } = server;
+  const isStandby = state.kind === "value" && state.value.isInRecovery;
+  // Only a failure counts for these. For example, the configuration is not queried if the role may not read it.
+  const others = [archiving, configurationErrors, ...(isStandby ? [replay] : [])];
+  return [replication, slots, prepared, ...others.filter(hasReadingFailed)];
+}
 
 function isDown({ memberState }: PostgresServerSnapshot): boolean {
   return memberState.kind === "stopped" || memberState.kind === "hung";

@@ -42,6 +42,8 @@ export const healthStatsSelectSql = `(SELECT max(age(datfrozenxid)) FROM pg_data
  */
 export function parsePostgresqlHealthStats(row: SqlRow): PostgresqlHealthStats {
   const number = (column: string): number | null => (row.has(column) ? row.numberOrNull(column) : null);
+  // These two columns were added together, so only a row that lacks both is from an older recording.
+  const isReadOnlyExpected = row.has("starts_read_only") || row.has("multixact_age");
   return {
     ...readWriteProgress(row),
     ...readChangeSigns(row),
@@ -49,6 +51,6 @@ export function parsePostgresqlHealthStats(row: SqlRow): PostgresqlHealthStats {
     oldestMultixactAge: number("multixact_age"),
     checksumFailures: number("checksum_failures"),
     exhaustedLimits: row.has("exhausted_limits") ? row.textOrNull("exhausted_limits") : null,
-    startsReadOnly: row.has("starts_read_only") && row.flag("starts_read_only"),
+    startsReadOnly: isReadOnlyExpected && row.flag("starts_read_only"),
   };
 }
