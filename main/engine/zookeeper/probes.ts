@@ -81,6 +81,9 @@ function parseMonitor(text: string): ServerMetrics {
   });
 }
 
+/** A server reports all of these or none. They were added in 3.6, and the Prometheus provider gives them other names. */
+const latencyCounters = ["cnt_readlatency", "sum_readlatency", "cnt_updatelatency", "sum_updatelatency"];
+
 function buildServerMetrics(
   what: string,
   text: string,
@@ -89,6 +92,9 @@ function buildServerMetrics(
 ): ServerMetrics {
   const state = get("server_state");
   if (state === null) throw new ParseError(what, text);
+  const missing = latencyCounters.filter((name) => get(name) === null);
+  if (missing.length > 0 && missing.length < latencyCounters.length)
+    throw new ParseError(`${what}: ${missing.join(", ")}`, "");
   return {
     state,
     version: (get("version") ?? "").replace(/[-,].*$/, ""),

@@ -130,12 +130,13 @@ export interface ConnectedReplica {
  */
 export function parseRedisInfo(text: string): RedisInfo {
   const fields = parseRedisInfoFields(parseStringReply("INFO", text));
+  const mode = fields.maybe("server_mode") ?? fields.text("redis_mode");
   const sentinelTilt = fields.maybeNumber("sentinel_tilt");
   const pausedActions = fields.maybe("paused_actions");
   return {
     product: fields.maybe("valkey_version") === null ? "Redis" : "Valkey",
     version: fields.maybe("valkey_version") ?? fields.text("redis_version"),
-    mode: fields.maybe("server_mode") ?? fields.text("redis_mode"),
+    mode,
     runId: fields.text("run_id"),
     processId: fields.number("process_id"),
     port: fields.number("tcp_port"),
@@ -150,8 +151,8 @@ export function parseRedisInfo(text: string): RedisInfo {
       blocked: fields.maybeNumber("blocked_clients"),
       isPaused: pausedActions === null ? null : pausedActions !== "none",
     },
-    memory: fields.maybe("used_memory") === null ? null : parseMemorySection(fields),
-    persistence: fields.maybe("loading") === null ? null : parsePersistenceSection(fields),
+    memory: mode === "sentinel" ? null : parseMemorySection(fields),
+    persistence: mode === "sentinel" ? null : parsePersistenceSection(fields),
     statistics: {
       commandsPerSecond: fields.number("instantaneous_ops_per_sec"),
       commands: fields.number("total_commands_processed"),
@@ -189,16 +190,14 @@ function parseMemorySection(fields: Fields): RedisMemoryInfo {
     usedBytes: fields.number("used_memory"),
     residentBytes: fields.maybeNumber("used_memory_rss"),
     datasetBytes: fields.maybeNumber("used_memory_dataset"),
-    mostBytes: fields.maybeNumber("maxmemory") ?? 0,
-    policy: fields.maybe("maxmemory_policy") ?? "noeviction",
+    mostBytes: fields.number("maxmemory"),
+    policy: fields.text("maxmemory_policy"),
     fragmentation: fields.maybeNumber("mem_fragmentation_ratio"),
   };
 }
 
 function parsePersistenceSection(fields: Fields): RedisPersistenceInfo {
-  // Returns true if a status field is "ok". A missing field also counts as ok, because older Redis servers do not
-  // report all of them.
-  const isStatusOk = (name: string): boolean => (fields.maybe(name) ?? "ok") === "ok";
+  const isStatusOk = (name: string): boolean => fields.text(name) === "ok";
   return {
     isLoading: fields.number("loading") === 1 || fields.maybeNumber("async_loading") === 1,
     usesAppendOnlyFile: fields.number("aof_enabled") === 1,

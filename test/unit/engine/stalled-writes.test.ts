@@ -206,6 +206,7 @@ describe("a standalone ZooKeeper server", () => {
     );
   const assess = (before, now) =>
     listStalls(assessWith(zookeeper, "z1", { mntrSample: sampleTwice(buildMntr(before), buildMntr(now)) }));
+  const noCounters = { cnt_readlatency: null, sum_readlatency: null, cnt_updatelatency: null, sum_updatelatency: null };
 
   it("is stalled if requests wait and none completes", () => {
     expect(assess({}, {})).toEqual(["critical zookeeper/StandaloneStalled"]);
@@ -217,6 +218,6 @@ describe("a standalone ZooKeeper server", () => {
     ["serves only reads", {}, { cnt_readlatency: 9_999 }],
     ["writes slowly", {}, { cnt_updatelatency: 9_999 }],
     ["has restarted", {}, { uptime: 3_000 }],
-    ["is older than 3.6", { cnt_readlatency: null }, { cnt_readlatency: null }],
+    ["is older than 3.6", noCounters, noCounters],
   ])("is not stalled if it %s", (_case, before, now) => expect(assess(before, now)).toEqual([]));
 });

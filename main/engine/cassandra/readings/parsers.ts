@@ -78,6 +78,7 @@ export function parseSystemLocal(text: string, storagePort = defaultStoragePort)
   const what = "the node's status";
   const [row] = parseJsonRows(what, text);
   if (row === undefined) throw new ParseError(what, text);
+  requireField(what, row, "schema_version");
   return {
     ...parseNodeRow(row, "broadcast_address", row.countOrNull("broadcast_port") ?? storagePort, "rpc_address"),
     clusterName: row.text("cluster_name"),

@@ -81,7 +81,7 @@ function listStarts(snapshot: HdfsSnapshot, members: readonly string[]): NonNull
 
 function listFailedVolumes(snapshot: HdfsSnapshot): readonly Cause[] {
   const members = listServingDataNodes(snapshot)
-    .filter(({ failedVolumes }) => failedVolumes > 0)
+    .filter(({ failedVolumes }) => failedVolumes !== null && failedVolumes > 0)
     .map((one) => findDataNodeMemberName(snapshot, one) ?? one.name);
   return members.length === 0 ? [] : [createCause("hdfs/cause.volumes-failed", { members: formatNameList(members) })];
 }

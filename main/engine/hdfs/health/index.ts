@@ -214,7 +214,7 @@ const rules: readonly HdfsHealthRule[] = [
   withKind(
     "data",
     createDataNodeHealthRule("hdfs/VolumeFailed", "degraded", ({ failedVolumes }) =>
-      failedVolumes > 0 ? { count: failedVolumes } : null,
+      failedVolumes !== null && failedVolumes > 0 ? { count: failedVolumes } : null,
     ),
   ),
   each("hdfs/NoImage", "degraded", (daemon) =>

@@ -116,7 +116,8 @@ export interface ReportedDataNodeStatus {
   readonly blocks: number | null;
   /** On a decommissioning DataNode, the blocks that do not yet have enough replicas elsewhere. */
   readonly blocksToCopy: number;
-  readonly failedVolumes: number;
+  /** Null if the DataNode is dead. */
+  readonly failedVolumes: number | null;
 }
 
 const responseLabel = "the NameNode's status";
@@ -295,7 +296,7 @@ function readListedDataNodes(
       blocksToCopy: decommissioning.names().includes(name)
         ? decommissioning.object(name).count("underReplicatedBlocks")
         : 0,
-      failedVolumes: node.countOrZero("volfails"),
+      failedVolumes: isDead ? null : node.count("volfails"),
     };
   });
 }
