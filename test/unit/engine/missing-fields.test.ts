@@ -27,6 +27,18 @@ const meaningfulAbsences = [
   "patroni status replication",
   // The keyspace has no replicas in that data centre.
   "cassandra keyspaces dc1",
+  // The member has a leader and no alarm is raised. Protobuf's JSON omits an empty list.
+  "etcd status errors",
+  // The member has no tags, or not this one. Patroni also omits `nofailover` if it is false.
+  "patroni cluster tags",
+  "patroni cluster nofailover",
+  "patroni cluster failover_priority",
+  // The cluster has no index. `filter_path` omits an object in which nothing matches.
+  "elasticsearch layout routing_table",
+  // The request succeeded. For a Hive 2 metastore, the whole result is then `{}`.
+  "hive request error",
+  // The metastore is older than Hive 4. The wait then counts from the first poll that saw the compaction.
+  "hive compactions queuedAt",
 ];
 
 /**
