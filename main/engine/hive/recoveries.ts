@@ -1,6 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { PartialRecoveryPlan } from "../api/plan-parts";
 import { splitCommaList } from "../shared/hadoop/configuration";
+import { createUnreadBlocker, mayBeDownUnnoticed } from "../shared/health/failed-readings";
 import { defineRecoveryConditions, type MemberConditionParams } from "../shared/plans/conditions";
 import { createRestartAction, type RestartDetails } from "../shared/plans/restart-action";
 import { createRollingRestartAction, planRollingRestartPerMember } from "../shared/plans/rolling-restart";
@@ -47,12 +48,20 @@ const stepMs = 300_000;
 const steps = createStopStartStepBuilders("hive", conditions, { stopMs: stepMs, startMs: stepMs });
 
 /** A HiveServer2 does not open its port without a metastore. */
-function checkMetastoreServes(snapshot: HiveSnapshot, { member, node, memberConfig }: Daemon): Message | null {
+function checkMetastoreServes(snapshot: HiveSnapshot, daemon: Daemon): Message | null {
+  const { member, node, memberConfig, memberState } = daemon;
   const named = splitCommaList(memberConfig.settings.metastores).map((address) =>
     snapshot.daemons.find((one) => isAddressOf(one, address, node)),
   );
-  const mayServe = named.length === 0 || named.some((one) => one === undefined || isServing(one) || isUnread(one));
-  return mayServe ? null : createMessage("hive/needs-metastore", { member });
+  if (named.length === 0 || named.some((one) => one === undefined || isServing(one))) return null;
+  const unread = named.filter((one) => one !== undefined).filter(isUnread);
+  const [first] = unread;
+  if (first === undefined) return createMessage("hive/needs-metastore", { member });
+  // A daemon that is down loses nothing by trying.
+  const isDown = memberState.kind === "stopped" || memberState.kind === "hung";
+  return !isDown && unread.every((one) => mayBeDownUnnoticed(one, one.liveness))
+    ? createUnreadBlocker("hive", first.member, "process")
+    : null;
 }
 
 function describeRestart(snapshot: HiveSnapshot, daemon: Daemon): RestartDetails {

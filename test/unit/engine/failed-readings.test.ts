@@ -46,6 +46,8 @@ it.each([
   ["postgresql", "two-primaries", "pg-2", "state", "rebuild-from-primary", "pg-3"],
   // The unread member's server may be accepting writes in addition to the leader, and would lose them.
   ["patroni", "split-view", "t2", "postmaster", "restart-patroni", "t2"],
+  // The server that is missing from z1's edited file is still a member of the running ensemble.
+  ["zookeeper", "lists-differ", "z1", "conf", "fence-lost-member", "z3"],
 ] as const)(
   "%s, %s: a failed reading of %s (%j) does not cause %s to be offered for %s",
   (engine, name, member, probe, action, target) => {
@@ -66,6 +68,13 @@ it.each([
   ["yarn", "healthy", "y2:resourcemanager", "info", "restart-daemon", "y1:resourcemanager", "role and status"],
   ["patroni", "minority-partition", "t1", "cluster", "switchover", "t2", "member list"],
   ["redis-sentinel", "tilt", "s2", "master", "failover", "s2:6379", "role and status"],
+  ["postgresql", "configuration-broken", "p2", "configurationErrors", "restart-server", "p2", "configuration"],
+  ["patroni", "all-stopped", "t3", "dataFiles", "restart-patroni", "t3", "data directory"],
+  ["hdfs", "host-lost", "h2:namenode", "fencing", "restart-daemon", "h2:zkfc", "fencing configuration"],
+  ["hbase", "server-hung", "hb2:regionserver", "liveness", "failover", "hb1:master", "process state"],
+  ["hbase", "server-hung", "hb2:regionserver", "activity", "run-balancer", "all", "process state"],
+  ["hive", "database-down", "hv2:metastore", "liveness", "restart-daemon", "hv2:hiveserver2", "process state"],
+  ["elasticsearch", "refused", "es1", "liveness", "restart-node", "es2", "process state"],
 ] as const)(
   "%s, %s: a failed reading of %s (%s) is named as the blocker of %s",
   (engine, name, member, probe, action, target, value) => {
@@ -76,7 +85,7 @@ it.each([
   },
 );
 
-/** The offers that are right although a reading failed, as `action target probe`. */
+/** The offers that are right although a reading failed, as `action target probe`. A prefix `case: ` limits one to that case. */
 const offeredDespite = new Set([
   // The plan warns that the permissions were not read.
   "etcd/replace-member e2 rights",
@@ -96,6 +105,15 @@ const offeredDespite = new Set([
   "spark/restart-daemon sp3:worker master",
   // The plan stops the master again if it becomes a second active one.
   "spark/restart-daemon sp1:master configuration",
+  // The plan is refused, because it requires the primary's control file, which an empty directory lacks.
+  "primary-emptied: postgresql/start-primary p1 dataFiles",
+  // The size that ga1 and ga2 report for their component proves that ga3 is outside it. The fence keeps ga3's data.
+  ...["variables", "channels", "gtids", "status"].map((probe) => `galera-split: mysql/fence-lost-member ga3 ${probe}`),
+  // The lists of regions show only whether the recovery is needed. Its safety depends on the old processes being gone,
+  // which is still checked.
+  "region-hole: hbase/recover-unknown-servers all regions",
+  // The server that was not read may be a second master, but s2:6379 is a replica, and its restart changes neither.
+  "master-outvoted: redis-sentinel/restart-member s2:6379 info",
 ]);
 
 describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ id, engine }) => {
@@ -129,6 +147,7 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ id
             const readings = { ...member.readings, [probe]: { kind: "failed", reason, evidence } };
             return listOffered(members.map((one) => (one === member ? { ...one, readings } : one)))
               .filter((action) => !offered.has(action) && !offeredDespite.has(`${action} ${probe}`))
+              .filter((action) => !offeredDespite.has(`${name}: ${action} ${probe}`))
               .map((action) => `${action} without ${probe} of ${member.memberConfig.member}`);
           }),
       );

@@ -16,7 +16,7 @@ import {
 } from "./level-tolerance";
 import { listUnknownPlacementBlockers } from "./leaving";
 import { checkRingStable } from "./whole-ring";
-import { createUnreadBlocker, mayBeDownUnnoticed } from "../../shared/health/failed-readings";
+import { checkProcessRead } from "../../shared/health/failed-readings";
 
 /** The parameters for checking that a node has completed a new repair of the given token subranges. */
 interface RepairParams extends MemberConditionParams {
@@ -143,12 +143,10 @@ export function checkGossipReadable({ nodes }: CassandraSnapshot): Message | nul
  * CQL, and the readings that would show it to be stopped or hung failed.
  */
 function checkPeerProcessesRead({ ringMembers }: CassandraSnapshot, member: string): Message | null {
-  const peer = ringMembers
-    .flatMap(({ node, state }) => (node !== null && node.member !== member && state === "up" ? [node] : []))
-    .find((node) =>
-      mayBeDownUnnoticed(node, node.memberState.kind === "silent" ? node.readings.activity : node.liveness),
-    );
-  return peer === undefined ? null : createUnreadBlocker("cassandra", peer.member, "process");
+  const peers = ringMembers.flatMap(({ node, state }) =>
+    node !== null && node.member !== member && state === "up" ? [node] : [],
+  );
+  return peers.map((node) => checkProcessRead("cassandra", node)).find(Boolean) ?? null;
 }
 
 function checkLevelsWithout(

@@ -1,4 +1,5 @@
 import { type Message, createMessage } from "../../../../contract/i18n/message";
+import { checkProcessRead } from "../../shared/health/failed-readings";
 import { type RestartDetails, createRestartAction } from "../../shared/plans/restart-action";
 import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/plans/rolling-restart";
 import { putLast } from "../../shared/plans/stop-cluster";
@@ -26,6 +27,15 @@ function isIndispensableVoter(snapshot: SearchSnapshot, node: SearchNode): boole
   return isComplete && checks.majorityWithout(snapshot, node) !== null;
 }
 
+/** The master takes up to half a minute to drop a node that hangs, so the quorum must not depend on one that may. */
+function checkVotersRead(snapshot: SearchSnapshot, node: SearchNode): Message | null {
+  const others = quorumAdapter.inSync(snapshot).filter(({ member }) => member !== node.member);
+  const unread = snapshot.nodes
+    .filter((one) => others.includes(one))
+    .flatMap((one) => checkProcessRead("elasticsearch", one) ?? []);
+  return others.length - unread.length < (quorumAdapter.quorum(snapshot) ?? 0) ? (unread[0] ?? null) : null;
+}
+
 function listRestartBlockers(snapshot: SearchSnapshot, node: SearchNode): readonly (Message | null)[] {
   const { layout } = snapshot;
   // The master of a second cluster may have acknowledged writes, which its restart does not touch.
@@ -33,7 +43,9 @@ function listRestartBlockers(snapshot: SearchSnapshot, node: SearchNode): readon
   if (layout === null || snapshot.settings === null) return [checks.hasMaster(snapshot)];
   const isRecovering = listLastCopies(snapshot, layout, node.id).some(({ copies }) => copies.length > 1);
   return [
-    isIndispensableVoter(snapshot, node) ? null : checks.majorityWithout(snapshot, node),
+    isIndispensableVoter(snapshot, node)
+      ? null
+      : (checks.majorityWithout(snapshot, node) ?? checkVotersRead(snapshot, node)),
     isRecovering && snapshot.nodes.length > 1 ? checks.hasOtherCopies(snapshot, node) : null,
   ];
 }

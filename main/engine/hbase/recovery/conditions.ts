@@ -1,5 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { checkOnlyActive } from "../../shared/daemons/masters";
+import { checkProcessRead } from "../../shared/health/failed-readings";
 import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import {
   createProcessStateConditionChecks,
@@ -31,12 +32,20 @@ export function checkMasterRead({ leader }: HbaseSnapshot): Message | null {
   );
 }
 
+/** The recovery of a server that is lost, but still live for the Master, can begin at any moment. */
+function checkNoRecovery({ recoveringMs, servers }: HbaseSnapshot): Message | null {
+  if (recoveringMs !== null) return createMessage("hbase/recovering");
+  const live = servers.filter(({ liveName }) => liveName !== null);
+  return live.map((server) => checkProcessRead("hbase", server)).find(Boolean) ?? null;
+}
+
 /** With Kerberos, only the bean's count of regions in transition is known. */
 function checkRegions(now: HbaseSnapshot, mayMove: boolean): Message | null {
-  const { leader, metrics, status, closed, recoveringMs } = now;
+  const { leader, metrics, status, closed } = now;
   const unread = leader?.memberConfig.settings.kerberos === true ? null : checkMasterRead(now);
   if (unread !== null) return unread;
-  if (recoveringMs !== null) return createMessage("hbase/recovering");
+  const recovery = checkNoRecovery(now);
+  if (recovery !== null) return recovery;
   const notOpen =
     status?.tables.reduce((sum, { total, open }) => sum + total - open, 0) ?? metrics?.inTransition?.count;
   const lasting =
@@ -74,7 +83,7 @@ export const {
   allOpen: (now) => checkRegions(now, false),
   /** Unlike `allOpen`, it holds during a split or a move. */
   settled: (now) => checkRegions(now, true),
-  noRecovery: ({ recoveringMs }) => (recoveringMs === null ? null : createMessage("hbase/recovering")),
+  noRecovery: checkNoRecovery,
   draining: (now, { member }: MemberConditionParams) =>
     checkMasterRead(now) ??
     (findServer(now, member)?.isDraining === true ? null : createMessage("hbase/not-draining", { member })),

@@ -9,6 +9,7 @@ import {
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { createRestartAction } from "../../shared/plans/restart-action";
 import { checkMastersRead } from "../../shared/daemons/masters";
+import { checkReadingSucceeded } from "../../shared/health/failed-readings";
 import { findExcessiveEditLogBacklog } from "../health/service";
 import {
   findActiveNameNode,
@@ -191,7 +192,9 @@ function findElectionRestartBlocker(snapshot: HdfsSnapshot, controller: HdfsDaem
   return (
     checks.ready(snapshot, own) ??
     checks.controlled(snapshot, own) ??
-    (canFenceLostHost ? null : checkMastersRead("hdfs", snapshot.nameNodes))
+    (canFenceLostHost
+      ? checkReadingSucceeded("hdfs", own, "fencing", own.fencing)
+      : checkMastersRead("hdfs", snapshot.nameNodes))
   );
 }
 

@@ -3,6 +3,7 @@ import type { Condition, HostPrerequisite } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
 import { addPrerequisites } from "../../shared/control/prerequisites";
 import { parseServiceControl } from "../../shared/control/service-control";
+import { createUnreadBlocker, hasReadingFailed } from "../../shared/health/failed-readings";
 import { listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { isPaused, findSoleLeader, listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import {
@@ -14,7 +15,7 @@ import {
   listLastSyncStandbyWarnings,
 } from "./conditions";
 import { patroniStartStopStepBuilders } from "./steps";
-import { assessStartBeforeLeader } from "../safety/start";
+import { assessStartBeforeLeader, describeStart } from "../safety/start";
 import { createRestartAction } from "../../shared/plans/restart-action";
 import { listConfigurationBlockers } from "../../shared/postgresql-server/configuration";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
@@ -121,6 +122,19 @@ function listDemotionPrerequisites(target: PatroniMember, leader: PatroniMember)
   return [{ kind: "reaches-any", targets: [{ kind: "tcp", host, port }], blocker }];
 }
 
+/**
+ * A member that would lead may have been emptied, and an automatic start ignores the plan's warning. If no member's files can
+ * be read, as for a login without sudo, only the warning applies, because some member must start first.
+ */
+function listUnreadDataBlockers(snapshot: PatroniSnapshot, { member, dataFiles }: PatroniMember): readonly Message[] {
+  const isDataElsewhere = snapshot.members.some(
+    ({ dataFiles: files }) => files.kind === "value" && files.value.kind === "present",
+  );
+  return hasReadingFailed(dataFiles) && isDataElsewhere && describeStart(snapshot, member)?.role.kind === "leader"
+    ? [createUnreadBlocker("patroni", member, "data")]
+    : [];
+}
+
 function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const { member, memberState, takesWrites } = target;
   // Block the restart if this member may be a second primary. Patroni would demote and rewind it, which discards its
@@ -133,9 +147,10 @@ function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): r
     case "unseen":
     case "silent":
     case "refusing":
-    case "stopped":
     case "hung":
       return splitBrainBlockers;
+    case "stopped":
+      return [...splitBrainBlockers, ...listUnreadDataBlockers(snapshot, target)];
     case "leader":
     case "keyless":
     case "standby-leader":

@@ -14,7 +14,7 @@ import { conditions } from "./conditions";
 import { isCascadingStandby } from "./lost-primary";
 import { buildCheckpointStep, planStandbySlotCreation } from "./steps";
 import { isMajorVersionBelow } from "../versions";
-import { listConfigurationBlockers } from "../../shared/postgresql-server/configuration";
+import { listKnownConfigurationErrors } from "../../shared/postgresql-server/configuration";
 
 export interface StandbyRepointPlan extends Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
   /** Standbys that will stream directly from the new primary as soon as the steps are done. */
@@ -41,7 +41,7 @@ export function planStandbyRepoint(
   const cascading = others.filter((server) => isCascadingStandby(snapshot, server, canBeUpstream));
   // Version 12 is repointed by a restart, which a broken configuration would turn into a stop.
   const listRestartBlockers = (server: PostgresServerSnapshot): readonly Message[] =>
-    isMajorVersionBelow(server, 13) ? listConfigurationBlockers("postgresql", server) : [];
+    isMajorVersionBelow(server, 13) ? listKnownConfigurationErrors("postgresql", server) : [];
   const moved = others.filter(
     (server) => !cascading.includes(server) && hasReadableConninfo(server) && listRestartBlockers(server).length === 0,
   );

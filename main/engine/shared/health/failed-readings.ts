@@ -5,9 +5,19 @@ import { isMemberStateUnknown, type MemberWithProcess } from "../process/member-
 import type { ServerEngineId } from "../messages";
 
 /** The values that a blocker can name. Each has a shared message `unread.<name>`. */
-type NeededValue = "process" | "status" | "replay" | "slots" | "tablespaces" | "zooKeeper" | "members";
+type NeededValue =
+  | "process"
+  | "status"
+  | "replay"
+  | "slots"
+  | "tablespaces"
+  | "zooKeeper"
+  | "members"
+  | "configuration"
+  | "fencing"
+  | "data";
 
-interface ReadMember {
+export interface ReadMember {
   readonly member: string;
   readonly reachability: Reachability;
   readonly memberState: { readonly kind: string };
@@ -47,6 +57,17 @@ export function checkReadingSucceeded(
  */
 export function mayBeDownUnnoticed({ reachability, memberState }: ReadMember, process: Reading<unknown>): boolean {
   return reachability.state !== "unreachable" && isMemberStateUnknown(memberState) && hasReadingFailed(process);
+}
+
+interface ReadProcess extends ReadMember {
+  readonly readings: { readonly liveness: Reading<unknown>; readonly activity: Reading<unknown> };
+}
+
+/** Returns a blocker if a member that its peers count as live does not respond, and may be stopped or hung. */
+export function checkProcessRead(engine: ServerEngineId, one: ReadProcess): Message | null {
+  const { liveness, activity } = one.readings;
+  const deciding = one.memberState.kind === "silent" ? activity : liveness;
+  return mayBeDownUnnoticed(one, deciding) ? createUnreadBlocker(engine, one.member, "process") : null;
 }
 
 /** Returns why a member's state is unknown. A port that another program has taken would otherwise pass for the server's. */

@@ -2,6 +2,7 @@
 import { type Message, createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { StartCheck } from "../../api/start-checks";
+import { type ReadMember, checkReadingSucceeded } from "../health/failed-readings";
 import { type StartedMember, createValidatorCheck } from "../start/next-start/checks";
 import type { PostgresqlEngineId } from "./messages";
 
@@ -16,12 +17,22 @@ FROM pg_file_settings f WHERE error IS NOT NULL AND sourcefile IS NOT NULL AND c
 UNION ALL SELECT coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) || ':' || line_number
 FROM pg_hba_file_rules r WHERE error IS NOT NULL AND type IS NULL`;
 
-export function listConfigurationBlockers(
+interface ConfiguredServer extends ReadMember {
+  readonly configurationErrors: Reading<readonly string[]>;
+}
+
+/**
+ * A failed query also blocks, because no later check parses pg_hba.conf. The query is sent only to a server that responds,
+ * and only if the role may read both views.
+ */
+export function listConfigurationBlockers(engine: PostgresqlEngineId, server: ConfiguredServer): readonly Message[] {
+  const unread = checkReadingSucceeded(engine, server, "configuration", server.configurationErrors);
+  return unread === null ? listKnownConfigurationErrors(engine, server) : [unread];
+}
+
+export function listKnownConfigurationErrors(
   engine: PostgresqlEngineId,
-  {
-    member,
-    configurationErrors: errors,
-  }: { readonly member: string; readonly configurationErrors: Reading<readonly string[]> },
+  { member, configurationErrors: errors }: ConfiguredServer,
 ): readonly Message[] {
   return errors.kind === "value" && errors.value.length > 0
     ? [createMessage(`${engine}/configuration-broken`, { member, places: errors.value.join(", ") })]

@@ -2,6 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { quoteShellArgs } from "../../../ssh/quote";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import { uniqueIdPlaceholder, type PlanLookup } from "../../api/recovery";
+import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { readWithPermission } from "../../shared/start/cold-start/copy-data";
 import { createLostMemberFence, hasLockNotice, lockNotice } from "../../shared/start/cold-start/fence-lost";
 import { createContinueAction } from "../../shared/start/cold-start/lost-majority";
@@ -102,19 +103,26 @@ const lockScript = `cd "$1" && { [ -e myid.fenced ] || [ ! -e myid ] || mv myid 
 echo "${lockNotice} Move version-2 aside and correct the server list before restoring myid.fenced." >myid &&
 ${buildFlushCommand("myid")} && ${buildFlushCommand(".")} && echo "changed $1/myid"`;
 
+/**
+ * Lists the IDs in a server's ensemble; null if they are unknown. The file may have been edited since the start, so it only
+ * adds the observers that the AdminServer leaves out, or stands in if the server is set up not to tell.
+ */
+function listEnsembleIds(viewer: ZookeeperServer): readonly number[] | null {
+  if (hasReadingFailed(viewer.list)) return null;
+  const running = viewer.list.kind === "value" ? viewer.list.value : null;
+  const complete = running?.isComplete === true ? running : getConfiguredServerList(viewer);
+  if (complete === null || complete.servers.length === 0) return null;
+  return [...complete.servers, ...(running?.servers ?? [])].map(({ id }) => id);
+}
+
 export const fenceLostMember = createLostMemberFence<EnsembleSnapshot, ZookeeperServer>({
   engine: "zookeeper",
   listMembers: ({ servers }) => servers,
   listViews: (snapshot) =>
     listServersServingClients(snapshot).flatMap((viewer) => {
-      const list =
-        viewer.list.kind === "value" && viewer.list.value.isComplete
-          ? viewer.list.value
-          : getConfiguredServerList(viewer);
-      if (list === null || list.servers.length === 0 || viewer.memberState.kind === "read-only") return [];
-      const listed = snapshot.servers.filter(
-        ({ serverId }) => serverId <= 0 || list.servers.some(({ id }) => id === serverId),
-      );
+      const ids = listEnsembleIds(viewer);
+      if (ids === null || viewer.memberState.kind === "read-only") return [];
+      const listed = snapshot.servers.filter(({ serverId }) => serverId <= 0 || ids.includes(serverId));
       return [{ viewer: viewer.member, members: listed.map(({ member }) => member) }];
     }),
   isLocked: (server, lookUp) =>

@@ -98,13 +98,8 @@ export function listFileAccessBlockers({
  * stops or changes the server. A recovery.conf that Evenkeel wrote to keep a stopped server down is not listed, because
  * the plan removes that file.
  */
-export function listStartBlockers({
-  liveness,
-  member,
-  node,
-  memberConfig,
-  configurationErrors,
-}: PostgresServerSnapshot): readonly Message[] {
+export function listStartBlockers(server: PostgresServerSnapshot): readonly Message[] {
+  const { liveness, member, node, memberConfig } = server;
   const { control, archiveVariables: names } = memberConfig.settings;
   const losesVariables = control === pgCtlControlMethodName && names !== "";
   const environment = losesVariables ? [createMessage("postgresql/start-loses-variables", { member, names })] : [];
@@ -112,7 +107,7 @@ export function listStartBlockers({
   const locks = liveness.value.locks.filter((lock) => lock !== "own" || liveness.value.kind === "running");
   return [
     ...environment,
-    ...listConfigurationBlockers("postgresql", { member, configurationErrors }),
+    ...listConfigurationBlockers("postgresql", server),
     ...locks.map((lock) =>
       createMessage("postgresql/kept-down", {
         member,
