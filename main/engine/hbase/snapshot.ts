@@ -15,7 +15,7 @@ import { getDaemonKind, type DaemonKind, type HbaseMemberConfig, type hbaseSetti
 
 export interface Daemon extends BaseDaemonStatus<HbaseMemberConfig> {
   readonly kind: DaemonKind;
-  readonly readings: HbaseReadings;
+  readonly readings: Polled["readings"];
   readonly serviceManager: Reading<ServiceManagerState>;
   /** The `host,port` pairs under which it may be listed. */
   readonly addresses: readonly string[];
