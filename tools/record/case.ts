@@ -184,8 +184,8 @@ function replayPoll<F extends SettingFields, P extends Probes>(
           tookMs: taken.tookMs,
           rawBytes: Buffer.byteLength(raw),
         });
-        // A MySQL response is never empty, so the probe was left out of the recorded poll.
-        if (probe.ask.kind === "mysql" && taken.reason === undefined && raw === "")
+        // The response to an SQL query is never empty, so the probe was left out of the recorded poll.
+        if (["mysql", "postgres"].includes(probe.ask.kind) && taken.reason === undefined && raw === "")
           return [
             name,
             { kind: "not-there", reason: createMessage("probe/asked-when-needed"), evidence: evidence("not-there") },
