@@ -107,8 +107,6 @@ const offeredDespite = new Set([
   "spark/restart-daemon sp1:master configuration",
   // The plan is refused, because it requires the primary's control file, which an empty directory lacks.
   "primary-emptied: postgresql/start-primary p1 dataFiles",
-  // The size that ga1 and ga2 report for their component proves that ga3 is outside it. The fence keeps ga3's data.
-  ...["variables", "channels", "gtids", "status"].map((probe) => `galera-split: mysql/fence-lost-member ga3 ${probe}`),
   // The lists of regions show only whether the recovery is needed. Its safety depends on the old processes being gone,
   // which is still checked.
   "region-hole: hbase/recover-unknown-servers all regions",

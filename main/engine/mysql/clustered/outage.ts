@@ -89,8 +89,12 @@ function isInClusterOf(
   const status = getGaleraStatus(viewer);
   if (status === null)
     return getGroupView(viewer)?.some((one) => findGroupMemberServer(snapshot, viewer, one) === server) === true;
-  if (serving.includes(server))
-    return getGaleraStatus(server)?.clusterUuid === status.clusterUuid && (server === viewer || status.clusterSize > 1);
+  if (serving.includes(server)) {
+    // Both sides of a forced split keep the UUID, but a member that is alone shares no component with another.
+    const own = getGaleraStatus(server);
+    const isEitherAlone = status.clusterSize === 1 || own?.clusterSize === 1;
+    return own?.clusterUuid === status.clusterUuid && (server === viewer || !isEitherAlone);
+  }
   return (
     server.memberState.kind !== "stopped" &&
     server.memberState.kind !== "unseen" &&
