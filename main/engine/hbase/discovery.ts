@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { ValueUnavailableError } from "../../probe/probe";
 import type { HostSshClient } from "../../ssh/access";
 import { loadScript } from "../../ssh/script";
 import type { DiscoveryContext, EngineDiscovery, HostDiscoveryResult, HostProcess } from "../api/discovery";
@@ -156,15 +157,29 @@ function buildClusterKey(node: string, { zooKeepers, parentZnode }: Settings): s
 
 const getHost = (serverName: string): string => serverName.split(",", 1)[0] ?? "";
 
+const beanRetryMs = 1_500;
+
+/** HBase restarts its metrics system after a region has closed, and has no beans for half a second. */
+export async function retryMissingBeans<T>(read: () => Promise<T>): Promise<T> {
+  try {
+    return await read();
+  } catch (error) {
+    if (!(error instanceof ValueUnavailableError)) throw error;
+    await new Promise((resolve) => setTimeout(resolve, beanRetryMs));
+    return read();
+  }
+}
+
 async function askDaemon(context: DiscoveryContext, settings: Settings) {
   const none = { addresses: [], clusterIds: [], hosts: [], problems: [] };
-  const ask = (bean: string): Promise<string> => context.call(buildBeanCall({ settings }, bean));
+  const ask = <T>(bean: string, parse: (text: string) => T): Promise<T> =>
+    retryMissingBeans(async () => parse(await context.call(buildBeanCall({ settings }, bean))));
   try {
     if (settings.kind === "master") {
-      const { clusterId, live } = parseMasterMetrics(await ask("Master,*"));
+      const { clusterId, live } = await ask("Master,*", parseMasterMetrics);
       return { ...none, clusterIds: clusterId === null ? [] : [clusterId], hosts: live.map(getHost) };
     }
-    const { clusterId, name } = parseRegionServerMetrics(await ask("RegionServer,sub=Server"));
+    const { clusterId, name } = await ask("RegionServer,sub=Server", parseRegionServerMetrics);
     return { ...none, clusterIds: clusterId === null ? [] : [clusterId], addresses: [getServerAddress(name)] };
   } catch (error) {
     // A daemon that is starting or does not respond is still a member.

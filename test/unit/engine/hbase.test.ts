@@ -6,6 +6,8 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { summarizeBackups } from "../../../contract/logic/statements/last-backup";
 import { hbase } from "../../../main/engine/hbase";
 import { explainAbort } from "../../../main/engine/hbase/diagnostics/abort";
+import { retryMissingBeans } from "../../../main/engine/hbase/discovery";
+import { parseRegionServerMetrics } from "../../../main/engine/hbase/readings/beans";
 import { parseAssignableRegions } from "../../../main/engine/hbase/readings/rpc";
 import { createRecentEvents } from "../../../main/engine/shared/health/recent-events";
 import { decodeProtobufMessage, encodeProtobufFields } from "../../../main/probe/parse/protobuf";
@@ -250,4 +252,10 @@ describe.skipIf(process.platform === "win32")("the cause of an abort", () => {
     const output = execFileSync("/bin/sh", ["-c", script, "sh", join(directory, "log")], { encoding: "utf8" });
     expect(explainAbort(parseLog(hbase, server, output), { member: server, node: "hb3" })?.message.code).toBe(code);
   });
+});
+
+it("discovery asks again for beans that are missing for a moment", async () => {
+  const responses = ['{"beans":[]}', readResponse("hbase", "healthy", server, "server")];
+  const { name } = await retryMissingBeans(() => Promise.resolve(responses.shift()).then(parseRegionServerMetrics));
+  expect(name).toMatch(/^hb3,16020,/);
 });
