@@ -255,7 +255,8 @@ describe.skipIf(process.platform === "win32")("the cause of an abort", () => {
 });
 
 it("discovery asks again for beans that are missing for a moment", async () => {
-  const responses = ['{"beans":[]}', readResponse("hbase", "healthy", server, "server")];
+  const healthy = readResponse("hbase", "healthy", server, "server");
+  const responses = [healthy.replace(/\{[^]*/, '{"beans":[]}'), healthy];
   const { name } = await retryMissingBeans(() => Promise.resolve(responses.shift()).then(parseRegionServerMetrics));
   expect(name).toMatch(/^hb3,16020,/);
 });
