@@ -157,7 +157,7 @@ export function listDrift(
     if (same !== undefined) entries.delete(same);
     // A difference that is not about one setting has only an internal name, so it goes by its members.
     const isSetting = same !== undefined || group[0].facts["setting"] !== undefined;
-    const members = group.flatMap(({ subject }) => ("member" in subject ? (subject.member ?? []) : []));
+    const members = group.flatMap(({ subject }) => ("member" in subject ? [subject.member] : []));
     entries.add({
       code: same?.code ?? computeCode(findings),
       kind: "between-servers",
