@@ -4,10 +4,13 @@ import { needsLab, type SelectableTest } from "./catalogue";
 import { findRequiredTests, isCoreScenario } from "./core-scenarios";
 import { sumSeconds } from "./durations";
 
-/** The test time that the changed areas share. Labs run two at a time, beside the suites on this machine. */
-export const budgetSeconds = { lab: 1_500, machine: 750 };
+/**
+ * The test time that the changed areas share. Labs run two at a time, beside the suites on this machine. Together with
+ * the tests that always run, it must fit the time limit, or else the machine's speed would decide what runs.
+ */
+export const budgetSeconds = { lab: 1_200, machine: 600 };
 /** Most of an engine's scenarios are in one file, which cannot use both labs. */
-const maxAreaSeconds = 1_300;
+const maxAreaSeconds = 1_200;
 /** An area's part of the budget. The default is 1. */
 const weights: Readonly<Record<string, number>> = { core: 3, app: 2, ssh: 2, postgresql: 2 };
 
