@@ -64,7 +64,8 @@ describe.skipIf(why !== null)(
         [{ jar: "other.jar" }, /No JobManager has a jar named other\.jar/],
         [{ jar: "/opt/none.jar" }, /\/opt\/none\.jar does not exist on/],
         [{ jar: "count.jar", entryClass: "Missing" }, /could not build a job from this jar.*Missing/],
-        [{ jar: "count.jar", arguments: "--wrong '$(id) a,b'" }, /unknown option or missing value: --wrong/],
+        // What follows "value:" in a job's exception may be a record, so it is removed.
+        [{ jar: "count.jar", arguments: "--wrong '$(id) a,b'" }, /unknown option or missing value: \[removed\]/],
         [{ jar: "count.jar", arguments: "--uid other" }, /does not build the same job as count/],
         [{ jar: "count.jar", parallelism: 5 }, /needs 5 slots, but the TaskManagers would have 4 slots/],
         [{ jar: "count.jar", parallelism: 129 }, /maximum parallelism of 128/],
@@ -188,7 +189,9 @@ describe.skipIf(why !== null)(
       const busy = taskmanagers.find(({ freeSlots, slotsNumber }) => freeSlots < slotsNumber).id.split(":")[0];
       for (const member of [findMember(busy, "taskmanager"), findMember(first, "jobmanager")]) {
         const ended = await keepState(() => recover("restart-daemon", member));
-        expect(ended.goal[0]).toMatchObject({ code: "flink/holds.job-recovered", facts: { job: jobId } });
+        expect(ended.goal.filter(({ code }) => code === "flink/holds.job-recovered")).toMatchObject([
+          { facts: { job: jobId } },
+        ]);
       }
     });
 
