@@ -11,8 +11,11 @@ describe.skipIf(isSshdMissing)("session and login limits", () => {
   });
   afterAll(() => ssh.close());
 
+  // The account's own start-up files are not under test, and a version manager in them makes concurrent shells wait for its lock.
+  const startSshd = (config: readonly string[]) => ssh.sshd([...config, `SetEnv HOME=${ssh.directory}`]);
+
   async function runManyRequests(mostSessions: number): Promise<string> {
-    const sshd = await ssh.sshd([`MaxSessions ${mostSessions}`]);
+    const sshd = await startSshd([`MaxSessions ${mostSessions}`]);
     const node = ssh.node(ssh.login(sshd.port));
     const asked = Array.from({ length: 24 }, (_, index) =>
       index % 3 === 0
@@ -30,7 +33,7 @@ describe.skipIf(isSshdMissing)("session and login limits", () => {
   });
 
   it("streams do not count against the session limit", async () => {
-    const sshd = await ssh.sshd(["MaxSessions 1"]);
+    const sshd = await startSshd(["MaxSessions 1"]);
     const node = ssh.node(ssh.login(sshd.port));
     const streams = await Promise.all(
       Array.from({ length: 20 }, () => node.dial({ kind: "tcp", host: "127.0.0.1", port: sshd.port }, limits)),
@@ -40,7 +43,7 @@ describe.skipIf(isSshdMissing)("session and login limits", () => {
   });
 
   it("200 concurrent logins to a default sshd all succeed", async () => {
-    const sshd = await ssh.sshd(["MaxStartups 10:30:100", "LogLevel VERBOSE"]);
+    const sshd = await startSshd(["MaxStartups 10:30:100", "LogLevel VERBOSE"]);
     const names = Array.from({ length: storm }, (_, index) => `node-${index}`);
     const { access } = ssh.access(ssh.login(sshd.port, { strictHostKeyChecking: "accept-new" }), undefined, names);
     const startedAt = performance.now();
@@ -54,8 +57,8 @@ describe.skipIf(isSshdMissing)("session and login limits", () => {
   }, 180_000);
 
   it("200 concurrent logins through a default bastion all succeed", async () => {
-    const sshd = await ssh.sshd(["MaxStartups 10:30:100"]);
-    const bastion = await ssh.sshd(["MaxStartups 10:30:100"]);
+    const sshd = await startSshd(["MaxStartups 10:30:100"]);
+    const bastion = await startSshd(["MaxStartups 10:30:100"]);
     const names = Array.from({ length: storm }, (_, index) => `node-${index}`);
     const jumps = [ssh.login(bastion.port, { host: "bastion" })];
     const { access } = ssh.access(ssh.login(sshd.port, { jumps }), undefined, names);
@@ -71,7 +74,7 @@ describe.skipIf(isSshdMissing)("session and login limits", () => {
   }, 180_000);
 
   it("adapts to a server that allows two concurrent logins per address", async () => {
-    const sshd = await ssh.sshd(["PerSourceMaxStartups 2"]);
+    const sshd = await startSshd(["PerSourceMaxStartups 2"]);
     const names = Array.from({ length: 30 }, (_, index) => `node-${index}`);
     const { access } = ssh.access(ssh.login(sshd.port), undefined, names);
     const outcomes = await Promise.all(names.map((name) => getErrorKind(access.node(name).ready())));
