@@ -3,6 +3,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { withKind, type SuspectedProblem } from "../../api/rules";
 import type { MemberStatus } from "../parsers";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
+import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
 import { explainJustStarted } from "../../shared/process/process-liveness";
@@ -16,6 +17,7 @@ import {
   findStandbyLeader,
   isCutOff,
   getTimeline,
+  type PatroniMember,
   type PatroniMemberState,
 } from "../snapshot";
 
@@ -28,6 +30,21 @@ function buildPartialReadFinding(member: string, evidence: EvidenceId, reason: M
     evidence: [evidence],
     unconfirmedReason: reason,
   };
+}
+
+/**
+ * Reports each failed query of a responding member, so that it is not wrongly shown as healthy. A PostgreSQL login is
+ * optional, so SQL queries count only if the login works.
+ */
+function listUnreadValues(one: PatroniMember): readonly SuspectedProblem[] {
+  const { member, cluster, settings, liveness, postmaster, server } = one;
+  const sqlReadings = server.kind === "value" ? [one.slots, one.prepared, one.archiving, one.configurationErrors] : [];
+  const unread = [cluster, settings, liveness, postmaster, ...sqlReadings.filter(hasReadingFailed)].flatMap((reading) =>
+    reading.kind === "value" ? [] : [buildPartialReadFinding(member, reading.evidence.id, reading.reason)],
+  );
+  return server.kind === "value" && server.value.activity === null
+    ? [...unread, buildPartialReadFinding(member, server.evidence.id, createMessage("patroni/sessions-not-seen"))]
+    : unread;
 }
 
 /** Returns whether the member replays WAL from another server, as replicas and standby leaders do. */
@@ -71,17 +88,7 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
   {
     code: "patroni/MemberPartlyRead",
     level: "unknown",
-    // Report each failed query of a responding member, so that the member is not wrongly shown as healthy. Ignore
-    // failed SQL queries, because a PostgreSQL login is optional in Patroni clusters.
-    find: (snapshot) =>
-      listRespondingMembers(snapshot).flatMap(({ member, cluster: view, settings, liveness, postmaster, server }) => [
-        ...[view, settings, liveness, postmaster].flatMap((reading) =>
-          reading.kind === "value" ? [] : [buildPartialReadFinding(member, reading.evidence.id, reading.reason)],
-        ),
-        ...(server.kind === "value" && server.value.activity === null
-          ? [buildPartialReadFinding(member, server.evidence.id, createMessage("patroni/sessions-not-seen"))]
-          : []),
-      ]),
+    find: (snapshot) => listRespondingMembers(snapshot).flatMap(listUnreadValues),
   },
   withKind(
     "start-failure",

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
-import { assessAltered, listFindingCodes, listOfferedActions } from "../../../support/altered";
+import { assessAltered, assessRefusing, listFindingCodes, listOfferedActions } from "../../../support/altered";
 import type { ResponseModifier } from "../../../../tools/record/case";
 
 const found = ({ findings }: Assessment, code: string): readonly unknown[] =>
@@ -142,5 +142,19 @@ describe("members with two different system identifiers", () => {
   it("are never reinitialized from a newly created leader, because the replicas hold the only copy of the old data", () => {
     expect(findDivergence(ofAnother("t2"))).toBe("t2");
     expect(listOfferedActions(ofAnother("t2")).filter((one) => one.startsWith("patroni/reinitialize"))).toEqual([]);
+  });
+});
+
+describe("a failed SQL query", () => {
+  it.each(["slots", "prepared", "archiving"])("for %s keeps the cluster from being called healthy", (failed) => {
+    const seen = assessAltered("patroni", "healthy-with-settings", (raw, probe, member) =>
+      probe === failed && member === "t2" ? "garbled" : raw,
+    );
+    expect([seen.level, ...listFindingCodes(seen)]).toEqual(["unknown", "patroni/MemberPartlyRead"]);
+  });
+
+  it("is not reported if the optional login is refused", () => {
+    const seen = assessRefusing("patroni", "healthy-with-settings", "t2", "wire/login-refused", "no password");
+    expect(listFindingCodes(seen)).not.toContain("patroni/MemberPartlyRead");
   });
 });
