@@ -2,7 +2,13 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { hdfs } from "../../main/engine/hdfs";
 import { hdfsKeytab } from "../../tools/lab/clusters/hdfs-kerberos";
-import { openLabConsole, summarizeFindings, summarizeRun, type LabConsole } from "../../tools/lab/console";
+import {
+  listAvailableTargets,
+  openLabConsole,
+  summarizeFindings,
+  summarizeRun,
+  type LabConsole,
+} from "../../tools/lab/console";
 import { checkLabRequirements, startLab, type Lab } from "../../tools/lab/start-lab";
 import { findActiveHost } from "./hdfs/cluster";
 import { createCaseRecorder } from "./record-case";
@@ -126,7 +132,8 @@ describe.skipIf(why !== null)(`HDFS with Kerberos and a sudo login ${why ?? ""}`
 
   it("live: hdfs / kerberos-jsvc-restart: DataNodes under jsvc are restarted, with a unit and without", async () => {
     await getTickets();
-    await waitForFindings();
+    // The DataNode that the previous scenario restarted sends its block reports a few heartbeats later.
+    await console.until((now) => listAvailableTargets(now, "hdfs/restart-datanodes").length > 0);
     const before = await Promise.all(hosts.map(listJsvcProcesses));
     await recover("restart-datanodes", "all");
     for (const [at, host] of hosts.entries()) expect((await listJsvcProcesses(host))[0]).not.toEqual(before[at]?.[0]);
