@@ -338,8 +338,8 @@ export function hasStandbySignalFile({ liveness }: PostgresServerSnapshot): bool
 
 /**
  * Returns a message if the cluster's primary may be a server that Evenkeel does not monitor, and otherwise null. That
- * is suspected if no monitored server is a primary (running or stopped), and some standby is down or streams from an
- * unknown server.
+ * is suspected if no monitored server is a primary (running or stopped), and some standby is down, streams from an
+ * unknown server or hides its WAL receiver from the database user.
  */
 export function detectUnmonitoredPrimary(snapshot: PostgresClusterSnapshot): Message | null {
   const { servers } = snapshot;
@@ -359,9 +359,10 @@ export function detectUnmonitoredPrimary(snapshot: PostgresClusterSnapshot): Mes
     const upstream = formatUpstreamName(streamingStandby.memberState.state, servers);
     return createMessage("postgresql/fed-from-elsewhere", { member: streamingStandby.member, upstream });
   }
-  return downServers[0] === undefined
-    ? null
-    : createMessage("postgresql/was-standby", { member: downServers[0].member });
+  if (downServers[0] !== undefined) return createMessage("postgresql/was-standby", { member: downServers[0].member });
+  const standbys = listStandbys(snapshot);
+  const isReceiverHidden = standbys.some(({ memberState }) => memberState.state.activity === null);
+  return isReceiverHidden && standbys.length === servers.length ? createMessage("postgresql/sessions-not-seen") : null;
 }
 
 /**

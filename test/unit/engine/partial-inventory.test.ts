@@ -1,11 +1,14 @@
 import { expect, it } from "vitest";
+import { formatMessage } from "../../../contract/i18n/format-message";
+import { getFindingMessage } from "../../../contract/logic/findings";
+import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { listCaseNames, replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/evaluate-case";
 
 const healthy = engines.flatMap((engine) =>
   listCaseNames(engine.id)
-    .filter((name) => name.startsWith("healthy"))
+    .filter((name) => /^(healthy|login-sees-own-sessions)/.test(name))
     .map((name) => ({ engine, id: engine.id, name })),
 );
 
@@ -27,3 +30,22 @@ it.each(healthy)(
     });
   },
 );
+
+// A first `add` saves only its own host if the other hosts' keys are unknown.
+it.each(healthy)("$id, $name: one host alone raises no alarm, and no title has an empty list", ({ engine, name }) => {
+  engine.open((opened) => {
+    const all = replayCase(opened, name);
+    for (const node of new Set(all.map(({ memberConfig }) => memberConfig.node))) {
+      const kept = all.filter(({ memberConfig }) => memberConfig.node === node);
+      const wrong = assessMembers(opened, name, kept).findings.flatMap((finding) => {
+        const title = formatMessage(
+          catalogues.en,
+          "en",
+          getFindingMessage(finding, (code) => code in catalogues.en),
+        );
+        return ["critical", "degraded"].includes(finding.level) || /\bnone\b/.test(title) ? [title] : [];
+      });
+      expect(wrong, `only ${node}`).toEqual([]);
+    }
+  });
+});

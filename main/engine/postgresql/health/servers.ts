@@ -31,12 +31,15 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
       const evidence = snapshot.servers.flatMap((server) => [server.state.evidence.id, server.liveness.evidence.id]);
       const unknown = listMembersInUnknownState(snapshot.servers).filter((one) => !isPrimaryStartingOrStopping(one));
       const downServers = snapshot.servers.filter((one) => isDown(one) || isPrimaryStartingOrStopping(one));
+      const elsewhere = detectUnmonitoredPrimary(snapshot);
+      const hasOnlyStandbys =
+        unknown.length === 0 && (elsewhere === null ? downServers.length === 0 : downServers.every(isDown));
       const params = {
         gone: joinServerNames(downServers),
         ...describeUnknownServers(unknown),
         ...(snapshot.servers.length === 1 && { topology: "single" }),
+        ...(hasOnlyStandbys && { topology: "standbys", headline: "postgresql/no-primary.standbys" }),
       };
-      const elsewhere = detectUnmonitoredPrimary(snapshot);
       if (unknown.length === 0 && elsewhere === null)
         return [{ subject: wholeClusterResource, facts: params, evidence }];
       const unconfirmedReason =

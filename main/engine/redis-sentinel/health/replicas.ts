@@ -16,6 +16,7 @@ import {
 } from "../snapshot";
 import { isSelectableReplica } from "../safety/selection";
 import { wholeClusterResource, type SentinelRule } from "./master";
+import { listUnknownReplicas } from "./unmonitored";
 
 function detectPerReplica(
   detect: (server: RedisDataServer, snapshot: SentinelSnapshot) => Omit<DetectedProblem, "subject" | "evidence"> | null,
@@ -88,14 +89,17 @@ export const noPromotableReplicaRule: SentinelRule = {
     // Only the sentinels know whether a disconnected replica can still be promoted. So if a replica is disconnected and
     // a sentinel is unreachable, the "no replica to promote" problem is marked as unconfirmed.
     const requiredSentinels = listReplicas(snapshot).some(hasLostLink) ? snapshot.sentinels : [];
-    const unreachable = [...snapshot.data, ...requiredSentinels].filter(isServerStateUnknown);
+    const unread = [
+      ...[...snapshot.data, ...requiredSentinels].filter(isServerStateUnknown).map(({ member }) => member),
+      ...snapshot.data.flatMap((server) => listUnknownReplicas(snapshot, server)).map(({ address }) => address),
+    ];
     return [
       {
         subject: wholeClusterResource,
         facts: { replicas: joinMemberNames(listReplicas(snapshot)) },
         evidence: snapshot.data.map(({ info }) => info.evidence.id),
-        ...(unreachable.length > 0 && {
-          unconfirmedReason: createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unreachable) }),
+        ...(unread.length > 0 && {
+          unconfirmedReason: createMessage("redis-sentinel/not-all-seen", { members: unread.join(", ") }),
         }),
       },
     ];

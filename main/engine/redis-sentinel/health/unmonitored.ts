@@ -57,7 +57,7 @@ function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentine
  * Lists a server's replicas that Evenkeel does not monitor. It uses the server's INFO output, because Sentinel takes up
  * to ten seconds to list a new replica and never lists a chained one.
  */
-function listUnknownReplicas(snapshot: SentinelSnapshot, server: RedisDataServer): readonly UnmonitoredMember[] {
+export function listUnknownReplicas(snapshot: SentinelSnapshot, server: RedisDataServer): readonly UnmonitoredMember[] {
   const listed = (getReplicationInfo(server)?.replicas ?? []).map(formatAddress);
   const possibleFollowers = snapshot.data.filter(
     (one) =>

@@ -1,3 +1,4 @@
+import { createMessage } from "../../../../contract/i18n/message";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import { type DetectedProblem, type HealthRule, withKind } from "../../api/rules";
 import {
@@ -36,12 +37,21 @@ const { each, hung, keepsRestarting, notRead } = createDaemonHealthRules<SparkSn
   ({ kind }) => serviceNames[kind],
 );
 
+/** Only the workers know all masters, so without a worker a lone standby may have an active peer. */
+function findNoActiveMaster(snapshot: SparkSnapshot): readonly DetectedProblem[] {
+  const { masters, daemons } = snapshot;
+  const problems = detectNoActiveMaster("spark", masters, () => listUnmonitoredMasters(snapshot));
+  const isAlone = masters.length === 1 && !daemons.some(({ kind }) => kind === "worker");
+  if (!isAlone || masters[0]?.memberState.kind !== "standby") return problems;
+  const unconfirmedReason = createMessage("spark/lone-standby", { member: masters[0].member });
+  return problems.map((problem) => ({ ...problem, unconfirmedReason }));
+}
+
 const masterRules: readonly HealthRule<SparkSnapshot>[] = [
   {
     code: "spark/NoActiveMaster",
     level: "critical",
-    find: (snapshot: SparkSnapshot) =>
-      detectNoActiveMaster("spark", snapshot.masters, () => listUnmonitoredMasters(snapshot)),
+    find: findNoActiveMaster,
   },
   {
     code: "spark/NoResourceManager",
