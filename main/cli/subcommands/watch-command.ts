@@ -126,10 +126,11 @@ function printUnfinishedRun(context: CommandContext, run: RunRecord): void {
 function printChanges(context: CommandContext, names: Map<string, string>): void {
   const { core, translate } = context;
   const levels = new Map<string, HealthLevel>();
-  const printLevel = ({ clusterId, name, level, worstFinding }: ClusterSummary): void => {
+  const printLevel = ({ clusterId, name, level, worstFinding, memberCount }: ClusterSummary): void => {
     if (levels.get(clusterId) === level) return;
     levels.set(clusterId, level);
-    const why = worstFinding === null ? "" : translate(getFindingMessage(worstFinding, isKnownMessageCode));
+    const allWell = level === "ok" ? translate(createMessage("cli/all-well", { count: memberCount })) : "";
+    const why = worstFinding === null ? allWell : translate(getFindingMessage(worstFinding, isKnownMessageCode));
     printEvent(context, "level", `[${level}] ${name}: ${why}`, {
       cluster: name,
       level,

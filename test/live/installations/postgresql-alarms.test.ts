@@ -122,7 +122,7 @@ for n in 1 2 3; do ${cluster.buildSql("INSERT INTO t VALUES (1)")} >/dev/null 2>
     await site.run(third, holdPromotionScript);
 
     const killed = startCli(["watch", ...paths]);
-    await killed.waitFor(/^\[(ok|watch)\] orders/m);
+    await killed.waitFor(/^\[(ok|watch)\] orders: \S/m);
     await killServer(cluster, first);
     await killed.waitFor(/^\[critical\] orders/m);
     const isHeld = async ({ name }: SiteHost) => (await site.lab.attempt(name, "test -e /tmp/reached")).code === 0;
