@@ -17,8 +17,8 @@ type Response = readonly { readonly afterMs: number; readonly text: string; read
 const maxAgeMs = 30_000;
 const quietMs = 400;
 const noncePattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?=[ +=-])/;
-/** PostgreSQL's Parse message, with a length and a statement name. */
-const preparesStatementPattern = /P[^]{4}evenkeel_/;
+/** PostgreSQL's Parse message, with a length, the statement's name and its text. */
+const prepareStatementPattern = /P[^]{4}(evenkeel_\d+)\0([^\0]*)/g;
 const recordedNonce = "00000000-0000-0000-0000-000000000000";
 
 const [guardStart = "", guardEnd = ""] = buildGuardedShellScript("first input").split("first input");
@@ -123,10 +123,15 @@ function createHost(real: Client): (connection: Connection) => void {
   /** Earlier requests have logged in to the service and prepared statements, so a new one is recorded after them. */
   function serveStream(channel: ServerChannel, target: string, dial: () => Promise<ClientChannel>): void {
     const earlier = new Set<string>();
+    const statements = new Map<string, string>();
     let replayed = Promise.resolve();
     channel.on("data", (chunk: Buffer) => {
       const request = chunk.toString("latin1");
-      const response = recall(`${target} ${request}`, async () => {
+      const prepared = [...request.matchAll(prepareStatementPattern)];
+      for (const [, name = "", text = ""] of prepared) statements.set(name, text);
+      // Each session numbers its statements in the order of their first use, so a name alone does not identify one.
+      const meanings = (request.match(/evenkeel_\d+/g) ?? []).map((name) => statements.get(name));
+      const response = recall([target, request, ...meanings].join(" "), async () => {
         const all = [...earlier];
         const history = earlier.has(request) ? all.slice(0, all.indexOf(request)) : all;
         const stream = await dial();
@@ -134,7 +139,7 @@ function createHost(real: Client): (connection: Connection) => void {
         for (const text of history) await send(text);
         return record(stream, () => send(request));
       });
-      if (earlier.size === 0 || preparesStatementPattern.test(request)) earlier.add(request);
+      if (earlier.size === 0 || prepared.length > 0) earlier.add(request);
       replayed = replayed.then(async () => replay(channel, await response));
     });
     channel.on("end", () => channel.close());
