@@ -96,12 +96,14 @@ printf '%s\\n' EnvironmentFile=/etc/kv.env 'ExecStartPre=/bin/sh -c "[ $RESET = 
     await run("systemctl kill -s KILL kv");
     const patience = { timeout: 30_000, interval: 500 };
     await vi.waitFor(async () => expect((await readExit(app, member)).kill?.code).toBe("logs/exit.killed"), patience);
-    // journald cannot name the unit of a native message whose sender has already exited.
-    await run(
-      "echo ETCD_LOG_OUTPUTS=stderr >>/etc/kv.env; echo User=nobody >>kv.service; systemctl daemon-reload; systemctl start kv",
-    );
+    await run("echo ETCD_LOG_OUTPUTS=stderr >>/etc/kv.env; echo User=nobody >>kv.service; systemctl daemon-reload");
     const denied = { kill: null, lines: [{ text: expect.stringContaining("error listing data dir") }] };
-    await vi.waitFor(async () => expect(await readExit(app, member)).toMatchObject(denied), patience);
+    // journald cannot name the unit of a process that has exited before it looks (systemd issue 2913). That is rare for
+    // standard error, but happens on a busy machine, so each attempt starts the server again.
+    await vi.waitFor(async () => {
+      await run("systemctl reset-failed kv; systemctl start kv; sleep 1");
+      expect(await readExit(app, member)).toMatchObject(denied);
+    }, patience);
 
     const findUnmounted = async (path: string) =>
       parseUnmountedData(await run(quoteShellArgs(["sh", "-c", buildMountCheckScript(path)])))?.path;
