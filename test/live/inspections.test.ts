@@ -62,15 +62,14 @@ describe.skipIf(why !== null)(`reading on demand ${why ?? ""}`, () => {
     await sql("ma2", "RESET SLAVE ALL; SET GLOBAL read_only = OFF");
     await console.until(({ level }) => level !== "critical", 30_000);
     const { incidents } = await console.ask("incidents:list", { clusterId, fromMs: 0 });
-    const { losses, tasks } = await console.ask("incident:read", {
-      incidentId: incidents[0]!.incidentId,
-      inspects: ["loss", "logs"],
-    });
+    const { incidentId } = incidents[0]!;
+    const { losses, tasks } = await console.ask("incident:read", { incidentId, inspects: ["loss", "logs"] });
     expect.soft(losses).toMatchObject([{ messages: [{ facts: { member: "ma1", successor: "ma2", count: 2 } }] }]);
-    expect(
-      tasks.filter(({ kind }) => kind === "way-back"),
-      JSON.stringify(tasks),
-    ).toMatchObject([{ acts: [{ action: "mysql/rebuild-from-primary" }] }]);
+    // The task is listed at once, and gets its recovery after the trial plan.
+    expect(tasks[0], JSON.stringify(tasks)).toMatchObject({ kind: "way-back" });
+    await expect
+      .poll(async () => (await console.ask("incident:read", { incidentId })).tasks[0]?.acts, { timeout: 30_000 })
+      .toMatchObject([{ action: "mysql/rebuild-from-primary" }]);
   });
 
   it.each([

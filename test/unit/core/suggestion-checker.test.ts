@@ -75,6 +75,16 @@ describe("the way back", () => {
     ]);
   });
 
+  it("is named in its task although a blocked recovery without a target comes first", async () => {
+    const { checker } = setUp(new Set(stopped.recoveries.map(({ action }) => action)));
+    const start = { ...offer("start", "R2"), targets: [], objections: [{ code: "fake/has-leader", facts: {} }] };
+    const replaced = { ...stopped, recoveries: [start, ...stopped.recoveries] };
+    const readWayBack = () => listFindingTasks(checker.apply(replaced), replaced.findings, () => false)[0].messages[1];
+    expect(readWayBack()?.code).toBe("incident/way-back.due");
+    await checker.check(replaced);
+    expect(readWayBack()?.code).toBe("incident/way-back.refused");
+  });
+
   it("is never a rejoin for a server with stranded writes", async () => {
     const { checker, recommend } = setUp(new Set());
     const stranded = { ...stopped, findings: [...stopped.findings, finding("team/StrandedWrites", "critical")] };
