@@ -57,9 +57,11 @@ export const dataRules: readonly Rule[] = [
       return { facts: { count, ...((!hasWitness || hasState(server, "leader")) && { cause: "all" }) } };
     }),
   ),
-  createServerRule("zookeeper/UnrecoverableErrors", "degraded", (server) => {
-    const count = createMetricReader("unrecoverable_error_count")(server);
-    return count !== null && count > 0 ? { facts: { count } } : null;
+  // Such an error ends the server's role, and a follower can get one merely by losing its leader. A server that reports
+  // metrics has a new role since, but the counter lasts as long as the process.
+  createServerRule("zookeeper/UnrecoverableErrors", "watch", ({ since }) => {
+    const count = since?.grown("unrecoverable_error_count") ?? 0;
+    return count > 0 ? { facts: { count } } : null;
   }),
   createServerRule("zookeeper/SnapshotOld", "watch", ({ lastSnapshot, srvr }) => {
     if (lastSnapshot.kind !== "value" || srvr.kind !== "value") return null;

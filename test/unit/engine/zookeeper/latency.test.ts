@@ -37,7 +37,11 @@ function measuring(
   return { ...reading, value: { ...value, number } };
 }
 
-function seen(before: Readonly<Record<string, number | null>>, now: Readonly<Record<string, number | null>>): unknown {
+function seen(
+  before: Readonly<Record<string, number | null>>,
+  now: Readonly<Record<string, number | null>>,
+  prefix = "zookeeper/LatencyHigh",
+): unknown {
   const snapshot = buildEnsembleSnapshot(
     recorded.map((one): Readings => {
       const { readings, previous } = one;
@@ -50,9 +54,16 @@ function seen(before: Readonly<Record<string, number | null>>, now: Readonly<Rec
     }),
   );
   return zookeeperHealthRules
-    .filter(({ code }) => code.startsWith("zookeeper/LatencyHigh"))
+    .filter(({ code }) => code.startsWith(prefix))
     .flatMap(({ code, find }) => find(snapshot).map(({ level, facts }) => [code, level, facts.latencyMs]));
 }
+
+it("reports an unrecoverable error once, because a server that still serves has survived it", () => {
+  const report = (before: number) =>
+    seen({ unrecoverable_error_count: before }, { unrecoverable_error_count: 1 }, "zookeeper/UnrecoverableErrors");
+  expect(report(0)).toHaveLength(1);
+  expect(report(1)).toEqual([]);
+});
 
 describe("the latency of a server", () => {
   const grown = (count: number, tookMs: number): unknown =>
