@@ -59,7 +59,7 @@ export function assessHdfsFailureImpact(
       .filter(({ memberState }) => memberState.kind === "observer")
       .map(({ member }) => ({ member, level: "ok", outcome: createMessage("hdfs/gone.others") }) as const),
     ...assessControllerLoss(snapshot, nameNodeImpacts),
-    ...assessJournalNodeLoss(snapshot, failedMembers),
+    ...assessJournalNodeLoss(snapshot, active, failedMembers),
     ...assessDataNodeLoss(snapshot, view, failedMembers),
   ];
 }
@@ -133,15 +133,22 @@ function assessControllerLoss(
 
 /**
  * Predicts the effect of losing each in-sync JournalNode. The loss is critical if it breaks the quorum, because the
- * active NameNode then shuts down.
+ * active NameNode then shuts down. If that NameNode is lost too, every JournalNode that responds counts, because its
+ * successor starts a new segment on all of them.
  */
-function assessJournalNodeLoss(snapshot: HdfsSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
+function assessJournalNodeLoss(
+  snapshot: HdfsSnapshot,
+  active: NameNode,
+  failedMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
   const journals = listInSyncJournalNodes(snapshot).map(({ member }) => member);
   const needs = getJournalQuorumSize(snapshot);
   if (needs === null || journals.length < needs) return [];
-  const countLostWith = createLossCounter(journals, failedMembers);
+  const responding = snapshot.journalNodes.filter(({ answer }) => answer.kind === "value").map(({ member }) => member);
+  const usable = failedMembers.has(active.member) ? responding : journals;
+  const countLostWith = createLossCounter(usable, failedMembers);
   return journals.map((member) => {
-    const isEnough = journals.length - countLostWith(member) >= needs;
+    const isEnough = usable.length - countLostWith(member) >= needs;
     const outcome = createMessage(isEnough ? "hdfs/gone.others" : "hdfs/gone.journals");
     return { member, level: isEnough ? "ok" : "critical", outcome };
   });

@@ -75,7 +75,8 @@ describe.skipIf(why !== null)(`readiness of a platform ${why ?? ""}`, { timeout:
       // An outage is watched for several times as long as the lab's engines take to fail over.
       return [name, await waitForService(left, write, predicted[name] ? 180_000 : 45_000)];
     });
-    expect.soft(Object.fromEntries(await Promise.all(experienced)), `without ${hosts.join(", ")}`).toEqual(predicted);
+    const context = `without ${hosts.join(", ")}: ${losses.flatMap(({ reasons }) => reasons.map(say)).join("; ")}`;
+    expect.soft(Object.fromEntries(await Promise.all(experienced)), context).toEqual(predicted);
     return predicted;
   }
 
