@@ -233,6 +233,7 @@ test("turning on automatic failover offers the start check, until it is installe
   await openSettings();
   await expect(mode.getByRole("radio", { name: "On" })).toBeChecked();
   await mode.getByText("Off", { exact: true }).click();
+  await expect(mode.getByRole("radio", { name: "Off" })).toBeChecked();
   await mode.getByText("On", { exact: true }).click();
   await expect(dialog.getByRole("button", { name: /^Turn on/ })).toHaveText(["Turn on"]);
 });
