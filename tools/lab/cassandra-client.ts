@@ -12,6 +12,10 @@ import {
   type CqlFrame,
 } from "../../main/probe/wire/cql-frames";
 
+/** As in cqlsh, this is not sent to the server. It raises the other statements' consistency level from ONE. */
+export const useQuorum = "CONSISTENCY QUORUM";
+const quorumLevel = 4;
+
 /**
  * Runs CQL statements on a node in sequence, as an application would, and returns the rows of the `SELECT JSON`
  * statements. Rejects with the node's error message if a statement fails.
@@ -44,8 +48,11 @@ export async function queryCassandra(
     await send(cqlOpcodes.startup, buildCqlStartupBody());
     if (typeof node !== "string") await send(cqlOpcodes.authResponse, buildSaslPlainBody(node.user, node.password));
     const rows: string[] = [];
-    for (const statement of statements) {
-      const answer = await send(cqlOpcodes.query, buildCqlQueryBody(statement, null));
+    for (const statement of statements.filter((one) => one !== useQuorum)) {
+      const body = buildCqlQueryBody(statement, null);
+      // The consistency level follows the statement and its four bytes of length.
+      if (statements.includes(useQuorum)) body.writeUInt16BE(quorumLevel, 4 + Buffer.byteLength(statement));
+      const answer = await send(cqlOpcodes.query, body);
       if (statement.startsWith("SELECT JSON")) rows.push(...parseResultPage(answer).rows);
     }
     return rows;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { checkLabRequirements } from "../../../tools/lab/start-lab";
-import { queryCassandra, waitForSchemaAgreement } from "../../../tools/lab/cassandra-client";
+import { queryCassandra, useQuorum, waitForSchemaAgreement } from "../../../tools/lab/cassandra-client";
 import { openOutageSite, type OutageTarget } from "./site";
 
 const target: OutageTarget = {
@@ -21,7 +21,9 @@ const target: OutageTarget = {
     await queryCassandra(lab.host(host).address, `INSERT INTO outage.t (id) VALUES (${id}) IF NOT EXISTS`);
     await lab.run(host, "sleep 2");
   },
-  read: async (lab, host) => (await queryCassandra(lab.host(host).address, "SELECT JSON id FROM outage.t")).join(),
+  // At level ONE the coordinator may ask the replica that was off, whose last hints the power cut destroyed.
+  read: async (lab, host) =>
+    (await queryCassandra(lab.host(host).address, useQuorum, "SELECT JSON id FROM outage.t")).join(),
   emptyScript: "rm -r /var/lib/cassandra/*",
 };
 
