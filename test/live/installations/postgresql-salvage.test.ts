@@ -27,7 +27,9 @@ async function commitUnsentRows(cluster: PostgresqlInstallation, fillerKib: numb
 async function expectSalvage(cluster: PostgresqlInstallation, run: RunRecord): Promise<void> {
   const { site } = cluster;
   expect(summarizeRun(run)).toBe("done");
-  expect(listRunNotes(run)[0]?.[1]).toMatchObject({ code: "safety/salvage.done", facts: { count: 3 } });
+  // The note on data loss comes first. It has a doubt here, because these servers run without fsync.
+  const note = listRunNotes(run).find(([lead]) => lead.code === "recovery/note.salvaged");
+  expect(note?.[1]).toMatchObject({ code: "safety/salvage.done", facts: { count: 3 } });
   const survivors = site.hosts.slice(1);
   await expectReplication(
     cluster,
