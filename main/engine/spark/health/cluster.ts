@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { formatNameList } from "../../../../contract/logic/verdicts";
-import { type DetectedProblem, type HealthRule, withKind } from "../../api/rules";
+import { type ConfirmedOrSuspectedProblem, type DetectedProblem, type HealthRule, withKind } from "../../api/rules";
 import {
   createDaemonHealthRules,
   createIncompleteStatusRule,
@@ -38,7 +38,7 @@ const { each, hung, keepsRestarting, notRead } = createDaemonHealthRules<SparkSn
 );
 
 /** Only the workers know all masters, so without a worker a lone standby may have an active peer. */
-function findNoActiveMaster(snapshot: SparkSnapshot): readonly DetectedProblem[] {
+function findNoActiveMaster(snapshot: SparkSnapshot): readonly ConfirmedOrSuspectedProblem[] {
   const { masters, daemons } = snapshot;
   const problems = detectNoActiveMaster("spark", masters, () => listUnmonitoredMasters(snapshot));
   const isAlone = masters.length === 1 && !daemons.some(({ kind }) => kind === "worker");
