@@ -32,6 +32,8 @@ async function restartWithoutControllers({ lab, app }) {
 sed -i '/automatic-failover.enabled/s/true/false/' ${siteFile}; systemctl start hadoop-hdfs-namenode`;
   await Promise.all(["h1", "h2"].map((host) => lab.run(host, script)));
   await app.change("h1:namenode", {});
+  // A plan assumes the roles that it saw, so its approval would be refused if a NameNode finished starting meanwhile.
+  await app.until(({ members }) => members.filter(({ role }) => role.value === "hdfs/role.standby").length === 2);
   return () => Promise.resolve();
 }
 

@@ -25,7 +25,7 @@ import {
 } from "../snapshot";
 import { findSafeModeReason } from "../safe-mode";
 import { canTakeOverAutomatically } from "../tolerance";
-import { reliesOnSshFence } from "../takeover";
+import { isAutoFailoverEnabled, reliesOnSshFence } from "../takeover";
 import { lookUpDirectories } from "../safety/directories";
 import { assessDirectories } from "../safety/start";
 import { findUnreachableNameNode } from "../lost-name-node";
@@ -178,6 +178,8 @@ function findRestartBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message
   const has = countJournalNodes(snapshot) - listFailedJournalNodes(snapshot).length;
   // Without a JournalNode quorum, a NameNode would shut down again.
   if (kind === "namenode" && has < needs) return createMessage("hdfs/journals-short", { has, needs });
+  if (kind === "zkfc" && isAutoFailoverEnabled(snapshot) === false)
+    return createMessage("hdfs/controller-unused", { member: daemon.member });
   return memberState.kind === "stopped" || memberState.kind === "hung" ? null : findStopBlocker(snapshot, daemon);
 }
 

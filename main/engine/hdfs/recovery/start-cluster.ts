@@ -28,7 +28,7 @@ const startDaemons = createStartClusterAction<HdfsSnapshot, HdfsDaemon>({
   describeStart: describeHdfsStart,
   listMembers: ({ daemons }) => daemons,
   listStages: (snapshot, lookUp) => {
-    const { daemons, journalNodes, nameNodes, dataNodes, controllers } = snapshot;
+    const { daemons, journalNodes, nameNodes, dataNodes } = snapshot;
     const createStage = (members: readonly HdfsDaemon[], minimum: number): StartStage<HdfsDaemon> => ({
       members,
       rule: { kind: "any", minimum },
@@ -47,7 +47,7 @@ const startDaemons = createStartClusterAction<HdfsSnapshot, HdfsDaemon>({
       createStage(nameNodes, 1),
       createStage(dataNodes, 1),
       createStage(
-        putLast(controllers, ({ node }) => node !== activeNode),
+        putLast(listUsableControllers(snapshot), ({ node }) => node !== activeNode),
         activeNode === undefined ? 1 : 0,
       ),
       createStage(
@@ -71,6 +71,11 @@ export const startCluster: RecoveryAction<HdfsSnapshot> = {
     return mergePartialRecoveryPlans(plan, planService(snapshot, plan.steps));
   },
 };
+
+/** A controller exits at once if automatic failover is off. */
+function listUsableControllers(snapshot: HdfsSnapshot): readonly HdfsDaemon[] {
+  return isAutoFailoverEnabled(snapshot) === false ? [] : snapshot.controllers;
+}
 
 function planDaemonStart(snapshot: HdfsSnapshot, daemon: HdfsDaemon, lookUp: PlanLookup): PartialRecoveryPlan {
   const active = findActiveNameNode(snapshot);
@@ -99,7 +104,7 @@ function planService(snapshot: HdfsSnapshot, starts: readonly Step[]): PartialRe
   const goal = [conditions.serves()];
   const isManual =
     !hasSingleNameNode(snapshot) &&
-    snapshot.controllers.length === 0 &&
+    listUsableControllers(snapshot).length === 0 &&
     isAutoFailoverEnabled(snapshot) !== true &&
     listActiveNameNodes(snapshot).length === 0;
   if (!isManual) return { steps: [buildWaitStep(title, first.node, goal, safeModeMs)], goal };

@@ -16,6 +16,7 @@ import { hdfsEvaluators } from "../../../../main/engine/hdfs/recovery/conditions
 import { decommissionDataNode, recommissionDataNode } from "../../../../main/engine/hdfs/recovery/decommission";
 import { failover } from "../../../../main/engine/hdfs/recovery/failover";
 import { restartDaemon } from "../../../../main/engine/hdfs/recovery/restart";
+import { startCluster } from "../../../../main/engine/hdfs/recovery/start-cluster";
 import { hdfsSettings } from "../../../../main/engine/hdfs/settings";
 import { listInSyncJournalNodes, buildHdfsSnapshot, type HdfsSnapshot } from "../../../../main/engine/hdfs/snapshot";
 import { assessHdfsFaultTolerance } from "../../../../main/engine/hdfs/tolerance";
@@ -372,6 +373,17 @@ describe("NameNodes without failover controllers", () => {
     expect(methods(makeNameNodeActive.plan(idle, "h2:namenode").steps)).toEqual(["h2 transitionToActive"]);
     expect(makeNameNodeActive.blockers(byHand({ h1: "active" })).map(({ code }) => code)).toContain(
       "hdfs/one-is-active",
+    );
+  });
+
+  it("are not offered the start of a controller, which would exit at once", () => {
+    const idle = byHand({});
+    const stop = (one) => (one.kind === "zkfc" ? { ...one, memberState: { kind: "stopped" } } : one);
+    const snapshot = { ...idle, daemons: idle.daemons.map(stop), controllers: idle.controllers.map(stop) };
+    const { blockers } = restartDaemon.targets(snapshot).find(({ target }) => target === "h1:zkfc")!;
+    expect(blockers.map(({ code }) => code)).toContain("hdfs/controller-unused");
+    expect(startCluster.plan(snapshot, "all", {}, () => null).steps.map(({ starts }) => starts)).not.toContain(
+      "h1:zkfc",
     );
   });
 
