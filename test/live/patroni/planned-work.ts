@@ -189,11 +189,13 @@ export function definePlannedWorkScenarios(): void {
     const first = await waitForHealthyLeader();
     await patch(first, { synchronous_mode: true });
     cleanUps.push(() => patch(first, { synchronous_mode: null }));
-    const seen = await console.until(
-      (now) => isHealthy(now) && targetsOf(now, "patroni/switchover").length === 1,
-      60_000,
-    );
-    const [replica = ""] = targetsOf(seen, "patroni/switchover");
+    // Patroni may replace its first choice within a few cycles, so the choice must last.
+    let [replica, chosenAtMs] = ["", 0];
+    await console.until((now) => {
+      const targets = isHealthy(now) ? targetsOf(now, "patroni/switchover") : [];
+      if (targets.length !== 1 || targets[0] !== replica) [replica, chosenAtMs] = [targets.join(), Date.now()];
+      return Date.now() - chosenAtMs >= 5_000;
+    }, 60_000);
     await lab.run(replica, "kill -STOP $(pgrep -u postgres -f walreceiver)");
     const resume = () => lab.attempt(replica, "kill -CONT $(pgrep -u postgres -f walreceiver)");
     cleanUps.push(resume);
