@@ -26,7 +26,8 @@ const startDaemons = createStartClusterAction<HdfsSnapshot, HdfsDaemon>({
   engine: "hdfs",
   answers: ["hdfs/NoActiveNameNode", "hdfs/JournalQuorumLost", "hdfs/NameNodeStopped"],
   describeStart: describeHdfsStart,
-  listMembers: ({ daemons }) => daemons,
+  listMembers: (snapshot) =>
+    snapshot.daemons.filter((one) => one.kind !== "zkfc" || listUsableControllers(snapshot).includes(one)),
   listStages: (snapshot, lookUp) => {
     const { daemons, journalNodes, nameNodes, dataNodes } = snapshot;
     const createStage = (members: readonly HdfsDaemon[], minimum: number): StartStage<HdfsDaemon> => ({
