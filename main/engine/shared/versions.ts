@@ -1,3 +1,4 @@
+import { groupBy } from "../../../contract/logic/lists";
 import type { RecoveryOptionValues } from "../../../contract/model/recovery";
 import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
@@ -61,13 +62,8 @@ export function isProductVersionInRange(version: string, [oldest, newest]: Versi
 
 /** Lists each unsupported product version in the cluster, with the members that run it. */
 function findOutOfRange<S>(support: EngineVersionPolicy<S>, snapshot: S, use: keyof SupportedVersionRanges) {
-  const groups = new Map<string, ReportedVersion[]>();
-  for (const reported of support.reported(snapshot)) {
-    const key = `${reported.product} ${reported.version}`;
-    groups.set(key, [...(groups.get(key) ?? []), reported]);
-  }
-  return [...groups.values()].flatMap((group) => {
-    const { product = "", version = "" } = group[0] ?? {};
+  return groupBy(support.reported(snapshot), ({ product, version }) => `${product} ${version}`).flatMap((group) => {
+    const [{ product, version }] = group;
     const range = support.products[product]?.[use];
     if (range !== undefined && isProductVersionInRange(version, range)) return [];
     const [oldest, newest] = range ?? ["?", "?"];

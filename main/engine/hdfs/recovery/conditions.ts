@@ -32,6 +32,13 @@ import {
 import { checkControlled, getNameNodeGroup } from "../safety/candidates";
 import { balancerConditionChecks } from "./balancer-checks";
 import { nameNodeTakeoverChecks } from "./take-over-checks";
+import { memoizeByObject } from "../../shared/memoize";
+
+/** A live DataNode that is not monitored is listed as null. The result is null if no NameNode is active. */
+const listLiveDataNodeMembers = memoizeByObject((now: HdfsSnapshot): ReadonlySet<string | null> | null => {
+  const live = getActiveNameNodeStatus(now)?.dataNodes.filter(({ isDead }) => !isDead);
+  return live === undefined ? null : new Set(live.map((one) => findDataNodeMemberName(now, one)));
+});
 
 function getDataNodeAdminState(now: HdfsSnapshot, member: string, name: string): string | undefined {
   const status = findNameNode(now, member)?.answer;
@@ -176,10 +183,8 @@ export const {
     const daemon = findDaemon(now, member);
     const answer = daemon?.kind === "datanode" ? daemon.answer : null;
     if (answer?.kind === "not-there" && answer.reason.code === "hdfs/not-registered") return null;
-    const mayBeListed = getActiveNameNodeStatus(now)?.dataNodes.some(
-      (one) => !one.isDead && [member, null].includes(findDataNodeMemberName(now, one)),
-    );
-    return mayBeListed === false ? null : createMessage("hdfs/in-use", { member });
+    const live = listLiveDataNodeMembers(now);
+    return live === null || live.has(member) || live.has(null) ? createMessage("hdfs/in-use", { member }) : null;
   },
   ...createExcludeFileChecks<HdfsSnapshot>(
     "hdfs",
