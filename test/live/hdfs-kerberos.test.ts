@@ -132,6 +132,7 @@ describe.skipIf(why !== null)(`HDFS with Kerberos and a sudo login ${why ?? ""}`
 
   it("live: hdfs / kerberos-jsvc-restart: DataNodes under jsvc are restarted, with a unit and without", async () => {
     await getTickets();
+    await waitForFindings();
     // The DataNode that the previous scenario restarted sends its block reports a few heartbeats later.
     await console.until((now) => listAvailableTargets(now, "hdfs/restart-datanodes").length > 0);
     const before = await Promise.all(hosts.map(listJsvcProcesses));

@@ -104,9 +104,9 @@ export function wouldLoseZooKeeperQuorum(
 /** Shortens `n1.example.org` to `n1`. An IP address is returned unchanged. */
 const toShortHostName = (host: string): string => host.replace(/^([a-z][^.:]*)\..*/i, "$1");
 
-/** Returns whether automatic failover is enabled; null if the configuration could not be read. */
+/** Returns whether automatic failover is enabled; null if no NameNode is monitored or its configuration is unread. */
 export function isAutoFailoverEnabled(snapshot: HdfsSnapshot): boolean | null {
   const flags = snapshot.nameNodes.map(({ fencing }) => (fencing.kind === "value" ? fencing.value.isAutomatic : null));
   if (flags.includes(true)) return true;
-  return flags.includes(null) ? null : false;
+  return flags.length === 0 || flags.includes(null) ? null : false;
 }

@@ -387,6 +387,12 @@ describe("NameNodes without failover controllers", () => {
     );
   });
 
+  it("are not assumed if no NameNode is monitored", () => {
+    const targets = restartDaemon.targets(buildHdfsSnapshot(without("h1:namenode", "h2:namenode")));
+    const { blockers } = targets.find(({ target }) => target === "h1:zkfc")!;
+    expect(blockers.map(({ code }) => code)).not.toContain("hdfs/controller-unused");
+  });
+
   it("fail over by demoting one and then promoting the other", () => {
     const led = byHand({ h1: "active" });
     expect(failover.blockers(led)).toEqual([]);
