@@ -134,6 +134,7 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
     expect(early).toEqual({ code: 1, out: expect.stringMatching(/evenkeel runs acknowledge \w{8}/) });
     await acknowledge();
     const { plan } = await json("recover demo rejoin-as-standby --dry-run");
+    expect(JSON.stringify(plan)).not.toContain("may-have-diverged");
     const rejoined = await json(`recover demo rejoin-as-standby keel-1 --fingerprint ${plan.fingerprint}`);
     expect(rejoined).toMatchObject({ code: 0, outcome: "done" });
     const streaming = await lab.psql(

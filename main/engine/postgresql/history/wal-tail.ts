@@ -15,6 +15,8 @@ export interface WalTail {
   readonly commitCount: number;
   /** Where the last of those records ends, not counting page headers inside it. */
   readonly lastCommitBytes: number;
+  /** True if the WAL is known to have no record after the position. */
+  readonly isEmpty: boolean;
   /** True if there is more WAL than was read. */
   readonly isTruncated: boolean;
   /** The WAL ends here or earlier. Null if a start would fetch more from an archive. */
@@ -57,13 +59,15 @@ function parseWalTail(text: string): WalTail {
   const stop = end ?? /(?:error in WAL record at|could not find a valid record after) (\w+\/\w+)/.exec(text)?.[1];
   const reached = /^reached (\d+)$/m.exec(text)?.[1];
   const stopBytes = reached === files ? filesEndBytes : stop === undefined ? null : parseLsn(stop);
+  const isRestoring = /^restoring$/m.test(text);
   const maxHeaderBytes = 40 * (1 + Number(length) / walPageBytes);
   const roundUp = (bytes: number): number => Math.min(filesEndBytes, Math.ceil(bytes / walPageBytes) * walPageBytes);
   return {
     commitCount: Number(count),
     lastCommitBytes,
+    isEmpty: /could not find a valid record after/.test(text) && !isRestoring,
     isTruncated: reached !== undefined && reached !== files,
-    endBytes: /^restoring$/m.test(text) ? null : end === undefined ? filesEndBytes : parseLsn(end),
+    endBytes: isRestoring ? null : end === undefined ? filesEndBytes : parseLsn(end),
     readToBytes: stopBytes === null ? null : roundUp(Math.max(stopBytes, lastCommitBytes + maxHeaderBytes)),
     segmentBytes,
     oldestBytes: getSegmentStartBytes(oldest, segmentBytes),

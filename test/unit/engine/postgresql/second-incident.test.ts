@@ -386,4 +386,33 @@ describe("a server that may have diverged from the primary", () => {
       listTargets(repointStandby, change(promoted, "pg-3", { walTimeline: 1, state: { receiver: null, replayBytes } }));
     expect([listFor(endBytes), listFor(endBytes + 8)]).toEqual([["pg-3"], ["pg-3 has-diverged"]]);
   });
+
+  const isWarned = (planned) => listCodes(planned.warnings).includes("warning.may-have-diverged");
+
+  it.each([
+    [false, "is on the primary's timeline", readState(healthy, "pg-1").timeline, null],
+    [false, "has received nothing beyond the end of its timeline", 2, 2 ** 33],
+    [true, "has received WAL beyond the end of its timeline", 2, 2 ** 33 + 8],
+    [true, "does not report what it has received", 2, null],
+  ])("has a warning (%s) as a standby that %s", (expected, _name, walTimeline, receiveBytes) => {
+    const members = change(promoted, "pg-3", { walTimeline, state: { receiver: null, receiveBytes } });
+    expect(isWarned(plan(repointStandby, members, "pg-3"))).toBe(expected);
+  });
+
+  it.each([
+    [false, "was shut down before the end of its timeline", true, ""],
+    [false, "has no record after it", false, "pg_waldump: error: could not find a valid record after 2/0"],
+    [false, "has WAL that ends there", false, "invalid record length at 2/0"],
+    [true, "has WAL that ends later", false, "invalid record length at 2/28"],
+    [true, "may restore more from an archive", false, "restoring\ncould not find a valid record after 2/0"],
+    [true, "has WAL that could not be read", false, "pg_waldump: error: could not open file"],
+  ])("has a warning (%s) as a stopped primary that %s", (expected, _name, isShutDown, output) => {
+    const stopped = promoted.map((one) =>
+      one.memberConfig.member === "pg-3" ? { ...one, readings: find(killed, "pg-1").readings } : one,
+    );
+    const members = change(stopped, "pg-3", { walTimeline: 2, controlFile: { isShutDown, checkpointBytes: endBytes } });
+    const files = `files ${2 ** 33 + 2 ** 24} ${2 ** 24} 000000020000000100000004 \n`;
+    const lookUp = (_node, { parse }) => ({ kind: "value", value: parse(files + output) });
+    expect(isWarned(rejoinAsStandby.plan(buildPostgresClusterSnapshot(members), "pg-3", {}, lookUp))).toBe(expected);
+  });
 });

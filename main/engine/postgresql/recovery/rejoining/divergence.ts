@@ -1,7 +1,13 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import type { HostPrerequisite, PlanLookup } from "../../../api/recovery";
-import { findSolePrimary, type PostgresClusterSnapshot, type PostgresServerSnapshot } from "../../snapshot";
+import {
+  findSolePrimary,
+  hasStandbySignalFile,
+  type PostgresClusterSnapshot,
+  type PostgresServerSnapshot,
+} from "../../snapshot";
 import type { TimelineSwitch } from "../../history/timeline-switches";
+import { findTimeline } from "../../history/timelines";
 import { buildCommandAsPostgresUser, isInContainer } from "../../tools";
 import { getSegmentName } from "../../history/wal-files";
 import { lookUpWal } from "../../history/wal-tail";
@@ -45,6 +51,28 @@ export function listDivergencePrerequisites(
     "stopped",
   );
   return [{ kind: "finds-nothing", command, blocker: fork.blocker }];
+}
+
+/** Warns that the server may fail to stream from the primary, unless its WAL is known to be part of the primary's. */
+export function listDivergenceWarnings(
+  snapshot: PostgresClusterSnapshot,
+  server: PostgresServerSnapshot,
+  lookUp?: PlanLookup,
+): readonly Message[] {
+  const primary = findSolePrimary(snapshot);
+  if (primary === null) return [];
+  if (hasStandbySignalFile(server) && findTimeline(server) === primary.memberState.state.timeline) return [];
+  const fork = findFork(snapshot, server);
+  if (fork !== null && isWalKnownToEndBy(server, fork.endBytes, lookUp)) return [];
+  return [createMessage("postgresql/warning.may-have-diverged", { member: server.member, primary: primary.member })];
+}
+
+function isWalKnownToEndBy(server: PostgresServerSnapshot, bytes: number, lookUp?: PlanLookup): boolean {
+  const { memberState, controlFile, memberConfig } = server;
+  if (memberState.kind === "standby") return (memberState.state.receiveBytes ?? Infinity) <= bytes;
+  if (controlFile.kind === "value" && controlFile.value.isShutDown) return controlFile.value.checkpointBytes < bytes;
+  const wal = isInContainer(memberConfig) ? null : lookUpWal(server, bytes, lookUp);
+  return wal?.kind === "value" && (wal.value.isEmpty || (wal.value.endBytes ?? Infinity) <= bytes);
 }
 
 /** Finds where the primary left the server's timeline, with the blocker to a server that went beyond that point. */

@@ -1,4 +1,3 @@
-import { createMessage } from "../../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../../api/recovery";
 import { type PostgresClusterSnapshot, findSolePrimary } from "../../snapshot";
 import { conditions, listUnchangedTopologyPreconditions } from "../conditions";
@@ -15,7 +14,7 @@ import { buildConfigureStandbyStep, buildSettingsSavedMarker } from "./follow";
 import { planCreateSlotIfNeeded, buildStartStep, planDropLeftoverSlots } from "../steps";
 import { planFencingFileRemoval } from "../fencing/start-lock";
 import { addPrerequisites } from "../../../shared/control/prerequisites";
-import { listDivergenceBlockers, listDivergencePrerequisites } from "./divergence";
+import { listDivergenceBlockers, listDivergencePrerequisites, listDivergenceWarnings } from "./divergence";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
 import { checkSameSystemId } from "../../history/system-identifiers";
 
@@ -66,10 +65,7 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
         ),
         ...planDropLeftoverSlots(snapshot, target),
       ],
-      warnings: [
-        createMessage("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
-        ...listInvalidatedSlotWarnings(snapshot, target),
-      ],
+      warnings: [...listDivergenceWarnings(snapshot, target, lookUp), ...listInvalidatedSlotWarnings(snapshot, target)],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [conditions.solePrimary(primary.member), ...joined],
     };

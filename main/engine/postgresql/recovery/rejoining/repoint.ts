@@ -21,7 +21,7 @@ import { addPrerequisites } from "../../../shared/control/prerequisites";
 import { buildRepointSteps, listStandbyReplicatingPostconditions } from "./follow";
 import { listDelayedStandbyWarnings } from "../promotion";
 import { planStandbySlotCreation } from "../steps";
-import { listDivergenceBlockers } from "./divergence";
+import { listDivergenceBlockers, listDivergenceWarnings } from "./divergence";
 import { emptyRecoveryPlan } from "../../../shared/process/member-process";
 import { checkReadingSucceeded } from "../../../shared/health/failed-readings";
 
@@ -73,7 +73,7 @@ export const repointStandby: RecoveryAction<PostgresClusterSnapshot> = {
     return {
       steps: [...planStandbySlotCreation(primary, target), ...repoint],
       warnings: [
-        createMessage("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
+        ...listDivergenceWarnings(snapshot, target),
         ...listDelayedStandbyWarnings(target, primary),
         ...listInvalidatedSlotWarnings(snapshot, target),
       ],
