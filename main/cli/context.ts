@@ -124,8 +124,8 @@ export async function resolveClusterId(context: CommandContext, name: string): P
     ({ file }) => file === "inventory.json" && !existsSync(join(context.directory, file)),
   );
   const names = fleet.map((one) => one.name);
-  const hints = corruption === undefined ? suggestCorrections(name, names) : [corruption.sentence];
-  return failCommand(context, createMessage("request/cluster-unknown", { cluster: name }), ...hints);
+  const hint = corruption?.sentence ?? suggestCorrections(name, names)[0] ?? createMessage("cli/next.list");
+  return failCommand(context, createMessage("request/cluster-unknown", { cluster: name }), hint);
 }
 
 /** Below the age at which an assessment becomes stale. */

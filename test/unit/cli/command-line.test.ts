@@ -65,7 +65,7 @@ describe("the command line with no saved clusters", () => {
     ["nothing to check", ["check"], /^EVENKEEL UNKNOWN - No cluster has been added/],
     ["in Chinese", ["may-stop", "--language", "zh-CN"], /^EVENKEEL UNKNOWN - 命令行有误/],
     ["an unknown language", ["check", "db", "--language", "de"], /^EVENKEEL UNKNOWN - There is no language de\./],
-    ["an unknown cluster", ["check", "db"], /^EVENKEEL UNKNOWN - There is no cluster db/],
+    ["an unknown cluster", ["check", "db"], /^EVENKEEL UNKNOWN - There is no cluster db\. .*: evenkeel list$/],
     [
       "a report of an unknown cluster",
       ["report", "db", "--out", join(directory, "r")],
