@@ -29,6 +29,8 @@ export async function prepareHosts(lab: Lab, hosts: readonly string[], nameCount
   // A standby needs at least as many connections as its primary, so the primary comes last.
   for (const { name, cluster } of lab.hosts.toReversed()) {
     setMemoryLimit(lab.record.cgroups, name, 1_024 + 2 * nameCount);
+    // With its default logger, etcd 3.4.23 panics if it is too slow to start a linearizable read.
+    if (cluster === "etcd") await lab.run(name, "echo ETCD_LOGGER=zap >>/etc/default/etcd; systemctl restart etcd");
     if (cluster === "postgresql")
       await lab.run(
         name,

@@ -27,6 +27,8 @@ export async function measureOverload(lab: Lab, watch: BuiltWatch, hosts: readon
   const { polledMs, healthyMs } = await timeReturn(watch);
   await pause(settleMs);
   const after = await readUsage(lab, watch, hosts);
+  const left = (await watch.ask("fleet:read", undefined)).filter(({ level }) => !isHealthy(level));
+  const leftCodes = new Set(left.map(({ worstFinding }) => worstFinding?.code));
   const compare = (name: keyof Usage): string => `${before[name]} before, ${after[name]} after`;
   printTable(
     ["Measurement", `${watch.levels.size} clusters`],
@@ -35,6 +37,7 @@ export async function measureOverload(lab: Lab, watch: BuiltWatch, hosts: readon
       ["Clusters that were not healthy at the release", String(sickCount)],
       ["Until every cluster was polled again", formatWait(polledMs)],
       ["Until every cluster was healthy again", formatWait(healthyMs)],
+      ["Clusters that were not healthy at the end", [left.length, ...leftCodes].join(" ")],
       ["PostgreSQL sessions started", String(after.startedSessionCount - before.startedSessionCount)],
       ["PostgreSQL sessions open", compare("sessionCount")],
       ["Processes on the hosts", compare("processCount")],
