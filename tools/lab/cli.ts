@@ -51,7 +51,7 @@ async function stopLabs(): Promise<void> {
   const labs = listManualLabs();
   if (labs.length === 0) console.log("No lab started by `up` is running.");
   for (const lab of labs) {
-    await stopLab(lab.directory, lab.inside);
+    await stopLab(lab);
     console.log(`${lab.clusters.join(" ")} is down.`);
   }
   removeDeadLabs();

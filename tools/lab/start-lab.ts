@@ -175,7 +175,7 @@ export function openLab(record: LabRecord): Lab {
     },
     stop: async () => {
       if (ownLabs.delete(record)) await saveServerLogs(record, `stopped ${record.clusters.join(" ")}`);
-      await stopLab(record.directory, record.inside);
+      await stopLab(record);
     },
   };
 }

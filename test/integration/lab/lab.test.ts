@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { stopLab } from "../../../tools/lab/hosts/lab-supervisor";
 import type { LabRecord } from "../../../tools/lab/hosts/labs";
 import { startLab, checkLabRequirements, type Lab } from "../../../tools/lab/start-lab";
 
@@ -117,6 +118,15 @@ describe.skipIf(skipped)(`a lab${reason}`, () => {
     );
     await lab.stop();
     expect(listLabResources(lab.record)).toSatisfy(isClean);
+  });
+
+  it("does not wait for a later lab that has claimed its directory", async () => {
+    const later = await startLab("etcd");
+    try {
+      await expect(stopLab({ ...lab.record, directory: later.record.directory })).resolves.toBeUndefined();
+    } finally {
+      await later.stop();
+    }
   });
 
   it("lists the available clusters when an unknown one is requested", async () => {

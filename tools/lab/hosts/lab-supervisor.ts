@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { listDescendantPids } from "../sshd";
 import type { LabCgroups } from "./cgroups";
+import type { LabRecord } from "./labs";
 import { readProcessIdentity, isProcessRunning, type ProcessIdentity } from "./process-identity";
 
 const here = dirname(fileURLToPath(import.meta.url));
@@ -105,9 +106,12 @@ export async function connectToLabNetwork(
   await runFile("ip", ["link", "set", interfaceName, "up"]);
 }
 
-/** Stops a lab and resolves when it has been completely removed. */
-export async function stopLab(directory: string, inside: ProcessIdentity): Promise<void> {
+/**
+ * Stops a lab and resolves when it has been completely removed, which is the supervisor's last act. The directory is no
+ * sign of that, because another lab may claim it at once.
+ */
+export async function stopLab({ directory, inside, keeper }: LabRecord): Promise<void> {
   if (isProcessRunning(inside)) process.kill(inside.pid, "SIGKILL");
-  for (let attempt = 0; attempt < 1000 && existsSync(directory); attempt += 1) await pause(20);
-  if (existsSync(directory)) throw new Error(`the lab in ${directory} was not removed within 20 s of being stopped`);
+  for (let attempt = 0; attempt < 1000 && isProcessRunning(keeper); attempt += 1) await pause(20);
+  if (isProcessRunning(keeper)) throw new Error(`the lab in ${directory} was not removed within 20 s of being stopped`);
 }
