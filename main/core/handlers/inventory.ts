@@ -43,6 +43,8 @@ export function createInventoryHandlers(
       await deps.statusHistory.forget(clusterId);
       await deps.reported.update((saved) => saved.filter((one) => one.clusterId !== clusterId));
       await deps.mutes.update((saved) => saved.filter((one) => one.clusterId !== clusterId));
+      // A run that has just ended still needs the connections, to record its end and release its lease.
+      await Promise.all([deps.runner.waitForLeaseRelease(), deps.facts.flush()]);
       const stillUsed = new Set(deps.inventory.read().flatMap(({ nodes }) => nodes.map(({ node }) => node)));
       await Promise.all(
         cluster.nodes.filter(({ node }) => !stillUsed.has(node)).map(({ node }) => deps.access.forget(node)),
