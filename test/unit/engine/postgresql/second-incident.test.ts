@@ -399,6 +399,14 @@ describe("a server that may have diverged from the primary", () => {
     expect(isWarned(plan(repointStandby, members, "pg-3"))).toBe(expected);
   });
 
+  it("has a warning as a standby that is ahead of the primary on the same timeline", () => {
+    const { timeline, writeBytes } = readState(healthy, "pg-1");
+    const state = { receiver: null, replayBytes: writeBytes + 8 };
+    expect(isWarned(plan(repointStandby, change(healthy, "pg-3", { walTimeline: timeline, state }), "pg-3"))).toBe(
+      true,
+    );
+  });
+
   it.each([
     [false, "was shut down before the end of its timeline", true, ""],
     [false, "has no record after it", false, "pg_waldump: error: could not find a valid record after 2/0"],

@@ -61,7 +61,10 @@ export function listDivergenceWarnings(
 ): readonly Message[] {
   const primary = findSolePrimary(snapshot);
   if (primary === null) return [];
-  if (hasStandbySignalFile(server) && findTimeline(server) === primary.memberState.state.timeline) return [];
+  const { timeline, writeBytes } = primary.memberState.state;
+  const isStandbyOnTimeline = hasStandbySignalFile(server) && findTimeline(server) === timeline;
+  // A primary that was restored from a disk snapshot keeps its timeline, and can be behind its standbys.
+  if (isStandbyOnTimeline && !hasAppliedWalBeyond(server, writeBytes ?? 0)) return [];
   const fork = findFork(snapshot, server);
   if (fork !== null && isWalKnownToEndBy(server, fork.endBytes, lookUp)) return [];
   return [createMessage("postgresql/warning.may-have-diverged", { member: server.member, primary: primary.member })];
