@@ -116,7 +116,7 @@ export function defineSplitBrainScenarios(): void {
     );
     expect(await console.plan("postgresql/point-at-primary", standby)).toMatchObject({
       state: "planned",
-      plan: { warnings: [{}, { code: "postgresql/warning.lost-slot-left-over", facts: { slot, primary: first } }] },
+      plan: { warnings: [{ code: "postgresql/warning.lost-slot-left-over", facts: { slot, primary: first } }] },
     });
     const run = await console.recover("postgresql/point-at-primary", standby);
     expect(summarizeRun(run)).toBe("done");
