@@ -191,10 +191,10 @@ function describeFinding(assessment: Assessment, finding: Finding, has: HasMessa
     objections.length === 0 && target !== null ? [{ action, target }] : [],
   );
   const task = { ...createTask(clusterId, [title]), level: finding.level };
-  // A blocked recovery without a target, such as the start of a leader that has been replaced, must not hide the way back.
-  const member = finding.subject.kind === "member" ? finding.subject.member : undefined;
-  const best = suggested.find(({ target, objections }) => objections.length === 0 || target === member);
-  const wayBack = describeWayBack(assessment, best ?? suggested[0]);
+  // A blocked recovery, such as the start of a leader that has been replaced, must not hide the way back.
+  const waysOffered = new Set(recoveries.filter(isWayBack).map(({ action }) => action));
+  const best = suggested.find(({ action, objections }) => objections.length === 0 || waysOffered.has(action));
+  const wayBack = describeWayBack(assessment, best);
   if (wayBack.length > 0) return { ...task, kind: "way-back", messages: [title, ...wayBack], acts: acts.slice(0, 1) };
   const remedy = getFindingMessage(finding, has, "remedy");
   if (acts.length === 0) return { ...task, messages: has(remedy.code) ? [title, remedy] : [title] };

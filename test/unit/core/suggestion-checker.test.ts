@@ -75,9 +75,12 @@ describe("the way back", () => {
     ]);
   });
 
-  it("is named in its task although a blocked recovery without a target comes first", async () => {
+  it.each([
+    { what: "without a target", targets: [] },
+    { what: "of the same server", targets: [{ target: "a", objections: [] }] },
+  ])("is named in its task although a blocked start $what comes first", async ({ targets }) => {
     const { checker } = setUp(new Set(stopped.recoveries.map(({ action }) => action)));
-    const start = { ...offer("start", "R2"), targets: [], objections: [{ code: "fake/has-leader", facts: {} }] };
+    const start = { ...offer("start", "R2"), targets, objections: [{ code: "fake/has-leader", facts: {} }] };
     const replaced = { ...stopped, recoveries: [start, ...stopped.recoveries] };
     const readWayBack = () => listFindingTasks(checker.apply(replaced), replaced.findings, () => false)[0].messages[1];
     expect(readWayBack()?.code).toBe("incident/way-back.due");
