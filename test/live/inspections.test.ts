@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { queryCassandra } from "../../tools/lab/cassandra-client";
 import { buildMysqlCommand } from "../../tools/lab/clusters/mysql-host";
 import type { LabConsole } from "../../tools/lab/console";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
@@ -44,10 +45,24 @@ describe.skipIf(why !== null)(`reading on demand ${why ?? ""}`, () => {
   });
 
   it("live: cassandra / load: lists tables by size and by requests", async () => {
-    const { console } = await startDedicatedCluster("cassandra", { recipe: "cassandra-single" });
-    const load = await readLoad(console, console.cluster().members[0]!.member);
-    for (const table of ["largest-tables", "most-read-tables", "most-written-tables"])
-      expect.soft(load[table]).toMatch(/^\w+\.\w+\|\d/);
+    const { lab, console } = await startDedicatedCluster("cassandra", { recipe: "cassandra-single" });
+    const query = (statements: readonly string[]) => queryCassandra(lab.host("cn1").address, ...statements);
+    await query([
+      "CREATE KEYSPACE shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}",
+      "CREATE TABLE shop.orders (id int PRIMARY KEY)",
+      "CREATE TABLE shop.prices (id int PRIMARY KEY)",
+    ]);
+    const requests = ["INSERT INTO shop.orders (id) VALUES (1)", "SELECT id FROM shop.prices WHERE id = 1"];
+    const readUnderLoad = async () => {
+      await query(Array.from({ length: 200 }, () => requests).flat());
+      return readLoad(console, console.cluster().members[0]!.member);
+    };
+    // Cassandra updates its moving averages every five seconds.
+    await expect.poll(readUnderLoad, { timeout: 60_000, interval: 1_000 }).toMatchObject({
+      "largest-tables": expect.stringMatching(/^\w+\.\w+\|\d/),
+      "most-read-tables": expect.stringMatching(/^shop\.prices\|\d/),
+      "most-written-tables": expect.stringMatching(/^shop\.orders\|\d/),
+    });
   });
 
   it("live: mysql / incident: counts what a promotion by hand lost, and recommends a rebuild", async () => {
