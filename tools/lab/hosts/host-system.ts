@@ -60,6 +60,8 @@ export function buildSystemScript(system: HostSystem, position: number, commonZo
     `echo ${timeZone} >/etc/timezone`,
     // initdb writes the system's zone into the configuration, and it ran when the root file system was built.
     `sed -i "s|'Etc/UTC'|'${timeZone}'|" /etc/postgresql/*/main/postgresql.conf`,
+    // pg_ctl has waited for the server already, and Debian's wrapper then logs in three more times, half a second apart.
+    "sed -i 's/select undef, undef, undef, 0.5;/select undef, undef, undef, 0.02;/' /usr/bin/pg_ctlcluster",
     ...listReplacementCommands(system, position),
   ].join("\n");
 }
