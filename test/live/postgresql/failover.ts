@@ -40,6 +40,37 @@ async function divergeAndKill(old: string): Promise<void> {
   await lab.faults.healPartitions();
 }
 
+/** Makes systemd restart the primary after a failure, and commits 500 rows. */
+async function preparePrimaryThatRestarts(delay: string): Promise<string> {
+  const old = await waitForHealthyPrimary();
+  const folder = `/run/systemd/system/${unit}.service.d`;
+  await lab.run(
+    old,
+    `mkdir -p ${folder}; printf '[Service]\nRestart=on-failure\nRestartSec=${delay}\n' >${folder}/on-failure.conf; systemctl daemon-reload`,
+  );
+  cleanUps.push(() => lab.run(old, `rm -f ${folder}/on-failure.conf; systemctl daemon-reload`));
+  await sql(old, "drop table if exists acknowledged");
+  await sql(old, "create table acknowledged as select generate_series(1, 500) as n");
+  return old;
+}
+
+/** Keeps starting the old primary for five seconds after the failover, and at least until systemd's own restart is due. */
+async function failOverAndWatchFence(old: string, restartedByMs: number): Promise<void> {
+  const [heir = ""] = await listCandidates();
+  expect(summarizeRun(await console.recover("postgresql/failover", heir))).toBe("done");
+  await lab.run(
+    old,
+    `systemd-run -q --unit=colleague sh -c 'while :; do systemctl reset-failed ${unit}; systemctl start ${unit}; sleep 0.5; done'`,
+  );
+  for (const until = Math.max(Date.now() + 5_000, restartedByMs); Date.now() < until; await pause(1_000))
+    expect(await queryPrimaries()).toEqual([heir]);
+  await lab.run(old, "systemctl stop colleague");
+  await lab.attempt(old, `systemctl stop ${unit}`);
+  expect(await sql(heir, "select count(*) from acknowledged")).toBe("500\n");
+  await console.until((now) => inRole(now, "stopped").includes(old));
+  expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+}
+
 export function defineFailoverScenarios(): void {
   it("live: postgresql / leader-killed: the host confirms that a killed primary is down, and a failover is offered", async () => {
     const old = await waitForHealthyPrimary();
@@ -52,39 +83,21 @@ export function defineFailoverScenarios(): void {
     expect(offered(seen, "failover")).not.toEqual([]);
   });
 
-  it.each([
-    { how: "crashed", restart: "30s", watchMs: 33_000 },
-    { how: "hung", restart: "100ms", watchMs: 5_000 },
-  ] as const)(
-    "live: postgresql / kept-down: an old primary that $how stays fenced despite a unit restart after $restart and repeated manual starts",
-    async ({ how, restart, watchMs }) => {
-      const old = await waitForHealthyPrimary();
-      const folder = `/run/systemd/system/${unit}.service.d`;
-      await lab.run(
-        old,
-        `mkdir -p ${folder}; printf '[Service]\nRestart=on-failure\nRestartSec=${restart}\n' >${folder}/on-failure.conf; systemctl daemon-reload`,
-      );
-      cleanUps.push(() => lab.run(old, `rm -f ${folder}/on-failure.conf; systemctl daemon-reload`));
-      await sql(old, "drop table if exists acknowledged");
-      await sql(old, "create table acknowledged as select generate_series(1, 500) as n");
-      if (how === "crashed") await lab.run(old, `systemctl kill -s KILL ${unit}`);
-      else await lab.faults.hang(old, unit);
-      const [heir = ""] = await listCandidates();
-      const run = console.recover("postgresql/failover", heir);
-      expect(summarizeRun(await run)).toBe("done");
-      await lab.run(
-        old,
-        `systemd-run -q --unit=colleague sh -c 'while :; do systemctl reset-failed ${unit}; systemctl start ${unit}; sleep 0.5; done'`,
-      );
-      for (const until = Date.now() + watchMs; Date.now() < until; await pause(1_000))
-        expect(await queryPrimaries()).toEqual([heir]);
-      await lab.run(old, "systemctl stop colleague");
-      await lab.attempt(old, `systemctl stop ${unit}`);
-      expect(await sql(heir, "select count(*) from acknowledged")).toBe("500\n");
-      await console.until((now) => inRole(now, "stopped").includes(old));
-      expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
-    },
-  );
+  it("live: postgresql / kept-down: a crashed old primary stays fenced despite a unit restart after 30 s and repeated manual starts", async () => {
+    const old = await preparePrimaryThatRestarts("30s");
+    await lab.run(old, `systemctl kill -s KILL ${unit}`);
+    await failOverAndWatchFence(old, Date.now() + 33_000);
+  });
+
+  it("live: postgresql / leader-hung: an unresponsive primary is reported as hung, not down; a failover kills it, and it stays fenced despite an immediate unit restart", async () => {
+    const old = await preparePrimaryThatRestarts("100ms");
+    await lab.faults.hang(old, unit);
+    cleanUps.push(() => lab.attempt(old, `systemctl kill -s CONT ${unit}`));
+    const seen = await console.until((now) => listEngineFindings(now).includes("critical postgresql/NoPrimary"));
+    expect(inRole(seen, "hung")).toEqual([old]);
+    expect(listEngineFindings(seen)).toEqual(["critical postgresql/NoPrimary"]);
+    await failOverAndWatchFence(old, 0);
+  });
 
   it("live: postgresql / leader-restarts: a failover that races with the restart of a crashed primary leaves one primary", async () => {
     for (const delaySeconds of [0.1, 5]) {

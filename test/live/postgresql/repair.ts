@@ -21,6 +21,25 @@ import {
   waitForReplay,
 } from "./cluster";
 
+const oddIds = ["it's; drop table kept_by_name; --", "\\' or \\\\'", "{{gid}} $1 $$ %s", "two\nlines", "预备'事务"];
+
+const runScript = (host: string, text: string): Promise<string> =>
+  lab.run(host, `cd / && runuser -u postgres -- psql -qAtX -v ON_ERROR_STOP=1 <<'END'\n${text}\nEND`);
+
+/** A prepared transaction is offered only after a minute, so the scenario before the rollback's may prepare these. */
+async function prepareTransactionsToRollBack(host: string): Promise<void> {
+  if ((await sql(host, "select count(*) from pg_prepared_xacts where gid = 'half'")) === "1\n") return;
+  for (const [at, name] of oddIds.entries())
+    await runScript(
+      host,
+      `begin; create table of_name_${at} (); prepare transaction E'${name.replaceAll("\\", "\\\\").replaceAll("'", "''")}'`,
+    );
+  await runScript(
+    host,
+    "create database elsewhere;\n\\connect elsewhere\nbegin; create table half (); prepare transaction 'half'",
+  );
+}
+
 export function defineRepairScenarios(): void {
   it("live: postgresql / restart-storm: reports a server that crashes repeatedly", async () => {
     const [storm = ""] = others(await waitForHealthyPrimary());
@@ -55,6 +74,7 @@ export function defineRepairScenarios(): void {
     await sql(first, "create table orders (id int)");
     await sql(first, "begin; insert into orders values (17); prepare transaction 'order''17 \\\\x'");
     const gid = "order'17 \\x";
+    await prepareTransactionsToRollBack(first);
     // The transaction manager may be about to resolve a transaction this recent.
     expect(await console.plan("postgresql/commit-prepared", gid)).toMatchObject({
       state: "refused",
@@ -72,18 +92,9 @@ export function defineRepairScenarios(): void {
 
   it("live: postgresql / roll-back-prepared: the server receives exactly the displayed statement in the right database, whatever characters the ID contains", async () => {
     const first = await waitForHealthyPrimary();
-    const names = ["it's; drop table kept_by_name; --", "\\' or \\\\'", "{{gid}} $1 $$ %s", "two\nlines", "预备'事务"];
-    const input = (text: string): Promise<string> =>
-      lab.run(first, `cd / && runuser -u postgres -- psql -qAtX -v ON_ERROR_STOP=1 <<'END'\n${text}\nEND`);
-    await input("create table kept_by_name ()");
+    await sql(first, "create table kept_by_name ()");
     cleanUps.push(() => sql(first, "drop table kept_by_name"));
-    for (const [at, name] of names.entries())
-      await input(
-        `begin; create table of_name_${at} (); prepare transaction E'${name.replaceAll("\\", "\\\\").replaceAll("'", "''")}'`,
-      );
-    await input(
-      "create database elsewhere;\n\\connect elsewhere\nbegin; create table half (); prepare transaction 'half'",
-    );
+    await prepareTransactionsToRollBack(first);
     cleanUps.push(() => sql(first, "drop database elsewhere"));
     await sql(first, "alter system set log_statement = 'all'");
     cleanUps.push(async () => {
@@ -91,10 +102,10 @@ export function defineRepairScenarios(): void {
       await sql(first, "select pg_reload_conf()");
     });
     await sql(first, "select pg_reload_conf()");
-    await console.until((seen) => offered(seen, "roll-back-prepared").length === names.length + 1, 150_000);
+    await console.until((seen) => offered(seen, "roll-back-prepared").length === oddIds.length + 1, 150_000);
     expect(summarizeRun(await console.recover("postgresql/roll-back-prepared", "half"))).toBe("done");
     const shown: (string | undefined)[] = [];
-    for (const name of names) {
+    for (const name of oddIds) {
       const run = await console.recover("postgresql/roll-back-prepared", name);
       expect(summarizeRun(run)).toBe("done");
       shown.push(...run.steps.map(({ step }) => step.shown));
@@ -102,7 +113,7 @@ export function defineRepairScenarios(): void {
     // A line feed in a statement is logged with a tab after it.
     const log = (await lab.run(first, "cat /var/log/postgresql/postgresql-15-main.log")).replaceAll("\n\t", "\n");
     expect(shown.filter((one) => !log.includes(`statement: ${one ?? "?"}\n`))).toEqual([]);
-    expect(shown).toHaveLength(names.length);
+    expect(shown).toHaveLength(oddIds.length);
     expect(await sql(first, "select count(*) from pg_prepared_xacts")).toBe("0\n");
   });
 

@@ -16,7 +16,6 @@ import {
   has,
   waitForHealthyPrimary,
   sql,
-  listCandidates,
   offered,
   stepsOf,
   recordCase,
@@ -37,21 +36,6 @@ async function expectNoFailoverOffered(seen: Assessment, first: string): Promise
 }
 
 export function defineSplitBrainScenarios(): void {
-  it("live: postgresql / leader-hung: an unresponsive primary is reported as hung, not down; it is killed and a standby is promoted", async () => {
-    const old = await waitForHealthyPrimary();
-    await lab.faults.hang(old, unit);
-    cleanUps.push(() => lab.attempt(old, `systemctl kill -s CONT ${unit}`));
-    const seen = await console.until(
-      (now) => listEngineFindings(now).includes("critical postgresql/NoPrimary"),
-      90_000,
-    );
-    expect(inRole(seen, "hung")).toEqual([old]);
-    expect(listEngineFindings(seen)).toEqual(["critical postgresql/NoPrimary"]);
-    const [heir = ""] = await listCandidates();
-    expect(summarizeRun(await console.recover("postgresql/failover", heir))).toBe("done");
-    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
-  });
-
   it("live: postgresql / split-view: reports two primaries caused by a network partition within one poll", async () => {
     const old = await waitForHealthyPrimary();
     const [second = "", third = ""] = others(old);
