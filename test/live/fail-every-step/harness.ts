@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, expect, vi } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
-import { listAdvice, listProblems } from "../../../tools/drill/operator";
+import { listAdvice, listProblems, type Advice } from "../../../tools/drill/operator";
 import { listAvailableTargets, openLabConsole, type LabConsole } from "../../../tools/lab/console";
 import { startLab, type Lab } from "../../../tools/lab/start-lab";
 import type { WritingClient } from "./clients";
@@ -268,14 +268,23 @@ function getRole({ members }: Assessment, name: string): string {
 async function followAdvice({ app }: Site): Promise<void> {
   await app.until(async (seen) => {
     if (listProblems(seen).every((one) => one.includes(" linux/"))) return true;
-    for (const { action, target } of listAdvice(seen, 1_000)) {
-      const answer = await app.plan(action, target);
-      if (answer.state === "refused") continue;
-      console.info(`  advice: ${describeRun(await app.ended(await app.approve(answer)))}`);
-      break;
-    }
+    const advice = listAdvice(seen, 1_000);
+    if (advice.length === 0 || (await runFirstPossible(app, advice))) return false;
+    // As in the app, a proved cause may name another recovery, such as the rewind of a standby that has diverged.
+    const findings = await app.ask("findings:investigate", { clusterId: seen.clusterId, maxAgeMs: 5_000 });
+    await runFirstPossible(app, listAdvice({ ...seen, findings }, 1_000));
     return false;
   });
+}
+
+async function runFirstPossible(app: LabConsole, advice: readonly Advice[]): Promise<boolean> {
+  for (const { action, target } of advice) {
+    const answer = await app.plan(action, target);
+    if (answer.state === "refused") continue;
+    console.info(`  advice: ${describeRun(await app.ended(await app.approve(answer)))}`);
+    return true;
+  }
+  return false;
 }
 
 function describeRun({ action, target, state, verdict, steps, approvedAt, endedAt }: RunRecord): string {

@@ -1,6 +1,8 @@
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
+import { listAdvice } from "../../../tools/drill/operator";
 import { summarizeRun } from "../../../tools/lab/console";
+import { awaitCause } from "../causes/await-cause";
 import {
   all,
   unit,
@@ -57,6 +59,29 @@ export function defineSplitBrainScenarios(): void {
     await sql(second, "checkpoint");
     expect(summarizeRun(await console.recover("postgresql/point-at-primary", third))).toBe("done");
     expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+  });
+
+  it("live: postgresql / rewind-to-primary: is suggested for a standby that kept following the old primary after a promotion", async () => {
+    const old = await waitForHealthyPrimary();
+    const [heir = "", stray = ""] = others(old);
+    await lab.run(heir, `runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl promote -w -D ${data}`);
+    await sql(old, "create table after_the_fork as select 1 as one");
+    await waitForReplay(stray, (await sql(old, "select pg_current_wal_lsn()")).trim());
+    await lab.run(old, `systemctl stop ${unit}`);
+    await console.until((now) => primary(now) === heir && inRole(now, "stopped").includes(old));
+    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+    expect(await console.plan("postgresql/point-at-primary", stray)).toMatchObject({
+      objections: [{ code: "postgresql/has-diverged" }],
+    });
+    // The standby's log also says that its slot is gone, and a new slot would not help.
+    await awaitCause(console, "postgresql/cause.diverged");
+    const seen = await console.read();
+    const findings = await console.ask("findings:investigate", { clusterId: seen.clusterId, maxAgeMs: 5_000 });
+    // The app withdraws the refused `point-at-primary` after its trial plan.
+    const advised = listAdvice({ ...seen, findings }, 0).map(({ action, target }) => `${action} ${target}`);
+    expect.soft(advised.filter((one) => !one.includes("point-at"))).toEqual([`postgresql/rewind-to-primary ${stray}`]);
+    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", stray))).toBe("done");
+    expect(await sql(stray, "select to_regclass('after_the_fork') is null")).toBe("t\n");
   });
 
   it("live: postgresql / point-at-primary: a standby that was pointed elsewhere is pointed at the primary again", async () => {
