@@ -33,5 +33,8 @@ ${buildEnableUnitsScript("redis-server.service")}
     await Promise.all(
       replicas.map((host) => waitForOutput(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
     );
+    // Until the gossip has spread, a node lists a new replica as a master without slots.
+    const countReplicas = "redis-cli cluster nodes | grep -cw slave";
+    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, countReplicas, String(replicas.length))));
   },
 };
