@@ -110,3 +110,9 @@ export function isAutoFailoverEnabled(snapshot: HdfsSnapshot): boolean | null {
   if (flags.includes(true)) return true;
   return flags.length === 0 || flags.includes(null) ? null : false;
 }
+
+/** Returns whether the configurations that could be read turn automatic failover off. A controller then exits at once. */
+export function areControllersUnused({ nameNodes }: HdfsSnapshot): boolean {
+  const flags = nameNodes.flatMap(({ fencing }) => (fencing.kind === "value" ? [fencing.value.isAutomatic] : []));
+  return flags.includes(false) && !flags.includes(true);
+}

@@ -118,7 +118,7 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ id
   const all = listCaseNames(id);
   const names = chooseLength({
     short: all.filter((name) =>
-      /^(split|split-view|two-primaries|quorum-lost|regions-closed|servers-stopped)$/.test(name),
+      /^(split|split-view|two-primaries|quorum-lost|regions-closed|servers-stopped|both-standby)$/.test(name),
     ),
     long: all,
   });

@@ -25,7 +25,7 @@ import {
 } from "../snapshot";
 import { findSafeModeReason } from "../safe-mode";
 import { canTakeOverAutomatically } from "../tolerance";
-import { isAutoFailoverEnabled, reliesOnSshFence } from "../takeover";
+import { areControllersUnused, reliesOnSshFence } from "../takeover";
 import { lookUpDirectories } from "../safety/directories";
 import { assessDirectories } from "../safety/start";
 import { findUnreachableNameNode } from "../lost-name-node";
@@ -178,7 +178,7 @@ function findRestartBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message
   const has = countJournalNodes(snapshot) - listFailedJournalNodes(snapshot).length;
   // Without a JournalNode quorum, a NameNode would shut down again.
   if (kind === "namenode" && has < needs) return createMessage("hdfs/journals-short", { has, needs });
-  if (kind === "zkfc" && isAutoFailoverEnabled(snapshot) === false)
+  if (kind === "zkfc" && areControllersUnused(snapshot))
     return createMessage("hdfs/controller-unused", { member: daemon.member });
   return memberState.kind === "stopped" || memberState.kind === "hung" ? null : findStopBlocker(snapshot, daemon);
 }

@@ -14,7 +14,7 @@ import {
   type HdfsDaemon,
   type HdfsSnapshot,
 } from "../snapshot";
-import { isAutoFailoverEnabled } from "../takeover";
+import { areControllersUnused, isAutoFailoverEnabled } from "../takeover";
 import { conditions } from "./conditions";
 import { buildActivateNameNodeOperation } from "./manual-failover";
 import { hdfsStartStopStepBuilders, isUnformatted, listUnreadablePeerWarnings } from "./restart";
@@ -73,9 +73,8 @@ export const startCluster: RecoveryAction<HdfsSnapshot> = {
   },
 };
 
-/** A controller exits at once if automatic failover is off. */
 function listUsableControllers(snapshot: HdfsSnapshot): readonly HdfsDaemon[] {
-  return isAutoFailoverEnabled(snapshot) === false ? [] : snapshot.controllers;
+  return areControllersUnused(snapshot) ? [] : snapshot.controllers;
 }
 
 function planDaemonStart(snapshot: HdfsSnapshot, daemon: HdfsDaemon, lookUp: PlanLookup): PartialRecoveryPlan {
