@@ -107,3 +107,12 @@ it("warns that a replaced master stays a second master if it is started while no
   ];
   expect(await play(sentinelModel, sentinel, "start-member", rounds)).toMatch(/start-member s1:6379 R3 .*stays-master/);
 });
+
+it("stops a started Sentinel server that comes back in the wrong role", async () => {
+  const rounds = [
+    { fault: hit("kill", "leader"), passingFault: hit("kill", "replica"), repair: 0, waitMs: 2_000 },
+    { fault: hit("kill", "leader") },
+  ];
+  const configuration = { ...sentinel, downAfterMs: 3_000, priorities: [100, 100, 100], persists: false };
+  expect(await play(sentinelModel, configuration, "start-member", rounds, 1)).toContain("stop-wrong-role");
+});

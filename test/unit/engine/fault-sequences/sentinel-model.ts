@@ -202,7 +202,7 @@ function createWorld(configuration, clock, ledger) {
     member.isOpenedByEvenkeel = member !== deployment.master;
   }
 
-  const commands = { stop: end, kill: end, keepDown: end, start: startByEvenkeel };
+  const commands = { stop: end, kill: end, keepDown: end, "stop-wrong-role": end, start: startByEvenkeel };
   const listOnHost = ({ host }) => members.filter((one) => one.host === host);
   const faults = {
     kill: (server) => end(server, false),
