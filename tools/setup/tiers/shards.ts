@@ -10,7 +10,7 @@ export interface Shard {
 }
 
 /** About what the stages without a test file take: the long unit tests, the main job, the static checks and Wine. */
-const otherStagesSeconds = 2_400;
+const otherStagesSeconds = 360;
 
 export function parseShard(text: string): Shard {
   const [number = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? [];
