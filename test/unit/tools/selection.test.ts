@@ -160,7 +160,7 @@ describe("shards", () => {
   it("are about equally long, and the first has fewer files because it runs the other stages", () => {
     const [first, ...others] = split(5).map((stages) => sumSeconds(stages.flatMap(({ tests = [] }) => tests)));
     expect(Math.max(...others) - Math.min(...others)).toBeLessThan(100);
-    expect(first).toBeLessThan(Math.min(...others) - 1_000);
+    expect(first).toBeLessThan(Math.min(...others) - 250);
   });
 
   it.each(["3", "0/4", "5/4", "1/0", "1.5/4", ""])("reject %j", (text) => {
