@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { evidenceIdSchema, observedMetricSchema, metricUnitSchema } from "./metric";
 import { messageParamSchema, messageSchema } from "../i18n/message";
+import { consequencesSchema } from "./consequence";
 import { diagnosisSchema } from "./diagnosis";
 import { traitsSchema } from "./traits";
 
@@ -38,6 +39,8 @@ export const findingSchema = z.object({
   /** Absent in findings that earlier versions stored. Read it with `getFindingKind`. */
   kind: findingKindSchema.optional(),
   traits: traitsSchema.optional(),
+  /** Absent in findings that earlier versions stored. Read it with `leadsTo`. */
+  consequences: consequencesSchema.optional(),
   level: healthLevelSchema.exclude(["ok"]),
   subject: findingSubjectSchema,
   facts: z.record(z.string(), messageParamSchema),
