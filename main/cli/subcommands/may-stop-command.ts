@@ -1,0 +1,82 @@
+import {
+  assessHostShutdownImpact,
+  decideIfHostCanStop,
+  type HostShutdownSafety,
+} from "../../../contract/logic/host-stop";
+import { createMessage } from "../../../contract/i18n/message";
+import { sendCoreRequest, readAssessment, sampleClusters, failCommand } from "../context";
+import type { CliCommandUsingBackend } from "../definition";
+import { addTranslatedText } from "../output";
+import { nagiosStatusNames } from "./status-commands";
+import { suggestCorrections } from "../suggest";
+import { describeSafetyFindings } from "../safety-findings";
+
+/**
+ * Maps each result of `may-stop` to a Nagios-style exit code. Code 1 means that action is needed before or right after
+ * stopping the host.
+ */
+const verdictExitCodes: Readonly<Record<HostShutdownSafety, number>> = {
+  ok: 0,
+  after: 1,
+  watch: 1,
+  critical: 2,
+  unknown: 3,
+};
+
+/** Reports whether a host can be stopped safely. Intended for scripts that reboot hosts one at a time. */
+export const hostSafeToStopCommand: CliCommandUsingBackend = {
+  name: "may-stop",
+  arguments: "<host>",
+  options: [],
+  examples: ["may-stop db-1 && ssh db-1 sudo reboot"],
+  access: "read",
+  run: async (context, [node = ""]) => {
+    const { deps, translate } = context;
+    const fleet = await sendCoreRequest(context, "fleet:read", undefined);
+    const affected = fleet.filter(({ nodes }) => nodes.includes(node));
+    await sampleClusters(
+      context,
+      affected.map(({ clusterId }) => clusterId),
+    );
+    const assessments = await Promise.all(affected.map((row) => readAssessment(context, row)));
+    if (assessments.length === 0) {
+      const hosts = [...new Set(fleet.flatMap(({ nodes }) => nodes))];
+      return failCommand(
+        context,
+        createMessage("cli/host-unknown", { host: node }),
+        ...suggestCorrections(node, hosts),
+      );
+    }
+    const stops = assessHostShutdownImpact(assessments, node, Math.max(...assessments.map(({ takenAt }) => takenAt)));
+    const findings = new Map(assessments.map((one) => [one.clusterId, describeSafetyFindings(context, one)]));
+    const verdict = decideIfHostCanStop(stops);
+    const status = nagiosStatusNames[verdictExitCodes[verdict]] ?? "";
+    context.data({
+      status,
+      host: node,
+      clusters: stops.map(({ clusterId, name, members, first }) => ({
+        name,
+        findings: findings.get(clusterId),
+        first: first.map(({ action, target }) => ({ action, target })),
+        members: members.map(({ member, level, outcome, notes = [] }) => ({
+          member,
+          level,
+          outcome: addTranslatedText(context, outcome),
+          notes: notes.map((one) => addTranslatedText(context, one)),
+        })),
+      })),
+    });
+    deps.out(`EVENKEEL ${status} - ${node}: ${translate(createMessage(`assess/may-stop.${verdict}`))}`);
+    for (const { clusterId, name, members, first } of stops) {
+      for (const { action, target } of first)
+        deps.out(`${name}: ${translate(createMessage("cli/may-stop.first", { act: `${action}.on`, target }))}`);
+      for (const { member, level, outcome, notes = [] } of members) {
+        deps.out(`[${level}] ${name}: ${member}: ${translate(outcome)}`);
+        for (const note of notes) deps.out(`  ${translate(note)}`);
+      }
+      for (const { level, text } of findings.get(clusterId) ?? []) deps.out(`[${level}] ${name}: ${text}`);
+    }
+    deps.out(translate(createMessage("assess/may-stop.by-name")));
+    return verdictExitCodes[verdict];
+  },
+};
