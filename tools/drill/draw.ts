@@ -62,12 +62,8 @@ export interface DrawnRound {
 /** Automatic start takes precedence over failover, so some rounds leave it off. */
 export const commonChoices = { control: controlChoices, automatic: ["off", "off", "all but start", "all"] };
 
-/**
- * Draws a round. The same seed always gives the same round, so one that fails can be repeated alone. Each value comes
- * from a hash of the seed and its own name, so a new setting leaves the rest of a seed's round as it was. A round has
- * three to six steps, or an opening and up to three more.
- */
-export function drawRound(choices: ConfigurationChoices, seed: number, opening: Opening = []): DrawnRound {
+/** Each value depends only on the seed and on the name under which it is drawn. */
+export function createDice(seed: number) {
   const roll = (name: string, sides: number): number =>
     createHash("sha256").update(`${seed} ${name}`).digest().readUInt32BE() % sides;
   const choose = <Value>(name: string, values: readonly Value[]): Value => {
@@ -75,6 +71,16 @@ export function drawRound(choices: ConfigurationChoices, seed: number, opening: 
     if (value === undefined) throw new Error(`${name} has no values to draw from`);
     return value;
   };
+  return { roll, choose };
+}
+
+/**
+ * Draws a round. The same seed always gives the same round, so one that fails can be repeated alone. Each value comes
+ * from a hash of the seed and its own name, so a new setting leaves the rest of a seed's round as it was. A round has
+ * three to six steps, or an opening and up to three more.
+ */
+export function drawRound(choices: ConfigurationChoices, seed: number, opening: Opening = []): DrawnRound {
+  const { roll, choose } = createDice(seed);
   const steps = opening.flatMap((weights, at) => {
     const name = choose(`opening ${at}`, listByWeight([...stepNames, "none" as const], weights));
     return name === "none" ? [] : [{ name, pick: roll(`opening pick ${at}`, 60) }];

@@ -50,6 +50,8 @@ export interface DrillTarget extends ServerProcess {
   readonly comparesReplicas?: boolean;
   prepare(lab: Lab): Promise<void>;
   connect(address: string, configuration?: Configuration): Promise<DrillClient>;
+  /** The pause between two writes to one server, where five a second would be too many. */
+  readonly writeIntervalMs?: number;
   /** A shell command that prints the IDs stored on a server, one per line. */
   readonly keptScript: string;
 }

@@ -2,6 +2,7 @@ import { parseArgs } from "node:util";
 import { defaultAutoRecoveryDelaySeconds } from "../../contract/model/automatic";
 import { drillFaults } from "./faults";
 import { measureFaults } from "./measure";
+import { continueInIsolation } from "./processes";
 import { printSummary, readResults } from "./results";
 import { searchForFaults } from "./search";
 import { drillTargets } from "./targets";
@@ -69,6 +70,8 @@ const repeats = values.repeat.map((text) => {
   if (!positionals.includes(recipe)) throw new Error(`--repeat takes a named cluster and a seed, as in postgresql:7`);
   return { recipe, seed: Number(repeated) };
 });
+
+if (!values.summary) await continueInIsolation(positionals);
 
 if (values.summary) printSummary(readResults(values.results).filter(({ recipe }) => positionals.includes(recipe)));
 else if (values.sequences) {

@@ -29,7 +29,13 @@ export async function collectEvidence(scene: Scene): Promise<Readonly<Record<str
   };
 }
 
-export async function readLogs({ lab, subject }: Pick<Scene, "lab" | "subject">): Promise<Record<string, string>> {
+export async function readLogs({
+  lab,
+  subject,
+}: {
+  readonly lab: Scene["lab"];
+  readonly subject: Pick<Scene["subject"], "hosts" | "logScript">;
+}): Promise<Record<string, string>> {
   const read = async (host: string): Promise<string> =>
     findInitProcess(lab.record, lab.host(host)) === null
       ? "the host is off"
@@ -52,7 +58,7 @@ export function formatTime(atMs: number): string {
 }
 
 /** Describes each period in which one host acknowledged writes without a pause of a second. */
-function describeWrites(writes: readonly AcknowledgedWrite[]): readonly string[] {
+export function describeWrites(writes: readonly AcknowledgedWrite[]): readonly string[] {
   const periods: { first: AcknowledgedWrite; last: AcknowledgedWrite; count: number }[] = [];
   for (const write of writes) {
     const open = periods.findLast(({ last }) => last.host === write.host);

@@ -11,7 +11,11 @@ export interface Advice {
 }
 
 /** Discovers and saves the lab's cluster. On an overloaded machine discovery can miss members, so it is tried again. */
-export async function addCluster(evenkeel: LabConsole, subject: DrillTarget, recipe: string): Promise<string> {
+export async function addCluster(
+  evenkeel: LabConsole,
+  subject: Pick<DrillTarget, "hosts" | "engine">,
+  recipe: string,
+): Promise<string> {
   for (let tries = 1; ; tries += 1) {
     const { clusters, problems } = await evenkeel.discover(subject.hosts[0]);
     const found = clusters.find((one) => one.engine === (subject.engine ?? recipe));

@@ -45,15 +45,15 @@ export type RoundResult = SequenceOutcome &
     readonly loadAverage: number;
   };
 
-export function appendResult(path: string, result: RoundResult): void {
+export function appendResult(path: string, result: object): void {
   mkdirSync(dirname(path), { recursive: true });
   appendFileSync(path, `${JSON.stringify(result)}\n`);
 }
 
-export function readResults(path: string): readonly RoundResult[] {
+export function readResults<Result = RoundResult>(path: string): readonly Result[] {
   const lines = readFileSync(path, "utf8").split("\n");
   // The text after the last line break is empty, or a line that an interrupted run did not finish.
-  return lines.slice(0, -1).map((line) => JSON.parse(line) as RoundResult);
+  return lines.slice(0, -1).map((line) => JSON.parse(line) as Result);
 }
 
 /** Returns why a round failed, or null if it passed. */

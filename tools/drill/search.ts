@@ -1,15 +1,11 @@
-import { execFileSync, fork, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
 import { loadavg } from "node:os";
-import { fileURLToPath } from "node:url";
-import { checkoutDirectory } from "../lab/hosts/labs";
 import { startLab, type Lab } from "../lab/start-lab";
 import { drawFailoverRound, drawRound, type DrawnRound } from "./draw";
 import { appendResult, describeFailure, printSummary, type RoundResult, type SequenceOutcome } from "./results";
 import { saveCluster } from "./saved-cluster";
 import type { DrillTarget } from "./drill-target";
 import { drillTargets } from "./targets";
-import type { RoundRequest } from "./worker";
+import { describeCommit, requestRound, startWorker } from "./processes";
 import { evidenceTimeZone } from "./evidence";
 
 export interface SearchOptions {
@@ -26,8 +22,7 @@ export interface SearchOptions {
 
 /** Copies of one cluster would otherwise all run the same rounds. */
 const seedsPerCopy = 100_000;
-/** A worker breaks off a slow round by itself, so this limit is reached only if the worker hangs. */
-const workerTimeoutMs = 600_000;
+const workerUrl = new URL("worker.ts", import.meta.url);
 
 /**
  * Runs drawn rounds on the named clusters side by side in one lab, and prints a summary. Returns false if a round
@@ -41,10 +36,9 @@ export async function searchForFaults(recipes: readonly string[], options: Searc
   const hosts = streams.flatMap(({ subject }) => subject.hosts);
   if (new Set(hosts).size < hosts.length) throw new Error("name each cluster once, and only one version of Patroni");
   const untilMs = performance.now() + options.minutes * 60_000;
-  const commit = execFileSync("git", ["describe", "--always", "--dirty", "--exclude=*"], { cwd: checkoutDirectory });
   const lab = await startLab(recipes, { timeZone: evidenceTimeZone });
   try {
-    const context = { ...options, lab, untilMs, commit: String(commit).trim() };
+    const context = { ...options, lab, untilMs, commit: describeCommit() };
     const results = (
       await Promise.all(
         streams.map(({ recipe, subject }, at) => {
@@ -74,7 +68,7 @@ async function runStream(
   const { lab, commit, firstSeed, roundCount, untilMs } = context;
   const repeats = context.repeats.filter((one) => one.recipe === recipe);
   const results: RoundResult[] = [];
-  let worker = startWorker();
+  let worker = startWorker(workerUrl);
   try {
     await saveCluster(lab, subject);
     for (let at = 0; at < repeats.length + roundCount && performance.now() < untilMs; at += 1) {
@@ -84,7 +78,7 @@ async function runStream(
         ? drawFailoverRound(choices, seed, promptDetection)
         : drawRound(choices, seed, subject.opening);
       const startedAtMs = performance.now();
-      const outcome = await requestRound(worker, { record: lab.record, recipe, round });
+      const outcome = await requestRound<SequenceOutcome>(worker, { record: lab.record, recipe, round });
       const seconds = Math.round((performance.now() - startedAtMs) / 1000);
       const when = { endedAt: new Date().toISOString(), seconds, loadAverage: loadavg()[0] ?? 0 };
       const result = { commit, recipe, seed, ...when, ...round, ...outcome };
@@ -94,31 +88,12 @@ async function runStream(
       if (outcome.state === "checked") continue;
       // The steps of a round that was broken off may still be running, and must not reach into the next round.
       worker.kill("SIGKILL");
-      worker = startWorker();
+      worker = startWorker(workerUrl);
     }
   } finally {
     worker.kill("SIGKILL");
   }
   return results;
-}
-
-function startWorker(): ChildProcess {
-  return fork(fileURLToPath(new URL("worker.ts", import.meta.url)));
-}
-
-async function requestRound(worker: ChildProcess, request: RoundRequest): Promise<SequenceOutcome> {
-  const exited = new AbortController();
-  const onExit = (code: number | null): void => exited.abort(`the worker exited with ${code}`);
-  const signal = AbortSignal.any([exited.signal, AbortSignal.timeout(workerTimeoutMs)]);
-  worker.once("exit", onExit).send(request);
-  try {
-    const [outcome] = (await once(worker, "message", { signal })) as [SequenceOutcome];
-    return outcome;
-  } catch (error) {
-    return { state: "broken off", error: String(signal.aborted ? signal.reason : error), log: [] };
-  } finally {
-    worker.off("exit", onExit);
-  }
 }
 
 function describeRound({ configuration, steps }: DrawnRound): string {

@@ -15,7 +15,8 @@ import { responseTimeoutMs } from "./writes";
 
 export const password = "postgres";
 
-const buildPsqlCommand = (statement: string): string => `cd / && runuser -u postgres -- psql -qAtX -c "${statement}"`;
+export const buildPsqlCommand = (statement: string): string =>
+  `cd / && runuser -u postgres -- psql -qAtX -c "${statement}"`;
 
 function definePostgresTarget(
   hosts: DrillTarget["hosts"],
@@ -36,36 +37,39 @@ function definePostgresTarget(
           );
       }
     },
-    connect: async (host) => {
-      const client = new pg.Client({
-        host,
-        user: "postgres",
-        password,
-        connectionTimeoutMillis: responseTimeoutMs,
-        query_timeout: responseTimeoutMs,
-      });
-      const close = (): void => void client.connection.stream.destroy();
-      client.on("error", close);
-      await client.connect();
-      return {
-        close,
-        write: async (id) => {
-          // Check the role first, because a standby would log every rejected write.
-          const { rows } = await client.query<{ standby: boolean }>("select pg_is_in_recovery() as standby");
-          return rows[0]?.standby === false && (await client.query(`insert into drill values (${id})`)).rowCount === 1;
-        },
-        read: async () => {
-          const { rows } = await client.query<{ ids: number[]; standby: boolean }>(
-            "select array(select id from drill) as ids, pg_is_in_recovery() as standby",
-          );
-          return { ids: new Set(rows[0]?.ids), isLeader: rows[0]?.standby === false };
-        },
-      };
+    connect: (host) => connectToPostgres(host, "postgres"),
+  };
+}
+
+export async function connectToPostgres(host: string, user: string): Promise<DrillClient> {
+  const client = new pg.Client({
+    host,
+    user,
+    database: "postgres",
+    password,
+    connectionTimeoutMillis: responseTimeoutMs,
+    query_timeout: responseTimeoutMs,
+  });
+  const close = (): void => void client.connection.stream.destroy();
+  client.on("error", close);
+  await client.connect();
+  return {
+    close,
+    write: async (id) => {
+      // Check the role first, because a standby would log every rejected write.
+      const { rows } = await client.query<{ standby: boolean }>("select pg_is_in_recovery() as standby");
+      return rows[0]?.standby === false && (await client.query(`insert into drill values (${id})`)).rowCount === 1;
+    },
+    read: async () => {
+      const { rows } = await client.query<{ ids: number[]; standby: boolean }>(
+        "select array(select id from drill) as ids, pg_is_in_recovery() as standby",
+      );
+      return { ids: new Set(rows[0]?.ids), isLeader: rows[0]?.standby === false };
     },
   };
 }
 
-function connectToRedis(host: string): Promise<DrillClient> {
+export function connectToRedis(host: string): Promise<DrillClient> {
   const socket = connect({ host, port: 6379 }).on("error", () => socket.destroy());
   const waitFor = (event: string) => once(socket, event, { signal: AbortSignal.timeout(responseTimeoutMs) });
   return Promise.resolve({
@@ -97,7 +101,7 @@ function parseRedisContents(text: string): ServerContents {
 const awaitRewriteScript =
   "while redis-cli info persistence | grep -qE '^aof_rewrite_(in_progress|scheduled):1'; do sleep 0.2; done";
 
-async function configureRedis(lab: Lab, hosts: readonly string[], settings: string): Promise<void> {
+export async function configureRedis(lab: Lab, hosts: readonly string[], settings: string): Promise<void> {
   const script = `redis-cli -e config set ${settings} && redis-cli -e config rewrite && ${awaitRewriteScript}`;
   for (const host of hosts) await lab.run(host, script);
 }

@@ -18,7 +18,11 @@ const writeIntervalMs = 200;
 /** Shared by all rounds, because a lab keeps the rows of earlier rounds. */
 let lastId = 0;
 
-export function startWriter(lab: Lab, subject: DrillTarget, configuration: Configuration = {}): Writer {
+export function startWriter(
+  lab: Lab,
+  subject: Pick<DrillTarget, "hosts" | "connect" | "writeIntervalMs">,
+  configuration: Configuration = {},
+): Writer {
   const writes: AcknowledgedWrite[] = [];
   const unanswered: UnansweredWrite[] = [];
   const ending = new AbortController();
@@ -28,6 +32,7 @@ export function startWriter(lab: Lab, subject: DrillTarget, configuration: Confi
       host,
       { writes, unanswered },
       ending.signal,
+      subject.writeIntervalMs ?? writeIntervalMs,
     ),
   );
   return {
@@ -52,9 +57,10 @@ async function writeContinuously(
   host: string,
   { writes, unanswered }: { readonly writes: AcknowledgedWrite[]; readonly unanswered: UnansweredWrite[] },
   signal: AbortSignal,
+  intervalMs: number,
 ): Promise<void> {
   let client: DrillClient | null = null;
-  for (; !signal.aborted; await pause(writeIntervalMs)) {
+  for (; !signal.aborted; await pause(intervalMs)) {
     try {
       client ??= await connect();
       const write = { id: (lastId += 1), host, sentAt: performance.now() };

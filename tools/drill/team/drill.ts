@@ -8,6 +8,7 @@ import { drawRound } from "../draw";
 import type { DrillTarget } from "../drill-target";
 import { addCluster } from "../operator";
 import { startPowerController } from "../power-controller";
+import { continueInIsolation } from "../processes";
 import { resetCluster, saveCluster } from "../saved-cluster";
 import { drillTargets } from "../targets";
 import { runTeamRound, teamChoices } from "./round";
@@ -28,6 +29,7 @@ const subjects = positionals.flatMap((recipe) => {
 if (subjects.length < Math.max(1, positionals.length)) throw new Error("name postgresql, mariadb or mysql");
 if (![values.rounds, values.minutes, values.seed].every((text) => /^[1-9]\d*$/.test(text)))
   throw new Error("--rounds, --minutes and --seed take a positive whole number");
+await continueInIsolation(positionals);
 const untilMs = performance.now() + Number(values.minutes) * 60_000;
 const hasStartCheck = values["start-check"];
 

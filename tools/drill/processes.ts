@@ -1,0 +1,62 @@
+// The processes of a drill: one without a route out of the lab, and a worker for each cluster.
+import { execFileSync, fork, spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { networkInterfaces } from "node:os";
+import { fileURLToPath } from "node:url";
+import { getClusterRecipe } from "../lab/clusters/recipes";
+import { checkoutDirectory } from "../lab/hosts/labs";
+import { buildClusterLayers } from "../lab/hosts/layers";
+import { ensureRootFileSystem } from "../lab/hosts/root-filesystem";
+import { checkLabRequirements } from "../lab/lab-requirements";
+import { isolateNetwork } from "../setup/isolation/network";
+
+export interface BrokenOffRound {
+  readonly state: "broken off";
+  readonly error: string;
+  readonly log: readonly string[];
+}
+
+/** A worker breaks off a slow round by itself, so this limit is reached only if the worker hangs. */
+const workerTimeoutMs = 600_000;
+
+/**
+ * Returns only in a process whose sole network interface is loopback. Any other process builds the layers, which needs
+ * the network, runs its own command again in a new network namespace, and exits with that command's code.
+ */
+export async function continueInIsolation(recipes: readonly string[]): Promise<void> {
+  if (Object.keys(networkInterfaces()).every((name) => name === "lo")) return;
+  const unmet = checkLabRequirements(...recipes);
+  if (unmet !== null) throw new Error(unmet);
+  const [program, ...args] = isolateNetwork([process.execPath, ...process.execArgv, ...process.argv.slice(1)]);
+  if (program === process.execPath) throw new Error("a drill starts its own lab; unset EVENKEEL_SITE");
+  const base = await ensureRootFileSystem(console.log);
+  for (const recipe of recipes) await buildClusterLayers(getClusterRecipe(recipe), base, console.log);
+  const child = spawn(program, args, { stdio: "inherit" });
+  process.on("SIGTERM", () => child.kill());
+  const [code] = await once(child, "exit");
+  process.exit(code ?? 1);
+}
+
+export function describeCommit(): string {
+  const args = ["describe", "--always", "--dirty", "--exclude=*"];
+  return execFileSync("git", args, { cwd: checkoutDirectory, encoding: "utf8" }).trim();
+}
+
+export function startWorker(module: URL): ChildProcess {
+  return fork(fileURLToPath(module));
+}
+
+export async function requestRound<Outcome>(worker: ChildProcess, request: object): Promise<Outcome | BrokenOffRound> {
+  const exited = new AbortController();
+  const onExit = (code: number | null): void => exited.abort(`the worker exited with ${code}`);
+  const signal = AbortSignal.any([exited.signal, AbortSignal.timeout(workerTimeoutMs)]);
+  worker.once("exit", onExit).send(request);
+  try {
+    const [outcome] = (await once(worker, "message", { signal })) as [Outcome];
+    return outcome;
+  } catch (error) {
+    return { state: "broken off", error: String(signal.aborted ? signal.reason : error), log: [] };
+  } finally {
+    worker.off("exit", onExit);
+  }
+}

@@ -1,0 +1,114 @@
+import { openLabConsole, type LabConsole } from "../../lab/console";
+import type { Lab } from "../../lab/start-lab";
+import { describeWrites, formatTime, readLogs } from "../evidence";
+import { addCluster, listProblems } from "../operator";
+import { password } from "../targets";
+import { readUntil, startClient, type Client } from "./client";
+import type { RefereeRound } from "./draw";
+import { events } from "./events";
+import { isFalse, judge, noHarm, someHarm, type Observation, type Statement } from "./judge";
+import { compareHealth } from "./observe";
+import type { RefereeOutcome } from "./results";
+import type { Scene } from "./scene";
+import { quotePrediction, quoteReadiness } from "./statements";
+import type { RefereeTarget, Site } from "./target";
+
+const bootWithinMs = 240_000;
+
+/** Plants the weaknesses in a sound cluster, records the predictions, applies the event and judges every statement. */
+export async function runRefereeRound(lab: Lab, target: RefereeTarget, round: RefereeRound): Promise<RefereeOutcome> {
+  const isSound = round.weaknesses.length === 0;
+  const { log, statements, observations, ...recorder } = createRecorder(isSound);
+  const evenkeel = openLabConsole(lab.sshConfigPath, password, true);
+  const client = startClient(lab, target);
+  const collectEvidence = async () => ({
+    assessment: await evenkeel.read().then(({ findings, recoveries }) => ({ findings, recoveries }), String),
+    writes: describeWrites(client.listWrites()),
+    logs: await readLogs({ lab, subject: target }),
+  });
+  try {
+    recorder.note("booted");
+    const site = await waitForCluster(lab, target, client, evenkeel);
+    recorder.note(`${site.leader} leads`);
+    const weaknesses = Object.entries(target.weaknesses).flatMap(([name, one]) =>
+      round.weaknesses.includes(name) ? [one] : [],
+    );
+    for (const weakness of weaknesses) await weakness.plant(site);
+    // Some readings are reused for minutes, which a round does not wait for.
+    if (!isSound) await Promise.all([evenkeel.restart(), client.reconnect()]);
+    const isServed = (await client.waitForWrite()) !== null;
+    const before = { atMs: performance.now(), isServed, parts: await client.listWorkingParts() };
+    recorder.note(`planted; working: ${before.parts.join(", ")}`);
+    const scene = { ...site, ...recorder, target, weaknesses, evenkeel, client, before };
+    await compareHealth(scene, "before the event", isSound);
+    await recordPredictions(scene);
+    recorder.note(round.event);
+    await events[round.event](scene);
+    await compareHealth(scene, "at the end");
+    const judgements = judge(statements, observations);
+    return { state: "judged", judgements, log, ...(judgements.some(isFalse) && { evidence: await collectEvidence() }) };
+  } catch (error) {
+    const text = error instanceof Error ? String(error.stack) : String(error);
+    return { state: "broken off", error: text, log, evidence: await collectEvidence() };
+  } finally {
+    await Promise.all([client.stop(), evenkeel.close()]);
+  }
+}
+
+function createRecorder(isSound: boolean) {
+  const log: string[] = [];
+  const statements: Statement[] = [];
+  const observations: Observation[] = [];
+  const note: Scene["note"] = (line) => void log.push(`${formatTime(performance.now())} ${line}`);
+  const quote: Scene["quote"] = (...all) =>
+    void statements.push(...all.map((one) => ({ mayOverstate: !isSound, ...one })));
+  const observe: Scene["observe"] = (harm, seen, detail = "") => {
+    note(`${harm}: ${JSON.stringify(seen)} ${detail}`);
+    if (typeof seen === "boolean") observations.push({ harm, detail, amount: seen ? someHarm : noHarm });
+    else observations.push({ harm, detail, amount: seen });
+  };
+  return { log, statements, observations, note, quote, observe };
+}
+
+/** Discovery finds only the servers that run, so the cluster is added once the client has seen all of them work. */
+async function waitForCluster(
+  lab: Lab,
+  target: RefereeTarget,
+  client: Client,
+  evenkeel: LabConsole,
+): Promise<Site & { readonly clusterId: string }> {
+  const { hosts, partCount } = target;
+  if ((await client.waitForWrite(bootWithinMs)) === null) throw new Error("the cluster took no write after its boot");
+  const parts = await readUntil(
+    () => client.listWorkingParts(),
+    ({ length }) => length === partCount,
+    bootWithinMs,
+  );
+  if (parts.length < partCount) throw new Error(`only these work after the boot: ${parts.join(", ")}`);
+  await Promise.all(hosts.map((host) => lab.attempt(host, "systemctl is-system-running --wait")));
+  if (target.requiredEngine !== undefined) await evenkeel.findAndKeep(hosts[0], target.requiredEngine);
+  const clusterId = await addCluster(evenkeel, target, target.engine);
+  // A problem that outlasts this wait is judged as a statement on health.
+  await readUntil(
+    () => evenkeel.read(),
+    (seen) => listProblems(seen).length === 0,
+    target.patienceMs,
+  );
+  const leader = await readUntil(() => client.findLeader(), Boolean, target.patienceMs);
+  if (leader === undefined) throw new Error("no server leads");
+  const [second = "", third = ""] = hosts.filter((host) => host !== leader);
+  return { lab, hosts, leader, second, third, clusterId };
+}
+
+async function recordPredictions(scene: Scene): Promise<void> {
+  const { evenkeel, clusterId, hosts, second, third } = scene;
+  const { clusters } = await evenkeel.ask("readiness:check", { clusterIds: [clusterId], maxAgeMs: 0 });
+  const readiness = clusters.find((one) => one.clusterId === clusterId);
+  if (readiness === undefined) throw new Error("readiness was not checked");
+  scene.quote(...quoteReadiness(readiness, hosts));
+  for (const nodes of [...hosts.map((host) => [host]), [second, third]]) {
+    const loss = (await evenkeel.ask("readiness:predict", { nodes })).find((one) => one.clusterId === clusterId);
+    if (loss === undefined) throw new Error(`nothing is predicted for ${nodes.join(", ")}`);
+    scene.quote(...quotePrediction(loss, nodes));
+  }
+}

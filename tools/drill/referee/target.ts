@@ -1,0 +1,65 @@
+import type { Lab } from "../../lab/start-lab";
+import type { DrillClient, DrillTarget } from "../drill-target";
+
+export const eventNames = [
+  "lose-leader",
+  "lose-second",
+  "lose-two",
+  "crash-leader",
+  "reboot-leader",
+  "reboot-second",
+  "reboot-all",
+  "rehearse",
+  "switch-over",
+  "restart-second",
+] as const;
+export type EventName = (typeof eventNames)[number];
+
+/** The hosts by the roles that they have when a round begins. */
+export interface Site {
+  readonly lab: Lab;
+  readonly hosts: readonly string[];
+  readonly leader: string;
+  readonly second: string;
+  readonly third: string;
+}
+
+export interface Weakness {
+  /** The events in which it can do harm. */
+  readonly exposedBy: readonly EventName[];
+  /** A round has at most one weakness of a group, because they would undo or block each other. */
+  readonly group?: string;
+  plant(site: Site): Promise<unknown>;
+  /** For one that stores data outside the client's table: whether the present leader has that data. */
+  hasData?(site: Site, leader: string): Promise<boolean>;
+  /** For one that starts work: whether that still runs. */
+  isWorking?(site: Site): Promise<boolean>;
+}
+
+export interface RefereeTarget extends Pick<DrillTarget, "hosts" | "logScript" | "writeIntervalMs"> {
+  readonly engine: string;
+  /** The engine of a cluster on the same hosts that this one relies on. It is monitored too. */
+  readonly requiredEngine?: string;
+  /** The unit of the server that can lead. */
+  readonly unit: string;
+  /** The other units that a clean shutdown stops. */
+  readonly otherUnits?: readonly string[];
+  /** The ports on which the cluster's servers listen. */
+  readonly ports: readonly number[];
+  /** The number of open ports and of servers with new rows in the sound cluster. */
+  readonly partCount: number;
+  readonly electsLeader: boolean;
+  /** How long the client tries before it takes the cluster to be down. */
+  readonly patienceMs: number;
+  readonly restartAction: string;
+  readonly impossibleEvents?: readonly EventName[];
+  /** They are planted in this order. */
+  readonly weaknesses: Readonly<Record<string, Weakness>>;
+  /** Prints the rows of a server's own copy. Without it, a server's rows are read by the client. */
+  readonly keptScript?: string;
+  /** True if only the leader answers the client's reads. */
+  readonly readsOnlyFromLeader?: boolean;
+  /** Makes the lab's cluster a sound one, with a place for the client's rows. */
+  prepare(lab: Lab): Promise<void>;
+  connect(address: string, lab: Lab): Promise<DrillClient>;
+}

@@ -1,0 +1,108 @@
+import { waitForOutput } from "../../../lab/clusters/cluster-recipe";
+import type { Lab } from "../../../lab/start-lab";
+import type { DrillClient } from "../../drill-target";
+import type { RefereeTarget } from "../target";
+import { breakNextStart, disableUnit, requireMissingFile, runOnAll, stopOnThird } from "./common";
+
+const hosts = ["h1", "h2", "h3"] as const;
+const unit = "hadoop-hdfs-namenode";
+const siteFile = "/etc/hadoop/conf/hdfs-site.xml";
+
+/** Sends a WebHDFS request to a NameNode, and follows it to the DataNode that it names. */
+async function ask(lab: Lab, address: string, method: string, path: string, body?: string): Promise<string> {
+  const options = { method, redirect: "manual", signal: AbortSignal.timeout(15_000) } as const;
+  let response = await fetch(`http://${address}:9870/webhdfs/v1/${path}&user.name=hdfs`, options);
+  const location = response.headers.get("location");
+  if (location !== null) {
+    const url = new URL(location);
+    url.hostname = lab.host(url.hostname).address;
+    // The DataNode would otherwise try a lost NameNode first, for every request.
+    url.searchParams.set("namenoderpcaddress", `${address}:8020`);
+    response = await fetch(url, { ...options, body });
+  }
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${path}: ${response.status} ${text}`);
+  return text;
+}
+
+/** Like a job, the client reads its input and then writes a file. */
+function connectToHdfs(address: string, lab: Lab): Promise<DrillClient> {
+  return Promise.resolve({
+    close: () => undefined,
+    write: async (id) => {
+      await ask(lab, address, "GET", "input?op=OPEN");
+      await ask(lab, address, "PUT", `drill/${id}?op=CREATE`, "row");
+      return true;
+    },
+    read: async () => {
+      const listing = JSON.parse(await ask(lab, address, "GET", "drill?op=LISTSTATUS"));
+      const files: readonly { pathSuffix: string; length: number }[] = listing.FileStatuses.FileStatus;
+      return {
+        ids: new Set(files.filter(({ length }) => length > 0).map((one) => Number(one.pathSuffix))),
+        isLeader: true,
+      };
+    },
+  });
+}
+
+/** A failover controller exits if it starts before ZooKeeper has a quorum. */
+const restartControllerScript = `mkdir /etc/systemd/system/hadoop-hdfs-zkfc.service.d
+printf '[Service]\\nRestart=on-failure\\nRestartSec=3\\n' > /etc/systemd/system/hadoop-hdfs-zkfc.service.d/restart.conf
+systemctl daemon-reload`;
+
+export const hdfs: RefereeTarget = {
+  engine: "hdfs",
+  requiredEngine: "zookeeper",
+  hosts,
+  unit,
+  otherUnits: ["hadoop-hdfs", "zookeeper"],
+  logScript: "tail -n 25 /var/log/hadoop/*",
+  // NameNode, failover controller, JournalNode and DataNode
+  ports: [8020, 8019, 8485, 9864],
+  partCount: 10,
+  electsLeader: true,
+  readsOnlyFromLeader: true,
+  patienceMs: 70_000,
+  writeIntervalMs: 2_000,
+  restartAction: "hdfs/restart-daemon",
+  weaknesses: {
+    "file-with-one-replica": {
+      exposedBy: ["lose-second"],
+      plant: ({ lab, second }) =>
+        lab.run(
+          second,
+          `curl -sSf -X PUT -d input 'http://${second}:9864/webhdfs/v1/input?op=CREATE&user.name=hdfs&namenoderpcaddress=lab&overwrite=true&replication=1'`,
+        ),
+    },
+    "fencing-needs-host": {
+      exposedBy: ["lose-leader"],
+      group: "controller",
+      plant: async ({ lab, second }) => {
+        await lab.run(
+          second,
+          `sed -i '/^shell(/d; s|sshfence$|sshfence</value></property>|' ${siteFile}; systemctl restart hadoop-hdfs-zkfc`,
+        );
+        await waitForOutput(lab.run, second, `nc -z ${second} 8019 && echo $((6 * 7))`, /^42$/m);
+      },
+    },
+    "controller-stopped": {
+      exposedBy: ["lose-leader", "rehearse"],
+      group: "controller",
+      plant: ({ lab, second }) => lab.run(second, "systemctl stop hadoop-hdfs-zkfc"),
+    },
+    "journal-disabled": disableUnit("hadoop-hdfs-journalnode"),
+    "environment-file-missing": requireMissingFile(unit),
+    "exclude-file-missing": breakNextStart("rm /etc/hadoop/conf/dfs.exclude"),
+    "site-file-broken": breakNextStart(`sed -i 's|</configuration>|<property>&|' ${siteFile}`),
+    "journal-stopped": stopOnThird("hadoop-hdfs-journalnode"),
+    "zookeeper-stopped": stopOnThird("zookeeper"),
+    "datanode-stopped": stopOnThird("hadoop-hdfs-datanode"),
+  },
+  prepare: async (lab) => {
+    await runOnAll({ lab, hosts: ["h1", "h2"] }, restartControllerScript);
+    const create =
+      "curl -sS -L -X PUT -d input -w '%{http_code}' 'http://h1:9870/webhdfs/v1/input?op=CREATE&user.name=hdfs&overwrite=true'";
+    await waitForOutput(lab.run, "h1", create, /^201$/);
+  },
+  connect: connectToHdfs,
+};
