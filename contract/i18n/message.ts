@@ -26,6 +26,11 @@ export function createMessage(code: MessageCode, params: Readonly<Record<string,
   return { code, facts: { ...params } };
 }
 
+/** Returns a key that is equal for messages with the same text, whatever else they carry. */
+export function identifyMessage({ code, facts }: Message): string {
+  return JSON.stringify([code, facts]);
+}
+
 export const languages = ["en", "zh-CN"] as const;
 export const languageSchema = z.enum(languages);
 export type Language = z.infer<typeof languageSchema>;

@@ -1,5 +1,5 @@
 // What a plan says first, in the window and on the command line.
-import { createMessage, type Message } from "../i18n/message";
+import { createMessage, identifyMessage, type Message } from "../i18n/message";
 import type { PlanEffectKind } from "../model/plan-effects";
 import type { Plan, PlanStep } from "../model/recovery";
 import { assessPlanLoss, type LossAmount } from "./data-loss";
@@ -39,11 +39,11 @@ const warningLevels: Readonly<Record<PlanEffectKind, RankedWarning["level"]>> = 
 /** Lists a plan's warnings and backups, gravest first, without those that its facts already give. */
 export function rankWarnings(plan: Plan): readonly RankedWarning[] {
   const { warnings, backups = [], effects = [] } = plan;
-  const told = listPlanFacts(plan).map(({ detail }) => JSON.stringify(detail));
-  const levels = new Map(effects.map(({ kind, message }) => [JSON.stringify(message), warningLevels[kind]]));
+  const told = listPlanFacts(plan).map(({ detail }) => detail && identifyMessage(detail));
+  const levels = new Map(effects.map(({ kind, message }) => [identifyMessage(message), warningLevels[kind]]));
   const ranked = [...warnings, ...backups]
-    .filter((message) => !told.includes(JSON.stringify(message)))
-    .map((message): RankedWarning => ({ level: levels.get(JSON.stringify(message)) ?? "note", message }));
+    .filter((message) => !told.includes(identifyMessage(message)))
+    .map((message): RankedWarning => ({ level: levels.get(identifyMessage(message)) ?? "note", message }));
   return (["critical", "degraded", "note"] as const).flatMap((level) => ranked.filter((one) => one.level === level));
 }
 

@@ -1,4 +1,4 @@
-// What a finding, warning or blocker leads to. Risks, refusals and the answers of readiness are derived from this.
+// What a finding or warning leads to. Risks, refusals and the answers of readiness are derived from this.
 import { z } from "zod";
 
 export const harms = [
@@ -15,8 +15,10 @@ export const harms = [
 export type Harm = (typeof harms)[number];
 
 export const occasions = [
-  /** For a finding, while it is open. For a warning, through the plan that carries it. */
+  /** For a finding, while it is open. For a warning, as a result of its plan that outlasts the run. */
   "now",
+  /** While the plan runs, and no longer. */
+  "during-run",
   /** If nothing is done, as when a disk fills. */
   "eventually",
   /** When the server starts the next time, as after a reboot. */
@@ -26,6 +28,8 @@ export const occasions = [
   "on-failure",
   /** When a backup is needed. */
   "on-restore",
+  /** Nothing points to the harm, but the readings cannot rule it out. */
+  "unchecked",
 ] as const;
 export type Occasion = (typeof occasions)[number];
 

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { messageSchema } from "../i18n/message";
+import { warningSchema } from "./warning";
 
 /**
  * The result of planning one recovery without running it, as part of the preflight check. A recovery whose plan has no
@@ -11,7 +12,7 @@ const preflightCheckSchema = z.object({
   scenario: messageSchema.nullable(),
   blockers: z.array(messageSchema),
   /** The plan's warnings, which may mention conditions that cannot be checked during planning. */
-  warnings: z.array(messageSchema),
+  warnings: z.array(warningSchema),
 });
 export type PreflightCheck = z.infer<typeof preflightCheckSchema>;
 

@@ -150,6 +150,9 @@ export function buildAssessment<
     .map((finding) => ({
       ...addClusterName(finding, cluster),
       traits: traits[finding.code] ?? [],
+      consequences: finding.consequences ?? [
+        ...(engine.consequences[finding.code] ?? host.consequences[finding.code] ?? []),
+      ],
       firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
     }))
     .map((finding) => (input.confirmsCriticalFindings === true ? requireSecondPoll(input.previous, finding) : finding));
@@ -241,6 +244,7 @@ function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonl
         level: seen.unconfirmedReason !== undefined ? "unknown" : level,
         subject: seen.subject,
         facts: params,
+        ...(seen.consequences !== undefined && { consequences: [...seen.consequences] }),
         ...(seen.unconfirmedReason !== undefined && { reason: seen.unconfirmedReason }),
         ...(seen.unconfirmedReason !== undefined && level === "critical" && { mayBeCritical: true }),
         evidence: [...seen.evidence],

@@ -6,7 +6,7 @@ import { getRunStateKey, listRunNotes } from "../../contract/logic/run-caveat";
 import { findClientRedirect } from "../../contract/logic/statements/client-redirect";
 import type { HealthLevel } from "../../contract/model/health";
 import type { Plan, PlanStep, RunRecord, RunState, RunStep } from "../../contract/model/recovery";
-import { createMessage, type MessageCode, type Message } from "../../contract/i18n/message";
+import { createMessage, identifyMessage, type MessageCode, type Message } from "../../contract/i18n/message";
 import { listResumableSteps } from "../../contract/logic/resumable-steps";
 import { getRollingProgress } from "../../contract/logic/rolling-progress";
 import { isRunUnresolved } from "../recovery/journal/run-state";
@@ -190,7 +190,7 @@ export function formatRunNotes(
   warned: readonly Message[] = [],
 ): readonly string[] {
   const { doubts } = assessRunLoss(run);
-  const repeated = doubts.filter((doubt) => warned.some((one) => isDeepStrictEqual(one, doubt)));
+  const repeated = doubts.filter((doubt) => warned.some((one) => identifyMessage(one) === identifyMessage(doubt)));
   const isRepeated = (message: Message): boolean => repeated.some((one) => isDeepStrictEqual(one, message));
   return listRunNotes(run).map((note) =>
     [

@@ -15,6 +15,7 @@ export function createUnsupportedEnginePlaceholder(id: string): AnyEngine {
     settings: {},
     messages: { en: {}, "zh-CN": {} },
     traits: {},
+    consequences: {},
     discovery: null,
     probes: () => ({}),
     snapshot: (members: readonly MemberProbeResults<SettingFields, Record<string, never>>[]) => members,

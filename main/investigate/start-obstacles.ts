@@ -1,5 +1,5 @@
 // Checks before a plan's approval that the servers it starts have a disk that they can write.
-import { createMessage, type Message } from "../../contract/i18n/message";
+import { createWarning, type Warning } from "../../contract/model/warning";
 import type { Cluster } from "../../contract/model/inventory";
 import type { Engine } from "../engine/api/engine";
 import type { InvestigatedServer } from "../engine/api/investigation";
@@ -27,7 +27,7 @@ export async function listStartObstacles<F extends SettingFields, P extends Prob
   deps: Pick<Services, "access" | "wire" | "clock">,
   { engine, cluster, snapshot }: { engine: Engine<F, P, S>; cluster: Cluster; snapshot: S },
   members: readonly string[],
-): Promise<readonly Message[]> {
+): Promise<readonly Warning[]> {
   const { diagnostics } = engine;
   if (diagnostics === undefined) return [];
   const guard = createAccessGuard(() => deps.clock.monotonicMs());
@@ -53,7 +53,7 @@ export async function listStartObstacles<F extends SettingFields, P extends Prob
 async function checkServer(
   read: ReturnType<typeof createOnDemandReader>,
   server: StartedServer,
-): Promise<readonly Message[]> {
+): Promise<readonly Warning[]> {
   const { member, node } = server;
   const paths = listHostPaths(server, listDirectories(server));
   if (paths.length === 0) return [];
@@ -63,20 +63,20 @@ async function checkServer(
   const isRefused = asServer.reason.code === "investigate/no-sudo";
   const asLogin = isRefused ? await read(node, createPathStateProbe(server, paths, "login")) : asServer;
   if (asLogin.kind === "value") return describeObstacles(server, asLogin.value, findFileSystemObstacle);
-  return [createMessage("investigate/start.unchecked", { member, node })];
+  return [createWarning("investigate/start.unchecked", ["start-fails unchecked"], { member, node })];
 }
 
 export function describeObstacles(
   server: StartedServer,
   states: readonly PathState[],
   findObstacle: typeof findPathObstacle,
-): readonly Message[] {
+): readonly Warning[] {
   const { member, node } = server;
   const [obstacle] = states.flatMap((state) => findObstacle(server, state) ?? []);
   if (obstacle !== undefined) {
     const { message, repair } = obstacle;
     return [
-      createMessage("investigate/start.obstacle", {
+      createWarning("investigate/start.obstacle", ["start-fails now"], {
         ...message.facts,
         obstacle: message.code,
         repair: repair?.code ?? "",
@@ -91,7 +91,7 @@ export function describeObstacles(
     );
   if (scarce === undefined) return [];
   return [
-    createMessage("investigate/start.little-space", {
+    createWarning("investigate/start.little-space", ["start-fails eventually"], {
       member,
       node,
       mountedOn: scarce.mountedOn,

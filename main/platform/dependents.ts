@@ -1,5 +1,6 @@
 // Names what a plan takes down with its cluster: the saved clusters that rely on it, and Hadoop services that were never added.
-import { createMessage, type Message } from "../../contract/i18n/message";
+import { createMessage } from "../../contract/i18n/message";
+import { createWarning, type Warning } from "../../contract/model/warning";
 import type { Cluster } from "../../contract/model/inventory";
 import { buildForEachProcessScript } from "../engine/shared/process/process-liveness";
 import { createOnDemandReader } from "../load/server-load";
@@ -45,7 +46,7 @@ interface DependentsDeps extends Pick<Services, "access" | "wire" | "clock" | "i
 }
 
 /** Returns the warnings for a plan during which the cluster does not serve. */
-export async function listDependentWarnings(deps: DependentsDeps, cluster: Cluster): Promise<readonly Message[]> {
+export async function listDependentWarnings(deps: DependentsDeps, cluster: Cluster): Promise<readonly Warning[]> {
   const graph = findPlatformGraph(deps.inventory.read(), cluster.clusterId);
   const running = graph.listDependents(cluster.clusterId).filter(({ clusterId }) => {
     const assessment = deps.monitor.latest(clusterId);
@@ -65,7 +66,7 @@ export function describeDependents(
   saved: readonly Pick<Cluster, "name" | "engine">[],
   { clusters }: Pick<PlatformGraph, "clusters">,
   readings: ReadonlyMap<string, Reading<readonly string[]>>,
-): readonly Message[] {
+): readonly Warning[] {
   const isSaved = (dependent: string, node: string): boolean =>
     clusters.some((one) => one.engine === dependent && one.members.some((member) => member.node === node));
   const listNodes = (test: (reading: Reading<readonly string[]>, node: string) => boolean): readonly string[] =>
@@ -85,11 +86,25 @@ export function describeDependents(
   const hasHbase = (found: readonly { readonly engine: string }[]): string =>
     String(found.some((one) => one.engine === "hbase"));
   return [
-    names === "" ? null : createMessage(savedDependentsCode, { name, names, hasHbase: hasHbase(saved) }),
+    names === ""
+      ? null
+      : createWarning(savedDependentsCode, ["some-clients-refused during-run"], {
+          name,
+          names,
+          hasHbase: hasHbase(saved),
+        }),
     servers === ""
       ? null
-      : createMessage("platform/warning.unsaved-dependents", { name, servers, hasHbase: hasHbase(unsaved) }),
-    hidden.length === 0 ? null : createMessage("platform/warning.dependents-unread", { nodes: formatHosts(hidden) }),
+      : createWarning("platform/warning.unsaved-dependents", ["some-clients-refused during-run"], {
+          name,
+          servers,
+          hasHbase: hasHbase(unsaved),
+        }),
+    hidden.length === 0
+      ? null
+      : createWarning("platform/warning.dependents-unread", ["some-clients-refused unchecked"], {
+          nodes: formatHosts(hidden),
+        }),
   ].filter((one) => one !== null);
 }
 

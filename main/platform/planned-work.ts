@@ -6,12 +6,24 @@ import { formatNameList } from "../../contract/logic/verdicts";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Finding } from "../../contract/model/health";
 import type { PlannedStop, PlatformRun } from "../../contract/model/platform";
+import { commonConsequences } from "../engine/api/consequences";
 import { findServiceFault } from "./outage";
 import { isDowntimePlanned } from "./planned-stops";
 
 function buildFinding(code: Finding["code"], facts: Finding["facts"], firstSeenAt: number): Finding {
   const subject = { kind: "cluster" } as const;
-  return { code, kind: "other", level: "watch", subject, facts, evidence: [], firstSeenAt, explainedBy: null };
+  const consequences = [...(commonConsequences[code] ?? [])];
+  return {
+    code,
+    consequences,
+    kind: "other",
+    level: "watch",
+    subject,
+    facts,
+    evidence: [],
+    firstSeenAt,
+    explainedBy: null,
+  };
 }
 
 /** Adds the finding that holds back automatic recovery and new alerts during a platform's start or stop. */

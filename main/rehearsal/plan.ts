@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { createMessage, type Message, type MessageParam } from "../../contract/i18n/message";
+import { createWarning } from "../../contract/model/warning";
 import { rankWarnings } from "../../contract/logic/plan-facts";
 import { hasTrait, isSharedMessage } from "../../contract/logic/traits";
 import type { Cluster } from "../../contract/model/inventory";
@@ -59,7 +60,7 @@ export async function draftRehearsal(
 export function describeRiskToData(plan: Plan): Message[] {
   const grave = rankWarnings(plan).filter(({ level }) => level !== "note");
   const effects = (plan.effects ?? []).filter(({ kind }) => kind !== "change" && kind !== "interruption");
-  const reasons = removeDuplicates([...grave, ...effects].map(({ message }) => message));
+  const reasons = removeDuplicates([...grave, ...effects].map(({ message: { code, facts } }) => ({ code, facts })));
   return [createMessage("rehearsal/may-lose-data"), ...reasons];
 }
 
@@ -82,7 +83,7 @@ function buildPlan(cluster: Cluster, route: Route, out: Plan, clientAddress: str
   const isCertain = to !== null || wayBack.isSteered === true || route.group.length === 2;
   const unchecked = restarts
     .filter(({ action }) => action === null)
-    .map(({ member }) => createMessage("rehearsal/warning.restart-unchecked", { member }));
+    .map(({ member }) => createWarning("rehearsal/warning.restart-unchecked", ["start-fails unchecked"], { member }));
   return {
     out: { ...out, warnings: [...out.warnings.map((one) => adaptWarning(one, from)), ...unchecked] },
     from,
@@ -102,9 +103,9 @@ function buildPlan(cluster: Cluster, route: Route, out: Plan, clientAddress: str
 /** A switchover's advice to move the applications would be wrong for a leader that is about to return. */
 function adaptWarning(warning: Message, from: string): Message {
   if (isSharedMessage(warning, "warning.clients-not-moved"))
-    return createMessage("rehearsal/warning.clients-not-moved", { from });
+    return createWarning("rehearsal/warning.clients-not-moved", ["clients-refused during-run"], { from });
   if (isSharedMessage(warning, "warning.address-not-moved"))
-    return createMessage("rehearsal/warning.address-not-moved", warning.facts);
+    return createWarning("rehearsal/warning.address-not-moved", ["clients-refused unchecked"], warning.facts);
   return warning;
 }
 

@@ -4,6 +4,7 @@ export const emptyEngineDefaults = {
   settings: {},
   messages: { en: {}, "zh-CN": {} },
   traits: {},
+  consequences: {},
   discovery: null,
   probes: () => ({}),
   snapshot: () => ({}),

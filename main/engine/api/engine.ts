@@ -15,6 +15,7 @@ import type { EngineDiagnostics } from "./investigation";
 import type { LoadReader } from "./load-reader";
 import type { SettingFields, MemberConfig, MemberProbeResults, EngineMember, ReplicationConnection } from "./member";
 import type { EngineBackups } from "./backups";
+import type { ConsequenceTable } from "./consequences";
 import type { EngineLogs } from "./logs";
 import type { HealthRule } from "./rules";
 import type { Condition, RecoveryAction } from "./recovery";
@@ -41,6 +42,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   readonly messages: Readonly<Record<Language, Catalogue>>;
   /** What the engine's findings, roles, metrics and tables mean. Create it with `declareTraits`. */
   readonly traits: TraitTable;
+  /** What each finding leads to. Create it with `declareConsequences`. */
+  readonly consequences: ConsequenceTable;
   /**
    * Orders the clusters of a platform where no dependency does: lower ranks start first and stop last. The default is that
    * of a database. Engines that run jobs come after it, because their settings do not name the databases that the jobs use.

@@ -1,23 +1,53 @@
-import { removeDuplicates } from "../../../contract/logic/lists";
-import type { Message } from "../../../contract/i18n/message";
-import type { PlanEffectKind } from "../../../contract/model/plan-effects";
+import { groupBy, removeDuplicates } from "../../../contract/logic/lists";
+import { identifyMessage, type Message } from "../../../contract/i18n/message";
+import { toWarnings, type Warning } from "../../../contract/model/warning";
+import type { Consequence } from "../../../contract/model/consequence";
+import type { PlanEffect, PlanEffectKind } from "../../../contract/model/plan-effects";
 import type { PlannedSteps } from "./recovery";
 
 export type PartialRecoveryPlan = Partial<PlannedSteps>;
+
+const consequenceByEffect: Readonly<Record<PlanEffectKind, readonly Consequence[]>> = {
+  change: [],
+  interruption: ["some-clients-refused during-run"],
+  "unreplicated-writes": ["data-lost unchecked"],
+  "possible-loss": ["data-lost now"],
+  "known-loss": ["data-lost now"],
+  "missing-data": ["data-lost now"],
+  "second-leader": ["data-lost eventually"],
+};
+
+/** Returns the warnings by which the operator learns of these effects. */
+export function warnOfEffects(effects: readonly PlanEffect[]): Warning[] {
+  return effects.flatMap(({ kind, message, isProtectionOnly }) =>
+    toWarnings(isProtectionOnly ? ["data-lost on-failure"] : consequenceByEffect[kind], message),
+  );
+}
+
+/** Keeps one warning for each text, with all that was declared for it. */
+export function mergeWarnings(warnings: readonly Warning[]): Warning[] {
+  return groupBy(warnings, identifyMessage).map((group) => ({
+    ...group[0],
+    consequences: [...new Set(group.flatMap(({ consequences }) => consequences))],
+  }));
+}
 
 /** States that a plan has an effect, once for each message. The operator sees the messages as warnings. */
 export function stateEffect(
   kind: PlanEffectKind,
   ...messages: readonly (Message | null)[]
 ): Required<Pick<PlannedSteps, "effects" | "warnings">> {
-  const warnings = messages.filter((message) => message !== null);
-  return { warnings, effects: warnings.map((message) => ({ kind, message })) };
+  const effects = messages.filter((one) => one !== null).map(({ code, facts }) => ({ kind, message: { code, facts } }));
+  return { warnings: warnOfEffects(effects), effects };
 }
 
 /** States that a plan loses no write itself, but gives up a protection against a later loss. */
 export function stateLostProtection(...messages: readonly (Message | null)[]): ReturnType<typeof stateEffect> {
-  const { warnings, effects } = stateEffect("possible-loss", ...messages);
-  return { warnings, effects: effects.map((one) => ({ ...one, isProtectionOnly: true })) };
+  const effects = stateEffect("possible-loss", ...messages).effects.map((one): PlanEffect => ({
+    ...one,
+    isProtectionOnly: true,
+  }));
+  return { warnings: warnOfEffects(effects), effects };
 }
 
 /** Joins parts into one plan, with their steps in order. Plans are never merged by hand, which could drop a blocker or an effect. */
@@ -31,7 +61,9 @@ export function mergePartialRecoveryPlans(...parts: readonly PartialRecoveryPlan
   const { attestedNode, powersOff, ...merged } = {
     steps: parts.flatMap(({ steps = [] }) => steps),
     effects,
-    warnings: collect(({ warnings = [], effects: own = [] }) => [...warnings, ...own.map(({ message }) => message)]),
+    warnings: mergeWarnings(
+      parts.flatMap(({ warnings = [], effects: own = [] }) => [...warnings, ...warnOfEffects(own)]),
+    ),
     assumptions: collect((part) => part.assumptions),
     goal: collect((part) => part.goal),
     blockers: collect((part) => part.blockers),

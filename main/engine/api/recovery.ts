@@ -4,6 +4,7 @@ import type { PlanEffect, PlanEffectKind } from "../../../contract/model/plan-ef
 import type { ServerAwaitingFencing, RecoveryOptionValues, RecoveryOption } from "../../../contract/model/recovery";
 import type { RecoveryTrait } from "../../../contract/model/traits";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
+import type { Warning } from "../../../contract/model/warning";
 import type {
   HadoopCall,
   HbaseCall,
@@ -384,7 +385,7 @@ export interface RecoveryAction<S> {
 
 export interface PlannedSteps {
   readonly steps: readonly Step[];
-  readonly warnings: readonly Message[];
+  readonly warnings: readonly Warning[];
   /**
    * Conditions that describe the cluster's state at planning time and that the plan relies on. A rollback must make
    * them true again.

@@ -1,3 +1,4 @@
+import type { Consequence } from "../../../contract/model/consequence";
 import type { EvidenceId } from "../../../contract/model/metric";
 import type { FindingCode, FindingKind, HealthLevel, AffectedResource } from "../../../contract/model/health";
 import type { MessageCode, MessageParam, Message } from "../../../contract/i18n/message";
@@ -63,6 +64,8 @@ export interface DetectedProblem {
    * threshold was exceeded.
    */
   readonly level?: ConfirmedLevel;
+  /** What this occurrence leads to, if that differs from the declaration of its code, as it may with the server's role. */
+  readonly consequences?: readonly Consequence[];
   /** Set if clients cannot write now, but the level is below critical because that normally ends within seconds. */
   readonly isBriefOutage?: true;
   readonly unconfirmedReason?: never;

@@ -84,7 +84,11 @@ export type ShortfallKind =
   | "refuses-writes"
   /** As the leader it accepts writes only while the old leader follows it, so a switchover works and a failover does not. */
   | "needs-old-leader"
-  /** It would do less than the leader does: admit fewer clients, or have no archiving, no scheduler, weaker durability or lower limits. */
+  /** As the leader it would refuse some of the leader's clients, whose accounts or access rules it lacks. */
+  | "refuses-clients"
+  /** Some server could not replicate after its promotion, because a login would be refused. */
+  | "refuses-replicas"
+  /** It would do less than the leader does: have no archiving, no scheduler, weaker durability or lower limits. */
   | "differs"
   /** A passing state that a planned change should wait for, such as a backup's lock. */
   | "busy";

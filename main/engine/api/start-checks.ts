@@ -1,9 +1,16 @@
 // Checks of what a server will do at its next start. They are plain data, because a rollback's command is stored.
 import type { Message } from "../../../contract/i18n/message";
+import type { Warning } from "../../../contract/model/warning";
+import type { Consequence } from "../../../contract/model/consequence";
 import type { Command } from "../../ssh/access";
 
 /** A result of checking a plan on a host. It blocks the plan unless it is a warning. */
-export type HostCheckResult = Message & { readonly isWarning?: true };
+export type HostCheckResult = (Message & { readonly isWarning?: never }) | (Warning & { readonly isWarning: true });
+
+/** Marks the result of a check as one that lets the plan run. */
+export function warnFromHost(message: Message, ...consequences: readonly Consequence[]): HostCheckResult {
+  return { ...message, consequences: [...consequences], isWarning: true };
+}
 
 /** Built by the functions in `shared/start/next-start/checks.ts`. */
 export type StartCheck = ValidatorCheck | RoleCheck;

@@ -1,6 +1,7 @@
 import { createConditionEvaluator } from "../api/recovery";
 import { defineEngine } from "../api/engine";
 import { mergeWithSharedMessages } from "../shared/messages";
+import { consequences } from "./consequences";
 import { assessCassandraBalance } from "./views/balance";
 import { assessCassandraConsistency } from "./views/consistency";
 import { cassandraDiagnostics } from "./diagnostics";
@@ -47,6 +48,7 @@ export const cassandra = defineEngine(
     settings: cassandraSettings,
     messages,
     traits,
+    consequences,
     discovery: cassandraDiscovery,
     keyMetrics: ["figure.requests", "figure.readLatency", "figure.hintFiles", "figure.compactionsWaiting"],
     versions: cassandraVersions,

@@ -1,3 +1,4 @@
+import { consequences } from "./consequences";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { defineEngine } from "../api/engine";
@@ -39,6 +40,7 @@ export const elasticsearch = defineEngine({
   settings: searchSettings,
   messages: mergeWithSharedMessages("elasticsearch", { en, "zh-CN": zhCN }),
   traits,
+  consequences,
   discovery: searchDiscovery,
   keyMetrics: ["figure.requests", "figure.heap", "figure.disk", "figure.queued"],
   versions: {

@@ -1,5 +1,6 @@
 // The facts on which the shared safety rules decide.
 import { createMessage } from "../../../contract/i18n/message";
+import { createWarning } from "../../../contract/model/warning";
 import { loadScript } from "../../ssh/script";
 import type { PlanLookup } from "../api/recovery";
 import type { EngineSafetyFacts, MemberData, Shortfall, StartFacts, TakeoverGroup } from "../api/safety";
@@ -155,7 +156,15 @@ export const searchSafetyFacts: EngineSafetyFacts<SearchSnapshot> = {
     const [path = dataDirectory] = file.list("path.data");
     const isMoved = /^\/[^$]*$/.test(path) && path.replace(/\/$/, "") !== dataDirectory.replace(/\/$/, "");
     return isMoved
-      ? { warnings: [createMessage("elasticsearch/warning.data-path-changed", { member, path, dataDirectory })] }
+      ? {
+          warnings: [
+            createWarning("elasticsearch/warning.data-path-changed", ["data-lost unchecked"], {
+              member,
+              path,
+              dataDirectory,
+            }),
+          ],
+        }
       : {};
   },
 };

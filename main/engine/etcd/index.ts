@@ -1,6 +1,7 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
 import { compareBackupsWithCounter } from "../api/backups";
+import { consequences } from "./consequences";
 import { computeEtcdBalance } from "./balance";
 import { assessEtcdConsistency } from "./consistency";
 import { etcdDiagnostics } from "./diagnostics";
@@ -45,6 +46,7 @@ export const etcd = defineEngine(
     settings: etcdSettings,
     messages,
     traits,
+    consequences,
     startRank: 20,
     discovery: etcdDiscovery,
     keyMetrics: ["figure.requests", "column.behind", "figure.quotaUsed", "figure.fsync"],

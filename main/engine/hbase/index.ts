@@ -1,3 +1,4 @@
+import { consequences } from "./consequences";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { defineEngine } from "../api/engine";
@@ -32,6 +33,7 @@ export const hbase = defineEngine({
   settings: hbaseSettings,
   messages: mergeWithSharedMessages("hbase", { en, "zh-CN": zhCN }, daemonMessages),
   traits,
+  consequences,
   startRank: 60,
   discovery: hbaseDiscovery,
   keyMetrics: ["figure.requests", "figure.regions", "figure.inTransition", "figure.compactionQueue"],

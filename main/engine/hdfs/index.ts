@@ -6,6 +6,7 @@ import { listLinksToActiveMaster } from "../shared/hadoop/peer-links";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { addressCheckMessages, withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { daemonMessages } from "../shared/daemons/messages";
+import { consequences } from "./consequences";
 import { assessHdfsBalance, listRunningHdfsBalancerJobs } from "./views/balance";
 import { assessHdfsConsistency } from "./views/consistency";
 import { hdfsDiagnostics } from "./diagnostics";
@@ -69,6 +70,7 @@ export const hdfs = defineEngine(
     settings: hdfsSettings,
     messages,
     traits,
+    consequences,
     startRank: 30,
     discovery: hdfsDiscovery,
     keyMetrics: ["figure.traffic", "figure.used", "blocks/under-replicated", "blocks/missing"],

@@ -1,3 +1,4 @@
+import { consequences } from "./consequences";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { defineEngine } from "../api/engine";
@@ -36,6 +37,7 @@ export const hive = defineEngine({
   settings: hiveSettings,
   messages: mergeWithSharedMessages("hive", { en, "zh-CN": zhCN }, daemonMessages),
   traits,
+  consequences,
   startRank: 70,
   discovery: hiveDiscovery,
   keyMetrics: ["figure.connections", "figure.responseTime", "figure.heap"],

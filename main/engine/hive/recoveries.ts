@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { createWarning } from "../../../contract/model/warning";
 import type { PartialRecoveryPlan } from "../api/plan-parts";
 import { splitCommaList } from "../shared/hadoop/configuration";
 import { createUnreadBlocker, mayBeDownUnnoticed } from "../shared/health/failed-readings";
@@ -75,8 +76,14 @@ function describeRestart(snapshot: HiveSnapshot, daemon: Daemon): RestartDetails
     safeToStop: isLast ? [] : [conditions.othersServe(member)],
     recovered,
     warnings: [
-      ...(isLast ? [createMessage(`hive/warning.last-${kind}`, { member })] : []),
-      ...(hasClients ? [createMessage("hive/warning.sessions-end", { member })] : []),
+      ...(isLast ? [createWarning(`hive/warning.last-${kind}`, ["clients-refused during-run"], { member })] : []),
+      ...(hasClients
+        ? [
+            createWarning("hive/warning.sessions-end", ["some-clients-refused during-run", "work-ended now"], {
+              member,
+            }),
+          ]
+        : []),
     ],
   };
 }

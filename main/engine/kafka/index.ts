@@ -1,6 +1,7 @@
 import { createConditionEvaluator } from "../api/recovery";
 import { defineEngine } from "../api/engine";
 import { mergeWithSharedMessages } from "../shared/messages";
+import { consequences } from "./consequences";
 import { assessKafkaBalance, listRunningKafkaReassignments } from "./views/balance";
 import { assessKafkaConsistency } from "./views/consistency";
 import { kafkaDiagnostics } from "./diagnostics";
@@ -48,6 +49,7 @@ export const kafka = defineEngine(
     settings: kafkaSettings,
     messages,
     traits,
+    consequences,
     startRank: 50,
     discovery: kafkaDiscovery,
     keyMetrics: ["figure.messages", "column.waiting", "partitions/under-replicated", "partitions/offline"],

@@ -1,5 +1,6 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
+import { consequences } from "./consequences";
 import { patroniBackups } from "./backups";
 import { readPostgresqlLoad } from "../shared/load/postgresql";
 import { computePatroniBalance } from "./views/balance";
@@ -66,6 +67,7 @@ export const patroni = defineEngine(
       settings: patroniSettings,
       messages,
       traits,
+      consequences,
       startRank: 60,
       discovery: patroniDiscovery,
       keyMetrics: ["figure.transactions", "figure.lag", "figure.connections", "figure.lockWaits"],

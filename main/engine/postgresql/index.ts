@@ -1,5 +1,6 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
+import { consequences } from "./consequences";
 import { postgresqlBackups } from "./backups";
 import { readPostgresqlLoad } from "../shared/load/postgresql";
 import { computePostgresqlBalance } from "./views/balance";
@@ -65,6 +66,7 @@ export const postgresql = defineEngine(
     settings: postgresqlSettings,
     messages,
     traits,
+    consequences,
     discovery: postgresqlDiscovery,
     listFailoverTools: ({ servers }) => listHaManagers(servers),
     keyMetrics: ["figure.transactions", "figure.lagBytes", "figure.connections", "figure.longestTransaction"],

@@ -1,4 +1,5 @@
 import { type Message, createMessage } from "../../../contract/i18n/message";
+import { createWarning } from "../../../contract/model/warning";
 import { type PartialRecoveryPlan, stateEffect } from "../api/plan-parts";
 import type { HostPrerequisite, PlanLookup } from "../api/recovery";
 import type { EngineSafetyFacts, Shortfall, StartFacts, TakeoverGroup } from "../api/safety";
@@ -185,7 +186,8 @@ export const sparkSafetyFacts: EngineSafetyFacts<SparkSnapshot> = {
   listStartChecks,
   inspectConfiguration: (snapshot, member) => {
     const daemon = findMember(snapshot, member);
-    if (!daemon?.configuration) return { warnings: [createMessage("spark/warning.files-unchecked", { member })] };
+    if (!daemon?.configuration)
+      return { warnings: [createWarning("spark/warning.files-unchecked", ["start-fails unchecked"], { member })] };
     return {
       blockers: listRejectedOptions(daemon).map((setting) =>
         createMessage("spark/ConfigurationInvalid", { member, setting }),

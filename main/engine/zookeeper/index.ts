@@ -1,5 +1,6 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
+import { consequences } from "./consequences";
 import { assessZookeeperBalance } from "./balance";
 import { assessZookeeperConsistency } from "./consistency";
 import { zookeeperDiagnostics } from "./diagnostics";
@@ -40,6 +41,7 @@ export const zookeeper = defineEngine(
     settings: zookeeperSettings,
     messages,
     traits,
+    consequences,
     startRank: 10,
     discovery: zookeeperDiscovery,
     keyMetrics: ["figure.requests", "figure.latency", "figure.waiting", "figure.connections"],

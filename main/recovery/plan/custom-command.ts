@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { PlanStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../contract/model/warning";
 import type { Step } from "../../engine/api/recovery";
 
 /**
@@ -127,14 +128,14 @@ export function isCustomCommand(step: Pick<PlanStep, "title"> | undefined): bool
   return step?.title.code === "recovery/step.command" || step?.title.code === "recovery/step.reboot";
 }
 
-export function listCustomCommandWarnings(steps: readonly Step[]): readonly Message[] {
+export function listCustomCommandWarnings(steps: readonly Step[]): readonly Warning[] {
   const customSteps = steps.filter(isCustomCommand);
   const nodes = [...new Set(customSteps.map(({ node }) => node))];
   const shared = nodes.filter(
     (node) => customSteps.filter((one) => one.node === node && one.reboots !== true).length > 1,
   );
   return [
-    createMessage("recovery/warning.command", { nodes: nodes.join(", ") }),
-    ...(shared.length === 0 ? [] : [createMessage("recovery/warning.command-each", { nodes: shared.join(", ") })]),
+    createWarning("recovery/warning.command", [], { nodes: nodes.join(", ") }),
+    ...(shared.length === 0 ? [] : [createWarning("recovery/warning.command-each", [], { nodes: shared.join(", ") })]),
   ];
 }

@@ -10,6 +10,7 @@ import type {
   RunStep,
 } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../contract/model/warning";
 import { getRollingProgress } from "../../../contract/logic/rolling-progress";
 import type {
   Condition,
@@ -48,7 +49,7 @@ import { planWithLookups } from "./lookups";
 import { wasStepSent } from "../journal/run-state";
 import type { LossComparison } from "../../../contract/model/plan-effects";
 import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
-import { mergePartialRecoveryPlans, removeDuplicates, stateEffect } from "../../engine/api/plan-parts";
+import { mergePartialRecoveryPlans, mergeWarnings, stateEffect, warnOfEffects } from "../../engine/api/plan-parts";
 import { computePlanFingerprint } from "./fingerprint";
 import { showSteps, type StepDisplayDeps } from "./show-steps";
 import { confirmSalvage } from "./salvage";
@@ -93,12 +94,12 @@ export interface PlanningDeps extends ObservationDeps, StepDisplayDeps {
   /** Lists the servers on a host across all clusters, each labelled with its cluster name. */
   readonly serversOn: (node: string) => readonly string[];
   /** Names what relies on a cluster, for a plan during which it does not serve. */
-  readonly listDependentWarnings?: (cluster: Cluster) => Promise<readonly Message[]>;
+  readonly listDependentWarnings?: (cluster: Cluster) => Promise<readonly Warning[]>;
   /** Warns of what could keep these members from starting on their hosts, such as a disk that is still full. */
   readonly listStartObstacles?: <F extends SettingFields, P extends Probes, S>(
     seen: { engine: Engine<F, P, S>; cluster: Cluster; snapshot: S },
     members: readonly string[],
-  ) => Promise<readonly Message[]>;
+  ) => Promise<readonly Warning[]>;
 }
 
 /** The parameters of a request to plan a recovery. */
@@ -113,7 +114,7 @@ export interface RecoveryPlanRequest {
   /** What only the target holds, if it is a replaced leader that the plan brings back. */
   readonly comparison?: LossComparison | null;
   /** Warnings about the earlier run that this plan continues. */
-  readonly earlierRunWarnings?: readonly Message[];
+  readonly earlierRunWarnings?: readonly Warning[];
   /**
    * Set only for a plan that fences (shuts out) an old leader that was unreachable during a failover. Holds the ID of
    * that failover run.
@@ -206,15 +207,17 @@ export function draftRecoveryPlan(
       undoes: null,
       warnings: [
         ...(recentRunCount >= dailyRunCountWarningThreshold
-          ? [createMessage("recovery/often", { count: recentRunCount, target })]
+          ? [createWarning("recovery/often", [], { count: recentRunCount, target })]
           : []),
         ...(command === "" ? [] : listCustomCommandWarnings(steps)),
-        ...(steps.some(({ isTemporary }) => isTemporary) ? [createMessage("recovery/warning.restores")] : []),
+        ...(steps.some(({ isTemporary }) => isTemporary) ? [createWarning("recovery/warning.restores", [])] : []),
         ...earlierRunWarnings,
         ...dependents,
         ...startObstacles,
-        ...removeDuplicates([...warnings, ...effects.map(({ message }) => message)]),
-        ...deferredFences.map(({ member, node }) => createMessage("recovery/warning.fence-deferred", { member, node })),
+        ...mergeWarnings([...warnings, ...warnOfEffects(effects)]),
+        ...deferredFences.map(({ member, node }) =>
+          createWarning("recovery/warning.fence-deferred", ["data-lost eventually"], { member, node }),
+        ),
       ],
       ...(deferredFences.length > 0 && { deferredFences: [...deferredFences] }),
       ...(plannedSteps.powersOff !== undefined && { powersOff: plannedSteps.powersOff }),
@@ -269,10 +272,10 @@ export function buildResumeRequest(run: RunRecord, runs: readonly RunRecord[]): 
   const again = run.steps
     .filter((one) => isCustomCommand(one.step) && wasStepSent(one) && progress.left.includes(one.step.turnOf ?? ""))
     .slice(0, 1)
-    .map(({ step: { node } }) => createMessage("recovery/warning.command-again", { node }));
+    .map(({ step: { node } }) => createWarning("recovery/warning.command-again", [], { node }));
   const earlierRunWarnings = [
     ...again,
-    createMessage("recovery/warning.left-out", { members: progress.done.join(", ") }),
+    createWarning("recovery/warning.left-out", [], { members: progress.done.join(", ") }),
   ];
   return { action, target, command: rolling.command, leftOut: progress.done, earlierRunWarnings };
 }
@@ -357,7 +360,7 @@ export async function buildPlanDraft(
     ...metadata,
     traits: traits ?? [],
     ...(promotes !== undefined && { promotes }),
-    warnings: [...metadata.warnings, ...checked.map(({ code, facts }) => ({ code, facts }))],
+    warnings: [...metadata.warnings, ...checked.map(({ isWarning: _isWarning, ...warning }) => warning)],
     planId: deps.newId(),
     clusterId: cluster.clusterId,
     steps: shown,

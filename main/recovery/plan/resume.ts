@@ -1,4 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
+import { createWarning } from "../../../contract/model/warning";
 import { listResumableSteps } from "../../../contract/logic/resumable-steps";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { PlanStep, RunRecord, RunStep } from "../../../contract/model/recovery";
@@ -40,7 +41,7 @@ export async function draftResumePlan(
   const { action, traits, target, risk } = run;
   return buildPlanDraft(deps, cluster, steps, verifyWithinMs, {
     ...{ action, traits, target, risk, assumptions, undoes: null, command: null, watchMs: 0 },
-    warnings: [createMessage("team/resume.warning", { at: run.approvedAt })],
+    warnings: [createWarning("team/resume.warning", [], { at: run.approvedAt })],
     goal: [...getRemainingGoal(run)],
     confirmation: buildConfirmation(risk, 0, cluster, "continue", target),
   });

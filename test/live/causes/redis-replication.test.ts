@@ -106,10 +106,12 @@ describe.skipIf(why !== null)(`Causes in Redis replication ${why ?? ""}`, () => 
     await lab.run("g3", "systemctl stop redis-server; cat /dev/zero >/var/lib/redis/temp-1.rdb || true");
     expect((await awaitCause(app, "investigate/shut-down")).cause).toContain("g3 was shut down on request");
     const { plan } = await app.plan("redis-replication/start-server", "g3");
-    expect(plan.warnings).toContainEqual({
-      code: "investigate/start.obstacle",
-      facts: expect.objectContaining({ obstacle: "investigate/disk-full", mountedOn: "/var/lib/redis" }),
-    });
+    expect(plan.warnings).toContainEqual(
+      expect.objectContaining({
+        code: "investigate/start.obstacle",
+        facts: expect.objectContaining({ obstacle: "investigate/disk-full", mountedOn: "/var/lib/redis" }),
+      }),
+    );
     // A host's file systems are read once a minute.
     const { cause, repair } = await awaitCause(app, "investigate/disk.largest", 90_000);
     expect([cause, repair]).toEqual([expect.stringContaining("temporary files"), expect.stringContaining("temp-*")]);

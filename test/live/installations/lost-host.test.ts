@@ -107,10 +107,12 @@ describe.skipIf(siteSkipReason !== null)("a leader whose host loses power", { ti
     const action = "postgresql/failover-on-attestation";
     await app.until((now) => listAvailableTargets(now, action).includes(third.name));
     const planned = await app.plan(action, third.name);
-    expect(planned.plan.warnings).toContainEqual({
-      code: "postgresql/warning.missed-timeline",
-      facts: { member: third.name, primary: second.name, timeline: 2 },
-    });
+    expect(planned.plan.warnings).toContainEqual(
+      expect.objectContaining({
+        code: "postgresql/warning.missed-timeline",
+        facts: { member: third.name, primary: second.name, timeline: 2 },
+      }),
+    );
     const failover = await app.ended(await app.approve(planned));
     expect(summarizeRun(failover)).toBe("done");
     await site.lab.faults.switchOn(second.name);

@@ -82,7 +82,7 @@ describe("a promotion", () => {
       ...["after-promotion c", "after-promotion b"],
     ]);
     expect(planned.steps[0].preconditions).toEqual(promote.preconditions);
-    expect(planned.warnings).toEqual([createMessage("postgresql/warning.commands-skipped", { node: "a" })]);
+    expect(planned.warnings).toMatchObject([createMessage("postgresql/warning.commands-skipped", { node: "a" })]);
   });
 
   it("powers no host off unless the operator attests to its loss", () => {

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { listKeyspacesUsedByClients, type CassandraSnapshot, type CassandraNode } from "../snapshot";
@@ -43,7 +44,7 @@ export const nodetoolCleanupAction: RecoveryAction<CassandraSnapshot> = {
     const steps = listRingNodes(snapshot).map((node) => buildCleanupStep(node, newestTableAt));
     return {
       steps,
-      warnings: [createMessage("cassandra/warning.clean-up"), ...listSkippedNodeWarnings(snapshot)],
+      warnings: [createWarning("cassandra/warning.clean-up", []), ...listSkippedNodeWarnings(snapshot)],
       assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       // At the end of the run, verify only the last node's cleanup. Earlier nodes were verified after their own steps,
       // and their logs may have rotated since.

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import {
   listMemberStopStartBlockers,
@@ -40,7 +41,7 @@ export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
     const preview = previewNodeRemoval(snapshot, ringMember);
     return {
       steps: [buildDecommissionStep(ringMember, ringMember.node), buildStopStep(ringMember, ringMember.node)],
-      warnings: [...preview.warnings, createMessage("cassandra/warning.clients-know", { member: target })],
+      warnings: [...preview.warnings, createWarning("cassandra/warning.clients-know", [], { member: target })],
       assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       goal: [conditions.left(getNodeIdentity(ringMember)), conditions.stopped(target)],
       blockers: preview.blockers,

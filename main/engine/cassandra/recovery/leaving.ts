@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import {
   listKeyspacesLosingFaultTolerance,
   estimateStreaming,
@@ -65,7 +66,7 @@ export function listDataLossWarnings(snapshot: CassandraSnapshot, member: string
 export function previewNodeRemoval(
   snapshot: CassandraSnapshot,
   ringMember: RingMember,
-): { readonly warnings: readonly Message[]; readonly blockers: readonly Message[] } {
+): { readonly warnings: readonly Warning[]; readonly blockers: readonly Message[] } {
   const after = simulateNodeRemoval(snapshot, ringMember);
   const moves = estimateStreaming(snapshot, ringMember, after);
   const weaker = listKeyspacesLosingFaultTolerance(snapshot, after);
@@ -77,7 +78,11 @@ export function previewNodeRemoval(
       ),
       ...(weaker.length === 0
         ? []
-        : [createMessage("cassandra/warning.fewer-may-fail", { levels: weaker.join(", ") })]),
+        : [
+            createWarning("cassandra/warning.fewer-may-fail", ["some-clients-refused on-failure"], {
+              levels: weaker.join(", "),
+            }),
+          ]),
     ],
     blockers: moves.receivers.flatMap(({ name, bytes }) => listDiskSpaceBlockers(snapshot, name, bytes)),
   };
@@ -86,11 +91,11 @@ export function previewNodeRemoval(
 function describeStreamingEstimate(
   { rangeCount: ranges, bytes, receivers: [largestReceiver] }: StreamingEstimate,
   member: string,
-): Message {
-  if (largestReceiver === undefined) return createMessage("cassandra/warning.nothing-copied", { member });
+): Warning {
+  if (largestReceiver === undefined) return createWarning("cassandra/warning.nothing-copied", [], { member });
   return bytes === null || largestReceiver.bytes === null
-    ? createMessage("cassandra/warning.copies-ranges", { ranges, most: largestReceiver.name })
-    : createMessage("cassandra/warning.copies", {
+    ? createWarning("cassandra/warning.copies-ranges", [], { ranges, most: largestReceiver.name })
+    : createWarning("cassandra/warning.copies", [], {
         ranges,
         bytes,
         most: largestReceiver.name,
@@ -105,8 +110,14 @@ function getFreeBytes({ ringMembers }: CassandraSnapshot, member: string): numbe
 }
 
 /** Returns a warning that names the members whose free disk space could not be read, or nothing if there are none. */
-export function listUnknownDiskSpaceWarnings(members: readonly string[]): readonly Message[] {
-  return members.length === 0 ? [] : [createMessage("cassandra/warning.room-unread", { members: members.join(", ") })];
+export function listUnknownDiskSpaceWarnings(members: readonly string[]): readonly Warning[] {
+  return members.length === 0
+    ? []
+    : [
+        createWarning("cassandra/warning.room-unread", ["some-clients-refused unchecked"], {
+          members: members.join(", "),
+        }),
+      ];
 }
 
 function listDiskSpaceBlockers(

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/safety/fencing";
 import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
@@ -51,7 +52,13 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
       stateEffect("known-loss", ...listDataLossWarnings(snapshot, target)),
       {
         warnings:
-          wide.length === 0 ? [] : [createMessage("cassandra/warning.too-few-nodes", { keyspaces: wide.join(", ") })],
+          wide.length === 0
+            ? []
+            : [
+                createWarning("cassandra/warning.too-few-nodes", ["some-clients-refused on-failure"], {
+                  keyspaces: wide.join(", "),
+                }),
+              ],
       },
       isSeen ? planMemberFencing("cassandra", node, lock && { lock }) : {},
       {

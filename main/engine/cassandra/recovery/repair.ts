@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { listSuccessfulRepairs } from "../repair/repair-status";
@@ -73,8 +74,10 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
     return {
       steps,
       warnings: [
-        ...(done === 0 ? [] : [createMessage("cassandra/warning.repair-goes-on", { keyspace, done, all: all.length })]),
-        createMessage("cassandra/warning.repair-load", { keyspace }),
+        ...(done === 0
+          ? []
+          : [createWarning("cassandra/warning.repair-goes-on", [], { keyspace, done, all: all.length })]),
+        createWarning("cassandra/warning.repair-load", [], { keyspace }),
       ],
       assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       // At the end of the run, verify only the last repair step. Earlier steps were verified when they finished, and

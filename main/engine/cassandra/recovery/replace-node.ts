@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Step } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/safety/fencing";
 import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
@@ -62,13 +63,13 @@ export const replaceNode = defineMemberAction<CassandraSnapshot, CassandraNode>(
       steps: [...planMemberFencing("cassandra", node).steps, ...backupSteps, ...addSeedListRemovalSteps(node, [join])],
       warnings: [
         bytes === null
-          ? createMessage("cassandra/warning.copied-back-untold", { member: target })
-          : createMessage("cassandra/warning.copied-back", { member: target, bytes }),
+          ? createWarning("cassandra/warning.copied-back-untold", [], { member: target })
+          : createWarning("cassandra/warning.copied-back", [], { member: target, bytes }),
         ...listUnknownDiskSpaceWarnings(isFreeSpaceKnown(node) ? [] : [target]),
         ...(backupSteps.length === 0
           ? []
-          : [createMessage("cassandra/warning.kept-aside", { member: target, kept: `*${suffix}` })]),
-        createMessage("cassandra/warning.repair-after", { member: target }),
+          : [createWarning("cassandra/warning.kept-aside", [], { member: target, kept: `*${suffix}` })]),
+        createWarning("cassandra/warning.repair-after", [], { member: target }),
       ],
       assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       goal: [...join.postconditions, conditions.serves(target)],

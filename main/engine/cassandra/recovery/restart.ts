@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { findDowntimeBeyondGcGrace, isAnyNodeUpFor, isRemovedFromRing, getOldestHintAgeMs } from "../downtime";
 import {
@@ -48,11 +49,15 @@ export const restartNode = createRestartAction<CassandraSnapshot, CassandraNode>
   },
 });
 
-function listStopWarnings(snapshot: CassandraSnapshot, member: string): readonly Message[] {
+function listStopWarnings(snapshot: CassandraSnapshot, member: string): readonly Warning[] {
   const [keyspaces, changing] = [formatKeyspacesNeedingAllReplicas(snapshot), getTopologyChange(snapshot)];
   return [
-    ...(keyspaces === "" ? [] : [createMessage("cassandra/warning.few-copies", { member, keyspaces })]),
-    ...(changing === null ? [] : [createMessage("cassandra/warning.ring-changes", { ...changing })]),
+    ...(keyspaces === ""
+      ? []
+      : [createWarning("cassandra/warning.few-copies", ["some-clients-refused during-run"], { member, keyspaces })]),
+    ...(changing === null
+      ? []
+      : [createWarning("cassandra/warning.ring-changes", ["work-ended now"], { ...changing })]),
   ];
 }
 
@@ -61,7 +66,11 @@ function assessDowntime(snapshot: CassandraSnapshot, node: CassandraNode): Parti
   if (tooLong !== null)
     return stateEffect("possible-loss", createMessage("cassandra/warning.away-too-long", { ...tooLong }));
   return getOldestHintAgeMs(snapshot, node) === null
-    ? { warnings: [createMessage("cassandra/warning.time-away", { member: node.member })] }
+    ? {
+        warnings: [
+          createWarning("cassandra/warning.time-away", ["replication-stops unchecked"], { member: node.member }),
+        ],
+      }
     : {};
 }
 

@@ -1,4 +1,4 @@
-import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { createRackRestartAction, formatRackMemberNames, groupMembersByRack } from "../../shared/plans/rack-restart";
 import {
@@ -39,7 +39,13 @@ const serial = {
     const thin = formatKeyspacesNeedingAllReplicas(snapshot);
     return {
       warnings: [
-        ...(thin === "" ? [] : [createMessage("cassandra/warning.few-copies-each", { keyspaces: thin })]),
+        ...(thin === ""
+          ? []
+          : [
+              createWarning("cassandra/warning.few-copies-each", ["some-clients-refused during-run"], {
+                keyspaces: thin,
+              }),
+            ]),
         ...listSkippedNodeWarnings(snapshot),
       ],
       assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { isServingClients, parseGossipTopologyChange, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 import { memoizeByObject } from "../../shared/memoize";
 
@@ -12,13 +13,13 @@ export function listRingNodes({ nodes, ringMembers }: CassandraSnapshot): readon
 }
 
 /** Warns about the nodes that a cluster-wide action skips. */
-export function listSkippedNodeWarnings(snapshot: CassandraSnapshot): readonly Message[] {
+export function listSkippedNodeWarnings(snapshot: CassandraSnapshot): readonly Warning[] {
   const inRing = new Set(listRingNodes(snapshot));
   const members = [
     ...snapshot.nodes.filter((node) => !inRing.has(node)).map(({ member }) => member),
     ...snapshot.ringMembers.filter(({ node }) => node === null).map(({ name }) => name),
   ];
-  return members.length === 0 ? [] : [createMessage("cassandra/warning.left-out", { members: members.join(", ") })];
+  return members.length === 0 ? [] : [createWarning("cassandra/warning.left-out", [], { members: members.join(", ") })];
 }
 
 interface TopologyChange {

@@ -1,5 +1,6 @@
 // The recoveries that let the cluster assign shards, or accept writes, again.
 import { type Message, createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../api/plan-parts";
 import type { PlanLookup, RecoveryAction } from "../../api/recovery";
 import { findFullDisk } from "../health/load";
@@ -67,7 +68,7 @@ export const enableAllocation = defineClusterAction({
       .join(", ");
     return {
       steps,
-      warnings: members === "" ? [] : [createMessage("elasticsearch/warning.copies-elsewhere", { members })],
+      warnings: members === "" ? [] : [createWarning("elasticsearch/warning.copies-elsewhere", [], { members })],
       goal: steps.flatMap(({ postconditions }) => postconditions),
     };
   },
@@ -89,7 +90,7 @@ export const retryAllocation = defineClusterAction({
         const probe = createExplanationProbe(buildLogin(master.memberConfig.settings), shard, isPrimary);
         const failure = getValue(lookUp?.(master.node, probe))?.failure;
         return failure
-          ? [createMessage("elasticsearch/warning.last-failure", { shard: formatShard(shard), failure })]
+          ? [createWarning("elasticsearch/warning.last-failure", [], { shard: formatShard(shard), failure })]
           : [];
       });
     const goal = [conditions.noFailedAllocation()];

@@ -1,5 +1,6 @@
 // Moves all shards off a node, and lets it take shards again.
 import { type Message, createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup, Step } from "../../api/recovery";
@@ -94,7 +95,11 @@ function assessMovability({ master, layout }: ReadCluster, node: SearchNode, loo
     warnings:
       unchecked.length === 0
         ? []
-        : [createMessage("elasticsearch/warning.moves-unchecked", { indices: formatNameList(unchecked) })],
+        : [
+            createWarning("elasticsearch/warning.moves-unchecked", ["replication-stops unchecked"], {
+              indices: formatNameList(unchecked),
+            }),
+          ],
   };
 }
 

@@ -1,4 +1,5 @@
 import { type Message, createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { checkProcessRead } from "../../shared/health/failed-readings";
 import { type RestartDetails, createRestartAction } from "../../shared/plans/restart-action";
 import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/plans/rolling-restart";
@@ -85,10 +86,19 @@ function describeRestart(snapshot: SearchSnapshot, node: SearchNode): RestartDet
     ],
     recovered,
     warnings: [
-      ...(isIndispensable ? [createMessage("elasticsearch/warning.no-master", { member })] : []),
-      ...(node === master && !isIndispensable ? [createMessage("elasticsearch/warning.election", { member })] : []),
+      ...(isIndispensable
+        ? [createWarning("elasticsearch/warning.no-master", ["clients-refused during-run"], { member })]
+        : []),
+      ...(node === master && !isIndispensable
+        ? [createWarning("elasticsearch/warning.election", ["clients-refused during-run"], { member })]
+        : []),
       ...(lastCopies.length > 0
-        ? [createMessage("elasticsearch/warning.last-copies", { member, ...describeShards(lastCopies) })]
+        ? [
+            createWarning("elasticsearch/warning.last-copies", ["some-clients-refused during-run"], {
+              member,
+              ...describeShards(lastCopies),
+            }),
+          ]
         : []),
     ],
   };

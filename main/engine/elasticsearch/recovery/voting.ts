@@ -1,5 +1,6 @@
 // The recoveries that change who may vote.
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { CommandWithConditions, RecoveryAction } from "../../api/recovery";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { type SearchNode, type SearchSnapshot, isMasterEligible } from "../snapshot";
@@ -59,7 +60,7 @@ export const moveMaster = defineMemberAction<SearchSnapshot, SearchNode>({
     const presentCount = view?.voterIds.filter((id) => layout?.nodes.has(id)).length ?? 1;
     return {
       steps: [exclude, clear],
-      warnings: [createMessage("elasticsearch/warning.single-voter", { member })],
+      warnings: [createWarning("elasticsearch/warning.single-voter", ["clients-refused on-failure"], { member })],
       assumptions: before,
       // The server keeps an odd number of voters.
       goal: [leads, conditions.allMayVote(), conditions.hasVoters({ count: presentCount - ((presentCount + 1) % 2) })],
@@ -83,7 +84,7 @@ export const clearVotingExclusions: RecoveryAction<SearchSnapshot> = {
     } as const;
     return {
       steps: master === null ? [] : [{ ...buildClearRequest(master), changes: true, undo }],
-      warnings: [createMessage("elasticsearch/warning.exclusions-needed")],
+      warnings: [createWarning("elasticsearch/warning.exclusions-needed", [])],
       assumptions: [],
       goal: [conditions.allMayVote()],
     };

@@ -1,4 +1,5 @@
 import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import * as memberProcess from "../../shared/process/member-process";
 import { parseServiceControl } from "../../shared/control/service-control";
@@ -246,19 +247,23 @@ function estimateDefragmentBytes({ memberState }: RespondingMember): number {
  * Returns a blocker if the disk has too little free space to defragment, because etcd exits if the disk fills up
  * meanwhile (3.4, etcd-io/etcd#18810). Returns null if there is enough space or the free space is unknown.
  */
-export function checkDefragmentSpace(member: RespondingMember): Message | null {
+export function checkDefragmentSpace(member: RespondingMember): Warning | null {
   if (member.room.kind !== "value") return null;
   const [availableBytes, neededBytes] = [member.room.value.insideBytes, estimateDefragmentBytes(member)];
   return availableBytes < neededBytes
-    ? createMessage("etcd/no-room-to-defragment", { member: member.member, availableBytes, neededBytes })
+    ? createWarning("etcd/no-room-to-defragment", ["some-clients-refused eventually"], {
+        member: member.member,
+        availableBytes,
+        neededBytes,
+      })
     : null;
 }
 
-export function listDefragmentWarnings(members: readonly RespondingMember[]): readonly Message[] {
+export function listDefragmentWarnings(members: readonly RespondingMember[]): readonly Warning[] {
   return members
     .filter(({ room }) => room.kind !== "value")
     .map((one) =>
-      createMessage("etcd/warning.defragment-room-unknown", {
+      createWarning("etcd/warning.defragment-room-unknown", ["some-clients-refused unchecked"], {
         member: one.member,
         neededBytes: estimateDefragmentBytes(one),
       }),

@@ -1,4 +1,4 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { compareVersionToBound } from "../../shared/versions";
 
 /** The first release of each line in which `--force-new-cluster` removes all other voters, and all learners. */
@@ -9,10 +9,15 @@ export function listForcedStartFaults(
   member: string,
   version: string | null,
   hasLearners: boolean,
-): readonly Message[] {
+): readonly Warning[] {
   const [older, newer] = hasLearners ? fixedReleases.learners : fixedReleases.voters;
-  if (version === null) return [createMessage("etcd/warning.forced-version-unknown", { member, older, newer })];
+  if (version === null)
+    return [
+      createWarning("etcd/warning.forced-version-unknown", ["clients-refused unchecked"], { member, older, newer }),
+    ];
   const isBefore = (release: string): boolean => compareVersionToBound(version, release) === -1;
   const fixed = isBefore("3.6") ? older : newer;
-  return isBefore(fixed) ? [createMessage("etcd/warning.forced-keeps-members", { member, version, fixed })] : [];
+  return isBefore(fixed)
+    ? [createWarning("etcd/warning.forced-keeps-members", ["clients-refused unchecked"], { member, version, fixed })]
+    : [];
 }

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { Step } from "../../api/recovery";
 import { createLostMemberFence, hasLockNotice, lockNotice } from "../../shared/start/cold-start/fence-lost";
@@ -62,7 +63,7 @@ export const continueWithoutLost = createContinueAction<EtcdSnapshot, EtcdMember
       {
         blockers: listEtcdStartStopBlockers(best),
         warnings: [
-          createMessage("etcd/warning.forced", { member }),
+          createWarning("etcd/warning.forced", ["data-lost now"], { member }),
           ...listForcedStartFaults(member, version, hasLearners),
         ],
         steps: [

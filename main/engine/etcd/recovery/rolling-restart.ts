@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Step } from "../../api/recovery";
 import { createRollingRestartAction, planTurn } from "../../shared/plans/rolling-restart";
 import { findEtcdLeader, type EtcdMember, type EtcdSnapshot } from "../snapshot";
@@ -26,7 +27,7 @@ export const rollingRestart = createRollingRestartAction<EtcdSnapshot>({
     );
   },
   describeWhole: (snapshot) => ({
-    warnings: [createMessage("etcd/warning.each-moves")],
+    warnings: [createWarning("etcd/warning.each-moves", ["some-clients-refused during-run"])],
     assumptions: listUnchangedRolePreconditions(snapshot),
     goal: snapshot.members.map(({ member }) => conditions.inSync(member)),
   }),

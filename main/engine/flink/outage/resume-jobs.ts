@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { getTextOptionValue } from "../../../../contract/logic/recovery-options";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { RecoveryAction, Step } from "../../api/recovery";
@@ -42,7 +43,7 @@ export const resumeJobs: RecoveryAction<FlinkSnapshot> = {
         ? [planJobResumption(context, job, path, 0)]
         : refuse(createMessage("flink/bad-path", { path }));
     });
-    return mergePartialRecoveryPlans(...plans, { warnings: [createMessage("flink/warning.copy-elsewhere")] });
+    return mergePartialRecoveryPlans(...plans, { warnings: [createWarning("flink/warning.copy-elsewhere", [])] });
   }),
 };
 

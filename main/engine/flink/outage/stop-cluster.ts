@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { Step } from "../../api/recovery";
 import { createStopClusterAction, putLast } from "../../shared/plans/stop-cluster";
@@ -50,7 +51,7 @@ function planJobs(context: PlanContext): PartialRecoveryPlan {
     return isDown
       ? {}
       : keepsJobs
-        ? { warnings: [createMessage("platform/warning.jobs-unread")] }
+        ? { warnings: [createWarning("platform/warning.jobs-unread", ["work-ended now"])] }
         : refuse(report.reason);
   }
   const targets = listActiveJobTargets(snapshot);
@@ -78,15 +79,18 @@ function planJobs(context: PlanContext): PartialRecoveryPlan {
 /** The job resumes from its last checkpoint. Its savepoint is for the case that the high availability data is lost. */
 function planKeptJob({ snapshot, lookUp }: PlanContext, { target, job }: JobTarget): PartialRecoveryPlan {
   const stale = job.isBatch ? null : checks.freshCheckpoint(snapshot, toJobParams(job));
-  const kept = [createMessage("platform/warning.job-kept", { name: job.name }), stale ?? []].flat();
+  const kept = [
+    createWarning("platform/warning.job-kept", ["work-ended now"], { name: job.name }),
+    ...toWarnings([], stale),
+  ];
   const obstacle = job.isBatch
     ? createMessage("flink/is-batch", { name: job.name })
     : checks.jobRuns(snapshot, toJobParams(job));
   const { steps, warnings, blockers = [] } = takeSavepoint.plan(snapshot, target, {}, lookUp);
-  const reasons = [obstacle ?? [], blockers, warnings].flat();
+  const reasons = [...toWarnings([], obstacle, ...blockers), ...warnings];
   return reasons.length === 0
     ? { steps, warnings: kept }
-    : { warnings: [...kept, createMessage("platform/warning.no-savepoint", { name: job.name }), ...reasons] };
+    : { warnings: [...kept, createWarning("platform/warning.no-savepoint", [], { name: job.name }), ...reasons] };
 }
 
 function planEndedJobs(context: PlanContext, jobs: readonly RememberedJob[]): PartialRecoveryPlan {
@@ -107,7 +111,7 @@ function planEndedJobs(context: PlanContext, jobs: readonly RememberedJob[]): Pa
       ...jobs.flatMap((job) => checks.jobRuns(snapshot, toJobParams(job)) ?? []),
     ],
     warnings: [
-      createMessage("platform/warning.jobs-ended", { names }),
+      createWarning("platform/warning.jobs-ended", ["work-ended now"], { names }),
       ...warnOfUncheckedDirectory(context, directory),
     ],
     goal: snapshot.yarn === null ? [] : jobs.map((job) => conditions.jobStopped(toJobParams(job))),

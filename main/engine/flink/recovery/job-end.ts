@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import { getDetailValue } from "../../shared/rest/details";
 import type { RememberedJob } from "../memory";
@@ -91,13 +92,13 @@ export function checkNoCopyRuns(now: FlinkSnapshot, job: RememberedJob): Message
 }
 
 /** Warns of the jobs that look like `job` but are not taken for its copies. */
-export function listSiblingWarnings(now: FlinkSnapshot, job: RememberedJob): readonly Message[] {
+export function listSiblingWarnings(now: FlinkSnapshot, job: RememberedJob): readonly Warning[] {
   const ids = listActiveJobs(now)
     .filter((other) => other.id !== job.id && looksAlike(now, other, job))
     .map(({ id }) => id);
   return ids.length === 0
     ? []
-    : [createMessage("flink/warning.siblings", { name: job.name, ids: formatNameList(ids) })];
+    : [createWarning("flink/warning.siblings", [], { name: job.name, ids: formatNameList(ids) })];
 }
 
 /** Many jobs keep Flink's default name, so a namesake that is known to share no vertex with `job` does not count. */

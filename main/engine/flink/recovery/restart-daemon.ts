@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Condition } from "../../api/recovery";
 import { createStopStartStepBuilders } from "../../shared/process/member-process";
 import { getDetailValue } from "../../shared/rest/details";
@@ -100,13 +101,15 @@ function requireRecovery(job: Job): Condition {
   });
 }
 
-function listRepeatedWorkWarnings({ nowMs }: FlinkSnapshot, jobs: readonly Job[]): readonly Message[] {
+function listRepeatedWorkWarnings({ nowMs }: FlinkSnapshot, jobs: readonly Job[]): readonly Warning[] {
   if (jobs.length === 0) return [];
   const oldestMs = Math.min(
     ...jobs.map(({ checkpoints }) => getDetailValue(checkpoints)?.completed?.triggeredAtMs ?? nowMs),
   );
   const names = formatJobNames(jobs);
-  return [createMessage("flink/warning.jobs-restart", { names, ageMs: Math.max(0, nowMs - oldestMs) })];
+  return [
+    createWarning("flink/warning.jobs-restart", ["work-ended now"], { names, ageMs: Math.max(0, nowMs - oldestMs) }),
+  ];
 }
 
 /** Assesses the start of a JobManager while no other one leads. */
@@ -120,7 +123,7 @@ function assessFirstStart(context: PlanContext, { member, memberState, memberCon
   const lost =
     isRecovered || unseen.length === 0
       ? []
-      : [createMessage("flink/warning.jobs-not-recovered", { names: formatJobNames(unseen) })];
+      : [createWarning("flink/warning.jobs-not-recovered", ["work-ended now"], { names: formatJobNames(unseen) })];
   // No JobManager can lead while ZooKeeper is down, but starting this one is still a step towards that.
   const leads = snapshot.zooKeeperOutage === null ? [conditions.hasLeader()] : [];
   const recovered = isRecovered && leads.length > 0 && snapshot.taskManagers.every((one) => !isDown(one)) ? unseen : [];
@@ -149,7 +152,7 @@ function assessJobManagerRestart(context: PlanContext, daemon: JobManager): Impa
   const isOtherLeading = snapshot.endpoint !== null && snapshot.endpoint.member !== member;
   if (isDown(daemon) && !isOtherLeading) return assessFirstStart(context, daemon);
   const hasOwnUploads = !isApplication && memberState.kind !== "stopped";
-  const uploads = { warnings: hasOwnUploads ? [createMessage("flink/warning.jars-lost", { member })] : [] };
+  const uploads = { warnings: hasOwnUploads ? [createWarning("flink/warning.jars-lost", [], { member })] : [] };
   if (!hasHighAvailability(snapshot))
     return {
       ...(isApplication ? stateResubmission(member) : uploads),
@@ -172,7 +175,9 @@ function assessJobManagerRestart(context: PlanContext, daemon: JobManager): Impa
       {
         warnings: [
           ...listRepeatedWorkWarnings(snapshot, jobs),
-          ...(hasStandby ? [] : [createMessage("flink/warning.no-standby", { member })]),
+          ...(hasStandby
+            ? []
+            : [createWarning("flink/warning.no-standby", ["clients-refused during-run"], { member })]),
         ],
       },
       common,

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { stateEffect, mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import { getDetailValue } from "../../shared/rest/details";
@@ -73,7 +74,7 @@ export const restartJob: RecoveryAction<FlinkSnapshot> = {
       steps: [...start.preparations, stop, ...start.steps],
       blockers: listSavepointDirectoryProblems(context, directory),
       warnings: [
-        createMessage("flink/warning.job-pauses", { name: job.name }),
+        createWarning("flink/warning.job-pauses", ["some-clients-refused during-run"], { name: job.name }),
         ...warnOfUncheckedDirectory(context, directory),
         ...listSiblingWarnings(snapshot, job),
         ...start.warnings,

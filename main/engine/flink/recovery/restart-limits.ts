@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings, type Warning } from "../../../../contract/model/warning";
 import { getDetailValue } from "../../shared/rest/details";
 import { stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import { flinkLogs } from "../logs";
@@ -33,14 +34,17 @@ const unlimitedRestarts = 1_000_000;
 function countRestartsLeft(
   context: PlanContext,
   job: Job,
-): { readonly left: number; readonly assumed: readonly Message[] } {
+): { readonly left: number; readonly assumed: readonly Warning[] } {
   const [{ configuration, version, nowMs }, { id, name, execution, failures }] = [context.snapshot, job];
   const cluster = configuration?.options ?? null;
   const unread = createMessage("flink/restart-strategy-unknown", { name });
   const strategy = getDetailValue(execution)?.restartStrategy ?? refuse(unread);
   const isHidden = mayHideOwnStrategy(version, strategy);
   const logged = isHidden ? lookUpLoggedStrategy(context, id) : null;
-  const assumed = isHidden && logged === null ? [createMessage("flink/warning.strategy-assumed", { name })] : [];
+  const assumed =
+    isHidden && logged === null
+      ? [createWarning("flink/warning.strategy-assumed", ["work-ended unchecked"], { name })]
+      : [];
   const { allowed, countsEveryRestart } =
     parseLoggedRestartLimit(logged ?? "") ?? parseRestartLimit(strategy, cluster) ?? refuse(unread);
   if (allowed >= unlimitedRestarts) return { left: Infinity, assumed };
@@ -70,26 +74,30 @@ function countAllRestarts(context: PlanContext, id: string, unread: Message): nu
 export function assessFailedStop(context: PlanContext, job: Job): PartialRecoveryPlan {
   const settings = getDetailValue(job.checkpointConfiguration);
   const limit = settings?.intervalMs == null ? { left: 0 } : catchRefusal(() => countRestartsLeft(context, job));
-  if (!("left" in limit)) return { warnings: limit.blockers };
+  if (!("left" in limit)) return { warnings: toWarnings(["work-ended unchecked"], ...limit.blockers) };
   if (limit.left > 0) return {};
-  const message = createMessage("flink/warning.stop-may-fail-job", { name: job.name });
+  const message = createWarning("flink/warning.stop-may-fail-job", ["data-lost on-failure"], { name: job.name });
   return settings?.intervalMs != null && settings.isRetainedOnFailure
     ? { warnings: [message] }
     : stateEffect("possible-loss", message);
 }
 
 /** Refuses the plan unless the job's restart strategy lets it survive the loss of a TaskManager. */
-export function listRestartLimitWarnings(context: PlanContext, job: Job): readonly Message[] {
+export function listRestartLimitWarnings(context: PlanContext, job: Job): readonly Warning[] {
   const [{ name, checkpointConfiguration }, { left, assumed }] = [job, countRestartsLeft(context, job)];
   if (left < minRestartsLeft) refuse(createMessage("flink/too-few-restarts", { name, left }));
   if (left >= plentyOfRestarts) return assumed;
   const isRetained = getDetailValue(checkpointConfiguration)?.isRetainedOnFailure === true;
   return [
     ...assumed,
-    createMessage(isRetained ? "flink/warning.few-restarts" : "flink/warning.few-restarts-not-retained", {
-      name,
-      left,
-    }),
+    createWarning(
+      isRetained ? "flink/warning.few-restarts" : "flink/warning.few-restarts-not-retained",
+      ["work-ended on-failure"],
+      {
+        name,
+        left,
+      },
+    ),
   ];
 }
 

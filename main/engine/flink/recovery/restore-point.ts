@@ -1,4 +1,5 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings, type Warning } from "../../../../contract/model/warning";
 import { getTextOptionValue } from "../../../../contract/logic/recovery-options";
 import { createStateOwnerFinder } from "../jobs";
 import type { RememberedJob, RestorePoint } from "../memory";
@@ -11,7 +12,7 @@ import { isVersionAtLeast } from "./checkpoint-settings";
 
 export interface ChosenState {
   readonly path: string;
-  readonly warnings: readonly Message[];
+  readonly warnings: readonly Warning[];
 }
 
 /** Chooses the state from which a dead job is resubmitted: the newest that exists, unless the operator names one. */
@@ -30,7 +31,7 @@ function locateBeforeAbandonedSavepoint(context: PlanContext, job: RememberedJob
     return null;
   const found = catchRefusal(() => locateRestorePoint(context, { ...job, savepoint: null }, path));
   if ("blockers" in found) return null;
-  return { ...found, warnings: [...found.warnings, createMessage("flink/warning.savepoint-abandoned", { path })] };
+  return { ...found, warnings: [...found.warnings, createWarning("flink/warning.savepoint-abandoned", [], { path })] };
 }
 
 /** Jobs of one program can restore each other's state without an error, and then read from the wrong positions. */
@@ -38,12 +39,12 @@ function listForeignStateWarnings(
   { snapshot: { rememberedJobs } }: PlanContext,
   job: RememberedJob,
   path: string,
-): readonly Message[] {
+): readonly Warning[] {
   const owner = createStateOwnerFinder(rememberedJobs)(path);
   const runs = new Set([job.id]);
   for (const id of runs) for (const earlier of rememberedJobs) if (earlier.replacedBy === id) runs.add(earlier.id);
   if (owner === undefined || runs.has(owner.id)) return [];
-  return [createMessage("flink/warning.foreign-state", { name: job.name, other: owner.name, id: owner.id })];
+  return [createWarning("flink/warning.foreign-state", [], { name: job.name, other: owner.name, id: owner.id })];
 }
 
 function locateRestorePoint(context: PlanContext, job: RememberedJob, abandonedPath?: string): ChosenState {
@@ -55,7 +56,10 @@ function locateRestorePoint(context: PlanContext, job: RememberedJob, abandonedP
   const wanted = given || known?.path;
   const member = requireSubmitMember(context);
   const { node } = member;
-  const unchecked = { path: given, warnings: [createMessage("flink/warning.state-unchecked", { path: given })] };
+  const unchecked = {
+    path: given,
+    warnings: [createWarning("flink/warning.state-unchecked", ["start-fails unchecked"], { path: given })],
+  };
   if (wanted !== undefined && !canListState(wanted))
     return given === "" ? refuse(createMessage("flink/state-not-listable", { path: wanted })) : unchecked;
   const exact = [known?.path ?? "", given].filter((path) => path !== "");
@@ -64,7 +68,7 @@ function locateRestorePoint(context: PlanContext, job: RememberedJob, abandonedP
   if (failure !== undefined)
     return given === ""
       ? refuse(createMessage("flink/state-not-listed", { name, node, path: known?.path ?? "" }), failure)
-      : { ...unchecked, warnings: [...unchecked.warnings, failure] };
+      : { ...unchecked, warnings: [...unchecked.warnings, ...toWarnings([], failure)] };
   const listed = readings.flatMap((one) => (one.kind === "value" ? one.value : []));
   const abandonedAtMs = listed.find(({ path }) => isSameStatePath(abandonedPath, path))?.writtenAtMs ?? -1;
   const stored = listed.filter(({ path, writtenAtMs }) => /\/chk-\d+$/.test(path) || writtenAtMs > abandonedAtMs);
@@ -91,9 +95,9 @@ function locateRestorePoint(context: PlanContext, job: RememberedJob, abandonedP
   return {
     path: chosen.path,
     warnings: [
-      createMessage("flink/warning.state-age", { name, path: chosen.path, ageMs, at: savedAtMs }),
-      ...(mayBeSkipped ? [createMessage("flink/warning.savepoint-skipped", { name })] : []),
-      ...(hasNewer ? [createMessage("flink/warning.newer-state", { path: newest.path })] : []),
+      createWarning("flink/warning.state-age", [], { name, path: chosen.path, ageMs, at: savedAtMs }),
+      ...(mayBeSkipped ? [createWarning("flink/warning.savepoint-skipped", [], { name })] : []),
+      ...(hasNewer ? [createWarning("flink/warning.newer-state", [], { path: newest.path })] : []),
     ],
   };
 }

@@ -1,4 +1,5 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { parseHttpResponse } from "../../../probe/parse/http-response";
 import type { Probe } from "../../../probe/probe";
 import type { RecoveryAction } from "../../api/recovery";
@@ -47,10 +48,14 @@ export const resubmitJob: RecoveryAction<FlinkSnapshot> = {
       warnings: [
         ...state.warnings,
         ...(dead.outcome === "failed" && dead.lastFailure !== null
-          ? [createMessage("flink/warning.may-fail-again", { cause: dead.lastFailure.cause })]
+          ? [
+              createWarning("flink/warning.may-fail-again", ["work-ended eventually"], {
+                cause: dead.lastFailure.cause,
+              }),
+            ]
           : []),
         ...listSiblingWarnings(snapshot, dead),
-        createMessage("flink/warning.copy-elsewhere"),
+        createWarning("flink/warning.copy-elsewhere", []),
         ...doubts,
         ...start.warnings,
       ],
@@ -89,7 +94,7 @@ function requireUnknownToLeader(context: PlanContext, { id, name }: RememberedJo
 function listHighAvailabilityDoubts(
   context: PlanContext,
   { id, name, applicationId, outcome }: RememberedJob,
-): readonly Message[] {
+): readonly Warning[] {
   const { snapshot } = context;
   // The data of an ended YARN application is under that application's ID, unless a cluster ID is configured.
   const hasOwnData = /application_\d+_\d+$/.test(chooseWorkingMember(snapshot).memberConfig.settings.electionPath);
@@ -104,5 +109,5 @@ function listHighAvailabilityDoubts(
     refuse(
       createMessage(isOtherApplication ? "flink/end-unproven.fixed-id" : "flink/end-unproven.znode", { name, path }),
     );
-  return state === "absent" ? [] : [createMessage("flink/warning.znode-unread", { name, path })];
+  return state === "absent" ? [] : [createWarning("flink/warning.znode-unread", [], { name, path })];
 }

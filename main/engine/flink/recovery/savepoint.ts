@@ -1,4 +1,5 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { getTextOptionValue } from "../../../../contract/logic/recovery-options";
 import { parseHttpResponse } from "../../../probe/parse/http-response";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
@@ -135,22 +136,30 @@ function createDirectoryProbe(command: Command, account: string): Probe<Director
  * Lists what is proven to be wrong with a savepoint directory in the hosts' own file systems. Each TaskManager writes
  * its part of a savepoint itself, so on unshared disks the savepoint completes but cannot be restored.
  */
-export function listSavepointDirectoryProblems(context: PlanContext, directory: string): readonly Message[] {
+export function listSavepointDirectoryProblems(context: PlanContext, directory: string): readonly Warning[] {
   const statuses = readDirectory(context, directory).map(({ member: { member, node, memberConfig }, reading }) => ({
     ...{ member, node, account: memberConfig.settings.account },
     ...(reading?.kind === "value" && reading.value),
   }));
   const closed = statuses.find(({ isWritable }) => isWritable === false);
   if (closed !== undefined)
-    return [createMessage("flink/directory-closed", { directory, node: closed.node, account: closed.account })];
+    return [
+      createWarning("flink/directory-closed", ["data-lost on-restore"], {
+        directory,
+        node: closed.node,
+        account: closed.account,
+      }),
+    ];
   // One host may have the directory on its own disk and export it to the others.
   const local = statuses.filter(({ localId }) => typeof localId === "string");
   const isShared = new Set(local.map(({ node, localId }) => `${node} ${localId}`)).size <= 1;
   const members = local.map(({ member }) => member).join(", ");
-  return isShared ? [] : [createMessage("flink/directory-not-shared", { directory, members })];
+  return isShared
+    ? []
+    : [createWarning("flink/directory-not-shared", ["data-lost on-restore"], { directory, members })];
 }
 
-export function warnOfUncheckedDirectory(context: PlanContext, directory: string): readonly Message[] {
+export function warnOfUncheckedDirectory(context: PlanContext, directory: string): readonly Warning[] {
   return readDirectory(context, directory).flatMap(({ member: { member }, reading }) =>
     warnOfFailedCheck("safety/check.savepoint-directory", member, reading),
   );

@@ -1,4 +1,5 @@
 import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { getOptionValue, getTextOptionValue } from "../../../../contract/logic/recovery-options";
 import type { Command } from "../../../ssh/access";
 import type { HostPrerequisite } from "../../api/recovery";
@@ -86,10 +87,10 @@ export function planCommandSubmission(
     },
     mayDropState: allowsNonRestoredState(parsed),
     warnings: [
-      createMessage("flink/warning.command-unchecked"),
+      createWarning("flink/warning.command-unchecked", []),
       ...(kept?.warnings ?? []),
       ...(needsNewApplication(snapshot)
-        ? [createMessage("flink/warning.application-name", { application: applicationName, account })]
+        ? [createWarning("flink/warning.application-name", [], { application: applicationName, account })]
         : []),
     ],
   };

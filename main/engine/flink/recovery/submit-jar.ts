@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { getTextOptionValue } from "../../../../contract/logic/recovery-options";
 import { formatHostAndPort } from "../../../probe/parse/connection-outcomes";
 import type { JsonFieldReader } from "../../../probe/parse/json";
@@ -77,12 +78,19 @@ export function planJarSubmission(context: PlanContext, request: SubmitRequest):
     node: endpoint.node,
     effect: { ...run, usesUniqueId: true, readResult: readRestResult },
     warnings: [
-      ...(otherName === null ? [] : [createMessage("flink/warning.other-name", { name: job.name, other: otherName })]),
-      createMessage(program.programArgsList.length === 0 ? "flink/warning.no-arguments" : "flink/warning.arguments"),
+      ...(otherName === null
+        ? []
+        : [createWarning("flink/warning.other-name", [], { name: job.name, other: otherName })]),
+      createWarning(
+        program.programArgsList.length === 0 ? "flink/warning.no-arguments" : "flink/warning.arguments",
+        [],
+      ),
       ...(kept?.warnings ?? []),
-      ...(job.vertices.length === 0 ? [createMessage("flink/warning.not-compared", { name: job.name })] : []),
+      ...(job.vertices.length === 0
+        ? [createWarning("flink/warning.not-compared", ["start-fails unchecked"], { name: job.name })]
+        : []),
       ...(kept === null && job.checkpointConfiguration !== null
-        ? [createMessage("flink/warning.cluster-settings")]
+        ? [createWarning("flink/warning.cluster-settings", [])]
         : []),
     ],
   };

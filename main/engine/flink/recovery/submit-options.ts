@@ -1,4 +1,5 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
+import type { Warning } from "../../../../contract/model/warning";
 import { getTextOptionValue } from "../../../../contract/logic/recovery-options";
 import { redact } from "../../../../contract/logic/redact";
 import { splitShellWords } from "../../../../contract/logic/shell-words";
@@ -34,7 +35,7 @@ export interface Submission {
   readonly effect: RecoveryStepCommand;
   /** True if the submission lets Flink discard state that fits no operator. */
   readonly mayDropState?: boolean;
-  readonly warnings: readonly Message[];
+  readonly warnings: readonly Warning[];
 }
 
 /** Refuses a text that the runner would change, because it looks like one of the plan's placeholders. */

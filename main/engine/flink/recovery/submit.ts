@@ -1,4 +1,5 @@
-import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
+import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { getOptionValue, getTextOptionValue } from "../../../../contract/logic/recovery-options";
 import type { PlanEffect } from "../../../../contract/model/plan-effects";
 import type { Condition, Step } from "../../api/recovery";
@@ -25,7 +26,7 @@ export interface JobStart {
   /** The steps that change no job and must come before the old job is stopped. */
   readonly preparations: readonly Step[];
   readonly steps: readonly Step[];
-  readonly warnings: readonly Message[];
+  readonly warnings: readonly Warning[];
   readonly goal: readonly Condition[];
   readonly effects: readonly PlanEffect[];
 }
@@ -96,12 +97,17 @@ export function planJobStart(
     effects: mayDropState ? [{ kind: "possible-loss", message: createMessage("flink/warning.drops-state") }] : [],
     warnings: [
       ...(isRescaled
-        ? [createMessage("flink/warning.rescaled", { before: formerParallelism, after: parallelism })]
+        ? [
+            createWarning("flink/warning.rescaled", ["start-fails unchecked"], {
+              before: formerParallelism,
+              after: parallelism,
+            }),
+          ]
         : []),
-      ...(isShrunk ? [createMessage("flink/warning.shrunk", { name: job.name, wanted })] : []),
-      ...(isMetaspaceFull(snapshot) ? [createMessage("flink/warning.metaspace")] : []),
+      ...(isShrunk ? [createWarning("flink/warning.shrunk", [], { name: job.name, wanted })] : []),
+      ...(isMetaspaceFull(snapshot) ? [createWarning("flink/warning.metaspace", ["work-ended eventually"])] : []),
       ...warnings,
-      ...(settings === null ? [createMessage("flink/warning.settings-unknown", { name: job.name })] : []),
+      ...(settings === null ? [createWarning("flink/warning.settings-unknown", [], { name: job.name })] : []),
     ],
     goal: [
       conditions.restored(params),

@@ -1,5 +1,6 @@
 // Checks the configuration file, which a Flink process reads only when it starts.
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
+import type { Warning } from "../../../../contract/model/warning";
 import { stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { HostPrerequisite } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
@@ -64,7 +65,7 @@ export function assessEditedHighAvailability(
   if (listActiveJobs(snapshot).length === 0 || findContainer(parseServiceControl(control)) !== null) return {};
   const script = `grep -qa high-availability "/proc/$1/cmdline"; [ $? = 1 ] || exit\n${buildReadConfigurationScript()}`;
   const argv = ["/bin/sh", "-c", script, "sh", String(liveness.value.pid), configurationDirectory, home] as const;
-  let warnings: readonly Message[] = [];
+  let warnings: readonly Warning[] = [];
   for (const command of listReadCommands(daemon, argv)) {
     const file = lookUp(node, {
       ask: { kind: "run", command },

@@ -1,5 +1,6 @@
 // Looks up, for a plan, whether high availability could bring the jobs back.
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { parseJsonObject } from "../../../probe/parse/json";
 import type { Probe } from "../../../probe/probe";
 import type { Command } from "../../../ssh/access";
@@ -88,6 +89,6 @@ export function assessStoredJobs(context: PlanContext, leader: JobManager): Part
         : [createMessage("flink/storage.jobs-missing", { names: formatJobNames(lost), directory })]),
       ...(files?.emptyResults ?? []).map((file) => createMessage("flink/storage.empty-result", { file })),
     ],
-    warnings: isChecked ? [] : [createMessage("flink/storage.unchecked")],
+    warnings: isChecked ? [] : [createWarning("flink/storage.unchecked", ["work-ended unchecked"])],
   };
 }

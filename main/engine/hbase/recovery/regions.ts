@@ -1,5 +1,6 @@
 // The recoveries that put regions back into service. They use the calls of HBCK2, and never force one.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { parseJsonObject } from "../../../probe/parse/json";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup, RecoveryAction, Step, StepResult } from "../../api/recovery";
@@ -42,7 +43,7 @@ export const runBalancer: RecoveryAction<HbaseSnapshot> = {
         ...(status?.isBalancerOn === true ? [] : [turnOn]),
         { ...run, ...needsNoUndo, effect, deadlineMs: moveMs, awaited: [conditions.allOpen()] },
       ],
-      warnings: [createMessage("hbase/warning.moves")],
+      warnings: [createWarning("hbase/warning.moves", ["some-clients-refused during-run"])],
       goal: [conditions.balancerOn(), conditions.allOpen()],
     });
   },

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import type { RecoveryAction } from "../../api/recovery";
 import { checkMastersRead, listActiveMasters } from "../../shared/daemons/masters";
@@ -33,7 +34,7 @@ function describeMasterRestart({ leader, servers }: HbaseSnapshot, master: Daemo
     leader !== null || servers.some(({ memberState: { kind } }) => kind === "running" || kind === "starting");
   const isActive = master === leader;
   return {
-    warnings: isActive ? [createMessage("hbase/warning.no-master")] : [],
+    warnings: isActive ? [createWarning("hbase/warning.no-master", ["some-clients-refused during-run"])] : [],
     safeToStop: [...buildRolesUnchangedConditions("hbase", [master]), ...(isActive ? [conditions.noRecovery()] : [])],
     recovered: [conditions.runs(master.member), ...(canServe ? [conditions.serves()] : [])],
   };
@@ -63,7 +64,7 @@ function describeServerRestart(snapshot: HbaseSnapshot, server: RegionServer, pa
   const { before, after } = planBalancerPause(master, pausesBalancer && snapshot.status?.isBalancerOn === true);
   return {
     ...mergePartialRecoveryPlans(stateEffect("interruption", createMessage("hbase/warning.moves")), {
-      warnings: server.isDraining ? [createMessage("hbase/warning.mark-ends", { member })] : [],
+      warnings: server.isDraining ? [createWarning("hbase/warning.mark-ends", [], { member })] : [],
     }),
     assumptions: [conditions.settled()],
     beforeStop: [...before, ...planDrain(master, server, liveName)],
@@ -125,7 +126,7 @@ export const failoverMaster = defineMemberAction<HbaseSnapshot, Daemon>({
         { ...daemonSteps.stop(master, safeToStop, [handedOver]), replacesByElection: member },
         daemonSteps.start(master, back),
       ],
-      warnings: [createMessage("hbase/warning.no-master")],
+      warnings: [createWarning("hbase/warning.no-master", ["some-clients-refused during-run"])],
       goal: [handedOver, ...back],
     };
   },

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { getOptionValue } from "../../../../contract/logic/recovery-options";
 import type { RecoveryOptionValues, RecoveryOption } from "../../../../contract/model/recovery";
 import type { RecoveryAction, Step } from "../../api/recovery";
@@ -60,8 +61,8 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
         buildStartStep(snapshot, active, bytesPerSecond, points),
       ],
       warnings: [
-        createMessage("hdfs/warning.balancer", { leftBytes }),
-        createMessage("hdfs/warning.rounds", { mostRounds: maxBalancerIterations }),
+        createWarning("hdfs/warning.balancer", [], { leftBytes }),
+        createWarning("hdfs/warning.rounds", [], { mostRounds: maxBalancerIterations }),
         ...listStaleWarnings(snapshot),
       ],
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
@@ -70,9 +71,9 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
   },
 };
 
-function listStaleWarnings(snapshot: HdfsSnapshot): readonly Message[] {
+function listStaleWarnings(snapshot: HdfsSnapshot): readonly Warning[] {
   const count = getActiveNameNodeStatus(snapshot)?.staleStorages ?? 0;
-  return count === 0 ? [] : [createMessage("hdfs/warning.stale-storages", { count })];
+  return count === 0 ? [] : [createWarning("hdfs/warning.stale-storages", [], { count })];
 }
 
 function listBalancerBlockers(snapshot: HdfsSnapshot, options?: RecoveryOptionValues): readonly Message[] {

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Step } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
 import { checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
@@ -54,7 +55,7 @@ export const bootstrapStandby = defineMemberAction<HdfsSnapshot, NameNode>({
       steps: [...planMemberFencing("hdfs", nameNode).steps, step],
       warnings: isStoppedWithoutFsImage(nameNode)
         ? []
-        : [createMessage("hdfs/warning.has-image", { member: nameNode.member })],
+        : [createWarning("hdfs/warning.has-image", [], { member: nameNode.member })],
       blockers: listUnmountedBlockers(nameNode, lookUp),
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildHadoopCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
@@ -70,7 +71,7 @@ export const runHdfsFsck: RecoveryAction<HdfsSnapshot> = {
     };
     return {
       steps: [step],
-      warnings: [createMessage("hdfs/warning.fsck", { mostMs: maxMs, mostLines: maxLines })],
+      warnings: [createWarning("hdfs/warning.fsck", [], { mostMs: maxMs, mostLines: maxLines })],
       assumptions: preconditions,
       goal: preconditions,
     };

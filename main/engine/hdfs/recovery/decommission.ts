@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { checkFilesUnmanaged } from "../../shared/control/configuration-manager";
 import { buildExcludeEditStep, type ExcludeFileEdit } from "../../shared/hadoop/exclude-file";
@@ -179,7 +180,10 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
   ];
   return {
     steps,
-    warnings: [createMessage("hdfs/warning.exclude-file", { files }), createMessage("hdfs/warning.include-file")],
+    warnings: [
+      createWarning("hdfs/warning.exclude-file", [], { files }),
+      createWarning("hdfs/warning.include-file", ["some-clients-refused unchecked"]),
+    ],
     blockers: checkUnappliedExcludeEdits(
       "hdfs",
       findActiveNameNode(snapshot)?.excluded ?? null,

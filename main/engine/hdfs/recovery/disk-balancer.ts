@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import {
   buildHadoopCliOperation,
@@ -87,7 +88,7 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
     return {
       steps: [step],
       warnings: [
-        createMessage("hdfs/warning.disk-balancer", {
+        createWarning("hdfs/warning.disk-balancer", [], {
           totalBytes: sumMovedBytes(planHdfsBlockMoves(listVolumeStorageUsage(dataNode), 0)),
         }),
       ],

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryStepCommand } from "../../api/recovery";
 import { buildHadoopRpcOrCliOperation } from "../../shared/hadoop/command-line";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
@@ -59,7 +60,7 @@ export const failover = defineMemberAction<HdfsSnapshot, NameNode>({
     const [from, target] = [findActiveNameNode(snapshot), to.member];
     if (from === null) return {};
     const plan = {
-      warnings: [createMessage("hdfs/warning.clients-wait", { member: target })],
+      warnings: [createWarning("hdfs/warning.clients-wait", ["clients-refused during-run"], { member: target })],
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: [conditions.active(to.member), conditions.standby(from.member)],
     };

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryStepCommand, PlannedSteps, RecoveryAction, Step, PlanLookup } from "../../api/recovery";
 import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import type { JournalStorageInfo } from "../readings/journal-node";
@@ -143,7 +144,7 @@ function planJournalFormat(snapshot: HdfsSnapshot, target: string, lookUp?: Plan
   return {
     steps: [formatStep, buildJournalResyncStep(active, target)],
     blockers: listUnmountedBlockers(journalNode, lookUp),
-    warnings: [createMessage("hdfs/warning.history", { member: target })],
+    warnings: [createWarning("hdfs/warning.history", [], { member: target })],
     assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
     goal: [conditions.formatted(target), conditions.takesWrites(target)],
   };

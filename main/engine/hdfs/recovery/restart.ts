@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Condition, PlanLookup } from "../../api/recovery";
 import {
   getHungPid,
@@ -98,7 +99,9 @@ export const restartDaemon = createRestartAction<HdfsSnapshot, HdfsDaemon>({
         { warnings: daemon.kind === "namenode" ? listNameNodeRestartWarnings(snapshot, daemon) : [] },
         {
           warnings:
-            isRunning && daemon.kind === "zkfc" && active === null ? [createMessage("hdfs/warning.new-election")] : [],
+            isRunning && daemon.kind === "zkfc" && active === null
+              ? [createWarning("hdfs/warning.new-election", [])]
+              : [],
         },
         stateEffect("second-leader", ...listUnreadablePeerWarnings(snapshot, daemon)),
         assessDirectories(daemon, lookUp),
@@ -116,16 +119,23 @@ export const restartDaemon = createRestartAction<HdfsSnapshot, HdfsDaemon>({
 export function listNameNodeRestartWarnings(
   snapshot: HdfsSnapshot,
   { member, memberState }: HdfsDaemon,
-): readonly Message[] {
+): readonly Warning[] {
   const count = findExcessiveEditLogBacklog(snapshot);
-  const slowStart = count === null ? [] : [createMessage("hdfs/warning.slow-start", { member, count })];
+  const slowStart =
+    count === null
+      ? []
+      : [createWarning("hdfs/warning.slow-start", ["some-clients-refused during-run"], { member, count })];
   if (memberState.kind === "stopped" || memberState.kind === "hung") return slowStart;
-  if (hasSingleNameNode(snapshot)) return [createMessage("hdfs/warning.only-namenode", { member }), ...slowStart];
-  if (memberState.kind === "observer") return [createMessage("hdfs/warning.observer", { member }), ...slowStart];
+  if (hasSingleNameNode(snapshot))
+    return [createWarning("hdfs/warning.only-namenode", ["clients-refused during-run"], { member }), ...slowStart];
+  if (memberState.kind === "observer")
+    return [createWarning("hdfs/warning.observer", ["some-clients-refused during-run"], { member }), ...slowStart];
   const hasOtherStandby = snapshot.nameNodes.some(
     (one) => one.member !== member && canTakeOverAutomatically(snapshot, one),
   );
-  return hasOtherStandby ? slowStart : [createMessage("hdfs/warning.no-standby", { member }), ...slowStart];
+  return hasOtherStandby
+    ? slowStart
+    : [createWarning("hdfs/warning.no-standby", ["clients-refused on-failure"], { member }), ...slowStart];
 }
 
 /** Lists the conditions that must be true immediately before a running daemon is stopped. */

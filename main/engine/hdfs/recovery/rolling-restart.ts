@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import {
   planLeaderHandoverAndRestart,
@@ -45,7 +46,7 @@ export const restartDataNodes = createRollingRestartAction<HdfsSnapshot>({
     ),
   describeWhole: ({ dataNodes, nameNodes }, _target, lookUp) =>
     mergePartialRecoveryPlans(...dataNodes.map((one) => assessDirectories(one, lookUp)), {
-      warnings: [createMessage("hdfs/warning.one-replica")],
+      warnings: [createWarning("hdfs/warning.one-replica", ["some-clients-refused during-run"])],
       assumptions: buildRolesUnchangedConditions("hdfs", nameNodes),
       goal: dataNodes.map(({ member }) => conditions.reported(member)),
     }),

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup, RecoveryStepCommand, RecoveryAction, Step } from "../../api/recovery";
@@ -48,7 +49,7 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
       steps: members.map(buildLeaveStep),
       warnings: members
         .filter((one) => isInSafeModeFor(one, "manual"))
-        .map(({ member }) => createMessage("hdfs/warning.safe-mode", { member })),
+        .map(({ member }) => createWarning("hdfs/warning.safe-mode", [], { member })),
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: members.map(({ member }) => conditions.safeModeOff(member)),
     });

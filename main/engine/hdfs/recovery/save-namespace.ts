@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildRolesUnchangedConditions, emptyRecoveryPlan } from "../../shared/process/member-process";
 import { findActiveNameNode, findNameNode, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
@@ -44,7 +45,9 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
               member: target,
             }),
           )
-        : { warnings: [createMessage("hdfs/warning.no-takeover", { member: target })] }),
+        : {
+            warnings: [createWarning("hdfs/warning.no-takeover", ["clients-refused on-failure"], { member: target })],
+          }),
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal: [saved, conditions.safeModeOff(target)],
     };

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup, RecoveryAction, Step } from "../../api/recovery";
 import { createStartClusterAction, type StartStage } from "../../shared/start/cold-start/start-cluster";
@@ -111,7 +112,7 @@ function planService(snapshot: HdfsSnapshot, starts: readonly Step[]): PartialRe
   const wait = buildWaitStep(title, first.node, [conditions.safeModeOff(first.member)], safeModeMs);
   // A Kerberos ticket cannot be tested before a NameNode runs.
   if (first.memberConfig.settings.kerberos)
-    return { steps: [wait], warnings: [createMessage("platform/warning.make-active")] };
+    return { steps: [wait], warnings: [createWarning("platform/warning.make-active", ["clients-refused now"])] };
   const operation = buildActivateNameNodeOperation(first);
   const activate: Step = {
     ...operation,

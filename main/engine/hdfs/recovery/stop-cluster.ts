@@ -1,4 +1,4 @@
-import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { createStopClusterAction, putLast } from "../../shared/plans/stop-cluster";
 import { findActiveNameNode, type HdfsDaemon, type HdfsSnapshot } from "../snapshot";
 import { checks } from "./conditions";
@@ -19,7 +19,7 @@ export const stopCluster = createStopClusterAction<HdfsSnapshot, HdfsDaemon>({
   prepare: (snapshot) => {
     const active = findActiveNameNode(snapshot);
     if (active === null || checks.safeModeOff(snapshot, active) !== null)
-      return { warnings: [createMessage("platform/warning.no-checkpoint")] };
+      return { warnings: [createWarning("platform/warning.no-checkpoint", [])] };
     const { steps, assumptions } = saveNamespace.plan(snapshot, active.member);
     return { steps, assumptions };
   },

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup } from "../../api/recovery";
 import type { MemberData, StartFacts, StartPeer } from "../../api/safety";
@@ -105,8 +106,8 @@ function holdsData({ kind }: HdfsDaemon, { clusterId, hasImage }: StorageDirecto
   return clusterId !== null && (kind !== "namenode" || hasImage);
 }
 
-function describeUnread({ member }: HdfsDaemon): Message {
-  return createMessage("safety/start.data-unread", { member });
+function describeUnread({ member }: HdfsDaemon): Warning {
+  return createWarning("safety/start.data-unread", ["start-fails unchecked"], { member });
 }
 
 /** States what single directories would do to a start that the daemon's data as a whole allows. */
@@ -122,8 +123,8 @@ export function assessDirectories(daemon: HdfsDaemon, lookUp?: PlanLookup): Part
     blockers: fatal.map(({ path }) => createMessage("hdfs/start.directory-missing", { member, path })),
     warnings: empty.map(({ path, missingMount: mount }) =>
       mount === null
-        ? createMessage("hdfs/start.directory-empty", { member, path })
-        : createMessage("hdfs/start.directory-unmounted", { member, path, mount }),
+        ? createWarning("hdfs/start.directory-empty", ["start-fails unchecked"], { member, path })
+        : createWarning("hdfs/start.directory-unmounted", ["start-fails unchecked"], { member, path, mount }),
     ),
   };
 }

@@ -1,4 +1,4 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { PartitionMove, BrokerCapacity, PartitionPlacement } from "./placement-model";
 
 export const listAddedReplicas = ({ replicas, to }: PartitionMove): readonly number[] =>
@@ -16,27 +16,28 @@ export function describePartitionMoves(
   partitions: readonly PartitionPlacement[],
   brokers: readonly BrokerCapacity[],
   bytesPerSecond: number,
-): readonly Message[] {
+): readonly Warning[] {
   const moved = new Map(moves.map((move) => [`${move.topic}-${move.index}`, move.to]));
   const after = partitions.map((one) => ({ ...one, replicas: moved.get(`${one.topic}-${one.index}`) ?? one.replicas }));
   const count = moves.filter((move) => listAddedReplicas(move).length > 0).length;
   const bytes = sumBytesToCopy(moves);
   const atLeastMs = 1000 * Math.max(1, Math.ceil(computeMaxTransferBytes(moves) / bytesPerSecond));
-  const describeSpread = (what: "replicas" | "leaders", getAmount: AmountGetter): Message => {
+  const describeSpread = (what: "replicas" | "leaders", getAmount: AmountGetter): Warning => {
     const params = { what: `kafka/balance.${what}`, ...computeRanges(partitions, after, brokers, getAmount) };
-    return createMessage("kafka/warning.spread", params);
+    return createWarning("kafka/warning.spread", [], params);
   };
   return [
     count === 0
-      ? createMessage("kafka/warning.nothing-copied", { count: moves.length })
-      : createMessage("kafka/warning.copies", { count, bytes, bytesPerSecond, atLeastMs }),
+      ? createWarning("kafka/warning.nothing-copied", [], { count: moves.length })
+      : createWarning("kafka/warning.copies", [], { count, bytes, bytesPerSecond, atLeastMs }),
     describeSpread("replicas", () => 1),
     describeSpread("leaders", (_partition, at) => (at === 0 ? 1 : 0)),
     ...(bytes === 0
       ? []
       : [
-          createMessage(
+          createWarning(
             "kafka/warning.spread-bytes",
+            [],
             computeRanges(partitions, after, brokers, (one) => one.bytes),
           ),
         ]),
@@ -82,7 +83,7 @@ function computeRanges(
 export function describeStockReassignmentCost(
   partitions: readonly PartitionPlacement[],
   brokers: readonly number[],
-): Message {
+): Warning {
   const among = new Set(brokers);
   let [replicas, bytes] = [0, 0];
   for (const one of partitions) {
@@ -90,5 +91,5 @@ export function describeStockReassignmentCost(
     replicas += moved;
     bytes += moved * one.bytes;
   }
-  return createMessage("kafka/warning.own-tool", { replicas: Math.round(replicas), bytes: Math.round(bytes) });
+  return createWarning("kafka/warning.own-tool", [], { replicas: Math.round(replicas), bytes: Math.round(bytes) });
 }

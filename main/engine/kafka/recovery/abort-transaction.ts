@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { buildKafkaRequest } from "../settings";
@@ -47,8 +48,8 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
       warnings: hanging.flatMap(({ partition, name, groups }) => [
         ...(groups.length === 0
           ? []
-          : [createMessage("kafka/warning.groups-wait", { partition, groups: formatTruncatedList(groups) })]),
-        createMessage("kafka/warning.producer-may-write", { partition, name }),
+          : [createWarning("kafka/warning.groups-wait", [], { partition, groups: formatTruncatedList(groups) })]),
+        createWarning("kafka/warning.producer-may-write", ["work-ended now"], { partition, name }),
       ]),
       assumptions: [
         conditions.serves(leader.member),

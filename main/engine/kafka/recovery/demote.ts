@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { listPartitionPlacements, formatReplicaPlacement } from "../placement/placement";
@@ -39,7 +40,12 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     const stays =
       alone.length === 0
         ? []
-        : [createMessage("kafka/warning.leads-alone", { member, ...summarizePartitionCountAndNames(alone) })];
+        : [
+            createWarning("kafka/warning.leads-alone", ["some-clients-refused on-failure"], {
+              member,
+              ...summarizePartitionCountAndNames(alone),
+            }),
+          ];
     const all = planBrokerDemotion(snapshot.partitions, server.nodeId);
     if (all.length === 0) return { ...emptyRecoveryPlan, blockers: stays };
     const moves = all.filter(({ replicas, to }) => replicas[0] !== to[0]);
@@ -59,7 +65,7 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
           );
     return {
       ...plan,
-      warnings: [...plan.warnings, ...stays, createMessage("kafka/warning.demoted", { member })],
+      warnings: [...plan.warnings, ...stays, createWarning("kafka/warning.demoted", [], { member })],
       goal: [
         ...plan.goal,
         conditions.handedOver({ member, count: all.length, placement: formatReplicaPlacement(all) }),

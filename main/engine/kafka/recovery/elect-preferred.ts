@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { formatTruncatedList } from "../name-lists";
@@ -31,7 +32,7 @@ export const electPreferredLeaders: RecoveryAction<KafkaSnapshot> = {
     if (adminBroker === null) return emptyRecoveryPlan;
     return {
       steps: [buildPreferredElectionStep(adminBroker, listNonPreferredLeaders(snapshot))],
-      warnings: [createMessage("kafka/warning.leaders-change")],
+      warnings: [createWarning("kafka/warning.leaders-change", ["some-clients-refused during-run"])],
       assumptions: [conditions.serves(adminBroker.member)],
       goal: [conditions.preferredLead()],
     };

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import type { OfflinePartition } from "../offline";
@@ -67,15 +68,21 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
       warnings: [
         ...holders
           .filter((member) => (findServer(snapshot, member)?.memberState.kind ?? "unseen") === "unseen")
-          .map((member) => createMessage("kafka/warning.holder-unseen", { member })),
+          .map((member) => createWarning("kafka/warning.holder-unseen", [], { member })),
         ...loss.warnings,
         ...(elected.some(({ topic }) => topic.startsWith("__"))
-          ? [createMessage("kafka/warning.internal-topics")]
+          ? [createWarning("kafka/warning.internal-topics", ["data-lost now"])]
           : []),
-        createMessage("kafka/warning.start-instead", { members: holders.join(", ") }),
+        createWarning("kafka/warning.start-instead", ["data-lost now"], { members: holders.join(", ") }),
         ...(left.length === 0
           ? []
-          : [createMessage("kafka/warning.stay-offline", summarizePartitionCountAndNames(left))]),
+          : [
+              createWarning(
+                "kafka/warning.stay-offline",
+                ["some-clients-refused now"],
+                summarizePartitionCountAndNames(left),
+              ),
+            ]),
       ],
       assumptions,
       goal: [conditions.online(params)],
@@ -131,7 +138,7 @@ function assessDataLoss(elected: readonly OfflinePartition[]): PlannedSteps {
       warnings:
         shorter.length === 0
           ? []
-          : [createMessage("kafka/warning.shorter-copy", summarizePartitionCountAndNames(shorter))],
+          : [createWarning("kafka/warning.shorter-copy", ["data-lost now"], summarizePartitionCountAndNames(shorter))],
     },
   );
 }

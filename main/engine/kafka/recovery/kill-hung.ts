@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { planMemberFencing } from "../../shared/safety/fencing";
 import { getHungPid, buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { getPartitionCounts, type KafkaServer, type KafkaSnapshot } from "../snapshot";
@@ -25,7 +26,9 @@ export const killHungServer = defineMemberAction<KafkaSnapshot, KafkaServer>({
     const isNeeded =
       getPartitionCounts(snapshot, server.nodeId).dependent > 0 ||
       checks.majorityWithout(snapshot, { member: target }) !== null;
-    const needed = isNeeded ? [createMessage("kafka/warning.is-needed", { member: target })] : [];
+    const needed = isNeeded
+      ? [createWarning("kafka/warning.is-needed", ["some-clients-refused now"], { member: target })]
+      : [];
     return mergePartialRecoveryPlans(
       { warnings: needed, assumptions: buildRolesUnchangedConditions("kafka", [server]) },
       planMemberFencing("kafka", server),

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryOptionValues } from "../../../../contract/model/recovery";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
@@ -51,7 +52,10 @@ export const drainBroker: RecoveryAction<KafkaSnapshot> = {
     if (server === null) return emptyRecoveryPlan;
     const spread: MovePlanner = (partitions, brokers) => planBrokerDrain(partitions, brokers, server.nodeId);
     const plan = buildPlan(snapshot, spread, options, server);
-    return { ...plan, warnings: [...plan.warnings, createMessage("kafka/warning.may-get-new", { member: target })] };
+    return {
+      ...plan,
+      warnings: [...plan.warnings, createWarning("kafka/warning.may-get-new", [], { member: target })],
+    };
   },
 };
 
@@ -175,6 +179,8 @@ function buildPlan(
   const remaining = brokers.map(({ id }) => id).filter((id) => id !== leaving?.nodeId);
   const plan = buildReassignmentPlan(snapshot, adminBroker, moves, partitions, brokers, complete, options);
   const more =
-    moves.length < maxPartitionMovesPerRun ? [] : [createMessage("kafka/warning.more-moves", { count: moves.length })];
+    moves.length < maxPartitionMovesPerRun
+      ? []
+      : [createWarning("kafka/warning.more-moves", [], { count: moves.length })];
   return { ...plan, warnings: [...plan.warnings, describeStockReassignmentCost(partitions, remaining), ...more] };
 }

@@ -1,4 +1,4 @@
-import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { listControllers, type KafkaSnapshot, type KafkaServer, isControllerConfirmedByZooKeeper } from "../snapshot";
 import { checks, conditions } from "./conditions";
@@ -40,8 +40,10 @@ export const restartServer = createRestartAction<KafkaSnapshot, KafkaServer>({
     return {
       ...mergePartialRecoveryPlans(lookUp === undefined ? {} : assessEmptiedBroker(snapshot, server, lookUp), {
         warnings: [
-          ...(isDown(memberState) ? [] : [createMessage("kafka/warning.leaders-move", { member })]),
-          ...(waits ? [createMessage("safety/start.waits-for-quorum", { member })] : []),
+          ...(isDown(memberState)
+            ? []
+            : [createWarning("kafka/warning.leaders-move", ["some-clients-refused during-run"], { member })]),
+          ...(waits ? [createWarning("safety/start.waits-for-quorum", [], { member })] : []),
         ],
         assumptions: buildRolesUnchangedConditions("kafka", snapshot.servers),
       }),

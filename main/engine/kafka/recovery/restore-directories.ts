@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Step } from "../../api/recovery";
 import { listMemberStopStartBlockers, buildRolesUnchangedConditions } from "../../shared/process/member-process";
 import { listFailedLogDirectories, listLostReplicas } from "../directories";
@@ -58,13 +59,13 @@ export const restoreLogDirectories = defineMemberAction<KafkaSnapshot, KafkaServ
         ...(lost.length === 0
           ? []
           : [
-              createMessage("kafka/warning.copies-lost", {
+              createWarning("kafka/warning.copies-lost", [], {
                 member,
                 count: lost.length,
                 partitions: formatTruncatedList(lost),
               }),
             ]),
-        createMessage("kafka/warning.leaders-move", { member }),
+        createWarning("kafka/warning.leaders-move", ["some-clients-refused during-run"], { member }),
       ],
       assumptions: buildRolesUnchangedConditions("kafka", snapshot.servers),
       goal: [conditions.serves(member), works],

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Condition, Step } from "../../api/recovery";
 import {
   listMemberStopStartBlockers,
@@ -64,13 +65,18 @@ function describeWhole(snapshot: KafkaSnapshot): PartialRecoveryPlan {
   const leftOut =
     unwatched.length === 0
       ? []
-      : [createMessage("kafka/warning.unwatched", { members: formatTruncatedList(unwatched) })];
+      : [createWarning("kafka/warning.unwatched", [], { members: formatTruncatedList(unwatched) })];
   // End with a preferred leader election only in KRaft mode. In ZooKeeper mode the request must go to the controller,
   // which is unknown until the restarts finish.
   const elects = !usesZooKeeper(snapshot);
   return {
     steps: elects ? [buildPreferredElectionStep(adminBroker, null)] : [],
-    warnings: [...leftOut, createMessage(elects ? "kafka/warning.each-moves" : "kafka/warning.elect-afterwards")],
+    warnings: [
+      ...leftOut,
+      createWarning(elects ? "kafka/warning.each-moves" : "kafka/warning.elect-afterwards", [
+        "some-clients-refused during-run",
+      ]),
+    ],
     assumptions: buildRolesUnchangedConditions("kafka", snapshot.servers),
     goal: [
       ...snapshot.servers.map(({ member }) => conditions.serves(member)),

@@ -1,4 +1,4 @@
-import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { createStopClusterAction, putLast } from "../../shared/plans/stop-cluster";
 import { listControllers, type KafkaServer, type KafkaSnapshot } from "../snapshot";
 import { kafkaStartStopStepBuilders } from "./steps";
@@ -24,6 +24,6 @@ export const stopCluster = createStopClusterAction<KafkaSnapshot, KafkaServer>({
   },
   prepare: (snapshot) =>
     listControllers(snapshot).filter(({ memberConfig }) => memberConfig.settings.isBroker).length > 1
-      ? { warnings: [createMessage("platform/warning.combined-brokers")] }
+      ? { warnings: [createWarning("platform/warning.combined-brokers", [])] }
       : {},
 });

@@ -1,6 +1,7 @@
 // The controller gives a partition back to its last in-sync replica whatever that broker now holds, and the other
 // replicas then truncate their logs to match.
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup } from "../../api/recovery";
 import type { StartFacts } from "../../api/safety";
@@ -58,7 +59,9 @@ export function assessEmptiedBroker(
   const directories = listLogDirectories(snapshot, server, lookUp);
   if (directories === null) {
     const mayLead = snapshot.layout === null || listLostLastCopies(snapshot, server, []).length > 0;
-    return { warnings: mayLead ? [createMessage("safety/start.data-unread", { member })] : [] };
+    return {
+      warnings: mayLead ? [createWarning("safety/start.data-unread", ["start-fails unchecked"], { member })] : [],
+    };
   }
   if (snapshot.layout === null && directories.some(isUnused))
     return stateEffect("possible-loss", createMessage("kafka/warning.may-lead-empty", { member }));

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup } from "../../api/recovery";
 import {
@@ -69,7 +70,7 @@ export function inspectKafkaConfiguration(
     {
       warnings:
         rack && configuredRack && rack !== configuredRack
-          ? [createMessage("kafka/warning.rack-changes", { member, rack, configuredRack })]
+          ? [createWarning("kafka/warning.rack-changes", [], { member, rack, configuredRack })]
           : [],
     },
   );
@@ -125,9 +126,9 @@ function inspectDirectory(
     hasEntry(listDirectory(server, lookUp, path), /^lost\+found$/) === true;
   const faults = [
     ...(isUnformatted && !memberConfig.settings.usesZooKeeper
-      ? [createMessage("kafka/directory-unformatted", { member, path })]
+      ? [createWarning("kafka/directory-unformatted", ["start-fails now"], { member, path })]
       : []),
-    ...(hasLostFound ? [createMessage("kafka/lost-found", { member, path })] : []),
+    ...(hasLostFound ? [createWarning("kafka/lost-found", ["start-fails now"], { member, path })] : []),
   ];
   const servedIds = snapshot.servers.flatMap(({ served }) =>
     served.kind === "value" && served.value.clusterId !== "" ? served.value.clusterId : [],

@@ -1,4 +1,5 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { RecoveryOption } from "../../../../contract/model/recovery";
 import { quoteMysqlString } from "../../../probe/parse/mysql-quote";
 import { mergePartialRecoveryPlans, stateLostProtection, type PartialRecoveryPlan } from "../../api/plan-parts";
@@ -66,9 +67,16 @@ function planPurge(
     undo: declareIrreversible("mysql/no-undo.purged", member),
   });
   const breaksRestore = selectPurgeable(snapshot, server, files, backups).purgeable.length < purgeable.length;
-  const warnings: readonly Message[] = [
-    ...(backups.length === 0 ? [createMessage("mysql/warning.purge-without-backup")] : []),
-    ...(readerCount > 0 ? [createMessage("mysql/warning.purge-with-readers", { member, count: readerCount })] : []),
+  const warnings: readonly Warning[] = [
+    ...(backups.length === 0 ? [createWarning("mysql/warning.purge-without-backup", ["data-lost on-restore"])] : []),
+    ...(readerCount > 0
+      ? [
+          createWarning("mysql/warning.purge-with-readers", ["replication-stops unchecked"], {
+            member,
+            count: readerCount,
+          }),
+        ]
+      : []),
   ];
   return mergePartialRecoveryPlans(
     stateLostProtection(breaksRestore ? createMessage("mysql/warning.purge-breaks-restore") : null),

@@ -1,5 +1,6 @@
 // Galera and Group Replication without a quorum.
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import type { PlanLookup } from "../../api/recovery";
 import { planBootstrap, type BootstrapGroup } from "../../shared/start/cold-start/bootstrap";
@@ -73,7 +74,7 @@ export const continueWithoutLost = createContinueAction<MysqlSnapshot, MysqlServ
     if (clustering === "group" && survivors.some(cannotRename))
       return { blockers: [createMessage("mysql/force-group-by-hand")] };
     return mergePartialRecoveryPlans(
-      { warnings: [createMessage(`mysql/warning.forced.${clustering}`)] },
+      { warnings: [createWarning(`mysql/warning.forced.${clustering}`, ["data-lost eventually"])] },
       planBootstrap(describeBootstrap(snapshot, survivors, true, lookUp)),
     );
   },
@@ -118,5 +119,12 @@ export const fenceLostMember = createLostMemberFence<MysqlSnapshot, MysqlServer>
   planLock: (server) =>
     canWriteFence(server)
       ? { steps: [buildFenceStep(server, [])] }
-      : { warnings: [createMessage("mysql/warning.may-be-started", { member: server.member, node: server.node })] },
+      : {
+          warnings: [
+            createWarning("mysql/warning.may-be-started", ["data-lost on-restart"], {
+              member: server.member,
+              node: server.node,
+            }),
+          ],
+        },
 });

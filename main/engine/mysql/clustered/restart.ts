@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup, Step } from "../../api/recovery";
 import { defineMemberAction } from "../../shared/plans/member-action";
@@ -77,7 +78,11 @@ function planRestart(snapshot: MysqlSnapshot, server: MysqlServer, lookUp: PlanL
     steps: restoreReadOnly(snapshot, server),
     warnings:
       findSoleWriter(snapshot) === server
-        ? [createMessage(`mysql/warning.writer-restarts.${clustering ?? "group"}`, { member })]
+        ? [
+            createWarning(`mysql/warning.writer-restarts.${clustering ?? "group"}`, ["clients-refused during-run"], {
+              member,
+            }),
+          ]
         : [],
   });
 }

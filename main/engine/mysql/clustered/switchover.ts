@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { quoteMysqlString } from "../../../probe/parse/mysql-quote";
 import type { PartialRecoveryPlan } from "../../api/plan-parts";
 import type { Step } from "../../api/recovery";
@@ -86,7 +87,7 @@ function planWriterChange(writer: MysqlServer, target: MysqlServer): PartialReco
   };
   return {
     steps: [change(writer, true), change(target, false)],
-    warnings: [createMessage("mysql/warning.writer-not-saved")],
+    warnings: [createWarning("mysql/warning.writer-not-saved", ["clients-refused on-restart"])],
   };
 }
 

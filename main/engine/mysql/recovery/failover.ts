@@ -1,4 +1,5 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings, type Warning } from "../../../../contract/model/warning";
 import type { PlannedSteps, RecoveryAction, Step, PlanLookup } from "../../api/recovery";
 import type { FencingPlan } from "../../shared/safety/fencing";
 import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
@@ -141,11 +142,11 @@ function planFailover(
           const members = joinNames(listConnectedReplicas(snapshot, server));
           return members === ""
             ? []
-            : [createMessage("mysql/warning.still-connected", { members, primary: server.member })];
+            : [createWarning("mysql/warning.still-connected", [], { members, primary: server.member })];
         }),
         ...warnOfDisabledEvents(target),
         ...(last !== null && target.isInRing
-          ? [createMessage("mysql/warning.ends-ring", { member, primary: last.member })]
+          ? [createWarning("mysql/warning.ends-ring", [], { member, primary: last.member })]
           : []),
       ],
       assumptions: listRoleAssumptions(snapshot.servers),
@@ -173,8 +174,8 @@ function planFence(server: MysqlServer, skipsStopped: boolean): FencingPlan {
     return {
       ...plan,
       warnings: [
-        memberState.reason,
-        createMessage("mysql/warning.stops-working-primary", { primary: member }),
+        ...toWarnings([], memberState.reason),
+        createWarning("mysql/warning.stops-working-primary", ["clients-refused during-run"], { primary: member }),
         ...plan.warnings,
       ],
     };
@@ -232,8 +233,8 @@ function planApplyRelayLog(snapshot: MysqlSnapshot, target: RunningServer): Pick
 }
 
 /** A replica cannot tell which of the replicated events were enabled on the primary. */
-function warnOfDisabledEvents({ member, events }: RunningServer): readonly Message[] {
+function warnOfDisabledEvents({ member, events }: RunningServer): readonly Warning[] {
   if (events.kind !== "value") return warnOfFailedCheck("safety/check.events", member, events);
   const names = joinEventNames(events.value.filter(isDisabledByReplication));
-  return names === "" ? [] : [createMessage("mysql/warning.events-disabled", { member, events: names })];
+  return names === "" ? [] : [createWarning("mysql/warning.events-disabled", [], { member, events: names })];
 }

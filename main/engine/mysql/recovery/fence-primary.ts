@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { PlannedSteps } from "../../api/recovery";
 import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { canFence } from "../../shared/control/service";
@@ -56,8 +57,8 @@ function planFence(server: MysqlServer, successor: MysqlServer, preconditions: P
       ...(needsStop ? [buildFinalStopStep(server, preconditions)] : []),
     ],
     warnings: [
-      createMessage("mysql/warning.fences", { member, primary: successor.member }),
-      ...(canLock ? [] : [createMessage("mysql/warning.may-be-started", { member, node })]),
+      createWarning("mysql/warning.fences", ["data-lost eventually"], { member, primary: successor.member }),
+      ...(canLock ? [] : [createWarning("mysql/warning.may-be-started", ["data-lost on-restart"], { member, node })]),
     ],
     assumptions: [],
     goal: [conditions.stopped(member), ...(canLock ? [conditions.fenced(member)] : [])],

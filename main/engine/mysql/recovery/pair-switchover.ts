@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { enforceSafetyRules } from "../../shared/safety/enforce";
@@ -42,7 +43,12 @@ export function extendToWritablePair(switchover: RecoveryAction<MysqlSnapshot>):
       return mergePartialRecoveryPlans(
         {
           steps: [buildHoldStep(master, old)],
-          warnings: [createMessage("mysql/warning.becomes-standby", { member: old.member, primary: target })],
+          warnings: [
+            createWarning("mysql/warning.becomes-standby", ["some-clients-refused unchecked"], {
+              member: old.member,
+              primary: target,
+            }),
+          ],
         },
         {
           ...checked.plan(simulateStandby(snapshot, master), target, ...rest),

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings, type Warning } from "../../../../contract/model/warning";
 import type { Condition, Step } from "../../api/recovery";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../api/plan-parts";
 import { assessHaManagers } from "../../shared/safety/other-managers";
@@ -51,7 +52,7 @@ export function assessOtherManagers({ servers }: MysqlSnapshot): PartialRecovery
   });
   return mergePartialRecoveryPlans(
     assessHaManagers(hosts, { running: "mysql/warning.other-managers", unchecked: "mysql/warning.managers-not-seen" }),
-    { warnings: hosts.some(({ isUnread }) => isUnread) ? [createMessage("mysql/maxscale-not-read")] : [] },
+    { warnings: hosts.some(({ isUnread }) => isUnread) ? [createWarning("mysql/maxscale-not-read", [])] : [] },
   );
 }
 
@@ -112,7 +113,7 @@ function wasSchedulerOn({ lastState, remembered, bootOptions }: MysqlServer): bo
 }
 
 /** A certificate that was issued for a host name does not match the address that the replicas are given. */
-function warnOfCertificateName(target: RunningServer, moved: readonly RunningServer[]): Message | false {
+function warnOfCertificateName(target: RunningServer, moved: readonly RunningServer[]): Warning | false {
   const { peerHost: host } = target.memberConfig.settings;
   const verifying = moved.filter(({ memberState }) =>
     memberState.state.channels.some(
@@ -121,7 +122,11 @@ function warnOfCertificateName(target: RunningServer, moved: readonly RunningSer
     ),
   );
   const params = { member: target.member, host, members: joinNames(verifying) };
-  return isIpAddress(host) && verifying.length > 0 && createMessage("mysql/warning.certificate-name", params);
+  return (
+    isIpAddress(host) &&
+    verifying.length > 0 &&
+    createWarning("mysql/warning.certificate-name", ["replication-stops unchecked"], params)
+  );
 }
 
 const isIpAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
@@ -175,24 +180,22 @@ export function planPromotion(
   ];
   const statementLoggers = joinNames(listStatementLoggers(snapshot, target));
   const older = listOlderServers(snapshot, target);
-  const warnings: readonly (Message | false)[] = [
-    saveRole === null && createMessage("mysql/warning.starts-read-only", { member }),
-    leftBehind.length > 0 && createMessage("mysql/warning.not-repointed", { member, members: joinNames(leftBehind) }),
-    older.length > 0 && createMessage("mysql/warning.newer-version", { member, members: joinNames(older) }),
-    statementLoggers !== "" && createMessage("mysql/warning.logs-statements", { member, members: statementLoggers }),
+  const warnings: readonly (Warning | false)[] = [
+    saveRole === null && createWarning("mysql/warning.starts-read-only", ["clients-refused on-restart"], { member }),
+    leftBehind.length > 0 &&
+      createWarning("mysql/warning.not-repointed", ["replication-stops now"], {
+        member,
+        members: joinNames(leftBehind),
+      }),
+    older.length > 0 &&
+      createWarning("mysql/warning.newer-version", ["replication-stops now"], { member, members: joinNames(older) }),
+    statementLoggers !== "" &&
+      createWarning("mysql/warning.logs-statements", ["replication-stops now"], { member, members: statementLoggers }),
     warnOfCertificateName(target, moved),
-    ...leftBehind
-      .filter(isRunning)
-      .flatMap(
-        (replica) =>
-          describeBackupLock(replica) ??
-          (usesFilePositions(replica)
-            ? createMessage("mysql/position-not-proven", { member: replica.member, primary: member })
-            : checkUsesGtids(replica)) ??
-          (canFeed(target, replica)
-            ? []
-            : createMessage("mysql/needs-purged-logs", { member: replica.member, primary: member })),
-      ),
+    ...toWarnings(
+      ["replication-stops now"],
+      ...leftBehind.filter(isRunning).map((replica) => explainLeftBehind(replica, target)),
+    ),
     ...warnOfUncompared(target, old),
   ];
   return {
@@ -226,4 +229,13 @@ export function planPromotion(
       assessOtherManagers(snapshot),
     ),
   };
+}
+
+function explainLeftBehind(replica: RunningServer, target: RunningServer): Message | null {
+  const facts = { member: replica.member, primary: target.member };
+  const position = usesFilePositions(replica)
+    ? createMessage("mysql/position-not-proven", facts)
+    : checkUsesGtids(replica);
+  const purged = canFeed(target, replica) ? null : createMessage("mysql/needs-purged-logs", facts);
+  return describeBackupLock(replica) ?? position ?? purged;
 }

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { PlannedSteps, Step } from "../../api/recovery";
 import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/plans/rolling-restart";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
@@ -134,7 +135,7 @@ function planReplicaRestart(snapshot: MysqlSnapshot, server: MysqlServer): Parti
   return { steps: [restore], goal, warnings: warnOfWaitingCommits(snapshot, server) };
 }
 
-function warnOfWaitingCommits(snapshot: MysqlSnapshot, { status }: MysqlServer): readonly Message[] {
+function warnOfWaitingCommits(snapshot: MysqlSnapshot, { status }: MysqlServer): readonly Warning[] {
   const primary = findSolePrimary(snapshot);
   const settings = primary?.memberState.state.semiSyncSource;
   if (primary?.status.kind !== "value" || settings?.isEnabled !== true || !settings.waitsWithoutReplicas) return [];
@@ -142,7 +143,12 @@ function warnOfWaitingCommits(snapshot: MysqlSnapshot, { status }: MysqlServer):
   const isNeeded =
     isAcknowledging && primary.status.value.semiSyncSource?.replicaCount === settings.requiredReplicaCount;
   return isNeeded
-    ? [createMessage("mysql/warning.commits-will-wait", { member: primary.member, timeoutMs: settings.timeoutMs })]
+    ? [
+        createWarning("mysql/warning.commits-will-wait", ["clients-refused during-run"], {
+          member: primary.member,
+          timeoutMs: settings.timeoutMs,
+        }),
+      ]
     : [];
 }
 

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { PlannedSteps } from "../../api/recovery";
 import { stateEffect, stateLostProtection } from "../../api/plan-parts";
 import { isOptionOn } from "../readings/option-files";
@@ -79,7 +80,9 @@ export function planSourceSemiSync(target: RunningServer, old: MysqlServer | nul
   const wanted = inherited === null || inherited === "unknown" ? own : inherited;
   if (own === null || wanted?.isEnabled !== true) {
     const isLost = inherited === "unknown" ? acknowledges(target) : inherited !== null;
-    const warnings = isLost ? [createMessage("mysql/warning.becomes-asynchronous", { member })] : [];
+    const warnings = isLost
+      ? [createWarning("mysql/warning.becomes-asynchronous", ["data-lost on-failure"], { member })]
+      : [];
     return { values: getCurrentValues(state), warnings, goal: [] };
   }
   const count = wanted.requiredReplicaCount;

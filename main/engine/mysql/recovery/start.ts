@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { PlannedSteps, Step } from "../../api/recovery";
 import { listMemberStopStartBlockers } from "../../shared/process/member-process";
 import { createRestartAction } from "../../shared/plans/restart-action";
@@ -169,7 +170,12 @@ export function planResumeAsPrimary(
   return {
     steps: [...(needsSettings ? [writable] : []), ...replicas.map((replica) => buildReconnectStep(replica, server))],
     warnings: hasTooFew
-      ? [createMessage("mysql/warning.commits-will-wait", { member, timeoutMs: source?.timeoutMs ?? 0 })]
+      ? [
+          createWarning("mysql/warning.commits-will-wait", ["clients-refused during-run"], {
+            member,
+            timeoutMs: source?.timeoutMs ?? 0,
+          }),
+        ]
       : [],
     assumptions: [],
     goal: [
@@ -211,9 +217,11 @@ export const startReplica = createRestartAction<MysqlSnapshot, MysqlServer>({
       afterStart: mustRestore ? [buildMakeReadOnlyStep(server, findDialect(snapshot, server), [])] : [],
       warnings: [
         ...(findSolePrimary(snapshot) === null
-          ? [createMessage("mysql/warning.start-discards-relay-log", { member })]
+          ? [createWarning("mysql/warning.start-discards-relay-log", ["data-lost unchecked"], { member })]
           : []),
-        ...(willStartReadOnly(server) === false ? [createMessage("mysql/warning.starts-writable", { member })] : []),
+        ...(willStartReadOnly(server) === false
+          ? [createWarning("mysql/warning.starts-writable", ["data-lost eventually"], { member })]
+          : []),
       ],
       assumptions: [conditions.stopped(member)],
     };

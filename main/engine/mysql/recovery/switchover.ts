@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { quoteMysqlIdentifier, quoteMysqlString } from "../../../probe/parse/mysql-quote";
 import type { PlannedSteps, RollbackConditions, Step, Condition, PlanLookup } from "../../api/recovery";
 import { addPrerequisites } from "../../shared/control/prerequisites";
@@ -267,12 +268,14 @@ function planSwitchover(
       steps: steps.map((step, at) => (at === 0 ? { ...step, preconditions: ready } : step)),
       warnings: [
         ...(findSource(snapshot, old) === target && checks.replicates(snapshot, old) !== null
-          ? [createMessage("mysql/warning.ends-ring", { member: target.member, primary: old.member })]
+          ? [createWarning("mysql/warning.ends-ring", [], { member: target.member, primary: old.member })]
           : []),
         ...(old.isInRing && !target.isInRing
-          ? [createMessage("mysql/warning.leaves-pair", { member: target.member, primary: old.member })]
+          ? [createWarning("mysql/warning.leaves-pair", [], { member: target.member, primary: old.member })]
           : []),
-        ...(saveOldRole === null ? [createMessage("mysql/warning.role-not-saved", { member: old.member })] : []),
+        ...(saveOldRole === null
+          ? [createWarning("mysql/warning.role-not-saved", ["data-lost on-restart"], { member: old.member })]
+          : []),
         ...warnOfPrivilegedWriters(old),
       ],
       assumptions: listRoleAssumptions(snapshot.servers),
@@ -399,7 +402,7 @@ function planEventHandover({ events }: RunningServer, target: RunningServer): re
 export function warnOfPrivilegedWriters(
   { member, memberState, privileges }: RunningServer,
   on = member,
-): readonly Message[] {
+): readonly Warning[] {
   if (memberState.state.flavor !== "mariadb") return [];
   if (privileges.kind !== "value") return warnOfFailedCheck("safety/check.privileged-writers", member, privileges);
   const accounts = privileges.value
@@ -409,5 +412,10 @@ export function warnOfPrivilegedWriters(
     .map(({ user, host }) => `${user}@${host}`);
   return accounts.length === 0
     ? []
-    : [createMessage("mysql/warning.privileged-writers", { member: on, accounts: [...new Set(accounts)].join(", ") })];
+    : [
+        createWarning("mysql/warning.privileged-writers", ["data-lost eventually"], {
+          member: on,
+          accounts: [...new Set(accounts)].join(", "),
+        }),
+      ];
 }

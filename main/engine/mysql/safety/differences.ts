@@ -1,5 +1,8 @@
 // Compares a replica with its primary, only in the direction that would hurt clients after a promotion.
-import { type Message, createMessage } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
+import type { Shortfall } from "../../api/safety";
+import { toShortfalls } from "../../shared/safety/takeover";
 import { isLoopback } from "../../shared/network/loopback";
 import { type MysqlServer, type RunningServer, isRunning } from "../snapshot";
 import { type ServerVariables, listRelaxedDurability } from "../readings/server-state";
@@ -39,7 +42,7 @@ function getComparedValues(state: ServerVariables): Readonly<Partial<Record<stri
   };
 }
 
-export function listDifferences(replica: RunningServer, primary: MysqlServer): readonly Message[] {
+export function listDifferences(replica: RunningServer, primary: MysqlServer): readonly Shortfall[] {
   const {
     member,
     memberState: { state },
@@ -73,14 +76,17 @@ export function listDifferences(replica: RunningServer, primary: MysqlServer): r
     .join(", ");
   const accounts = listMissingAccounts(replica, primary)?.slice(0, maxShownAccounts).join(", ") ?? "";
   const locked = listLockedOutAccounts(replica, primary).slice(0, maxShownAccounts).join(", ");
-  return [
+  const weaker = [
     ...settings,
     losesSemiSync && createMessage("mysql/differs.semi-sync", { ...params, setting: "rpl_semi_sync" }),
     filters !== "" && createMessage("mysql/differs.binlog-filters", { member, filters, setting: "binlog_do_db" }),
+  ].filter((one) => one !== false);
+  const refusals = [
     accounts !== "" && createMessage("mysql/differs.accounts", { ...params, accounts, setting: "mysql.user" }),
     locked !== "" &&
       createMessage("mysql/differs.locked-accounts", { ...params, accounts: locked, setting: "account_locked" }),
   ].filter((one) => one !== false);
+  return [...toShortfalls("differs", ...weaker), ...toShortfalls("refuses-clients", ...refusals)];
 }
 
 const maxShownAccounts = 5;
@@ -111,11 +117,12 @@ function listLockedOutAccounts(replica: RunningServer, primary: MysqlServer): re
 }
 
 /** Says what could not be compared. */
-export function warnOfUncompared(replica: RunningServer, primary: MysqlServer | null): readonly Message[] {
+export function warnOfUncompared(replica: RunningServer, primary: MysqlServer | null): readonly Warning[] {
   const { member } = replica;
-  if (primary?.lastState == null) return [createMessage("mysql/warning.settings-not-compared", { member })];
+  if (primary?.lastState == null)
+    return [createWarning("mysql/warning.settings-not-compared", ["some-clients-refused unchecked"], { member })];
   return isRunning(primary) && listMissingAccounts(replica, primary) === null
-    ? [createMessage("mysql/warning.accounts-not-compared", { member })]
+    ? [createWarning("mysql/warning.accounts-not-compared", ["some-clients-refused unchecked"], { member })]
     : [];
 }
 

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import { assessMissingWrites } from "../../shared/safety/leader-replacement";
 import {
@@ -43,7 +44,7 @@ export function assessLoss(snapshot: MysqlSnapshot, target: RunningServer, other
   const canEndDelay = isRunning(other) && isDelayed(other) && other.memberState.state.flavor === "mysql";
   return mergePartialRecoveryPlans(
     assessMissingWrites({ message: createMessage("mysql/warning.lacks", { ...params, count }), bytes, count }),
-    { warnings: canEndDelay ? [createMessage("mysql/warning.delayed-has-more", { member: other.member })] : [] },
+    { warnings: canEndDelay ? [createWarning("mysql/warning.delayed-has-more", [], { member: other.member })] : [] },
   );
 }
 

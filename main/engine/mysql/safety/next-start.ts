@@ -1,5 +1,5 @@
 // The validator accepts options that are valid in themselves, but with which this server would lose its data, clients or replicas.
-import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../api/plan-parts";
 import type { PlanLookup } from "../../api/recovery";
 import { isLoopback } from "../../shared/network/loopback";
@@ -37,7 +37,8 @@ export function inspectMysqlConfiguration(
   const server = findServer(snapshot, member);
   const options = server === null ? null : lookUpOptions(server, lookUp);
   if (server === null || options === null) return {};
-  if (options === "unread") return { warnings: [createMessage("mysql/warning.options-unread", { member })] };
+  if (options === "unread")
+    return { warnings: [createWarning("mysql/warning.options-unread", ["start-fails unchecked"], { member })] };
   const data = checkDataDirectory(server, options, lookUp);
   if (!isRunning(server)) return data;
   const running = lookUp(

@@ -1,7 +1,7 @@
 import type { FindingCode } from "../../../../contract/model/health";
 import { type Message, type MessageCode, createMessage } from "../../../../contract/i18n/message";
 import type { Shortfall, ShortfallKind, TakeoverCandidate, TakeoverGroup } from "../../api/safety";
-import { isDisqualifying, toShortfalls } from "../../shared/safety/takeover";
+import { isDisqualifying } from "../../shared/safety/takeover";
 import { isLoopback } from "../../shared/network/loopback";
 import { type Gtids, abbreviateGtids, subtractGtids } from "../gtid";
 import {
@@ -62,7 +62,7 @@ export function listTakeoverGroups(snapshot: MysqlSnapshot): readonly TakeoverGr
         ...(primary === null
           ? listOutageShortfalls(snapshot, replica, leader)
           : listLinkShortfalls(snapshot, replica, primary)),
-        ...toShortfalls("differs", ...(leader === null ? [] : listDifferences(replica, leader))),
+        ...(leader === null ? [] : listDifferences(replica, leader)),
         ...classify("busy", describeBackupLock(replica)),
       ],
     ]),

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Condition } from "../../api/recovery";
 import {
   defineRecoveryConditions,
@@ -275,21 +276,21 @@ export function listDcsOutageBlockers(snapshot: PatroniSnapshot): readonly Messa
  * Warns if the target is the only synchronous replica. While it is stopped, commits block in strict mode and are
  * asynchronous otherwise.
  */
-export function listLastSyncStandbyWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
+export function listLastSyncStandbyWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Warning[] {
   const isOnlyOne =
     isSynchronousStandby(target) && listSynchronousStandbys(snapshot).every(({ name }) => name === target.name);
   if (snapshot.settings?.isSynchronous !== true || !isOnlyOne) return [];
   const code = snapshot.settings.isStrict
     ? "patroni/warning.commits-wait"
     : "patroni/warning.not-synchronous-meanwhile";
-  return [createMessage(code, { member: target.member })];
+  return [createWarning(code, ["clients-refused during-run"], { member: target.member })];
 }
 
 /**
  * Warns about lagging replicas, because they can delay the leader's shutdown during a switchover. PostgreSQL 15 waits
  * for each replica until it has received all WAL or has been silent for wal_sender_timeout.
  */
-export function listSlowShutdownWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
+export function listSlowShutdownWarnings(snapshot: PatroniSnapshot, target: string): readonly Warning[] {
   const allowedBytes = snapshot.settings?.allowedLagBytes ?? 0;
   const behind = snapshot.members.filter(
     (other) =>
@@ -297,15 +298,21 @@ export function listSlowShutdownWarnings(snapshot: PatroniSnapshot, target: stri
   );
   return behind.length === 0
     ? []
-    : [createMessage("patroni/warning.stop-waits", { members: behind.map(({ member }) => member).join(", ") })];
+    : [
+        createWarning("patroni/warning.stop-waits", ["clients-refused during-run"], {
+          members: behind.map(({ member }) => member).join(", "),
+        }),
+      ];
 }
 
 /**
  * Returns a warning if Patroni is paused. If the target then fails to become leader, Patroni does not promote another
  * member instead.
  */
-export function listPatroniPausedWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
-  return isPaused(snapshot) ? [createMessage("patroni/warning.paused-meanwhile", { member: target })] : [];
+export function listPatroniPausedWarnings(snapshot: PatroniSnapshot, target: string): readonly Warning[] {
+  return isPaused(snapshot)
+    ? [createWarning("patroni/warning.paused-meanwhile", ["clients-refused on-failure"], { member: target })]
+    : [];
 }
 
 /**

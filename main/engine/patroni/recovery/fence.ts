@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Step } from "../../api/recovery";
 import { forbidRollback, listMemberStopStartBlockers, getHungPid } from "../../shared/process/member-process";
 import { findContainer } from "../../shared/control/container";
@@ -41,7 +42,7 @@ export const fenceOldLeader = defineMemberAction<PatroniSnapshot, PatroniMember>
       // Kill PostgreSQL before Patroni. When a service manager stops Patroni, it may resume all frozen processes of the
       // service, including PostgreSQL.
       steps: [kill, ...buildKillPatroniSteps(target)],
-      warnings: [createMessage("patroni/warning.fenced", { member, leader })],
+      warnings: [createWarning("patroni/warning.fenced", ["data-lost eventually"], { member, leader })],
       assumptions: [...kill.preconditions, conditions.takesWrites(leader)],
       goal: [conditions.leads(leader), conditions.takesNoWrites(member), conditions.stopped(member)],
     };

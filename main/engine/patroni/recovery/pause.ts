@@ -1,4 +1,5 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import {
@@ -51,7 +52,9 @@ function createPauseAction(action: string, paused: boolean): Omit<RecoveryAction
       const after = paused ? conditions.paused() : conditions.notPaused();
       return {
         steps: [buildPauseStep(apiMember, paused)],
-        warnings: paused ? [createMessage("patroni/warning.no-failover")] : listResumeWarnings(snapshot),
+        warnings: paused
+          ? [createWarning("patroni/warning.no-failover", ["clients-refused on-failure"])]
+          : listResumeWarnings(snapshot),
         assumptions: listUnchangedTopologyPreconditions(snapshot),
         goal: [after],
       };
@@ -64,7 +67,8 @@ function chooseApiMember(snapshot: PatroniSnapshot): RespondingMember | null {
 }
 
 /** Warns about the promotion or demotion that Patroni will perform as soon as it is resumed. */
-function listResumeWarnings(snapshot: PatroniSnapshot): readonly Message[] {
-  if (listWritableMembers(snapshot).length > 1) return [createMessage("patroni/warning.resume-demotes")];
-  return findSoleLeader(snapshot) === null ? [createMessage("patroni/warning.resume-promotes")] : [];
+function listResumeWarnings(snapshot: PatroniSnapshot): readonly Warning[] {
+  if (listWritableMembers(snapshot).length > 1)
+    return [createWarning("patroni/warning.resume-demotes", ["data-lost now"])];
+  return findSoleLeader(snapshot) === null ? [createWarning("patroni/warning.resume-promotes", [])] : [];
 }

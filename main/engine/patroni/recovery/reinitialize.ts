@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { listRespondingMembers, findSoleLeader, type RespondingMember, type PatroniSnapshot } from "../snapshot";
@@ -59,7 +60,11 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
       warnings: [
         ...listLastSyncStandbyWarnings(snapshot, target),
         ...(isLastCandidate
-          ? [createMessage("patroni/warning.no-candidate-meanwhile", { leader: leader.member })]
+          ? [
+              createWarning("patroni/warning.no-candidate-meanwhile", ["clients-refused on-failure"], {
+                leader: leader.member,
+              }),
+            ]
           : []),
       ],
       assumptions: listUnchangedTopologyPreconditions(snapshot),

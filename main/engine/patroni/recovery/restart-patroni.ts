@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Condition, HostPrerequisite } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
 import { addPrerequisites } from "../../shared/control/prerequisites";
@@ -52,11 +53,13 @@ export const restartPatroni = createRestartAction<PatroniSnapshot, PatroniMember
         // Warn that PostgreSQL stops together with Patroni. This does not apply while Patroni is paused.
         ...(isRunning && !isPaused(snapshot)
           ? [
-              createMessage("patroni/warning.server-stops-too", { member }),
+              createWarning("patroni/warning.server-stops-too", ["some-clients-refused during-run"], { member }),
               ...listLastSyncStandbyWarnings(snapshot, target),
             ]
           : []),
-        ...(mayHaveDiverged ? [createMessage("patroni/warning.may-not-follow", { member })] : []),
+        ...(mayHaveDiverged
+          ? [createWarning("patroni/warning.may-not-follow", ["replication-stops unchecked"], { member })]
+          : []),
       ],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: goalConditions,
@@ -105,7 +108,9 @@ export const demoteSecondPrimary = defineMemberAction<PatroniSnapshot, PatroniMe
           listDemotionPrerequisites(target, survivingPrimary),
         ),
       ],
-      warnings: [createMessage("patroni/warning.may-not-follow", { member: targetName })],
+      warnings: [
+        createWarning("patroni/warning.may-not-follow", ["replication-stops unchecked"], { member: targetName }),
+      ],
       assumptions: [...listUnchangedTopologyPreconditions(snapshot), conditions.takesWrites(targetName), ...safe],
       goal: [conditions.leads(survivingPrimary.member), conditions.takesNoWrites(targetName)],
     });

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { listRespondingMembers, isPaused, findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
@@ -55,11 +56,13 @@ export const restartPostgresAction: RecoveryAction<PatroniSnapshot> = {
       steps: [addPrerequisites(buildRestartServerStep(target, recoveredConditions), listServerStartChecks(target))],
       warnings: isLeader
         ? [
-            createMessage("patroni/warning.writes-stop", { leader: targetName }),
+            createWarning("patroni/warning.writes-stop", ["clients-refused during-run"], { leader: targetName }),
             ...listSlowShutdownWarnings(snapshot, targetName),
             isPaused(snapshot)
-              ? createMessage("patroni/warning.paused-meanwhile", { member: targetName })
-              : createMessage("patroni/warning.restart-may-fail-over"),
+              ? createWarning("patroni/warning.paused-meanwhile", ["clients-refused on-failure"], {
+                  member: targetName,
+                })
+              : createWarning("patroni/warning.restart-may-fail-over", []),
           ]
         : listLastSyncStandbyWarnings(snapshot, target),
       assumptions: listUnchangedTopologyPreconditions(snapshot),

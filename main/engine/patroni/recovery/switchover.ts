@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { listLogicalSlotWarnings, listUnloggedTableWarnings } from "../../shared/postgresql-server/not-replicated";
 import {
   findSoleLeader,
@@ -69,12 +70,17 @@ export const switchoverAction = defineMemberAction<PatroniSnapshot, PatroniMembe
     return {
       steps: buildSwitchoverSteps(leader, target),
       warnings: [
-        createMessage("patroni/warning.writes-stop", { leader: leader.member }),
+        createWarning("patroni/warning.writes-stop", ["clients-refused during-run"], { leader: leader.member }),
         // Warn that a network failure during the switchover can lose commits. This does not apply in synchronous mode,
         // in which the candidate already has every acknowledged commit.
         ...(snapshot.settings?.isSynchronous === true
           ? []
-          : [createMessage("patroni/warning.link-may-break", { member: target.member, leader: leader.member })]),
+          : [
+              createWarning("patroni/warning.link-may-break", ["data-lost on-failure"], {
+                member: target.member,
+                leader: leader.member,
+              }),
+            ]),
         ...listSlowShutdownWarnings(snapshot, target.member),
         ...listPatroniPausedWarnings(snapshot, target.member),
         ...listScheduleWarnings(snapshot),
@@ -95,11 +101,11 @@ export const switchoverAction = defineMemberAction<PatroniSnapshot, PatroniMembe
 });
 
 /** Warns that this switchover cancels an already scheduled one, because Patroni stores only one switchover request. */
-function listScheduleWarnings({ view }: PatroniSnapshot): readonly Message[] {
+function listScheduleWarnings({ view }: PatroniSnapshot): readonly Warning[] {
   const planned = view?.scheduledSwitchover ?? null;
   return planned === null
     ? []
-    : [createMessage("patroni/warning.scheduled-is-dropped", { at: Date.parse(planned.at) })];
+    : [createWarning("patroni/warning.scheduled-is-dropped", [], { at: Date.parse(planned.at) })];
 }
 
 function listWayBackBlockers(snapshot: PatroniSnapshot, successors: readonly string[]): readonly Message[] {

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
@@ -50,7 +51,9 @@ function createSynchronousModeAction(action: string, shouldEnable: boolean): Rec
       if (leader === null || snapshot.settings === null) return emptyRecoveryPlan;
       return {
         steps: [buildSynchronousModeStep(leader, shouldEnable, snapshot.settings.synchronousMode)],
-        warnings: [createMessage(shouldEnable ? "patroni/warning.commits-slower" : "patroni/warning.commits-alone")],
+        warnings: [
+          createWarning(shouldEnable ? "patroni/warning.commits-slower" : "patroni/warning.commits-alone", []),
+        ],
         assumptions: listUnchangedTopologyPreconditions(snapshot),
         goal: [shouldEnable ? conditions.synchronous() : conditions.asynchronous()],
       };

@@ -1,6 +1,7 @@
 // Patroni 3.0 accepts a request first and checks the candidate only as the leader steps down, against a position that is up to
 // `loop_wait` seconds old. Without a leader it checks almost nothing. Evenkeel therefore checks in advance.
 import { type Message, type MessageCode, createMessage } from "../../../../contract/i18n/message";
+import type { Warning } from "../../../../contract/model/warning";
 import type { FindingCode } from "../../../../contract/model/health";
 import type { Shortfall, ShortfallKind, TakeoverGroup } from "../../api/safety";
 import { type ServerSetup, compareSuccessor, listComparisonWarnings } from "../../shared/postgresql-server/successor";
@@ -107,7 +108,7 @@ function listMemberShortfalls(
   ];
 }
 
-export function listSuccessorWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
+export function listSuccessorWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Warning[] {
   return listComparisonWarnings(
     "patroni",
     findLeaderSetup(snapshot),

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import type { ReplicationSlot } from "../../shared/postgresql-server/probes";
 import { findSolePrimary, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
@@ -50,7 +51,12 @@ export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
       warnings:
         undetermined.length === 0 || slot.kind === "logical"
           ? []
-          : [createMessage("postgresql/warning.slot-may-be-of", { slot: slot.name, members: undetermined.join(", ") })],
+          : [
+              createWarning("postgresql/warning.slot-may-be-of", ["replication-stops unchecked"], {
+                slot: slot.name,
+                members: undetermined.join(", "),
+              }),
+            ],
       assumptions: [
         ...listUnchangedTopologyPreconditions(snapshot),
         conditions.slot({ member, slot: slot.name }),

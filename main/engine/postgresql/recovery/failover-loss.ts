@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import type { PlanLookup } from "../../api/recovery";
 import { waitsForStandbys } from "../../shared/postgresql-server/parameters";
@@ -55,7 +56,11 @@ export function planAgainstLoss(
   const unsentWrites = mergePartialRecoveryPlans(
     assessMissedTimeline(target, failedPrimary),
     salvage === null ? loss : planLogSalvage({ leader: failedPrimary.member, successor: member, loss, salvage }),
-    { warnings: left.map((one) => createMessage("postgresql/warning.repoint-later", { member: one.member })) },
+    {
+      warnings: left.map((one) =>
+        createWarning("postgresql/warning.repoint-later", ["replication-stops now"], { member: one.member }),
+      ),
+    },
     assessHiddenWal(snapshot, target, failedPrimary),
     warnAboutUnreachableReplicas("postgresql", member, listStoppedStandbys(snapshot, failedPrimary)),
   );
@@ -143,7 +148,7 @@ function assessHiddenWal(
   );
   if (hiding.length === 0) return {};
   const params = { member: target.member, members: joinServerNames(hiding) };
-  const warnings = [createMessage("postgresql/warning.wal-not-reported", params)];
+  const warnings = [createWarning("postgresql/warning.wal-not-reported", ["data-lost unchecked"], params)];
   return findSyncStandbyNames(failedPrimary) === "" ? { warnings } : stateEffect("possible-loss", ...warnings);
 }
 

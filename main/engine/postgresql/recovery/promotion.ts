@@ -1,4 +1,4 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings, type Warning } from "../../../../contract/model/warning";
 import type { PlannedSteps, Step } from "../../api/recovery";
 import {
   isDelayedStandby,
@@ -40,8 +40,10 @@ export function planStandbyRepoint(
     (hasReadableConninfo(source) && !isPausedOrDelayed(source) && !diverged.includes(source));
   const cascading = others.filter((server) => isCascadingStandby(snapshot, server, canBeUpstream));
   // Version 12 is repointed by a restart, which a broken configuration would turn into a stop.
-  const listRestartBlockers = (server: PostgresServerSnapshot): readonly Message[] =>
-    isMajorVersionBelow(server, 13) ? listKnownConfigurationErrors("postgresql", server) : [];
+  const listRestartBlockers = (server: PostgresServerSnapshot): readonly Warning[] =>
+    isMajorVersionBelow(server, 13)
+      ? toWarnings(["start-fails on-restart"], ...listKnownConfigurationErrors("postgresql", server))
+      : [];
   const moved = others.filter(
     (server) => !cascading.includes(server) && hasReadableConninfo(server) && listRestartBlockers(server).length === 0,
   );
@@ -61,8 +63,11 @@ export function planStandbyRepoint(
     warnings: [
       ...stranded.flatMap((server) =>
         hasReadableConninfo(server)
-          ? [createMessage("postgresql/warning.left-behind", { member: server.member }), ...listRestartBlockers(server)]
-          : [createMessage("postgresql/warning.not-repointed", { member: server.member })],
+          ? [
+              createWarning("postgresql/warning.left-behind", ["replication-stops now"], { member: server.member }),
+              ...listRestartBlockers(server),
+            ]
+          : [createWarning("postgresql/warning.not-repointed", ["replication-stops now"], { member: server.member })],
       ),
       ...moved.flatMap((other) => listDelayedStandbyWarnings(other, target)),
     ],
@@ -77,12 +82,13 @@ export function planStandbyRepoint(
 export function listDelayedStandbyWarnings(
   standby: PostgresServerSnapshot,
   primary: PostgresServerSnapshot,
-): readonly Message[] {
+): readonly Warning[] {
   if (!isPausedOrDelayed(standby)) return [];
   const params = { member: standby.member, primary: primary.member };
   return [
-    createMessage(
+    createWarning(
       isDelayedStandby(standby) ? "postgresql/warning.delayed-follower" : "postgresql/warning.paused-follower",
+      [],
       params,
     ),
   ];

@@ -1,4 +1,4 @@
-import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { createRollingRestartAction, planRollingRestartPerMember } from "../../shared/plans/rolling-restart";
 import { getSyncStandbyCommitRequirement } from "../commits";
 import { findSolePrimary, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
@@ -22,6 +22,6 @@ export const rollingRestart = createRollingRestartAction<PostgresClusterSnapshot
   describeWhole: (snapshot) => {
     const primary = findSolePrimary(snapshot);
     if (primary === null || getSyncStandbyCommitRequirement(primary.memberState.state) === null) return {};
-    return { warnings: [createMessage("postgresql/warning.commits-may-wait")] };
+    return { warnings: [createWarning("postgresql/warning.commits-may-wait", ["clients-refused during-run"])] };
   },
 });

@@ -1,4 +1,4 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { warnOfFailedCheck } from "../../shared/safety/failed-check";
@@ -19,7 +19,7 @@ export function warnOfUnlimitedSlots(
   };
 }
 
-function listSlotWarnings(server: PostgresServerSnapshot, steps: readonly Step[]): readonly Message[] {
+function listSlotWarnings(server: PostgresServerSnapshot, steps: readonly Step[]): readonly Warning[] {
   const { member, parameters } = server;
   const slots = steps
     .map(({ title }) => title)
@@ -30,5 +30,5 @@ function listSlotWarnings(server: PostgresServerSnapshot, steps: readonly Step[]
   const hasSetting = !isMajorVersionBelow(server, 13);
   if (hasSetting && parameters.value["max_slot_wal_keep_size"] !== "-1") return [];
   const code = hasSetting ? "postgresql/warning.slot-unlimited" : "postgresql/warning.slot-unlimitable";
-  return [createMessage(code, { member, slots: slots.join(", ") })];
+  return [createWarning(code, ["clients-refused eventually"], { member, slots: slots.join(", ") })];
 }

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import {
   listPrimaries,
   getReceivedWalPosition,
@@ -80,8 +81,8 @@ export const startPrimary = defineMemberAction<PostgresClusterSnapshot, Postgres
         ],
         warnings: [
           target.controlFile.kind === "value" && target.controlFile.value.isShutDown
-            ? createMessage("postgresql/warning.was-shut-down", { primary: member })
-            : createMessage("postgresql/warning.recovers-first", { primary: member }),
+            ? createWarning("postgresql/warning.was-shut-down", [], { primary: member })
+            : createWarning("postgresql/warning.recovers-first", [], { primary: member }),
           ...commits.warnings,
         ],
         assumptions: [...listUnchangedTopologyPreconditions(snapshot), ...startPreconditions],

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import {
   hasStandbySignalFile,
   type PostgresClusterSnapshot,
@@ -44,7 +45,9 @@ export const startStandby = defineMemberAction<PostgresClusterSnapshot, Postgres
           isStandby,
         ),
       ],
-      warnings: [createMessage("postgresql/warning.may-lag", { member: target.member })],
+      warnings: [
+        createWarning("postgresql/warning.may-lag", ["replication-stops unchecked"], { member: target.member }),
+      ],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: isStandby,
     };

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { PlannedSteps, Step } from "../../api/recovery";
 import { isListedAsSynchronous, getSyncStandbyCommitRequirement, parseRequiredStandbyCount } from "../commits";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
@@ -46,7 +47,15 @@ export function planSyncReplicationCheck(
   const has = names.filter((name) => isListedAsSynchronous(configured, name)).length;
   return has >= parseRequiredStandbyCount(configured)
     ? { warnings: [], goal: [conditions.commitsComplete(member)] }
-    : { warnings: [createMessage("postgresql/warning.commits-will-wait", { member, wanted: configured })], goal: [] };
+    : {
+        warnings: [
+          createWarning("postgresql/warning.commits-will-wait", ["clients-refused now"], {
+            member,
+            wanted: configured,
+          }),
+        ],
+        goal: [],
+      };
 }
 
 /**
@@ -63,7 +72,12 @@ export function planSyncCommitPostcondition(
   return checks.commitsComplete(snapshot, { member }) === null
     ? { warnings: [], goal: [conditions.commitsComplete(member)] }
     : {
-        warnings: [createMessage("postgresql/warning.commits-still-wait", { member, wanted: awaited.wanted })],
+        warnings: [
+          createWarning("postgresql/warning.commits-still-wait", ["clients-refused now"], {
+            member,
+            wanted: awaited.wanted,
+          }),
+        ],
         goal: [],
       };
 }

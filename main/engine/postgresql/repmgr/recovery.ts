@@ -1,5 +1,6 @@
 // Keeps repmgr working across Evenkeel's changes of role. Its daemons exit if their records contradict the servers.
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { isWayBack } from "../../../../contract/logic/suggested-actions";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import type { PlanLookup, PlannedSteps, RecoveryAction } from "../../api/recovery";
@@ -49,7 +50,7 @@ function addToPromotion({ snapshot, cluster, target, lookUp }: Planning, plan: P
   const promotedId = findRepmgrNode(cluster, target.member)?.record.id;
   if (promotedId === undefined)
     return mergePartialRecoveryPlans(plan, {
-      warnings: [createMessage("postgresql/repmgr.unregistered", { member: target.member })],
+      warnings: [createWarning("postgresql/repmgr.unregistered", [], { member: target.member })],
     });
   const daemons = snapshot.servers.filter((one) => getRepmgrState(one) !== null && isDaemonRunning(one) === true);
   const unpaused = daemons.filter((one) => getRepmgrState(one)?.isPaused === false);
@@ -73,7 +74,7 @@ function addToPromotion({ snapshot, cluster, target, lookUp }: Planning, plan: P
       isFailover && unpaused.length > 0 ? createMessage("postgresql/repmgr.may-promote") : null,
     ),
     {
-      warnings: [createMessage("postgresql/warning.manager-kept", { daemon })],
+      warnings: [createWarning("postgresql/warning.manager-kept", [], { daemon })],
       goal: staysPaused ? [describePaused(cluster, target)] : [],
     },
   );

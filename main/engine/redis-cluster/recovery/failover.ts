@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Condition, RecoveryAction, Step } from "../../api/recovery";
 import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
 import { planMemberFencing } from "../../shared/safety/fencing";
@@ -106,7 +107,11 @@ export const clusterFailoverAction = defineMemberAction<ClusterSnapshot, Cluster
             },
           },
         ],
-        warnings: [createMessage("redis-cluster/warning.writes-wait", { master: master.member })],
+        warnings: [
+          createWarning("redis-cluster/warning.writes-wait", ["some-clients-refused during-run"], {
+            master: master.member,
+          }),
+        ],
         assumptions: requireUnchangedShardRoles(snapshot, master.id),
         goal: moved,
       },

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction } from "../../api/recovery";
 import { isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
@@ -51,7 +52,7 @@ export const forgetNodeAction: RecoveryAction<ClusterSnapshot> = {
         postconditions: [conditions.knowsNot({ member: member.member, id: node.id, name: target })],
         undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.forgotten", { name: target }) },
       })),
-      warnings: [createMessage("redis-cluster/warning.forgotten", { name: target })],
+      warnings: [createWarning("redis-cluster/warning.forgotten", [], { name: target })],
       assumptions: [
         conditions.dead({ id: node.id, name: target }),
         ...members.map((member) => conditions.knows({ member: member.member, id: node.id, name: target })),

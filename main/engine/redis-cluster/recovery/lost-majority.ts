@@ -1,4 +1,4 @@
-import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import { createContinueAction } from "../../shared/start/cold-start/lost-majority";
 import { countMajority } from "../../shared/quorum/voter-start";
@@ -37,7 +37,10 @@ export const continueWithoutLost = createContinueAction<ClusterSnapshot, Cluster
     return mergePartialRecoveryPlans(
       {
         blockers: clusterTakeoverAction.blockers(snapshot),
-        warnings: members === "" ? [] : [createMessage("redis-cluster/warning.no-successor-left", { members })],
+        warnings:
+          members === ""
+            ? []
+            : [createWarning("redis-cluster/warning.no-successor-left", ["some-clients-refused now"], { members })],
       },
       ...successors.map(({ member }, at) => {
         const plan = clusterTakeoverAction.plan(snapshot, member, undefined, lookUp);

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction } from "../../api/recovery";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
@@ -65,7 +66,12 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
           },
         },
       ],
-      warnings: [createMessage("redis-cluster/warning.whole-copy", { member: target, master: master.member })],
+      warnings: [
+        createWarning("redis-cluster/warning.whole-copy", ["some-clients-refused during-run"], {
+          member: target,
+          master: master.member,
+        }),
+      ],
       assumptions: [
         ...requireUnchangedShardRoles(snapshot, before.id),
         conditions.copies({ member: target, master: before.member }),

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { isServerDown } from "../../shared/redis-server/server";
 import { buildRolesUnchangedConditions, createStopStartStepBuilders } from "../../shared/process/member-process";
 import { couldLoseDataOnRestart, redisServerTimeouts, extendRestart } from "../../shared/redis-server/steps";
@@ -81,7 +82,11 @@ export const startNodeAction = createRestartAction<ClusterSnapshot, ClusterNode>
     return extendRestart(
       { assumptions, safeToStop: [], safeToStart: assumptions, recovered },
       assessRedisStart("redis-cluster", node, predictStartRole(snapshot, node, lookUp), lookUp),
-      { warnings: isNewNode ? [createMessage("redis-cluster/warning.no-node-file", { member })] : [] },
+      {
+        warnings: isNewNode
+          ? [createWarning("redis-cluster/warning.no-node-file", ["replication-stops now"], { member })]
+          : [],
+      },
       stateEffect(
         "unreplicated-writes",
         listFailedMasters(snapshot).includes(member)

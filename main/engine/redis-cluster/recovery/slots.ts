@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Condition, RecoveryStepCommand, RecoveryAction, Step } from "../../api/recovery";
 import type { RedisCall } from "../../../probe/probe";
 import { isServerStateUnknown, getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
@@ -128,7 +129,7 @@ export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
           },
         },
       ],
-      warnings: [createMessage("redis-cluster/warning.hidden-keys", { member: target })],
+      warnings: [createWarning("redis-cluster/warning.hidden-keys", ["data-lost unchecked"], { member: target })],
       assumptions: [conditions.unowned({ slots })],
       goal: [conditions.owns({ member: target, slots }), conditions.allOwned()],
     };
@@ -174,7 +175,7 @@ export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
           undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.moved"), isReversible: true },
         },
       ],
-      warnings: [createMessage("redis-cluster/warning.moving-slots")],
+      warnings: [createWarning("redis-cluster/warning.moving-slots", ["some-clients-refused during-run"])],
       assumptions: [conditions.mastersServe()],
       goal: [conditions.noneOpen(), conditions.allOwned()],
     };
@@ -250,9 +251,9 @@ function createRebalanceAction(balanceBy: SlotBalanceCriterion): RecoveryAction<
       return {
         steps,
         warnings: [
-          createMessage("redis-cluster/warning.moving-slots"),
+          createWarning("redis-cluster/warning.moving-slots", ["some-clients-refused during-run"]),
           ...(batch.length < chunks.length
-            ? [createMessage("redis-cluster/warning.more-chunks", { made: batch.length, all: chunks.length })]
+            ? [createWarning("redis-cluster/warning.more-chunks", [], { made: batch.length, all: chunks.length })]
             : []),
         ],
         assumptions: [...assumptions, conditions.noneOpen()],

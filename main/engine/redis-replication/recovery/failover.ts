@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings } from "../../../../contract/model/warning";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import { warnAboutUnreachableReplicas } from "../../shared/safety/unreadable-replicas";
 import { planMemberFencing } from "../../shared/safety/fencing";
@@ -99,7 +100,7 @@ function planPromotion(snapshot: ReplicationSnapshot, candidate: ReplicationServ
       steps: [buildPromoteStep(candidate, [conditions.noLiveSource(), conditions.mostAdvanced(member), ...fenced])],
       goal: [hasEnoughReplicas ? conditions.acceptsWrites(member) : conditions.soleMaster(member)],
       blockers: omitNullBlockers(checkCommandsAvailable("redis-replication", candidate, "REPLICAOF")),
-      warnings: cutOff,
+      warnings: toWarnings(["replication-stops now"], ...cutOff),
     },
     // The replicas come before the files, because min-replicas-to-write may hold up writes until they follow.
     ...followers.map((replica) => markIndependent(replica, planReplicateFromMaster(replica, candidate))),
@@ -142,7 +143,7 @@ function planFence(server: ReplicationServer): PartialRecoveryPlan {
   return mergePartialRecoveryPlans(lasting, {
     steps: down.steps,
     goal: [conditions.replaced(server.member)],
-    warnings: [createMessage("redis-replication/warning.fenced", { member: server.member })],
+    warnings: [createWarning("redis-replication/warning.fenced", [], { member: server.member })],
   });
 }
 

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { PlannedSteps } from "../../api/recovery";
@@ -80,7 +81,7 @@ function planMasterFence(snapshot: ReplicationSnapshot, server: ReplicationServe
       ],
       goal: [conditions.fenced(member)],
       blockers: omitNullBlockers(checkReadOnlyAsReplica("redis-replication", server)),
-      warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
+      warnings: [...masters.map(describeMaster), createWarning("redis-replication/warning.fenced", [], { member })],
     },
     planSaveRoleToConfig(server, unreachableMasterAddressForFencing, [conditions.fenced(member)]),
   );
@@ -112,9 +113,9 @@ function planDeferredFence(snapshot: ReplicationSnapshot, member: string, promot
   return mergePartialRecoveryPlans(saved, { assumptions, blockers: mayLoseData(saved) ? (saved.warnings ?? []) : [] });
 }
 
-function describeMaster(server: ReplicationServer): Message {
+function describeMaster(server: ReplicationServer): Warning {
   const info = getServerInfo(server);
-  return createMessage("redis-replication/warning.master-state", {
+  return createWarning("redis-replication/warning.master-state", [], {
     member: server.member,
     keys: info?.keyCount ?? 0,
     replicas: listFollowers(server).length,
@@ -177,13 +178,18 @@ export const rejoinAsReplicaAction = defineMemberAction<ReplicationSnapshot, Rep
  * Warns the operator to restore the container's restart policy, which a failover disabled to keep the old master down.
  * Evenkeel restores the policy only when it starts the container itself.
  */
-function describeRestartPolicy(server: ReplicationServer): readonly Message[] {
+function describeRestartPolicy(server: ReplicationServer): readonly Warning[] {
   const container = findContainer(getRedisServiceControl(server.memberConfig));
   if (container === null || !isFenced(server) || ["", "no"].includes(container.restartPolicy)) return [];
   const command = quoteShellArgs(
     buildContainerRuntimeCommand(container, "update", "--restart", container.restartPolicy, container.name).argv,
   );
-  return [createMessage("redis-replication/warning.restart-policy", { node: server.node, command })];
+  return [
+    createWarning("redis-replication/warning.restart-policy", ["start-fails on-restart"], {
+      node: server.node,
+      command,
+    }),
+  ];
 }
 
 /** Returns true if the replica's replication ID matches the master's current or previous ID. */

@@ -1,4 +1,5 @@
 import { type Message, type MessageCode, createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import type { Condition, PlanLookup, Step } from "../../api/recovery";
 import { type RedisServer, getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
@@ -146,7 +147,7 @@ function describeStartWithoutMaster(
   if (role.kind === "replica")
     return {
       ...expectReplica(server),
-      warnings: isFencedInFile ? [createMessage("redis-replication/warning.fenced", { member })] : [],
+      warnings: isFencedInFile ? [createWarning("redis-replication/warning.fenced", [], { member })] : [],
     };
   const followers = listDirectReplicas(snapshot, server);
   const describe = (code: MessageCode, replicas: readonly RedisServer[]): Message | null =>
@@ -161,7 +162,7 @@ function describeStartWithoutMaster(
       warnings:
         role.replicas.length > 0 || isAppendOnly
           ? []
-          : [createMessage("redis-replication/warning.last-snapshot", { member })],
+          : [createWarning("redis-replication/warning.last-snapshot", [], { member })],
     },
     stateEffect(
       "unreplicated-writes",

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings } from "../../../../contract/model/warning";
 import type { RedisCall } from "../../../probe/probe";
 import type { Condition, Step } from "../../api/recovery";
 import { isLoopback } from "../../shared/network/loopback";
@@ -46,7 +47,7 @@ export function planSaveRoleToConfig(
   // which overrides any edit to the file.
   const warnings =
     getReplicaState(server) !== null && getConfiguredMasterAddress(server) === ""
-      ? [createMessage("redis-replication/warning.start-option", { member })]
+      ? [createWarning("redis-replication/warning.start-option", ["clients-refused on-restart"], { member })]
       : [];
   if (getConfiguredMasterAddress(server) === address) return { warnings, goal: [saved] };
   const edit = buildReplicaofFileEdit(server, master);
@@ -74,7 +75,7 @@ export function planSaveRoleToConfig(
       steps: [{ ...step, effect: buildRedisCall(server, "CONFIG", "REWRITE"), changes: false, postconditions: [] }],
     };
   return mergePartialRecoveryPlans(
-    { warnings: [edit] },
+    { warnings: toWarnings(["replication-stops on-restart"], edit) },
     stateEffect(master === null ? "possible-loss" : "second-leader", describeManualSave(member, master)),
   );
 }

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Condition, Step } from "../../api/recovery";
 import { canPauseWrites } from "../../shared/redis-server/version";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
@@ -98,7 +99,7 @@ export const switchoverAction = defineMemberAction<ReplicationSnapshot, Replicat
           unmonitored === ""
             ? []
             : [
-                createMessage("redis-replication/warning.unmonitored", {
+                createWarning("redis-replication/warning.unmonitored", [], {
                   addresses: unmonitored,
                   master: master.member,
                 }),
@@ -175,7 +176,10 @@ function planFailoverCommand(
     {
       steps: [step],
       warnings: [
-        createMessage("redis-replication/warning.writes-paused", { master: master.member, pauseMs: catchUpTimeoutMs }),
+        createWarning("redis-replication/warning.writes-paused", ["clients-refused during-run"], {
+          master: master.member,
+          pauseMs: catchUpTimeoutMs,
+        }),
       ],
     },
     // Point the old master at the new master's configured (`announced`) address, which may differ from the address in
@@ -249,7 +253,14 @@ function planWriteBlock(
   // Lua scripts ignore
   // `min-replicas-to-write` in Redis 5 and early releases of 6.0.
   return canPauseWrites(master)
-    ? { steps, warnings: [createMessage("redis-replication/warning.writes-rejected", { master: member })] }
+    ? {
+        steps,
+        warnings: [
+          createWarning("redis-replication/warning.writes-rejected", ["clients-refused during-run"], {
+            master: member,
+          }),
+        ],
+      }
     : {
         steps,
         ...stateEffect("possible-loss", createMessage("redis-replication/warning.scripts-write", { master: member })),

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { RedisCall } from "../../../probe/probe";
 import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
 import { parseAddress } from "../../shared/redis-server/address";
@@ -14,7 +15,7 @@ const deadlineMs = 20_000;
 export interface RaiseAndRestoreTimeoutSteps {
   readonly raise: readonly Step[];
   readonly restore: readonly Step[];
-  readonly warnings: readonly Message[];
+  readonly warnings: readonly Warning[];
   readonly blockers: readonly Message[];
   /**
    * Passes if `down-after-milliseconds` is high enough that no sentinel mistakes the write pause for a failed master.
@@ -97,7 +98,7 @@ export function planDownAfterTimeoutIncrease(
         undo: { kind: "needless", reason: createMessage("redis-sentinel/no-undo.promoted") },
       },
     ],
-    warnings: [createMessage("redis-sentinel/warning.down-after-raised", { raisedMs, command })],
+    warnings: [createWarning("redis-sentinel/warning.down-after-raised", [], { raisedMs, command })],
   };
 }
 

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RedisCall } from "../../../probe/probe";
 import { preferredSuccessorOption, type Step } from "../../api/recovery";
 import { getRedisLogin } from "../../shared/redis-server/settings";
@@ -214,7 +215,7 @@ function planHandover(
       ...downAfter.restore,
     ],
     warnings: [
-      createMessage("redis-sentinel/warning.writes-held", { master: target, holdMs }),
+      createWarning("redis-sentinel/warning.writes-held", ["clients-refused during-run"], { master: target, holdMs }),
 
       ...downAfter.warnings,
     ],

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/safety/fencing";
 import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
@@ -77,7 +78,7 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
       dead.length === 0
         ? []
         : [
-            createMessage("redis-sentinel/warning.forgotten-data", {
+            createWarning("redis-sentinel/warning.forgotten-data", [], {
               names: dead.map(({ address }) => getMemberNameByAddress(snapshot, address)).join(", "),
               master: master.member,
             }),
@@ -115,7 +116,7 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
     }));
     return mergePartialRecoveryPlans(
       {
-        warnings: [createMessage("redis-sentinel/warning.reset", { names: names.join(", ") }), ...dataWarnings],
+        warnings: [createWarning("redis-sentinel/warning.reset", [], { names: names.join(", ") }), ...dataWarnings],
         assumptions: [conditions.soleMaster(master.member)],
         goal: [...counts, conditions.agree(master.member)],
       },

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings, type Warning } from "../../../../contract/model/warning";
 import type { RedisCall } from "../../../probe/probe";
 import type { Condition, Step, PlanLookup } from "../../api/recovery";
 import { getRedisLogin } from "../../shared/redis-server/settings";
@@ -59,7 +60,7 @@ export const repointReplicaAction = defineMemberAction<SentinelSnapshot, RedisDa
         ]),
       ],
       warnings: [
-        createMessage("redis-sentinel/warning.whole-copy", {
+        createWarning("redis-sentinel/warning.whole-copy", [], {
           member: target,
           source: getServerNameByAddress(snapshot, before),
         }),
@@ -109,11 +110,14 @@ export function buildSaveRoleCalls(server: RedisDataServer): readonly RedisCall[
     : [{ kind: "redis", login: getRedisLogin(server.memberConfig), command: ["CONFIG", "REWRITE"] }];
 }
 
-export function warnOfUnsavedRole(server: RedisDataServer, lookUp?: PlanLookup): readonly Message[] {
+export function warnOfUnsavedRole(server: RedisDataServer, lookUp?: PlanLookup): readonly Warning[] {
   const obstacle = findRewriteObstacle("redis-sentinel", server, lookUp);
   return obstacle === null
     ? []
-    : [obstacle, createMessage("redis-sentinel/warning.role-not-saved", { member: server.member })];
+    : [
+        ...toWarnings(["replication-stops on-restart"], obstacle),
+        createWarning("redis-sentinel/warning.role-not-saved", ["data-lost on-restart"], { member: server.member }),
+      ];
 }
 
 function listRepointBlockers(snapshot: SentinelSnapshot, one: RedisDataServer): readonly Message[] {

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Condition, PlannedSteps, PlanLookup } from "../../api/recovery";
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import { buildRolesUnchangedConditions, createStopStartStepBuilders } from "../../shared/process/member-process";
@@ -111,7 +112,7 @@ function planDemotionAfterStart(
 ): Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
   const saved = findSavedRole(one, lookUp);
   const warnings = isServerDown(one)
-    ? [createMessage("redis-sentinel/warning.writes-dropped", { member: one.member })]
+    ? [createWarning("redis-sentinel/warning.writes-dropped", ["data-lost unchecked"], { member: one.member })]
     : [];
   const master = findSoleMaster(snapshot);
   const { advertisedMaster } = snapshot;

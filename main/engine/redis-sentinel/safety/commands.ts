@@ -1,4 +1,5 @@
 import { type Message, type MessageCode, createMessage } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { type RoleCommand, dropSubcommand, mayRunCommand } from "../../shared/redis-server/takeover/acl";
 import type { Shortfall } from "../../api/safety";
 import { findAclUser, isCommandMissing, listAclUsers } from "../../shared/redis-server/takeover/access";
@@ -77,7 +78,7 @@ function describeUncheckedRenames(watching: readonly Sentinel[], server: RedisDa
 }
 
 /** Says which sentinels could not be checked, if any server restricts one of their commands. */
-export function warnOfUncheckedSentinels(snapshot: SentinelSnapshot): readonly Message[] {
+export function warnOfUncheckedSentinels(snapshot: SentinelSnapshot): readonly Warning[] {
   const unread = listSentinelsMonitoringMaster(snapshot).filter(
     ({ sentinelConfig }) => sentinelConfig?.kind !== "value",
   );
@@ -89,6 +90,10 @@ export function warnOfUncheckedSentinels(snapshot: SentinelSnapshot): readonly M
     ),
   );
   return unread.length > 0 && isRestricted
-    ? [createMessage("redis-sentinel/warning.commands-unchecked", { sentinels: joinMemberNames(unread) })]
+    ? [
+        createWarning("redis-sentinel/warning.commands-unchecked", ["clients-refused unchecked"], {
+          sentinels: joinMemberNames(unread),
+        }),
+      ]
     : [];
 }

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Condition, PlannedSteps, Step } from "../../api/recovery";
 import { explainUntestedClientAddress } from "./client-address";
 import {
@@ -85,21 +86,35 @@ function warnClientsNotMoved(
   members: readonly MemberClientRoutingStatus[],
   kind: LeaderChangeMethod,
   address: string | undefined,
-): readonly Message[] {
+): readonly Warning[] {
   const routers = listRouters(members);
   const named =
-    routers === "" ? [] : [createMessage(prefixMessageCodeWithEngine(engine, "warning.routers-seen"), { routers })];
+    routers === ""
+      ? []
+      : [
+          createWarning(prefixMessageCodeWithEngine(engine, "warning.routers-seen"), ["clients-refused unchecked"], {
+            routers,
+          }),
+        ];
   if (address !== undefined)
-    return [createMessage(prefixMessageCodeWithEngine(engine, "warning.address-not-moved"), { address }), ...named];
+    return [
+      createWarning(prefixMessageCodeWithEngine(engine, "warning.address-not-moved"), ["clients-refused unchecked"], {
+        address,
+      }),
+      ...named,
+    ];
   return kind === "election"
     ? named
-    : [createMessage(prefixMessageCodeWithEngine(engine, "warning.clients-not-moved")), ...named];
+    : [
+        createWarning(prefixMessageCodeWithEngine(engine, "warning.clients-not-moved"), ["clients-refused unchecked"]),
+        ...named,
+      ];
 }
 
 interface PromotionCommandSteps {
   readonly before: readonly Step[];
   readonly after: readonly Step[];
-  readonly warnings: readonly Message[];
+  readonly warnings: readonly Warning[];
 }
 
 function planCommands(
@@ -161,7 +176,11 @@ function planCommands(
   });
   const skipped = unreachable
     .filter(({ settings }) => Boolean(settings.beforePromotionCommand) || Boolean(settings.afterPromotionCommand))
-    .map(({ node }) => createMessage(prefixMessageCodeWithEngine(engine, "warning.commands-skipped"), { node }));
+    .map(({ node }) =>
+      createWarning(prefixMessageCodeWithEngine(engine, "warning.commands-skipped"), ["clients-refused unchecked"], {
+        node,
+      }),
+    );
   return { before: [...fences, ...before], after, warnings: skipped };
 }
 

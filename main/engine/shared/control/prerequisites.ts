@@ -3,7 +3,7 @@ import { redact } from "../../../../contract/logic/redact";
 import { dialFromPeer } from "../../../probe/dial-from-peer";
 import type { CommandLimits, DialTarget, HostSshClient } from "../../../ssh/access";
 import type { HostPrerequisite, SecretLookupQuery, Step } from "../../api/recovery";
-import type { HostCheckResult, ValidatorCheck } from "../../api/start-checks";
+import { warnFromHost, type HostCheckResult, type ValidatorCheck } from "../../api/start-checks";
 import { hasZeroExitCode, runIfSudoAllows } from "./host-access";
 
 const limits: CommandLimits = { deadlineMs: 30_000, maxBytes: 1 << 16 };
@@ -68,7 +68,8 @@ async function runValidator(
     .replace(/\s+/g, " ")
     .trim()
     .slice(0, maxProblemLength);
-  return [{ code: message.code, facts: { ...message.facts, problem }, ...(isWarning && { isWarning }) }];
+  const result = { code: message.code, facts: { ...message.facts, problem } };
+  return [isWarning ? warnFromHost(result, "start-fails unchecked") : result];
 }
 
 async function reachesNone(access: HostSshClient, targets: readonly DialTarget[]): Promise<boolean> {

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { HadoopCall } from "../../../probe/probe";
 import type { RecoveryStepCommand, CommandWithConditions, RecoveryAction, Step } from "../../api/recovery";
 import { buildHostOrContainerCommand } from "../control/container";
@@ -98,7 +99,7 @@ export function createKerberosPreconditionWrapper<S, T extends HadoopCliConfig>(
       );
       if (memberConfigs.length === 0) return plan;
       const ticketWarnings = memberConfigs.map(({ node, settings }) =>
-        createMessage(`${engine}/warning.ticket`, { account: getDaemonAccount(settings), node }),
+        createWarning(`${engine}/warning.ticket`, [], { account: getDaemonAccount(settings), node }),
       );
       return {
         ...plan,

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Reading } from "../../../probe/probe";
 import type { HadoopEngine } from "./messages";
 
@@ -18,7 +19,7 @@ interface RefreshPreview {
   readonly leaving: readonly string[];
   /** The workers that are certain to return to service. */
   readonly returning: readonly string[];
-  readonly warnings: readonly Message[];
+  readonly warnings: readonly Warning[];
 }
 
 /**
@@ -47,11 +48,15 @@ export function previewExcludeFileReload(
     leaving,
     returning: unknownNames.length === 0 ? returning : [],
     warnings: [
-      createMessage(`${engine}/warning.refresh`, { leaving: leaving.join(", "), returning: returning.join(", ") }),
+      createWarning(`${engine}/warning.refresh`, [], { leaving: leaving.join(", "), returning: returning.join(", ") }),
       ...(unknownNames.length === 0
         ? []
-        : [createMessage(`${engine}/warning.strangers`, { names: unknownNames.join(", ") })]),
-      createMessage(`${engine}/warning.include-file`),
+        : [
+            createWarning(`${engine}/warning.strangers`, ["some-clients-refused unchecked"], {
+              names: unknownNames.join(", "),
+            }),
+          ]),
+      createWarning(`${engine}/warning.include-file`, ["some-clients-refused unchecked"]),
     ],
   };
 }

@@ -1,5 +1,6 @@
 // Checks the one site file that an HBase or Hive daemon loads when it starts.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup } from "../../api/recovery";
@@ -42,7 +43,7 @@ export function inspectSiteFile(
   if (blockers.length > 0) return { blockers };
   const site = parseHadoopConfiguration(output);
   if (!output.endsWith("end\n") || site.unread.length > 0)
-    return { warnings: [createMessage(`${engine}/file.unchecked`, { member })] };
+    return { warnings: [createWarning(`${engine}/file.unchecked`, ["start-fails unchecked"], { member })] };
   const difference = compare?.(site) ?? null;
   return difference === null ? {} : { blockers: [difference] };
 }

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import type { Condition, RecoveryAction, Step } from "../../api/recovery";
 import type { MemberConditionParams } from "./conditions";
@@ -51,7 +52,7 @@ export function createRackRestartAction<S, M extends MemberConditionParams>(
         mergePartialRecoveryPlans(
           {
             blockers: listRacks(snapshot).flatMap((rack) => checkRack(snapshot, rack, target) ?? []),
-            warnings: [createMessage(`${engine}/warning.whole-rack`)],
+            warnings: [createWarning(`${engine}/warning.whole-rack`, ["some-clients-refused on-failure"])],
             goal: [between.holds()],
           },
           serial.describeWhole?.(snapshot, target) ?? {},

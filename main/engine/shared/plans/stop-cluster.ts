@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { Condition, PlanLookup, RecoveryAction, Step } from "../../api/recovery";
 import type { ServerEngineId } from "../messages";
@@ -44,13 +45,15 @@ export function createStopClusterAction<S, M extends MemberWithProcess>(
         .filter(({ memberState }) => memberState.kind === "unseen")
         .map(({ member }) => member);
       return mergePartialRecoveryPlans(
-        { warnings: [createMessage("platform/warning.stays-down")] },
+        { warnings: [createWarning("platform/warning.stays-down", ["clients-refused now"])] },
         prepare?.(snapshot, lookUp) ?? {},
         {
           steps: running.map(buildStop),
           blockers: running.flatMap((member) => listMemberStopStartBlockers(engine, member)),
           warnings:
-            unseen.length === 0 ? [] : [createMessage("platform/warning.not-stopped", { members: unseen.join(", ") })],
+            unseen.length === 0
+              ? []
+              : [createWarning("platform/warning.not-stopped", [], { members: unseen.join(", ") })],
           goal: running.map(({ member }) => createMessage(`${engine}/holds.stopped`, { member })),
         },
       );

@@ -1,4 +1,4 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Reading } from "../../../probe/probe";
 import type { ReplicationSlot } from "./probes";
 import type { PostgresqlEngineId } from "./messages";
@@ -7,13 +7,18 @@ import type { PostgresqlEngineId } from "./messages";
 export function listUnloggedTableWarnings(
   engine: PostgresqlEngineId,
   { unlogged, member }: { readonly member: string; readonly unlogged: Reading<readonly string[]> },
-): readonly Message[] {
+): readonly Warning[] {
   if (unlogged.kind === "value")
     return unlogged.value.length === 0
       ? []
-      : [createMessage(`${engine}/warning.unlogged-tables`, { member, databases: unlogged.value.join(", ") })];
+      : [
+          createWarning(`${engine}/warning.unlogged-tables`, ["data-lost now"], {
+            member,
+            databases: unlogged.value.join(", "),
+          }),
+        ];
   return unlogged.reason.code.startsWith("wire/")
-    ? [createMessage(`${engine}/warning.unlogged-unknown`, { member })]
+    ? [createWarning(`${engine}/warning.unlogged-unknown`, ["data-lost unchecked"], { member })]
     : [];
 }
 
@@ -30,11 +35,13 @@ export function listLogicalSlotWarnings(
   engine: PostgresqlEngineId,
   primary: ServerWithSlots,
   target: ServerWithSlots,
-): readonly Message[] {
+): readonly Warning[] {
   const copied = listLogicalSlots(target).filter(({ walStatus }) => walStatus !== "lost");
   const left = listLogicalSlots(primary).filter(({ name }) => !copied.some((copy) => copy.name === name));
   const params = { slots: left.map(({ name }) => name).join(", "), primary: primary.member, target: target.member };
-  return left.length === 0 ? [] : [createMessage(`${engine}/warning.logical-slots-stay`, params)];
+  return left.length === 0
+    ? []
+    : [createWarning(`${engine}/warning.logical-slots-stay`, ["replication-stops eventually"], params)];
 }
 
 function listLogicalSlots({ slots }: ServerWithSlots): readonly ReplicationSlot[] {

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { parseSqlRows } from "../../../probe/parse/rows";
 import { ParseError, type PostgresLogin, type Probe, type Reading } from "../../../probe/probe";
 import type { Condition, RecoveryAction, Step } from "../../api/recovery";
@@ -74,7 +75,7 @@ export function createResumeReplayAction<S>(
       return {
         steps: [step],
         goal: step.postconditions,
-        warnings: [createMessage(`${engine}/warning.replays-all`, { member })],
+        warnings: [createWarning(`${engine}/warning.replays-all`, [], { member })],
         blockers: state === null ? [] : listPauseBlockers(engine, member, state),
       };
     },

@@ -1,5 +1,5 @@
 // Decides whether a standby's stale replication login matters, and warns the plans that end its connection.
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Reading } from "../../../probe/probe";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import type { RecoveryAction } from "../../api/recovery";
@@ -58,7 +58,7 @@ function listWarnings(
   engine: PostgresqlEngineId,
   reconnecting: readonly ServerLogin[],
   all: readonly ServerLogin[],
-): readonly Message[] {
+): readonly Warning[] {
   const groups = new Map<string, { readonly facts: StaleLoginFacts; readonly members: readonly string[] }>();
   for (const server of reconnecting) {
     const facts = describeStaleLogin(engine, server, all);
@@ -67,6 +67,6 @@ function listWarnings(
     groups.set(key, { facts, members: [...(groups.get(key)?.members ?? []), server.member] });
   }
   return [...groups.values()].map(({ facts, members }) =>
-    createMessage(`${engine}/warning.stale-login`, { ...facts, member: members.join(", ") }),
+    createWarning(`${engine}/warning.stale-login`, ["replication-stops now"], { ...facts, member: members.join(", ") }),
   );
 }

@@ -1,5 +1,6 @@
 // Configuration is not replicated, so a standby with all the data may still be unable to do its primary's job.
 import { type Message, createMessage } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Reading, Readings } from "../../../probe/probe";
 import type { Shortfall } from "../../api/safety";
 import { toShortfalls } from "../safety/takeover";
@@ -111,19 +112,24 @@ function compareAccess(
     .filter((one) => !mayAdmitReplication(own, one.addresses))
     .filter((one) => mayAdmitReplication(leaders, (one.member === leader.member ? candidate : one).addresses));
   const members = lockedOut.map(({ member }) => member).join(", ");
-  return toShortfalls(
-    "differs",
-    rules === ""
-      ? null
-      : createMessage(`${engine}/successor.refuses-clients`, { ...names, setting: "pg_hba.conf", rules }),
-    members === ""
-      ? null
-      : createMessage(`${engine}/successor.refuses-standbys`, {
-          ...names,
-          setting: "pg_hba.conf (replication)",
-          members,
-        }),
-  );
+  return [
+    ...toShortfalls(
+      "refuses-clients",
+      rules === ""
+        ? null
+        : createMessage(`${engine}/successor.refuses-clients`, { ...names, setting: "pg_hba.conf", rules }),
+    ),
+    ...toShortfalls(
+      "refuses-replicas",
+      members === ""
+        ? null
+        : createMessage(`${engine}/successor.refuses-standbys`, {
+            ...names,
+            setting: "pg_hba.conf (replication)",
+            members,
+          }),
+    ),
+  ];
 }
 
 /**
@@ -135,7 +141,7 @@ export function listComparisonWarnings(
   leader: ServerSetup | undefined,
   { member, parameters, hbaRules }: ServerSetup,
   followers: readonly ServerSetup[],
-): readonly Message[] {
+): readonly Warning[] {
   const files = [
     ...(parameters === null || leader?.parameters == null ? ["postgresql.conf"] : []),
     ...(hbaRules === null || leader?.hbaRules == null ? ["pg_hba.conf"] : []),
@@ -146,18 +152,34 @@ export function listComparisonWarnings(
       .filter((one) => Number(one.parameters?.[setting]) < value)
       .map((one) => one.member)
       .join(", ");
-    return members === "" ? [] : [createMessage(`${engine}/warning.limit-higher`, { member, setting, value, members })];
+    return members === ""
+      ? []
+      : [
+          createWarning(`${engine}/warning.limit-higher`, ["replication-stops now"], {
+            member,
+            setting,
+            value,
+            members,
+          }),
+        ];
   });
   const unfit = Object.entries({ hot_standby: "on", recovery_target_timeline: "latest" }).flatMap(([setting, value]) =>
     followers
       .filter((one) => one.member !== member && (one.parameters?.[setting] ?? value) !== value)
       .map((one) =>
-        createMessage(`${engine}/warning.cannot-follow`, { member: one.member, primary: member, setting, value }),
+        createWarning(`${engine}/warning.cannot-follow`, ["replication-stops now"], {
+          member: one.member,
+          primary: member,
+          setting,
+          value,
+        }),
       ),
   );
   return [
     ...higher,
     ...unfit,
-    ...(files === "" ? [] : [createMessage(`${engine}/warning.not-compared`, { member, files })]),
+    ...(files === ""
+      ? []
+      : [createWarning(`${engine}/warning.not-compared`, ["some-clients-refused unchecked"], { member, files })]),
   ];
 }

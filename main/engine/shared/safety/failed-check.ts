@@ -1,4 +1,5 @@
-import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
+import type { MessageCode } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Reading } from "../../../probe/probe";
 
 /**
@@ -9,8 +10,15 @@ export function warnOfFailedCheck(
   check: MessageCode,
   checked: string,
   reading: Reading<unknown> | null | undefined,
-): readonly Message[] {
+): readonly Warning[] {
   if (reading?.kind !== "failed") return [];
   const { code, facts } = reading.reason;
-  return [createMessage("safety/check-failed", { ...facts, check, checked, checkProblem: code })];
+  return [
+    createWarning("safety/check-failed", ["some-clients-refused unchecked"], {
+      ...facts,
+      check,
+      checked,
+      checkProblem: code,
+    }),
+  ];
 }

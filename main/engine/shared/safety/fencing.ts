@@ -1,4 +1,5 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Reading } from "../../../probe/probe";
 import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
 import { findContainer } from "../control/container";
@@ -19,7 +20,7 @@ export interface MemberToFence extends MemberWithProcess {
 export interface FencingPlan {
   /** The steps to run before the replacement is promoted. */
   readonly steps: readonly Step[];
-  readonly warnings: readonly Message[];
+  readonly warnings: readonly Warning[];
   readonly goal: readonly Condition[];
   /** Has an entry if the replaced member could still restart in its old role. */
   readonly effects?: readonly PlanEffect[];
@@ -97,7 +98,7 @@ export function planMemberFencing(
       ? {
           warnings:
             lock === undefined && serviceManager?.startsAtBoot !== false
-              ? [createMessage(`${engine}/warning.may-be-started`, { member, node })]
+              ? [createWarning(`${engine}/warning.may-be-started`, ["data-lost on-restart"], { member, node })]
               : [],
         }
       : stateEffect("second-leader", createMessage(`${engine}/warning.restarts-by-itself`, { member, node, delayMs }))),

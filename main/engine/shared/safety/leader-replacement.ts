@@ -1,5 +1,6 @@
 // When a single leader may be replaced, and what the replacement loses.
 import type { Message } from "../../../../contract/i18n/message";
+import { toWarnings } from "../../../../contract/model/warning";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import type { PlanEffect } from "../../../../contract/model/plan-effects";
 import { stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
@@ -88,7 +89,7 @@ export interface MissingWrites {
 export function assessMissingWrites({ message, bytes, count, areUnconfirmed }: MissingWrites): PartialRecoveryPlan {
   if (areUnconfirmed === true) return stateEffect("unreplicated-writes", message);
   return {
-    warnings: [message],
+    warnings: toWarnings(["data-lost now"], message),
     effects: [
       {
         kind: "known-loss",

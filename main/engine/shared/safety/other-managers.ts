@@ -1,5 +1,6 @@
 // Detects other tools that promote or start servers. Evenkeel cannot tell whether such a tool is paused.
 import { type MessageCode, createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { Reachability } from "../../../../contract/model/health";
 import { ParseError, type Probe, type Reading, ValueUnavailableError } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
@@ -79,6 +80,6 @@ export function assessHaManagers(
       "second-leader",
       running.length === 0 ? null : createMessage(codes.running, { managers: join(running) }),
     ),
-    { warnings: unchecked.length === 0 ? [] : [createMessage(codes.unchecked, { nodes: join(unchecked) })] },
+    { warnings: unchecked.length === 0 ? [] : [createWarning(codes.unchecked, [], { nodes: join(unchecked) })] },
   );
 }

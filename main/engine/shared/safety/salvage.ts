@@ -1,5 +1,6 @@
 // Copying the log that a failed leader never sent to its successor, and how that changes what a failover loses.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings, type Warning } from "../../../../contract/model/warning";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import { isSalvageStep, listEffectsWithoutSalvage, salvagePart } from "../../../../contract/logic/salvage";
 import type { PlanEffect } from "../../../../contract/model/plan-effects";
@@ -73,7 +74,10 @@ export function expectSalvageFailure(plan: PlannedSteps): PlannedSteps {
     ...plan,
     effects: effects.map((one) => (risky.includes(one) ? { ...one, kind: "possible-loss", message } : one)),
     warnings: [
-      ...risky.flatMap((one) => [message, ...listEffectsWithoutSalvage([one]).map((loss) => loss.message)]),
+      ...risky.flatMap((one) => [
+        ...toWarnings(["data-lost now"], message),
+        ...toWarnings(["data-lost on-failure"], ...listEffectsWithoutSalvage([one]).map((loss) => loss.message)),
+      ]),
       ...removeWarningsOf(risky, plan.warnings),
     ],
   };
@@ -88,10 +92,10 @@ export function mayContinueWithoutSalvage(effects: readonly PlanEffect[], maxLag
   return !mayLoseData({ effects: unapproved });
 }
 
-function describeObstacle({ code, facts }: Message): Message {
-  return createMessage("safety/salvage.impossible", { ...facts, salvageObstacle: code });
+function describeObstacle({ code, facts }: Message): Warning {
+  return createWarning("safety/salvage.impossible", [], { ...facts, salvageObstacle: code });
 }
 
-function removeWarningsOf(effects: readonly PlanEffect[], warnings: readonly Message[]): readonly Message[] {
+function removeWarningsOf(effects: readonly PlanEffect[], warnings: readonly Warning[]): readonly Warning[] {
   return warnings.filter(({ code }) => !effects.some(({ message }) => message.code === code));
 }

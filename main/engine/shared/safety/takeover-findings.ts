@@ -1,6 +1,6 @@
 import type { DetectedProblem, HealthRule } from "../../api/rules";
 import type { Shortfall, ShortfallKind, TakeoverGroup } from "../../api/safety";
-import { listTakeoverObstacles } from "./takeover";
+import { harmByShortfall, listTakeoverObstacles } from "./takeover";
 
 /** The shortfalls that last until someone changes the set-up. The others are intended, or are faults with findings of their own. */
 const setupFaults: readonly ShortfallKind[] = [
@@ -11,6 +11,8 @@ const setupFaults: readonly ShortfallKind[] = [
   "missing-data",
   "refuses-writes",
   "needs-old-leader",
+  "refuses-clients",
+  "refuses-replicas",
   "differs",
 ];
 
@@ -62,10 +64,11 @@ function detectShortfalls(
     const intended = shortfalls.filter(({ kind }) => kind === "excluded" || kind === "delayed");
     return (intended.length > 0 ? intended : shortfalls)
       .filter((one) => one.reportedAs === undefined && select(one, obstacles.includes(one)))
-      .map(({ message: { code, facts } }): DetectedProblem => ({
+      .map(({ kind, message: { code, facts } }): DetectedProblem => ({
         subject: { kind: "object", object: String(facts["setting"] ?? code.slice(code.indexOf("/") + 1)), member },
         facts: { ...facts, currentLeader: leader, shortfall: code },
         evidence,
+        ...(harmByShortfall[kind] !== null && { consequences: [`${harmByShortfall[kind]} on-leader-change`] }),
       }));
   });
 }

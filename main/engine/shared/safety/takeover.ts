@@ -1,16 +1,18 @@
 // The one definition of "can take over". Recoveries, tolerance, failure impact and findings all ask these functions.
+import type { Consequence, Harm } from "../../../../contract/model/consequence";
 import type { PlanEffectKind } from "../../../../contract/model/plan-effects";
 import type { Message } from "../../../../contract/i18n/message";
+import { toWarnings } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlannedSteps } from "../../api/recovery";
 import type { Shortfall, ShortfallKind, TakeoverGroup } from "../../api/safety";
 
-type Consequence = "refuse" | "warn" | "ignore" | PlanEffectKind;
+type Handling = "refuse" | "warn" | "ignore" | PlanEffectKind;
 
 interface ShortfallPolicy {
   /** While the leader serves, the operator has time to correct the cause. */
-  readonly planned: Consequence;
-  readonly outage: Consequence;
+  readonly planned: Handling;
+  readonly outage: Handling;
   /** Whether the candidate still counts towards the failures that the cluster tolerates. */
   readonly counts: boolean;
 }
@@ -35,9 +37,43 @@ const policies: Readonly<Record<ShortfallKind, ShortfallPolicy>> = {
   "leader-data-differs": { planned: "possible-loss", outage: "possible-loss", counts: true },
   "refuses-writes": { planned: "refuse", outage: "warn", counts: false },
   "needs-old-leader": { planned: "warn", outage: "warn", counts: false },
+  "refuses-clients": { planned: "warn", outage: "warn", counts: true },
+  "refuses-replicas": { planned: "warn", outage: "warn", counts: true },
   differs: { planned: "warn", outage: "warn", counts: true },
   busy: { planned: "refuse", outage: "warn", counts: true },
 };
+
+/** What promoting such a candidate does. Null if it does no harm, or is never done. */
+export const harmByShortfall: Readonly<Record<ShortfallKind, Harm | null>> = {
+  "other-cluster": "data-lost",
+  "cannot-lead": "clients-refused",
+  "cannot-feed": "replication-stops",
+  excluded: null,
+  down: null,
+  unread: null,
+  delayed: "data-lost",
+  "not-replicating": "data-lost",
+  "behind-peer": "data-lost",
+  diverged: "data-lost",
+  "missing-data": "data-lost",
+  "may-miss-writes": "data-lost",
+  "data-differs": "data-lost",
+  "leader-data-differs": "data-lost",
+  "refuses-writes": "clients-refused",
+  "needs-old-leader": "clients-refused",
+  "refuses-clients": "some-clients-refused",
+  "refuses-replicas": "replication-stops",
+  differs: null,
+  busy: null,
+};
+
+function listPromotionConsequences(kind: ShortfallKind, { leader }: TakeoverGroup): readonly Consequence[] {
+  const harm = harmByShortfall[kind];
+  if (harm === null) return [];
+  if (kind === "may-miss-writes") return [`${harm} unchecked`];
+  if (kind === "needs-old-leader" && leader !== null) return [`${harm} on-failure`];
+  return [`${harm} now`];
+}
 
 export function listShortfalls({ candidates, shortfalls = [] }: TakeoverGroup, member: string): readonly Shortfall[] {
   return [...shortfalls, ...(candidates.find((one) => one.member === member)?.shortfalls ?? [])];
@@ -51,10 +87,12 @@ export function isDisqualifying({ kind }: Shortfall): boolean {
 export function assessPromotion(group: TakeoverGroup, member: string): PlannedSteps {
   return mergePartialRecoveryPlans(
     ...listShortfalls(group, member).map(({ kind, message }): PartialRecoveryPlan => {
-      const consequence = policies[kind][group.leader === null ? "outage" : "planned"];
-      if (consequence === "ignore") return {};
-      if (consequence === "refuse") return { blockers: [message] };
-      return consequence === "warn" ? { warnings: [message] } : stateEffect(consequence, message);
+      const handling = policies[kind][group.leader === null ? "outage" : "planned"];
+      if (handling === "ignore") return {};
+      if (handling === "refuse") return { blockers: [message] };
+      return handling === "warn"
+        ? { warnings: toWarnings(listPromotionConsequences(kind, group), message) }
+        : stateEffect(handling, message);
     }),
   );
 }

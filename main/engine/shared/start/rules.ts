@@ -1,5 +1,6 @@
 // No start is assumed harmless: an empty or stale member must not lead, form a majority or overwrite a member that has the data.
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning, toWarnings } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { LogPosition, MemberData, StartFacts, StartObstacle, StartPeer } from "../../api/safety";
 
@@ -20,7 +21,10 @@ export function assessStart(facts: StartFacts): PartialRecoveryPlan {
   // A member that is down loses nothing by trying, and some versions repair some faults.
   return damage.isServing
     ? { blockers: damage.faults }
-    : mergePartialRecoveryPlans({ warnings: damage.faults }, assessUncertainty(facts));
+    : mergePartialRecoveryPlans(
+        { warnings: toWarnings(["start-fails now"], ...damage.faults) },
+        assessUncertainty(facts),
+      );
 }
 
 function findStartObstacle(facts: StartFacts): StartObstacle | null {
@@ -86,7 +90,15 @@ function assessUncertainty(facts: StartFacts): PartialRecoveryPlan {
   const { member, data, peers, role } = facts;
   if (role.kind === "follower" || peers.some(({ state }) => state === "leading")) return {};
   const unread =
-    data.kind === "unread" ? { warnings: [createMessage("safety/start.data-unread", { member }), data.reason] } : {};
+    data.kind === "unread"
+      ? {
+          warnings: toWarnings(
+            ["start-fails unchecked"],
+            createMessage("safety/start.data-unread", { member }),
+            data.reason,
+          ),
+        }
+      : {};
   const running = role.kind === "voter" ? peers.filter(({ state }) => state === "running") : [];
   const deciding = [data, ...running.map((peer) => peer.data)];
   const quorumSize = role.kind === "voter" ? role.quorumSize : 1;
@@ -121,7 +133,7 @@ function assessLaterWrites({ member, peers }: StartFacts, deciding: readonly Mem
   );
   return ahead.length === 0
     ? {}
-    : { warnings: [createMessage("safety/start.later-writes", { member, members: joinNames(ahead) })] };
+    : { warnings: [createWarning("safety/start.later-writes", [], { member, members: joinNames(ahead) })] };
 }
 
 /** Returns true only if `holder` is known to have confirmed writes that `data` does not contain. */

@@ -1,5 +1,6 @@
 // Brings the stored results of comparisons into an engine's findings and the shared safety rules.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { DataDifference } from "../../../../contract/model/verification";
 import type { RecoveryAction } from "../../api/recovery";
@@ -95,7 +96,7 @@ export function heedDataDifferences<S>(safety: EngineSafetyFacts<S>, recovery: R
           : safety.listTakeoverGroups(snapshot).some(({ leader }) => leader === one.member),
       );
       const warnings = describeByMember(doubtful).map((facts) =>
-        createMessage("verify/warning.rebuild", { ...facts, target }),
+        createWarning("verify/warning.rebuild", ["data-lost unchecked"], { ...facts, target }),
       );
       return { ...plan, warnings: [...plan.warnings, ...warnings] };
     },

@@ -1,4 +1,5 @@
 import { type Message, createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { checkMastersRead } from "../../shared/daemons/masters";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { compareVersionToBound } from "../../shared/versions";
@@ -39,9 +40,9 @@ export const decommissionWorker = defineMemberAction<SparkSnapshot, RegisteredWo
     return {
       goal,
       warnings: [
-        createMessage("spark/warning.decommission"),
+        createWarning("spark/warning.decommission", []),
         ...(drivers.length > 0
-          ? [createMessage("spark/warning.drivers-stay", { drivers: formatLabels(drivers) })]
+          ? [createWarning("spark/warning.drivers-stay", ["work-ended eventually"], { drivers: formatLabels(drivers) })]
           : []),
       ],
       steps: [

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { formatHostAndPort } from "../../../probe/parse/connection-outcomes";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import type { RecoveryAction, RecoveryStepCommand } from "../../api/recovery";
@@ -62,7 +63,7 @@ export const killApplication: RecoveryAction<SparkSnapshot> = {
       application.workerId === undefined && applications.some(({ workerId }) => workerId !== undefined);
     return mergePartialRecoveryPlans(stateEffect("known-loss", createMessage("spark/warning.work-lost", { target })), {
       goal,
-      warnings: mayBeSupervised ? [createMessage("spark/warning.supervised")] : [],
+      warnings: mayBeSupervised ? [createWarning("spark/warning.supervised", [])] : [],
       steps: [
         {
           title: createMessage("spark/kill-application.on", { target }),

@@ -1,4 +1,5 @@
 import { type Message, createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
 import type { Condition, PlanLookup, Step, RecoveryAction } from "../../api/recovery";
 import { checkMastersRead, listActiveMasters } from "../../shared/daemons/masters";
@@ -86,10 +87,13 @@ function describeMasterRestart(
     ...mergePartialRecoveryPlans(
       loss,
       memberState.kind === "active"
-        ? { warnings: [createMessage("spark/warning.no-scheduling")], goal: listRegistrations(snapshot) }
+        ? {
+            warnings: [createWarning("spark/warning.no-scheduling", ["clients-refused during-run"])],
+            goal: listRegistrations(snapshot),
+          }
         : {},
       isDown(master) && store?.mode === "NONE"
-        ? { warnings: [createMessage("spark/warning.not-stored", { member })] }
+        ? { warnings: [createWarning("spark/warning.not-stored", ["work-ended now"], { member })] }
         : {},
     ),
     safeToStop: [...buildRolesUnchangedConditions("spark", [master]), ...(loss.assumptions ?? [])],
@@ -107,7 +111,7 @@ function describeWorkerRestart(snapshot: SparkSnapshot, worker: SparkMember): Re
   const mayHaveDriver = drivers.length > 0 || snapshot.workers === null || mayServeAnother;
   return {
     ...mergePartialRecoveryPlans(
-      { warnings: [createMessage("spark/warning.executors-end")] },
+      { warnings: [createWarning("spark/warning.executors-end", ["work-ended now"])] },
       stateEffect(
         "possible-loss",
         mayHaveDriver
@@ -164,7 +168,7 @@ export const failoverMaster = defineMemberAction<SparkSnapshot, SparkMember>({
     const stop = daemonSteps.stop(master, [conditions.active(member), conditions.hasSuccessor()], [handedOver]);
     return mergePartialRecoveryPlans(describeApplicationLoss(master, master.store, lookUp), {
       steps: [{ ...stop, replacesByElection: member }, buildStartStep(master, [conditions.runs(member)])],
-      warnings: [createMessage("spark/warning.no-scheduling")],
+      warnings: [createWarning("spark/warning.no-scheduling", ["clients-refused during-run"])],
       goal: [handedOver, conditions.runs(member), ...listRegistrations(snapshot)],
     });
   },

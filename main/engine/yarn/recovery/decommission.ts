@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { RecoveryStepCommand, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { buildHadoopRpcOrCliOperation } from "../../shared/hadoop/command-line";
 import { checkFilesUnmanaged } from "../../shared/control/configuration-manager";
@@ -165,10 +166,14 @@ function planExcludeChange(snapshot: YarnSnapshot, target: string, edit: "exclud
       ...(needsStart ? [start(nodeManager, [conditions.runs(nodeManager.member), goal])] : []),
     ],
     warnings: [
-      createMessage("yarn/warning.exclude-file", { files }),
-      createMessage("yarn/warning.include-file"),
+      createWarning("yarn/warning.exclude-file", [], { files }),
+      createWarning("yarn/warning.include-file", ["some-clients-refused unchecked"]),
       ...(edit === "exclude"
-        ? [createMessage("yarn/warning.grace", { graceMs: decommissionTimeoutSeconds * 1_000 })]
+        ? [
+            createWarning("yarn/warning.grace", ["work-ended eventually"], {
+              graceMs: decommissionTimeoutSeconds * 1_000,
+            }),
+          ]
         : []),
     ],
     blockers: checkUnappliedExcludeEdits("yarn", active.excluded, listNodeManagerDecommissionStates(snapshot), name),

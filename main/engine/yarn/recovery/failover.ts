@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import {
   listMemberStopStartBlockers,
   buildRolesUnchangedConditions,
@@ -68,9 +69,9 @@ export const failover = defineMemberAction<YarnSnapshot, ResourceManager>({
         start(active, [conditions.runs(target)]),
       ],
       warnings: [
-        createMessage("yarn/warning.clients-wait"),
-        ...unchecked.map(({ member }) => createMessage("yarn/file.unchecked", { member })),
-        ...(hosts === "" ? [] : [createMessage("yarn/warning.grace-ends", { hosts })]),
+        createWarning("yarn/warning.clients-wait", ["clients-refused during-run"]),
+        ...unchecked.map(({ member }) => createWarning("yarn/file.unchecked", ["start-fails unchecked"], { member })),
+        ...(hosts === "" ? [] : [createWarning("yarn/warning.grace-ends", ["work-ended now"], { hosts })]),
       ],
       assumptions: buildRolesUnchangedConditions("yarn", snapshot.resourceManagers),
       goal: [handedOver, conditions.runs(target)],

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { formatExcludeList } from "../../shared/hadoop/exclude-file";
 import { previewExcludeFileReload } from "../../shared/hadoop/refresh";
@@ -70,7 +71,10 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
   const isOneLeft = returning.length + remaining.length > 0;
   return {
     steps: [step],
-    warnings: [...warnings, createMessage("yarn/warning.grace", { graceMs: decommissionTimeoutSeconds * 1_000 })],
+    warnings: [
+      ...warnings,
+      createWarning("yarn/warning.grace", ["work-ended eventually"], { graceMs: decommissionTimeoutSeconds * 1_000 }),
+    ],
     blockers: [
       ...lists.flatMap((one) => checks.listIs(snapshot, one) ?? []),
       ...(leaving.length === 0 || isOneLeft ? [] : [createMessage("yarn/nowhere-else")]),

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Condition, Step } from "../../api/recovery";
 import { buildRolesUnchangedConditions, createStopStartStepBuilders } from "../../shared/process/member-process";
 import {
@@ -92,10 +93,10 @@ function listStopPreconditions(daemon: YarnDaemon, active: string | null): reado
   return [active === null ? conditions.standing({ member, standing: "yarn/role.standby" }) : conditions.active(active)];
 }
 
-function buildRestartWarning({ member }: YarnDaemon, active: string | null): Message {
+function buildRestartWarning({ member }: YarnDaemon, active: string | null): Warning {
   return active === member
-    ? createMessage("yarn/warning.nobody-schedules", { member })
-    : createMessage("yarn/warning.no-standby", { member });
+    ? createWarning("yarn/warning.nobody-schedules", ["clients-refused during-run"], { member })
+    : createWarning("yarn/warning.no-standby", ["clients-refused on-failure"], { member });
 }
 
 function findStopBlocker(snapshot: YarnSnapshot, daemon: YarnDaemon): Message | null {

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { stateEffect } from "../../api/plan-parts";
 import { createStopClusterAction, putLast } from "../../shared/plans/stop-cluster";
 import { findActiveResourceManager, type YarnDaemon, type YarnSnapshot } from "../snapshot";
@@ -18,7 +19,7 @@ export const stopCluster = createStopClusterAction<YarnSnapshot, YarnDaemon>({
     const active = findActiveResourceManager(snapshot);
     if (active === null || checks.noApplications(snapshot, active) === null) return {};
     return isApplicationRecoveryEnabled(active)
-      ? { warnings: [createMessage("platform/warning.applications-restart")] }
+      ? { warnings: [createWarning("platform/warning.applications-restart", ["work-ended now"])] }
       : stateEffect("possible-loss", createMessage("platform/warning.applications-lost"));
   },
 });

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { defineRecoveryConditions, type MemberConditionParams } from "../../shared/plans/conditions";
 import { mapPathToHost } from "../../shared/control/container";
 import { parseServiceControl } from "../../shared/control/service-control";
@@ -127,7 +128,7 @@ function listUnreadableConfigs(servers: readonly ZookeeperServer[]): readonly st
  * Lists the warnings to show before restarting servers whose configuration file has changed since startup, is outdated,
  * or cannot be read.
  */
-export function listConfigChangeWarnings(snapshot: EnsembleSnapshot, members: readonly string[]): readonly Message[] {
+export function listConfigChangeWarnings(snapshot: EnsembleSnapshot, members: readonly string[]): readonly Warning[] {
   const leader = findLeader(snapshot);
   const running = leader?.list.kind === "value" ? leader.list.value : null;
   const isChanged = (server: ZookeeperServer): boolean => {
@@ -139,13 +140,15 @@ export function listConfigChangeWarnings(snapshot: EnsembleSnapshot, members: re
   return [
     ...snapshot.servers
       .filter((server) => members.includes(server.member) && isChanged(server) && !hasOutdatedConfig(snapshot, server))
-      .map(({ member }) => createMessage("zookeeper/warning.configuration-changed", { member })),
+      .map(({ member }) => createWarning("zookeeper/warning.configuration-changed", [], { member })),
     ...listOutdatedConfigWarnings(snapshot, members),
     ...snapshot.servers
       .filter((server) => members.includes(server.member) && isConfigInStoppedContainer(server))
-      .map(({ member }) => createMessage("zookeeper/warning.configuration-in-container", { member })),
+      .map(({ member }) =>
+        createWarning("zookeeper/warning.configuration-in-container", ["start-fails unchecked"], { member }),
+      ),
     ...(running === null && unreadable.length > 0
-      ? [createMessage("zookeeper/warning.files-unseen", { members: unreadable.join(", ") })]
+      ? [createWarning("zookeeper/warning.files-unseen", ["start-fails unchecked"], { members: unreadable.join(", ") })]
       : []),
   ];
 }
@@ -154,10 +157,10 @@ export function listConfigChangeWarnings(snapshot: EnsembleSnapshot, members: re
  * Warns about servers that were down during a dynamic reconfiguration and will therefore start with the previous server
  * list.
  */
-export function listOutdatedConfigWarnings(snapshot: EnsembleSnapshot, members: readonly string[]): readonly Message[] {
+export function listOutdatedConfigWarnings(snapshot: EnsembleSnapshot, members: readonly string[]): readonly Warning[] {
   return snapshot.servers
     .filter((server) => members.includes(server.member) && hasOutdatedConfig(snapshot, server))
-    .map(({ member }) => createMessage("zookeeper/warning.configuration-outdated", { member }));
+    .map(({ member }) => createWarning("zookeeper/warning.configuration-outdated", [], { member }));
 }
 
 /**

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { quoteShellArgs } from "../../../ssh/quote";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../api/plan-parts";
 import { uniqueIdPlaceholder, type PlanLookup } from "../../api/recovery";
@@ -53,7 +54,7 @@ export const continueWithoutLost = createContinueAction<EnsembleSnapshot, Zookee
     return mergePartialRecoveryPlans(single, ...survivors.map((server) => planShorterList(server, lostIds, lookUp)), {
       steps: survivors.map((server) => zookeeperServerStepBuilders.start(server, [conditions.runs(server.member)])),
       goal: survivors.map(({ member }) => conditions.serves(member)),
-      warnings: [createMessage("zookeeper/warning.shrunk")],
+      warnings: [createWarning("zookeeper/warning.shrunk", [])],
     });
   },
 });

@@ -1,5 +1,6 @@
 // ZooKeeper 3.4 has no `standaloneEnabled`. With one voter it runs standalone, or does not start if an observer is listed.
 import { createMessage } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import { bindArguments, loadScript } from "../../../ssh/script";
 import type { PartialRecoveryPlan } from "../../api/plan-parts";
 import type { PlanLookup } from "../../api/recovery";
@@ -19,7 +20,7 @@ export function checkSingleVoter(server: ZookeeperServer, lookUp: PlanLookup): P
   if (releases.size > 0 && !releases.has("3.4")) return {};
   return releases.size === 1
     ? { blockers: [createMessage("zookeeper/single-voter-unsupported", { member })] }
-    : { warnings: [createMessage("zookeeper/warning.single-voter-unchecked", { member })] };
+    : { warnings: [createWarning("zookeeper/warning.single-voter-unchecked", ["start-fails unchecked"], { member })] };
 }
 
 /** A server without a quorum does not report its version, so it is taken from the name of its jar. */

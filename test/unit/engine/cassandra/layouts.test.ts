@@ -43,7 +43,9 @@ describe("actions on all nodes", () => {
   ])("skip a node that was removed from the ring and warn about it: $action", (recovery, target) => {
     const { steps, warnings } = recovery.plan(snapshotOf("node-killed", removed), target);
     expect([...new Set(steps.map(({ node }) => node))]).toEqual(["cs1", "cs2"]);
-    expect(warnings).toContainEqual({ code: "cassandra/warning.left-out", facts: { members: "cs3" } });
+    expect(warnings).toContainEqual(
+      expect.objectContaining({ code: "cassandra/warning.left-out", facts: { members: "cs3" } }),
+    );
   });
 
   it("allow a repair when an inventory node was removed from the ring", () => {

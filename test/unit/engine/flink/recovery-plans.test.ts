@@ -115,10 +115,12 @@ describe("restart-job", () => {
   it("warns if the free space for the savepoint cannot be read", () => {
     const garble = (ask) =>
       ask === storageSpaceProbe.ask ? "df: cannot read table of mounted file systems" : undefined;
-    expect(plan("restart-job", {}, { jar: "count.jar" }, garble).warnings).toContainEqual({
-      code: "safety/check-failed",
-      facts: expect.objectContaining({ check: "safety/check.free-space" }),
-    });
+    expect(plan("restart-job", {}, { jar: "count.jar" }, garble).warnings).toContainEqual(
+      expect.objectContaining({
+        code: "safety/check-failed",
+        facts: expect.objectContaining({ check: "safety/check.free-space" }),
+      }),
+    );
   });
 
   it("sends Flink 1.14 no field that it rejects", () => {
@@ -166,10 +168,12 @@ describe("restart-job", () => {
 
   it("warns if an uploaded jar names its job differently, and ends the run for a jar on a host", () => {
     const rename = (ask) => respond(ask).replace('"nodes"', '"name":"other","nodes"');
-    expect(plan("restart-job", {}, { jar: "count.jar" }, rename).warnings).toContainEqual({
-      code: "flink/warning.other-name",
-      facts: { name: "count", other: "other" },
-    });
+    expect(plan("restart-job", {}, { jar: "count.jar" }, rename).warnings).toContainEqual(
+      expect.objectContaining({
+        code: "flink/warning.other-name",
+        facts: { name: "count", other: "other" },
+      }),
+    );
     const { effect } = plan("restart-job", {}, { jar: "/opt/count.jar" }).steps[1];
     expect(effect.readResult(rename(effect)).problem.code).toBe("flink/other-name");
   });

@@ -16,7 +16,9 @@ it("names the DataNodes that a manually edited exclude file decommissions, and r
 
 it("does not wait for a DataNode to return if the exclude file may list it under another name", () => {
   const { warnings, steps } = planned("after-emptying", "h3.example.org");
-  expect(warnings).toContainEqual({ code: "hdfs/warning.strangers", facts: { names: "h3.example.org" } });
+  expect(warnings).toContainEqual(
+    expect.objectContaining({ code: "hdfs/warning.strangers", facts: { names: "h3.example.org" } }),
+  );
   expect(steps.flatMap(({ postconditions }) => postconditions)).toEqual([]);
 });
 

@@ -112,7 +112,7 @@ it("with Kerberos, fails over with the command-line tool, names the ticket's own
     "hdfs dfsadmin -fs hdfs://h2:8020 -safemode get",
     "hdfs haadmin -ns lab -failover nn1 nn2",
   ]);
-  expect(warnings[0]).toEqual({ code: "hdfs/warning.ticket", facts: { account: "hdfs", node: "h2" } });
+  expect(warnings[0]).toMatchObject({ code: "hdfs/warning.ticket", facts: { account: "hdfs", node: "h2" } });
   expect(planned("").blockers).toMatchObject([{ code: "hdfs/no-tool" }]);
 });
 

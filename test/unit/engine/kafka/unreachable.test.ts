@@ -87,7 +87,9 @@ describe("a broker that is not in the inventory", () => {
 
   it("causes a warning that a rolling restart skips it", () => {
     const { warnings } = rollingRestart.plan(buildKafkaSnapshot(without("healthy", "k3")), "all");
-    expect(warnings).toContainEqual(createMessage("kafka/warning.unwatched", { members: "k3 (3)" }));
+    expect(warnings).toContainEqual(
+      expect.objectContaining(createMessage("kafka/warning.unwatched", { members: "k3 (3)" })),
+    );
   });
 });
 

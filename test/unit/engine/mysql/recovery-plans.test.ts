@@ -35,10 +35,12 @@ describe("the candidates for a failover", () => {
     expect(cluster.targets("failover")).toEqual(["db3", `db2 ${reason}`]);
     const plan = cluster.plan("failover", "db3");
     expect(plan.risk).toBe("R3");
-    expect(plan.warnings).toContainEqual({
-      code: "mysql/warning.lacks",
-      facts: { member: "db3", other: "db2", count: 5 },
-    });
+    expect(plan.warnings).toContainEqual(
+      expect.objectContaining({
+        code: "mysql/warning.lacks",
+        facts: { member: "db3", other: "db2", count: 5 },
+      }),
+    );
     expect(plan.titles).not.toContain("repoint db2");
   });
 
@@ -46,10 +48,12 @@ describe("the candidates for a failover", () => {
     const last = running(2, "0-1-90", { source: 1, variables: { hasBinaryLog: false } });
     const cluster = open([stopped(1, "0-1-90"), last]);
     expect(cluster.targets("failover")).toEqual(["db2"]);
-    expect(cluster.plan("failover", "db2").warnings).toContainEqual({
-      code: "mysql/candidate.no-binary-log",
-      facts: { member: "db2" },
-    });
+    expect(cluster.plan("failover", "db2").warnings).toContainEqual(
+      expect.objectContaining({
+        code: "mysql/candidate.no-binary-log",
+        facts: { member: "db2" },
+      }),
+    );
   });
 
   it.each([
@@ -157,10 +161,12 @@ describe("a failover", () => {
     expect(cluster.targets("start-primary")).toEqual(["db2"]);
     const plan = cluster.plan("failover", "db3");
     expect(plan.titles).toEqual(expect.arrayContaining(["fence db1", "fence db2"]));
-    expect(plan.warnings).toContainEqual({
-      code: "mysql/warning.lacks",
-      facts: { member: "db3", other: "db2", count: 50 },
-    });
+    expect(plan.warnings).toContainEqual(
+      expect.objectContaining({
+        code: "mysql/warning.lacks",
+        facts: { member: "db3", other: "db2", count: 50 },
+      }),
+    );
   });
 
   it("applies MariaDB's relay log by position only if both threads are stopped", () => {

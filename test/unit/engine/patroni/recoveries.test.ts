@@ -165,7 +165,7 @@ describe("a replica that receives no WAL", () => {
     const behind = lagging.members.find((one) => (getLagBytes(lagging, one) ?? 0) > 1_048_576)?.member ?? "";
     const other = replicasOf(lagging).find((one) => one !== behind) ?? "";
     const waits = { code: "patroni/warning.stop-waits", facts: { members: behind } };
-    expect(switchoverAction.plan(lagging, other).warnings).toContainEqual(waits);
+    expect(switchoverAction.plan(lagging, other).warnings).toContainEqual(expect.objectContaining(waits));
     expect(restartPostgresAction.plan(lagging, findSoleLeader(lagging)?.member ?? "").warnings).toContainEqual(waits);
     expect(codes(restartPostgresAction.plan(lagging, other).warnings)).toEqual([]);
     const healthy = buildPatroniSnapshot(recorded("healthy-with-settings"));

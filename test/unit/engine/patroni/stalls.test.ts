@@ -71,10 +71,12 @@ it("names the unlogged tables, and the logical slots that the new leader lacks",
   });
   const listWarnings = (name) =>
     engine.recoveries.find(({ action }) => action === `patroni/${name}`).plan(snapshot, replica.member).warnings;
-  expect(listWarnings("switchover")).toContainEqual({
-    code: "patroni/warning.logical-slots-stay",
-    facts: { slots: "feed", primary: leader.member, target: replica.member },
-  });
+  expect(listWarnings("switchover")).toContainEqual(
+    expect.objectContaining({
+      code: "patroni/warning.logical-slots-stay",
+      facts: { slots: "feed", primary: leader.member, target: replica.member },
+    }),
+  );
   for (const name of ["switchover", "failover"])
     expect(listWarnings(name).map(({ code }) => code)).toContain("patroni/warning.unlogged-tables");
 });

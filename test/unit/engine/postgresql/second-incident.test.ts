@@ -87,7 +87,9 @@ describe("a second failover after pg-3 missed the failover from pg-1 to pg-2", (
     const planned = plan(failoverAction, members, "pg-3");
     expect(mayLoseData(planned)).toBe(true);
     expect(planned.warnings).toContainEqual(
-      createMessage("postgresql/warning.missed-timeline", { member: "pg-3", primary: "pg-2", timeline: 2 }),
+      expect.objectContaining(
+        createMessage("postgresql/warning.missed-timeline", { member: "pg-3", primary: "pg-2", timeline: 2 }),
+      ),
     );
     expect(listSteps(planned).slice(0, 3)).toEqual(["lock pg-2", "lock pg-1", "promote pg-3"]);
     expect(JSON.stringify(planned.steps[2]?.effect)).toContain("00000002.history");
@@ -218,7 +220,7 @@ describe("a delayed standby", () => {
 
 it("names the databases whose unlogged tables a switchover empties", () => {
   expect(plan(switchoverAction, change(healthy, "pg-1", { unlogged: ["shop"] }), "pg-2").warnings).toContainEqual(
-    createMessage("postgresql/warning.unlogged-tables", { member: "pg-1", databases: "shop" }),
+    expect.objectContaining(createMessage("postgresql/warning.unlogged-tables", { member: "pg-1", databases: "shop" })),
   );
 });
 

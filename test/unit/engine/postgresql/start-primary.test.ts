@@ -238,7 +238,7 @@ describe("starting a stopped primary", () => {
       buildPostgresClusterSnapshot(onDisk(killed, ["pg-1"], { storedSlots: ["slot_far_away"] })),
       "pg-1",
     );
-    expect([own, mayLoseData(plan), plan.warnings[0]]).toEqual([
+    expect([own, mayLoseData(plan), plan.warnings[0]]).toMatchObject([
       true,
       true,
       { code: "postgresql/warning.slots-of-others", facts: { primary: "pg-1", slots: "slot_far_away" } },

@@ -1,5 +1,5 @@
 // The options that a job may have got from its client, and that its successor must therefore be given.
-import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import { getDetailValue } from "../../../shared/rest/details";
 import type { RememberedJob } from "../../memory";
 import { buildCheckpointOptions, isVersionAtLeast } from "../checkpoint-settings";
@@ -14,7 +14,7 @@ type Options = Readonly<Record<string, string>>;
 export function lookUpJobOptions(
   context: PlanContext,
   job: RememberedJob,
-): { readonly options: Options; readonly warnings: readonly Message[] } {
+): { readonly options: Options; readonly warnings: readonly Warning[] } {
   const { version } = context.snapshot;
   const { checkpointConfiguration: settings, checkpoint, isIncremental, name } = job;
   const directory = findOwnCheckpointDirectory(job);
@@ -34,9 +34,9 @@ export function lookUpJobOptions(
     },
     warnings: [
       ...(isIncremental === null && mayLoseIncrementalMode(context, job)
-        ? [createMessage("flink/warning.incremental")]
+        ? [createWarning("flink/warning.incremental", [])]
         : []),
-      ...(restart === null ? [createMessage("flink/warning.strategy-not-kept", { name })] : []),
+      ...(restart === null ? [createWarning("flink/warning.strategy-not-kept", [], { name })] : []),
     ],
   };
 }

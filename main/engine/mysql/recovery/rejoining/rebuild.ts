@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning } from "../../../../../contract/model/warning";
 import { quoteMysqlString } from "../../../../probe/parse/mysql-quote";
 import { parseSqlRows } from "../../../../probe/parse/rows";
 import type { HostPrerequisite, PlanLookup, PlannedSteps, Step, StepResult } from "../../../api/recovery";
@@ -193,7 +194,7 @@ function planRebuild(snapshot: MysqlSnapshot, server: MysqlServer, primary: Runn
         buildInstallStep(server, hasPrimary),
       ],
       warnings: [
-        createMessage(method === "clone" ? "mysql/warning.clone-load" : "mysql/warning.dump-load", {
+        createWarning(method === "clone" ? "mysql/warning.clone-load" : "mysql/warning.dump-load", [], {
           primary: primary.member,
         }),
       ],

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning } from "../../../../../contract/model/warning";
 import type { PlannedSteps, Step } from "../../../api/recovery";
 import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../../shared/process/member-process";
 import { canFence } from "../../../shared/control/service";
@@ -151,7 +152,9 @@ export function planJoin(
       ...(saveAgain ?? []),
     ],
     warnings: [
-      ...(saveFirst === null ? [createMessage("mysql/warning.role-not-saved", { member })] : []),
+      ...(saveFirst === null
+        ? [createWarning("mysql/warning.role-not-saved", ["data-lost on-restart"], { member })]
+        : []),
       ...warnOfPrivilegedWriters(primary, member),
     ],
     assumptions: listRoleAssumptions([primary, server]),

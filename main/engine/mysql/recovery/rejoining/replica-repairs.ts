@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning } from "../../../../../contract/model/warning";
 import type { RecoveryAction, Condition, HostPrerequisite } from "../../../api/recovery";
 import { addPrerequisites } from "../../../shared/control/prerequisites";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
@@ -134,7 +135,7 @@ export const pointAtPrimary = createReplicaRepair({
       steps: [addPrerequisites(step, login === null ? [] : listLoginPrerequisites(replica, primary, login))],
       goal,
       warnings:
-        start === undefined ? [] : [createMessage("mysql/warning.switches-to-gtids", { member: replica.member })],
+        start === undefined ? [] : [createWarning("mysql/warning.switches-to-gtids", [], { member: replica.member })],
     });
   },
 });
@@ -187,7 +188,12 @@ export const startReplication = createReplicaRepair({
     const errors = state.channels.flatMap(({ applierError: error }) =>
       error === null
         ? []
-        : [createMessage("mysql/warning.applier-may-fail-again", { member, problem: removeStatement(error) })],
+        : [
+            createWarning("mysql/warning.applier-may-fail-again", ["replication-stops unchecked"], {
+              member,
+              problem: removeStatement(error),
+            }),
+          ],
     );
     const guarded = addPrerequisites(
       { ...step, deadlineMs: 20_000 },
@@ -245,7 +251,9 @@ export const makeReadOnly = createReplicaRepair({
       {
         steps: [step, ...(save ?? [])],
         warnings: [
-          ...(save === null ? [createMessage("mysql/warning.role-not-saved", { member })] : []),
+          ...(save === null
+            ? [createWarning("mysql/warning.role-not-saved", ["data-lost on-restart"], { member })]
+            : []),
           ...warnOfPrivilegedWriters(replica),
         ],
         goal,

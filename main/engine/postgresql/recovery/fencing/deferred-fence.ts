@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning } from "../../../../../contract/model/warning";
 import type { Condition, PlannedSteps, Step } from "../../../api/recovery";
 import { forbidRollback, emptyRecoveryPlan } from "../../../shared/process/member-process";
 import { listPrimaries, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../../snapshot";
@@ -32,7 +33,12 @@ export function planFencingOfReturnedPrimary(snapshot: PostgresClusterSnapshot, 
       : buildBlockedPlan([createMessage("postgresql/not-proven-replaced", { member })]);
   return {
     steps: [buildDisableReturnedPrimaryStep(server, []), buildFinalStopStep(server, [conditions.locked(member)])],
-    warnings: [createMessage("postgresql/warning.fences", { member, primary: successor.member })],
+    warnings: [
+      createWarning("postgresql/warning.fences", ["some-clients-refused during-run", "data-lost eventually"], {
+        member,
+        primary: successor.member,
+      }),
+    ],
     assumptions: [],
     goal: [conditions.stopped(member), conditions.locked(member)],
     blockers: checkSameSystemId(successor, server),

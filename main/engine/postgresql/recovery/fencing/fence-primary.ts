@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../../contract/i18n/message";
+import { createWarning } from "../../../../../contract/model/warning";
 import { listPrimaries, type PostgresClusterSnapshot, type PostgresServerSnapshot } from "../../snapshot";
 import { checkSameSystemId } from "../../history/system-identifiers";
 import { compareTimelines } from "../../history/timelines";
@@ -39,7 +40,10 @@ export const fencePrimary = defineMemberAction<PostgresClusterSnapshot, Postgres
     const commits = planSyncCommitPostcondition(snapshot, survivor);
     return {
       steps: [buildPreventPrimaryRestartStep(target, survives), buildFinalStopStep(target, survives)],
-      warnings: [createMessage("postgresql/warning.fences", params), ...commits.warnings],
+      warnings: [
+        createWarning("postgresql/warning.fences", ["some-clients-refused during-run", "data-lost eventually"], params),
+        ...commits.warnings,
+      ],
       assumptions: listUnchangedTopologyPreconditions(snapshot),
       goal: [conditions.stopped(member), conditions.locked(member), ...survives, ...commits.goal],
     };

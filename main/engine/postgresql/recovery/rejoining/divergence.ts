@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import type { HostPrerequisite, PlanLookup } from "../../../api/recovery";
 import {
   findSolePrimary,
@@ -58,7 +59,7 @@ export function listDivergenceWarnings(
   snapshot: PostgresClusterSnapshot,
   server: PostgresServerSnapshot,
   lookUp?: PlanLookup,
-): readonly Message[] {
+): readonly Warning[] {
   const primary = findSolePrimary(snapshot);
   if (primary === null) return [];
   const { timeline, writeBytes } = primary.memberState.state;
@@ -67,7 +68,12 @@ export function listDivergenceWarnings(
   if (isStandbyOnTimeline && !hasAppliedWalBeyond(server, writeBytes ?? 0)) return [];
   const fork = findFork(snapshot, server);
   if (fork !== null && isWalKnownToEndBy(server, fork.endBytes, lookUp)) return [];
-  return [createMessage("postgresql/warning.may-have-diverged", { member: server.member, primary: primary.member })];
+  return [
+    createWarning("postgresql/warning.may-have-diverged", ["replication-stops unchecked"], {
+      member: server.member,
+      primary: primary.member,
+    }),
+  ];
 }
 
 function isWalKnownToEndBy(server: PostgresServerSnapshot, bytes: number, lookUp?: PlanLookup): boolean {

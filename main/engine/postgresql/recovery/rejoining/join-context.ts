@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import { pgCtlControlMethodName } from "../../settings";
 import type { Condition, HostPrerequisite } from "../../../api/recovery";
 import {
@@ -142,10 +143,10 @@ export function listInvalidatedSlotBlockers(
 export function listInvalidatedSlotWarnings(
   snapshot: PostgresClusterSnapshot,
   server: PostgresServerSnapshot,
-): readonly Message[] {
+): readonly Warning[] {
   const lost = findLostSlot(snapshot, server);
   return lost !== null && !mayUseSlotOnPrimary(lost.primary, server, snapshot)
-    ? [createMessage("postgresql/warning.lost-slot-left-over", lost.facts)]
+    ? [createWarning("postgresql/warning.lost-slot-left-over", ["replication-stops unchecked"], lost.facts)]
     : [];
 }
 

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import { parseConninfo } from "../../conninfo";
 import { pgRewindRequiredFunctions } from "../../readings/recovery-probes";
 import type { PostgresServerSnapshot } from "../../snapshot";
@@ -28,7 +29,7 @@ export function listRewindBlockers(joinContext: StandbySetupParameters): readonl
   ];
 }
 
-export function listRewindLoginWarnings(joinContext: StandbySetupParameters): readonly Message[] {
+export function listRewindLoginWarnings(joinContext: StandbySetupParameters): readonly Warning[] {
   return describeRewindLogin(joinContext, "postgresql/warning.rewind-login");
 }
 
@@ -49,12 +50,12 @@ function lacksHintLogging({ primary, target: { lastState, storedSettings } }: St
 function describeRewindLogin(
   joinContext: StandbySetupParameters,
   code: "postgresql/rewind-cannot-log-in" | "postgresql/warning.rewind-login",
-): readonly Message[] {
+): readonly Warning[] {
   const { primary, target, upstream } = joinContext;
   const { user, isReplicationUser } = chooseRewindLogin(joinContext);
   if (isReplicationUser) return [];
   const role = parseConninfo(upstream.connection).get("user") ?? target.memberConfig.settings.account;
   const grant = `GRANT EXECUTE ON FUNCTION ${pgRewindRequiredFunctions.join(", ")} TO "${role.replaceAll('"', '""')}";`;
   const { database } = primary.memberConfig.settings;
-  return [createMessage(code, { member: target.member, primary: primary.member, database, user, role, grant })];
+  return [createWarning(code, [], { member: target.member, primary: primary.member, database, user, role, grant })];
 }

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../../../contract/i18n/message";
+import { createWarning, toWarnings } from "../../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { HostPrerequisite, PlanLookup, RecoveryAction } from "../../../api/recovery";
 import type { DetectedProblem, HealthRule } from "../../../api/rules";
@@ -33,11 +34,15 @@ export function createStartFileChecks<D extends Daemon, S extends Daemons<D>>(
     const isDown = daemon.memberState.kind === "stopped" || daemon.memberState.kind === "hung";
     return mergePartialRecoveryPlans(
       ...listFaults(daemon).map(({ start, message }) =>
-        start === "fails" || (start === "may-fail" && !isDown) ? { blockers: [message] } : { warnings: [message] },
+        start === "fails" || (start === "may-fail" && !isDown)
+          ? { blockers: [message] }
+          : { warnings: toWarnings(["start-fails unchecked"], message) },
       ),
       lookUp === undefined || areAllFilesRead(daemon.startFiles)
         ? {}
-        : { warnings: [createMessage(`${engine}/file.unchecked`, { member: daemon.member })] },
+        : {
+            warnings: [createWarning(`${engine}/file.unchecked`, ["start-fails unchecked"], { member: daemon.member })],
+          },
     );
   };
   /** Refuses a plan if a daemon that it starts would reject its files. */

@@ -1,5 +1,5 @@
 // CONFIG SET and ACL SETUSER last only until the next start, and an edit of the file takes effect only then.
-import { type Message, createMessage } from "../../../../../contract/i18n/message";
+import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import { parseRedisMap } from "../../../../probe/parse/redis-lists";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 import type { PlanLookup } from "../../../api/recovery";
@@ -42,9 +42,10 @@ export function assessSavedSettings(
   if (getReplicationInfo(server) === null || lookUp === undefined) return {};
   const { member } = server;
   const files = readServerFiles(server, lookUp);
-  if (files === null) return { warnings: [createMessage(`${engine}/warning.files-not-compared`, { member })] };
-  const describe = (kind: "data" | "access" | "unknown", names: readonly string[]): readonly Message[] =>
-    names.length === 0 ? [] : [createMessage(`${engine}/next-start.${kind}`, { member, names: names.join(", ") })];
+  if (files === null)
+    return { warnings: [createWarning(`${engine}/warning.files-not-compared`, ["start-fails unchecked"], { member })] };
+  const describe = (kind: "data" | "access" | "unknown", names: readonly string[]): readonly Warning[] =>
+    names.length === 0 ? [] : [createWarning(`${engine}/next-start.${kind}`, [], { member, names: names.join(", ") })];
   const data = describe("data", listChangedDataSettings(server, files));
   const lost = describe("access", listLostAccess(server, files));
   const unknown = describe("unknown", listUnknownDirectives(server, files, lookUp));

@@ -1,5 +1,6 @@
 // What a plan checks about the master that it replaces.
 import { type Message, createMessage } from "../../../../../contract/i18n/message";
+import { createWarning, toWarnings } from "../../../../../contract/model/warning";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import type { PlanLookup } from "../../../api/recovery";
 import {
@@ -28,7 +29,12 @@ export function assessDemotion(engine: RedisEngine, master: RedisServer, success
     ].filter((blocker) => blocker !== null),
     warnings: isCompared
       ? []
-      : [createMessage(`${engine}/warning.not-compared`, { member: successor.member, master: master.member })],
+      : [
+          createWarning(`${engine}/warning.not-compared`, ["some-clients-refused unchecked"], {
+            member: successor.member,
+            master: master.member,
+          }),
+        ],
   };
 }
 
@@ -55,7 +61,10 @@ export function compareWithFailedMaster(
     bytes,
   });
   return mergePartialRecoveryPlans(bytes > 0 ? assessMissingWrites({ message, bytes }) : {}, {
-    warnings: listSettingDifferences(engine, successor, master.member, (name) => files.directives.get(name)),
+    warnings: toWarnings(
+      [],
+      ...listSettingDifferences(engine, successor, master.member, (name) => files.directives.get(name)),
+    ),
   });
 }
 

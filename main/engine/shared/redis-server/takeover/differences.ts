@@ -1,5 +1,7 @@
 // Compares a replica with its master, only in the direction that would harm clients after a promotion.
 import { type Message, createMessage } from "../../../../../contract/i18n/message";
+import type { Shortfall } from "../../../api/safety";
+import { toShortfalls } from "../../safety/takeover";
 import { type RedisEngine, type RedisServer, getServerInfo } from "../server";
 import { type AclUser, mayHaveFewerRights } from "./acl";
 import { getRunningSetting, listAclUsers } from "./access";
@@ -72,7 +74,7 @@ export function listSuccessorDifferences(
   engine: RedisEngine,
   replica: RedisServer,
   master: RedisServer,
-): readonly Message[] {
+): readonly Shortfall[] {
   const [own, model] = [getServerInfo(replica), getServerInfo(master)];
   if (own === null || model === null) return [];
   const describe = (setting: "modules" | "users" | "passwords" | "permissions", names: readonly string[]) =>
@@ -96,8 +98,8 @@ export function listSuccessorDifferences(
     });
   // Releases print the same rights in different ways.
   const isSameRelease = Number.parseFloat(own.version) === Number.parseFloat(model.version);
-  return [
-    ...listSettingDifferences(engine, replica, master.member, createSettingReader(master)),
+  const settings = listSettingDifferences(engine, replica, master.member, createSettingReader(master));
+  const refusals = [
     ...describe(
       "modules",
       model.modules.filter((name) => !own.modules.includes(name)),
@@ -109,6 +111,7 @@ export function listSuccessorDifferences(
     ...describe("passwords", listUsers(lacksPassword)),
     ...describe("permissions", isSameRelease ? listUsers(mayHaveFewerRights) : []),
   ];
+  return [...toShortfalls("differs", ...settings), ...toShortfalls("refuses-clients", ...refusals)];
 }
 
 function lacksPassword({ passwords }: AclUser, { passwords: expected }: AclUser): boolean {

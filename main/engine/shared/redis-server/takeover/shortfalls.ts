@@ -53,19 +53,19 @@ export function listSetupShortfalls(
       : getRunningSetting(master, "bind") !== undefined && findRemoteAccessObstacle(master) === null;
   return [
     ...toShortfalls(
-      hasRemotePeers ? "refuses-writes" : "differs",
+      hasRemotePeers ? "refuses-writes" : "refuses-clients",
       setting !== null && isMasterOpen ? createMessage(`${engine}/local-clients-only`, { member, setting }) : null,
     ),
     ...listMinReplicasShortfalls(engine, replica, followers.length, master !== null),
     ...(master !== null && findWriteObstacle(master) !== null ? [] : listWriteShortfalls(engine, replica)),
     // The link outlives a change of password, but a failover makes every replica log in again.
     ...toShortfalls(
-      "differs",
+      "refuses-replicas",
       master !== null && getReplicaState(replica)?.isLinkUp === true && acceptsReplicaLogin(master, replica) === false
         ? createMessage(`${engine}/masterauth-missing`, { member, master: master.member })
         : null,
     ),
-    ...(master === null ? [] : toShortfalls("differs", ...listSuccessorDifferences(engine, replica, master))),
+    ...(master === null ? [] : listSuccessorDifferences(engine, replica, master)),
   ];
 }
 

@@ -1,6 +1,7 @@
 // Some clusters do not elect by themselves after a full stop. One member founds the cluster again and the others take its
 // data, so a wrong choice erases writes, and every member must be compared first.
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning, toWarnings } from "../../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { Condition, Step, StepResult } from "../../../api/recovery";
 import type { MemberData } from "../../../api/safety";
@@ -50,7 +51,7 @@ export function planBootstrap<M extends MemberWithProcess>(group: BootstrapGroup
   const [host] = contenders;
   if (host === undefined) return { blockers: [createMessage("outage/no-data", { members: empty })] };
   return mergePartialRecoveryPlans(
-    { warnings: empty === "" ? [] : [createMessage("outage/data.empty", { members: empty })] },
+    { warnings: empty === "" ? [] : [createWarning("outage/data.empty", [], { members: empty })] },
     group.preparation,
     contenders.some(({ steps }) => steps.length > 0)
       ? planLateChoice(group, contenders, host.server.node)
@@ -106,7 +107,7 @@ function planKnownChoice<M extends MemberWithProcess>(
   );
   if ("problem" in choice) return { blockers: [choice.problem, ...positions] };
   return mergePartialRecoveryPlans(
-    { warnings: [...positions, choice.description] },
+    { warnings: toWarnings([], ...positions, choice.description) },
     ...contenders.filter(({ member }) => member === choice.value).map((founder) => planFounder(group, founder)),
     ...group.members.filter(({ member }) => member !== choice.value).map((server) => planJoiner(group, server)),
   );
@@ -143,7 +144,7 @@ function planLateChoice<M extends MemberWithProcess>(
   return mergePartialRecoveryPlans(
     {
       steps: [...contenders.flatMap(({ steps }) => steps), choose],
-      warnings: [createMessage("outage/first.chosen-later")],
+      warnings: [createWarning("outage/first.chosen-later", [])],
     },
     ...contenders
       .map((one) => restrict(planFounder(group, one), one.member, true))
@@ -168,6 +169,11 @@ function planFounder<M extends MemberWithProcess>(
 function planJoiner<M extends MemberWithProcess>(group: BootstrapGroup<M>, server: M): PartialRecoveryPlan {
   const plan = group.planJoin(server);
   return isRefused(plan)
-    ? { warnings: [createMessage("outage/left-stopped", { members: server.member }), ...(plan.blockers ?? [])] }
+    ? {
+        warnings: [
+          createWarning("outage/left-stopped", [], { members: server.member }),
+          ...toWarnings(["start-fails now"], ...(plan.blockers ?? [])),
+        ],
+      }
     : { ...plan, steps: (plan.steps ?? []).map((step) => ({ ...step, independentPart: server.member })) };
 }

@@ -1,5 +1,6 @@
 // When a cluster may go on without members that will not return. Engines supply the commands that force a quorum.
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { toWarnings } from "../../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { Condition, PlanLookup, RecoveryAction } from "../../../api/recovery";
 import type { LogPosition, MemberData } from "../../../api/safety";
@@ -130,7 +131,7 @@ function planWithoutLost<S, M extends ServerOnHost>(
       createMessage("outage/may-lose", { members: joinMembers(lost), survivors: joinMembers(survivors) }),
     ),
     {
-      warnings: positions,
+      warnings: toWarnings([], ...positions),
       assumptions: outage,
       blockers: [
         ...(readData === undefined ? [] : listComparisonObstacles(holdings)),

@@ -1,6 +1,7 @@
 // Decides who starts first, who joins later and who stays stopped. Every start is judged by the rule for a single start,
 // in the cluster as it will be at that point of the plan.
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning } from "../../../../../contract/model/warning";
 import { mayLoseData } from "../../../../../contract/logic/plan-risk";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { StartFacts } from "../../../api/safety";
@@ -90,7 +91,7 @@ function orderLeader<M>(draft: Draft<M>, { recorded, succession }: LeaderRule<M>
   const [last] = rankByData(claimants);
   if (last !== undefined && addLeader(draft, last))
     return mergePartialRecoveryPlans(
-      { warnings: [createMessage("outage/first.last-leader", { member: last.member })] },
+      { warnings: [createWarning("outage/first.last-leader", [], { member: last.member })] },
       warnOfUncompared(candidates, last, false),
     );
   const followers = ranked.filter((one) => !claimants.includes(one) && one.state !== "unknown" && mayHoldData(one));
@@ -102,7 +103,7 @@ function orderLeader<M>(draft: Draft<M>, { recorded, succession }: LeaderRule<M>
     ? mergePartialRecoveryPlans(explainFirst(draft), warnOfUncompared(candidates, best, true))
     : {
         warnings: [
-          createMessage("outage/fail-over-next", {
+          createWarning("outage/fail-over-next", ["clients-refused now"], {
             members: joinMembers(followers.filter((one) => listRunning(draft).includes(one))) || best.member,
           }),
         ],
@@ -182,7 +183,7 @@ function listRunning<M>({ candidates, founding }: Draft<M>): readonly StartCandi
 function explainFirst<M>({ first, founding }: Draft<M>): PartialRecoveryPlan {
   return first === null || founding[0]?.candidate !== first || findPosition(first.data) === undefined
     ? {}
-    : { warnings: [createMessage("outage/first.latest", { member: first.member })] };
+    : { warnings: [createWarning("outage/first.latest", [], { member: first.member })] };
 }
 
 function refuse(...blockers: readonly Message[]): PartialRecoveryPlan {

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
+import { createWarning, toWarnings } from "../../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { PlanLookup, RecoveryAction } from "../../../api/recovery";
 import type { EngineSafetyFacts } from "../../../api/safety";
@@ -117,14 +118,22 @@ function planStage<M extends MemberWithProcess>(
   ];
   if (isRefused(order.verdict)) {
     const messages = [...(order.verdict.blockers ?? []), ...reasons, ...positions];
-    return { inTurn: stage.isOptional === true ? { warnings: messages } : { blockers: messages } };
+    return {
+      inTurn:
+        stage.isOptional === true ? { warnings: toWarnings(["start-fails now"], ...messages) } : { blockers: messages },
+    };
   }
   const started = [...order.founding, ...order.joining].map(({ candidate }) => candidate);
   const stopped = joinMembers(candidates.filter((one) => one.state === "down" && !started.includes(one)));
   const founding = mergePartialRecoveryPlans(
-    { warnings: positions },
+    { warnings: toWarnings([], ...positions) },
     order.verdict,
-    { warnings: [...(stopped === "" ? [] : [createMessage("outage/left-stopped", { members: stopped })]), ...reasons] },
+    {
+      warnings: [
+        ...(stopped === "" ? [] : [createWarning("outage/left-stopped", [], { members: stopped })]),
+        ...toWarnings(["start-fails now"], ...reasons),
+      ],
+    },
     ...order.founding.map(planTurn),
     planGate(stage, seen, order),
   );

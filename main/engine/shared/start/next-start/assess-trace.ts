@@ -1,6 +1,7 @@
 // Decides whether what a start does to a server's role and data blocks a plan.
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
-import type { HostCheckResult, IntendedRole } from "../../../api/start-checks";
+import type { Consequence } from "../../../../../contract/model/consequence";
+import { warnFromHost, type HostCheckResult, type IntendedRole } from "../../../api/start-checks";
 import { isIpv4Address } from "../../advertised-addresses/foreign-address";
 import type { ForcedRole } from "./script-state";
 import type { StartTrace } from "./trace-start";
@@ -20,31 +21,59 @@ export function assessStartTrace(trace: StartTrace, situation: StartSituation): 
   const { wipe, newCluster, failedCopy, forcedRole, memoryPath, unchecked } = trace;
   const { node, name, role, occasion, stops, isOverridden, isAssignedAfterStart } = situation;
   const results: HostCheckResult[] = [];
-  const add = (message: Message, doesHarm: boolean): void =>
-    void results.push(doesHarm && occasion !== "failover" && !isOverridden ? message : { ...message, isWarning: true });
+  const add = (consequence: Consequence, message: Message, doesHarm: boolean): void =>
+    void results.push(
+      doesHarm && occasion !== "failover" && !isOverridden ? message : warnFromHost(message, consequence),
+    );
   const source = findOtherSource(forcedRole, situation);
   if (wipe !== undefined) {
     const params = { node, name, where: wipe.where };
     const getsCopy = role === "follower" && source === null && (situation.leaderHosts ?? []).length > 0;
-    if (wipe.isCertain) add(createMessage("control/next-start.wipes", params), !getsCopy);
-    else add(createMessage("control/next-start.may-wipe", params), role === "leader" && occasion === "start");
+    if (wipe.isCertain) add("data-lost on-restart", createMessage("control/next-start.wipes", params), !getsCopy);
+    else
+      add(
+        "data-lost on-restart",
+        createMessage("control/next-start.may-wipe", params),
+        role === "leader" && occasion === "start",
+      );
   }
   if (failedCopy?.isCertain)
-    add(createMessage("control/next-start.needs-empty", { node, name, where: failedCopy.where }), occasion === "start");
+    add(
+      "start-fails on-restart",
+      createMessage("control/next-start.needs-empty", { node, name, where: failedCopy.where }),
+      occasion === "start",
+    );
   if (memoryPath !== undefined && stops)
     add(
+      "data-lost on-restart",
       createMessage("control/next-start.tmpfs", { node, name, path: memoryPath }),
       role === "leader" && occasion === "start",
     );
   if (newCluster !== undefined && role !== "leader")
-    add(createMessage("control/next-start.new-cluster", { node, name, where: newCluster.where }), newCluster.isCertain);
+    add(
+      "replication-stops on-restart",
+      createMessage("control/next-start.new-cluster", { node, name, where: newCluster.where }),
+      newCluster.isCertain,
+    );
   if (forcedRole !== undefined && role !== undefined && forcedRole.role !== role) {
     const doesHarm = forcedRole.isCertain && occasion === "start" && isAssignedAfterStart !== true;
-    add(describeForcedRole(forcedRole, situation), doesHarm);
+    add(
+      forcedRole.isCertain ? "replication-stops on-restart" : "replication-stops unchecked",
+      describeForcedRole(forcedRole, situation),
+      doesHarm,
+    );
   } else if (forcedRole !== undefined && source !== null)
-    add(createMessage("control/next-start.other-source", { node, name, where: forcedRole.where, source }), false);
+    add(
+      "replication-stops on-restart",
+      createMessage("control/next-start.other-source", { node, name, where: forcedRole.where, source }),
+      false,
+    );
   if (unchecked.length > 0)
-    add(createMessage("control/next-start.unchecked", { node, name, scripts: unchecked.join(", ") }), false);
+    add(
+      "start-fails unchecked",
+      createMessage("control/next-start.unchecked", { node, name, scripts: unchecked.join(", ") }),
+      false,
+    );
   return results;
 }
 

@@ -1,6 +1,6 @@
 // Works out which other units systemd stops or starts together with a server's unit.
 import type { Message, MessageCode } from "../../../../../contract/i18n/message";
-import type { HostCheckResult } from "../../../api/start-checks";
+import { warnFromHost, type HostCheckResult } from "../../../api/start-checks";
 import type { PlannedStopOrStart } from "../../control/unit-check";
 
 /** A property has several values if `systemctl show` prints it on several lines. */
@@ -107,7 +107,9 @@ export function assessUnitGraph(
     isWarning = isOnlyFenced,
   ): readonly HostCheckResult[] => {
     const message: Message = { code, facts: { node, unit, dependents: names.toSorted().join(", ") } };
-    return names.length === 0 ? [] : [{ ...message, ...(isWarning && { isWarning }) }];
+    if (names.length === 0) return [];
+    // The other units are no part of the cluster.
+    return [isWarning ? warnFromHost(message) : message];
   };
   const wanted = startLinks.flatMap((link) => getProperty(graph, unit, link).split(" "));
   const atStop = [

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../../contract/i18n/message";
 import type { HostSshClient } from "../../../../ssh/access";
-import type { HostCheckResult, IntendedRole } from "../../../api/start-checks";
+import { warnFromHost, type HostCheckResult, type IntendedRole } from "../../../api/start-checks";
 import { findContainer } from "../../control/container";
 import { getStartArguments } from "../../control/launch-commands";
 import { getUnderlyingProcessControl, type ServiceControl } from "../../control/service-control";
@@ -34,7 +34,9 @@ export async function verifyNextStart(
   const isOverridden = direct !== control;
   const definition = await readStartDefinition(access, direct, graph);
   if (definition === null)
-    return isOverridden ? [] : [{ ...createMessage("control/next-start.unread", { node, name }), isWarning: true }];
+    return isOverridden
+      ? []
+      : [warnFromHost(createMessage("control/next-start.unread", { node, name }), "start-fails unchecked")];
   const results: HostCheckResult[] = [];
   for (const intended of occasions) {
     const trace = await readStartTrace(access, findContainer(direct), definition, "role" in intended ? intended : {});

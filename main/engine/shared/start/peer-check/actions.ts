@@ -1,4 +1,5 @@
 import { type Message, createMessage } from "../../../../../contract/i18n/message";
+import { createWarning } from "../../../../../contract/model/warning";
 import type { Command } from "../../../../ssh/access";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../../api/plan-parts";
 import type {
@@ -90,7 +91,9 @@ export function defineStartCheckActions<S, M extends StartCheckMember>(
       targets: () => [{ target: allMembersTarget, blockers: [] }],
       plan: (snapshot) =>
         mergePartialRecoveryPlans(...adapter.listMembers(snapshot).map((one) => planInstall(snapshot, one)), {
-          warnings: [createMessage("team/start-check.warning", { ...peerWaitSeconds, directory: startCheckDirectory })],
+          warnings: [
+            createWarning("team/start-check.warning", [], { ...peerWaitSeconds, directory: startCheckDirectory }),
+          ],
         }),
     },
     // One member at a time, so that the check can be removed while other hosts are down.

@@ -1,5 +1,6 @@
 // The checks that engines without a validator apply to the configuration of a server's next start.
 import { createMessage } from "../../../../../contract/i18n/message";
+import { createWarning } from "../../../../../contract/model/warning";
 import { quoteShellArgs } from "../../../../ssh/quote";
 import type { PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { PlanLookup } from "../../../api/recovery";
@@ -10,7 +11,7 @@ export function assessUnreadConfiguration({ member }: ServerOnHost, file?: Filte
     return { blockers: [createMessage("safety/start.file-missing", { member, path: file.path })] };
   // A container's entry script writes the files that are not on a volume, and has a check of its own.
   if (file?.kind === "unread" && file.reason.code === "safety/start.path-unknown") return {};
-  return { warnings: [createMessage("safety/start.configuration-unread", { member })] };
+  return { warnings: [createWarning("safety/start.configuration-unread", ["start-fails unchecked"], { member })] };
 }
 
 export function refuseInvalidSettings({ member }: ServerOnHost, settings: readonly string[]): PartialRecoveryPlan {
@@ -83,6 +84,6 @@ done`;
   const describe = (state: string) =>
     located
       .filter((path) => text.split("\n").includes(`${state} ${path}`))
-      .map((path) => createMessage("safety/start.file-missing", { member: server.member, path }));
+      .map((path) => createWarning("safety/start.file-missing", ["start-fails now"], { member: server.member, path }));
   return { blockers: describe("absent"), warnings: describe("unreadable") };
 }

@@ -1,0 +1,82 @@
+import type { MessageCode } from "../../../contract/i18n/message";
+import type { Consequence } from "../../../contract/model/consequence";
+import type sharedMessages from "../shared/messages.en.json";
+
+/** Selects `etcd/NoLeader` from `etcd/NoLeader.remedy`. Every finding has a remedy, and a capitalised name without a dot. */
+type FindingOf<Code> = Code extends `${string}.${string}.remedy`
+  ? never
+  : Code extends `${infer Finding}.remedy`
+    ? NameOf<Finding> extends Capitalize<NameOf<Finding>>
+      ? Finding
+      : never
+    : never;
+type NameOf<Code extends string> = Code extends `${string}/${infer Name}` ? Name : Code;
+
+/** What each finding among these message codes leads to. An empty list declares that it does no harm of its own. */
+export type FindingConsequences<Code> = Readonly<Record<FindingOf<Code>, readonly Consequence[]>>;
+
+export type ConsequenceTable = Readonly<Record<string, readonly Consequence[]>>;
+
+const serverConsequences: FindingConsequences<keyof typeof sharedMessages> = { VersionsDiffer: [] };
+
+type CommonPrefix = "assess" | "backup" | "discover" | "platform" | "safety" | "team" | "verify";
+
+/** For the findings that belong to no engine. */
+export const commonConsequences: ConsequenceTable = {
+  "assess/ByteRateDropped": [],
+  "assess/CertificateEnded": ["some-clients-refused now", "replication-stops on-restart"],
+  "assess/CertificateEnds": ["some-clients-refused eventually"],
+  "assess/DiskFilling": ["clients-refused eventually"],
+  "assess/EngineUnknown": [],
+  "assess/FillingUp": ["clients-refused eventually"],
+  "assess/InMaintenance": [],
+  "assess/LevelShifted": [],
+  "assess/MembersDisagree": [],
+  "assess/NoSuccessor": ["clients-refused on-failure"],
+  "assess/OddFigure": [],
+  "assess/OddTogether": [],
+  "assess/ThroughputDropped": [],
+  "backup/ChainBroken": ["data-lost on-restore"],
+  "backup/Failed": ["data-lost on-restore"],
+  "backup/LogGap": ["data-lost on-restore"],
+  "backup/NoneUsable": ["data-lost on-restore"],
+  "backup/OnFormerPrimary": ["data-lost on-restore"],
+  "backup/OtherCluster": ["data-lost on-restore"],
+  "backup/OtherTimeline": ["data-lost on-restore"],
+  "backup/Overdue": ["data-lost on-restore"],
+  "backup/Shrunk": ["data-lost on-restore"],
+  "backup/StrayTimeline": ["data-lost on-restore"],
+  "backup/Truncated": ["data-lost on-restore"],
+  "backup/Unreadable": [],
+  "discover/MemberNotMonitored": [],
+  "discover/VersionUnsupported": [],
+  "platform/DependencyDown": ["clients-refused now"],
+  "platform/DependencyStopped": ["clients-refused now"],
+  "platform/InProgress": [],
+  "platform/Outage": ["clients-refused now"],
+  "platform/PartlyStopped": ["some-clients-refused now"],
+  "platform/PlannedStop": ["clients-refused now"],
+  "safety/FailoverBlocked": ["clients-refused on-failure"],
+  "safety/SuccessorDiffers": [],
+  "safety/SuccessorLacksData": ["data-lost on-leader-change"],
+  "safety/WritesMayBeSkipped": ["data-lost on-leader-change"],
+  "team/FenceUnmonitored": ["data-lost eventually"],
+  "team/RecoveryElsewhere": [],
+  "team/RecoveryWaits": [],
+  "team/RunUnfinished": [],
+  "team/StrandedWrites": ["data-lost now"],
+  "team/WatchSilent": [],
+  "verify/DataDiffers": ["data-lost now"],
+} satisfies FindingConsequences<Extract<MessageCode, `${CommonPrefix}/${string}`>>;
+
+/** Merges an engine's declarations with those of the shared message files, which lack the engine's prefix. */
+export function declareConsequences(
+  engine: string,
+  own: ConsequenceTable,
+  ...shared: readonly ConsequenceTable[]
+): ConsequenceTable {
+  const prefixed = [serverConsequences, ...shared]
+    .flatMap((table) => Object.entries(table))
+    .map(([name, consequences]) => [`${engine}/${name}`, consequences] as const);
+  return { ...commonConsequences, ...Object.fromEntries(prefixed), ...own };
+}

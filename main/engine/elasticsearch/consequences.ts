@@ -1,0 +1,40 @@
+import { declareConsequences, type FindingConsequences } from "../api/consequences";
+import type messages from "./messages.en.json";
+
+const own: FindingConsequences<keyof typeof messages> = {
+  "elasticsearch/AllocationDisabled": ["replication-stops on-restart"],
+  "elasticsearch/BreakerTripped": ["some-clients-refused now"],
+  "elasticsearch/CheckpointStuck": ["some-clients-refused eventually"],
+  "elasticsearch/ClusterNotRead": [],
+  "elasticsearch/ClusterReadOnly": ["clients-refused now"],
+  "elasticsearch/DiskWatermark": ["some-clients-refused eventually"],
+  "elasticsearch/FilesNearLimit": ["some-clients-refused eventually"],
+  "elasticsearch/HeapPressure": ["some-clients-refused eventually"],
+  "elasticsearch/HotNode": [],
+  "elasticsearch/IndicesBlockedByDisk": ["some-clients-refused now"],
+  "elasticsearch/IndicesWithoutReplica": ["some-clients-refused on-failure", "data-lost on-failure"],
+  "elasticsearch/IndicesWriteBlocked": ["some-clients-refused now"],
+  "elasticsearch/KeepsRestarting": ["start-fails now"],
+  "elasticsearch/MemberNotRead": [],
+  "elasticsearch/NoMaster": ["clients-refused now"],
+  "elasticsearch/NodeExcluded": [],
+  "elasticsearch/NodeHung": ["replication-stops now"],
+  "elasticsearch/NodeLeft": ["replication-stops now"],
+  "elasticsearch/NodeOutsideCluster": ["replication-stops now"],
+  "elasticsearch/NodePartlyRead": [],
+  "elasticsearch/NodeStopped": ["replication-stops now"],
+  "elasticsearch/PrimariesUnassigned": ["some-clients-refused now"],
+  "elasticsearch/ReplicasUnassigned": ["replication-stops now"],
+  "elasticsearch/ScrollsNearLimit": ["some-clients-refused eventually"],
+  "elasticsearch/ShardLimitNear": ["some-clients-refused eventually"],
+  "elasticsearch/ShardsRecovering": [],
+  "elasticsearch/ShardsUneven": [],
+  "elasticsearch/StateNotRecovered": ["clients-refused now"],
+  "elasticsearch/TasksPending": ["some-clients-refused eventually"],
+  "elasticsearch/TooFewVoters": ["clients-refused on-failure"],
+  "elasticsearch/TwoMasters": ["data-lost eventually"],
+  "elasticsearch/VotersExcluded": [],
+  "elasticsearch/WorkRejected": ["some-clients-refused now"],
+};
+
+export const consequences = declareConsequences("elasticsearch", own);

@@ -1,0 +1,45 @@
+import { declareConsequences, type FindingConsequences } from "../api/consequences";
+import { addressCheckConsequences } from "../shared/advertised-addresses/consequences";
+import type messages from "./messages.en.json";
+
+const own: FindingConsequences<keyof typeof messages> = {
+  "etcd/AddedVoterMissing": ["clients-refused now"],
+  "etcd/AdvertisesLoopback": ["some-clients-refused on-failure"],
+  "etcd/AlarmCorrupt": ["clients-refused now", "data-lost now"],
+  "etcd/AlarmNoSpace": ["clients-refused now"],
+  "etcd/ApplyBehind": ["some-clients-refused eventually"],
+  "etcd/ClusterIdDiffers": ["data-lost eventually", "replication-stops now"],
+  "etcd/CommitSlow": [],
+  "etcd/FilesNearLimit": ["some-clients-refused eventually"],
+  "etcd/Fragmented": [],
+  "etcd/FsyncSlow": [],
+  "etcd/KeepsRestarting": ["start-fails now"],
+  "etcd/KeysDiffer": ["data-lost now"],
+  "etcd/LeaderChanging": [],
+  "etcd/LeaderViewsDiffer": [],
+  "etcd/MemberBehind": [],
+  "etcd/MemberCutOff": ["replication-stops now"],
+  "etcd/MemberHung": ["replication-stops now"],
+  "etcd/MemberListsDiffer": [],
+  "etcd/MemberNeverStarted": ["replication-stops now"],
+  "etcd/MemberNotJoined": ["replication-stops now"],
+  "etcd/MemberNotRead": [],
+  "etcd/MemberPartlyRead": [],
+  "etcd/MemberRemoved": ["replication-stops now"],
+  "etcd/MemberStopped": ["replication-stops now"],
+  "etcd/MemberUnknownHere": [],
+  "etcd/MembersShareAddress": [],
+  "etcd/NoLeader": ["clients-refused now"],
+  "etcd/PeerAddressOutdated": [],
+  "etcd/PeerUrlIsLoopback": ["replication-stops on-leader-change"],
+  "etcd/PeersSlow": [],
+  "etcd/ProposalsFailing": ["some-clients-refused now"],
+  "etcd/ProposalsPending": [],
+  "etcd/QuorumLost": ["clients-refused now"],
+  "etcd/QuotaNear": ["clients-refused eventually"],
+  "etcd/RevisionsDiffer": ["data-lost now"],
+  "etcd/TwoLeaders": ["some-clients-refused now"],
+  "etcd/WritesStalled": ["clients-refused now"],
+};
+
+export const consequences = declareConsequences("etcd", own, addressCheckConsequences);

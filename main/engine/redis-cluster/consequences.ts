@@ -1,0 +1,34 @@
+import { declareConsequences, type FindingConsequences } from "../api/consequences";
+import { addressCheckConsequences } from "../shared/advertised-addresses/consequences";
+import { redisServerConsequences } from "../shared/redis-server/consequences";
+import type messages from "./messages.en.json";
+
+const own: FindingConsequences<keyof typeof messages> = {
+  "redis-cluster/AllNodesDown": ["clients-refused now"],
+  "redis-cluster/ClusterDown": ["clients-refused now"],
+  "redis-cluster/FailoverOff": ["some-clients-refused on-failure"],
+  "redis-cluster/MasterBack": ["some-clients-refused now"],
+  "redis-cluster/NodeCutOff": ["some-clients-refused now"],
+  "redis-cluster/NodeForgotten": [],
+  "redis-cluster/NodeOutside": ["replication-stops now"],
+  "redis-cluster/NodeUnwatched": [],
+  "redis-cluster/PeerFailed": ["replication-stops now"],
+  "redis-cluster/PeerSuspected": [],
+  "redis-cluster/RedirectsToLoopback": ["some-clients-refused now"],
+  "redis-cluster/ReplicaBesideMaster": ["some-clients-refused on-failure", "data-lost on-failure"],
+  "redis-cluster/ShardNotServed": ["some-clients-refused now"],
+  "redis-cluster/ShardWithoutMaster": ["some-clients-refused now"],
+  "redis-cluster/ShardWithoutReplica": ["some-clients-refused on-failure", "data-lost on-failure"],
+  "redis-cluster/SlotOpen": [],
+  "redis-cluster/SlotsUnowned": ["some-clients-refused now"],
+  "redis-cluster/SplitView": ["data-lost eventually"],
+  "redis-cluster/ViewsDiffer": [],
+  "redis-cluster/VotesOnOneHost": ["clients-refused on-failure"],
+};
+
+export const consequences = declareConsequences(
+  "redis-cluster",
+  own,
+  addressCheckConsequences,
+  redisServerConsequences,
+);

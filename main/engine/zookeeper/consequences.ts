@@ -1,0 +1,47 @@
+import { declareConsequences, type FindingConsequences } from "../api/consequences";
+import { addressCheckConsequences } from "../shared/advertised-addresses/consequences";
+import type messages from "./messages.en.json";
+
+const own: FindingConsequences<keyof typeof messages> = {
+  "zookeeper/ConfigurationChanged": ["replication-stops on-restart"],
+  "zookeeper/ConnectionsRejected": ["some-clients-refused now"],
+  "zookeeper/DataLarge": [],
+  "zookeeper/DigestMismatch": ["data-lost now"],
+  "zookeeper/EpochsDiffer": [],
+  "zookeeper/FilesNearLimit": ["some-clients-refused eventually"],
+  "zookeeper/FollowersNotSynced": ["replication-stops now"],
+  "zookeeper/FsyncSlow": [],
+  "zookeeper/KeepsRestarting": ["start-fails now"],
+  "zookeeper/LatencyHigh": [],
+  "zookeeper/LatencyHighSinceStart": [],
+  "zookeeper/LeaderViewsDiffer": [],
+  "zookeeper/NoLeader": ["clients-refused now"],
+  "zookeeper/OnlyServerDown": ["clients-refused now"],
+  "zookeeper/PeerAddressOutdated": ["replication-stops on-leader-change"],
+  "zookeeper/QuorumLost": ["clients-refused now"],
+  "zookeeper/QuotaExceeded": ["some-clients-refused now"],
+  "zookeeper/ReadOnly": ["replication-stops now"],
+  "zookeeper/RequestsRejected": ["some-clients-refused now"],
+  "zookeeper/RequestsWaiting": [],
+  "zookeeper/ServerBehind": [],
+  "zookeeper/ServerCutOff": ["replication-stops now"],
+  "zookeeper/ServerHung": ["replication-stops now"],
+  "zookeeper/ServerIdTwice": ["replication-stops now"],
+  "zookeeper/ServerIdUnknown": [],
+  "zookeeper/ServerListsDiffer": ["data-lost eventually"],
+  "zookeeper/ServerNotRead": [],
+  "zookeeper/ServerPartlyRead": [],
+  "zookeeper/ServerRemoved": ["replication-stops now"],
+  "zookeeper/ServerStopped": ["replication-stops now"],
+  "zookeeper/ServerUnknownHere": [],
+  "zookeeper/ServesAlone": ["data-lost eventually", "replication-stops now"],
+  "zookeeper/SnapshotOld": [],
+  "zookeeper/StandaloneStalled": ["clients-refused now"],
+  "zookeeper/TwoLeaders": ["some-clients-refused now"],
+  "zookeeper/UnrecoverableErrors": [],
+  "zookeeper/VotesWeighed": [],
+  "zookeeper/WordsRefused": [],
+  "zookeeper/WritesStalled": ["clients-refused now"],
+};
+
+export const consequences = declareConsequences("zookeeper", own, addressCheckConsequences);
