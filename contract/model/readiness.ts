@@ -50,6 +50,8 @@ const riskSchema = z.object({
   problem: messageSchema,
   reasons: z.array(messageSchema),
   fix: fixSchema,
+  /** The findings and differences that it rests on, as `AcceptanceSubject` names them. Absent in earlier versions' results. */
+  restsOn: z.array(z.array(z.string())).optional(),
   acceptance: acceptedWarningSchema.omit({ key: true, code: true }).nullable(),
 });
 export type ReadinessRisk = z.infer<typeof riskSchema>;

@@ -9,7 +9,7 @@ import type { GreetingProtocol, Probes } from "../../probe/probe";
 import { customStopStartCommandSettings } from "../shared/control/service-control";
 import type { EnginePreflightConfig } from "../shared/plans/preflight";
 import { createVersionRule, addVersionChecksToRecovery, type EngineVersionPolicy } from "../shared/versions";
-import { dataDiffersRule, heedDataDifferences, hideAcceptedDifferences } from "../shared/verify/known-differences";
+import { dataDiffersRule, heedDataDifferences } from "../shared/verify/known-differences";
 import type { EngineComparison } from "../shared/verify/api";
 import type { EngineDiagnostics } from "./investigation";
 import type { LoadReader } from "./load-reader";
@@ -206,7 +206,7 @@ function addSafetyRules<F extends SettingFields, P extends Probes, S>(engine: En
     ...engine,
     health: [
       ...engine.health,
-      ...createTakeoverRules((snapshot: S) => facts.listTakeoverGroups(snapshot)).map(hideAcceptedDifferences),
+      ...createTakeoverRules((snapshot: S) => facts.listTakeoverGroups(snapshot)),
       dataDiffersRule,
     ],
     tolerance: (snapshot) => addVerifiedTolerances(facts.listTakeoverGroups(snapshot), engine.tolerance(snapshot)),
