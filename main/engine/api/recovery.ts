@@ -224,6 +224,10 @@ export interface RoleChange {
 }
 
 export interface Step extends CommandWithConditions, RoleChange {
+  /** The member whose working process is stopped. */
+  readonly stops?: string;
+  /** The member whose clients all lose their sessions in another way. */
+  readonly disconnects?: string;
   /**
    * Names a part of the plan that the rest does not depend on, such as the steps that repoint one replica. If a step of the
    * part fails, the run skips the part's other steps, continues, and reports the part as left undone. Rollback stays within the

@@ -8,6 +8,7 @@ import type { HostPrerequisite, PlanLookup, Replacement } from "./recovery";
 import type { LockOutage, LockRivalry } from "../shared/safety/leader-lock";
 import type { Outage } from "../shared/safety/leader-replacement";
 import type { Rivalry } from "../shared/safety/split-brain";
+import type { Interruption, WorkReading } from "./work-in-flight";
 
 export interface EngineSafetyFacts<S> {
   /** Lists each leader with the members that could replace it. The list is empty for an engine without leaders. */
@@ -28,6 +29,8 @@ export interface EngineSafetyFacts<S> {
   listStartChecks(snapshot: S, member: string): readonly HostPrerequisite[];
   /** Like `listStartChecks`, for configuration that Evenkeel reads and compares itself because the engine has no validator. */
   inspectConfiguration?(snapshot: S, member: string, lookUp: PlanLookup): PartialRecoveryPlan;
+  /** Reads the work on a member that the interruption would end. A member that does not serve has none. */
+  readWorkInFlight(snapshot: S, interruption: Interruption, lookUp: PlanLookup): readonly WorkReading[];
   /** Compares a replaced leader that has been fenced with its successor. Returns null if the member is not fenced. */
   describeStrandedWrites?(snapshot: S, member: string, lookUp: PlanLookup): StrandedWrites | FailedComparison | null;
 }

@@ -5,6 +5,8 @@ import { parseJsonRows } from "./readings/parsers";
  * replaced.
  */
 export interface StreamSession {
+  /** Such as `Repair`, `Rebuild` or `Bulk Load`. */
+  readonly operation: string;
   readonly isOver: boolean;
   readonly sentBytes: number;
   readonly toSendBytes: number;
@@ -23,6 +25,7 @@ export const streamingSessionsQuery =
  */
 export function parseStreamingSessions(text: string): readonly StreamSession[] {
   return parseJsonRows("the streaming sessions", text).map((row) => ({
+    operation: row.text("operation"),
     isOver: ["success", "failure"].includes(row.text("status")),
     sentBytes: row.countOrNull("bytes_sent") ?? 0,
     toSendBytes: row.countOrNull("bytes_to_send") ?? 0,

@@ -22,6 +22,7 @@ import {
   listDataNodes,
   quorumAdapter,
 } from "./snapshot";
+import { readWorkInFlight } from "./work-in-flight";
 
 export function listMasterGroups({ master, nodes }: SearchSnapshot): readonly TakeoverGroup[] {
   if (master === null) return [];
@@ -133,6 +134,7 @@ const validateScript = loadScript(new URL("./validate-files.sh", import.meta.url
 
 export const searchSafetyFacts: EngineSafetyFacts<SearchSnapshot> = {
   listTakeoverGroups: listMasterGroups,
+  readWorkInFlight,
   describeOutage,
   describeStart,
   listStartChecks: (snapshot, member) => {

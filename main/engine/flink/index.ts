@@ -64,6 +64,8 @@ export const flink = defineEngine(
     recoveries: flinkRecoveries,
     safety: {
       listTakeoverGroups: (snapshot) => [getJobManagerGroup(snapshot)],
+      // The plans name the jobs themselves, with the checkpoints from which they continue.
+      readWorkInFlight: () => [],
       // The jobs and their state are in ZooKeeper and the shared storage, of which no process holds a copy.
       describeStart: () => null,
       listStartChecks: listFlinkStartChecks,

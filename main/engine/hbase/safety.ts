@@ -81,6 +81,8 @@ function inspectConfiguration(snapshot: HbaseSnapshot, member: string, lookUp: P
 
 export const hbaseSafetyFacts: EngineSafetyFacts<HbaseSnapshot> = {
   listTakeoverGroups: (snapshot) => (snapshot.masters.length === 0 ? [] : [getMasterGroup(snapshot)]),
+  // The next Master resumes the procedures. A snapshot that is being taken is not read.
+  readWorkInFlight: () => [],
   describeStart: () => null,
   inspectConfiguration,
   listStartChecks: (snapshot, member) => {

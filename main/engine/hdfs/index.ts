@@ -128,6 +128,8 @@ export const hdfs = defineEngine(
       .map(addKerberosTicketCheck),
     safety: {
       listTakeoverGroups: (snapshot) => [getNameNodeGroup(snapshot)],
+      // A snapshot is a single edit, and writers continue with other DataNodes or the other NameNode.
+      readWorkInFlight: () => [],
       describeOutage,
       describeStart: describeHdfsStart,
       listStartChecks: hdfsFileChecks.listStartChecks,

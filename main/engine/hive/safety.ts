@@ -7,6 +7,8 @@ import { findDaemon, type HiveSnapshot } from "./snapshot";
 
 export const hiveSafetyFacts: EngineSafetyFacts<HiveSnapshot> = {
   listTakeoverGroups: () => [],
+  // The queries of other sessions are not read, so a restart warns whenever clients are connected.
+  readWorkInFlight: () => [],
   describeStart: () => null,
   inspectConfiguration: (snapshot, member, lookUp) => {
     const memberConfig = findDaemon(snapshot, member)?.memberConfig;

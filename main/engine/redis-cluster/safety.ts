@@ -31,6 +31,7 @@ import { listClusterBusPrerequisites } from "./recovery/joining";
 import { memoizeByObject } from "../shared/memoize";
 import { describeNamedMasters, describePossibleLeader } from "../shared/redis-server/takeover/demotion";
 import type { PossibleLeader } from "../shared/safety/leader-replacement";
+import { readRedisWork } from "../shared/redis-server/work-in-flight";
 
 const listShardGroups = memoizeByObject((snapshot: ClusterSnapshot): readonly TakeoverGroup[] =>
   snapshot.shards.map((shard) => describeTakeoverGroup(snapshot, shard)),
@@ -38,6 +39,8 @@ const listShardGroups = memoizeByObject((snapshot: ClusterSnapshot): readonly Ta
 
 export const clusterSafety: EngineSafetyFacts<ClusterSnapshot> = {
   listTakeoverGroups: rankTakeoverGroups(listShardGroups),
+  readWorkInFlight: (snapshot, interruption, lookUp) =>
+    readRedisWork(findClusterNode(snapshot, interruption.member), interruption, lookUp),
   describeOutage: (snapshot, { member }) => {
     const masters = snapshot.shards
       .filter(({ master }) => findNodeById(snapshot, master.id)?.memberState.kind !== "serving")

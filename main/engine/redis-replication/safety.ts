@@ -16,9 +16,12 @@ import { listTakeoverGroups } from "./candidates";
 import { describeOutage, describeRivalry } from "./leadership";
 import { describeStrandedWrites } from "./stranded-writes";
 import { findSaveObstacle, getAnnouncedAddress } from "./recovery/steps";
+import { readRedisWork } from "../shared/redis-server/work-in-flight";
 
 export const replicationSafety: EngineSafetyFacts<ReplicationSnapshot> = {
   listTakeoverGroups,
+  readWorkInFlight: (snapshot, interruption, lookUp) =>
+    readRedisWork(findServer(snapshot, interruption.member), interruption, lookUp),
   describeOutage,
   describeRivalry,
   describeStrandedWrites,

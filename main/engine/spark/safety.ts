@@ -182,6 +182,8 @@ function listStartChecks(snapshot: SparkSnapshot, member: string): readonly Host
 
 export const sparkSafetyFacts: EngineSafetyFacts<SparkSnapshot> = {
   listTakeoverGroups: (snapshot) => (snapshot.masters.length === 0 ? [] : [getMasterGroup(snapshot)]),
+  // The plans name the drivers and executors themselves.
+  readWorkInFlight: () => [],
   describeStart,
   listStartChecks,
   inspectConfiguration: (snapshot, member) => {

@@ -100,6 +100,8 @@ export const yarn = defineEngine(
       .map(addKerberosCheck),
     safety: {
       listTakeoverGroups: (snapshot) => [getResourceManagerGroup(snapshot)],
+      // A NodeManager is restarted only while it is idle, and the stop of the cluster speaks of its applications.
+      readWorkInFlight: () => [],
       describeOutage,
       // The applications are in the state store, of which no daemon holds a copy.
       describeStart: () => null,

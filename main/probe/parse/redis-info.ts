@@ -56,6 +56,7 @@ export interface RedisMemoryInfo {
 export interface RedisPersistenceInfo {
   readonly isLoading: boolean;
   readonly usesAppendOnlyFile: boolean;
+  readonly isSaving: boolean;
   readonly lastSaveWorked: boolean;
   readonly lastSavedAt: number;
   readonly changesSinceSave: number;
@@ -201,6 +202,7 @@ function parsePersistenceSection(fields: Fields): RedisPersistenceInfo {
   return {
     isLoading: fields.number("loading") === 1 || fields.maybeNumber("async_loading") === 1,
     usesAppendOnlyFile: fields.number("aof_enabled") === 1,
+    isSaving: fields.maybeNumber("rdb_bgsave_in_progress") === 1,
     lastSaveWorked: isStatusOk("rdb_last_bgsave_status"),
     lastSavedAt: fields.number("rdb_last_save_time") * 1000,
     changesSinceSave: fields.number("rdb_changes_since_last_save"),

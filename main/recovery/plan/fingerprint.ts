@@ -6,8 +6,8 @@ import type { Plan, PlanStep } from "../../../contract/model/recovery";
 import { isLastingLoss } from "../../../contract/logic/plan-risk";
 
 /**
- * Hashes every byte that the plan would send, with the target nodes, accounts, postconditions, risk, goal and known loss.
- * Timestamps are excluded.
+ * Hashes every byte that the plan would send, with the target nodes, accounts, postconditions, risk, goal, known loss and
+ * ended backups. Timestamps are excluded.
  */
 export function computePlanFingerprint(
   cluster: Cluster,
@@ -20,7 +20,11 @@ export function computePlanFingerprint(
     deferredFences = [],
     powersOff,
     effects,
-  }: Pick<Plan, "effects" | "powersOff" | "action" | "target" | "risk" | "undoes" | "goal" | "deferredFences">,
+    warnings,
+  }: Pick<
+    Plan,
+    "warnings" | "effects" | "powersOff" | "action" | "target" | "risk" | "undoes" | "goal" | "deferredFences"
+  >,
   steps: readonly PlanStep[],
 ): string {
   const sent = steps.map(
@@ -65,6 +69,7 @@ export function computePlanFingerprint(
         ...deferredFences,
         ...(powersOff === undefined ? [] : [powersOff]),
         ...summarizeKnownLosses(effects),
+        ...listEndedBackups(warnings),
       ]),
     )
     .digest("hex");
@@ -80,6 +85,11 @@ export function describePlanChange(seen: Plan, now: Plan): Message | null {
     });
   if (!isDeepStrictEqual(summarizeKnownLosses(seen.effects), summarizeKnownLosses(now.effects)))
     return createMessage("recovery/plan-loss-changed");
+  const namedBackups = listEndedBackups(seen.warnings);
+  const runningBackups = listEndedBackups(now.warnings);
+  const backup = runningBackups.find((one) => !namedBackups.includes(one));
+  if (backup !== undefined) return createMessage("safety/work.backup-started", { backup });
+  if (runningBackups.length < namedBackups.length) return createMessage("safety/work.backup-over");
   const at = seen.steps.findIndex((step, index) => formatStepCommand(step) !== formatStepCommand(now.steps[index]));
   const before = seen.steps[at];
   const after = now.steps[at];
@@ -109,4 +119,15 @@ function summarizeKnownLosses(effects: Plan["effects"] = []): readonly unknown[]
 
 function summarizeWrongRole({ when, stop }: NonNullable<PlanStep["wrongRole"]>): readonly unknown[] {
   return [when, stop.node, stop.reachedAs, stop.runsAs, stop.shown, stop.deadlineMs, stop.postconditions];
+}
+
+/**
+ * Identifies the backups that a plan's warnings name. Transactions are left out, because no approval
+ * would succeed on a server where they come and go.
+ */
+function listEndedBackups(warnings: readonly Message[]): readonly string[] {
+  return warnings
+    .filter(({ code }) => code === "safety/warning.ends-backup")
+    .map(({ facts }) => `${String(facts["member"])}: ${String(facts["name"])}`)
+    .toSorted();
 }

@@ -75,7 +75,11 @@ it.each([
     ...situation,
     alter: (raw) => raw.replace(/^Zxid: .*/m, "Zxid: 0x100000050"),
   });
-  expect([blockers, risk, plan?.warnings.filter(({ code }) => code.startsWith("safety/"))]).toEqual([[], "R2", []]);
+  expect([
+    blockers,
+    risk,
+    plan?.warnings.filter(({ code }) => code.startsWith("safety/") && code !== "safety/warning.work-unread"),
+  ]).toEqual([[], "R2", []]);
 });
 
 it.each([

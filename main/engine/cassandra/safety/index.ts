@@ -4,9 +4,11 @@ import { findNode, type CassandraSnapshot } from "../snapshot";
 import { inspectCassandraConfiguration } from "./configuration";
 import { listOptionFiles } from "./launch-settings";
 import { describeCassandraStart } from "./start";
+import { readWorkInFlight } from "./work-in-flight";
 
 export const cassandraSafety: EngineSafetyFacts<CassandraSnapshot> = {
   listTakeoverGroups: () => [],
+  readWorkInFlight,
   ...createStartFacts({
     findMember: findNode,
     describeStart: describeCassandraStart,

@@ -4,9 +4,11 @@ import { findEtcdMember, type EtcdSnapshot } from "../snapshot";
 import { inspectEtcdConfiguration } from "./configuration";
 import { describeEtcdStart } from "./start";
 import { listEtcdTakeoverGroups } from "./takeover";
+import { readWorkInFlight } from "./work-in-flight";
 
 export const etcdSafety: EngineSafetyFacts<EtcdSnapshot> = {
   listTakeoverGroups: listEtcdTakeoverGroups,
+  readWorkInFlight,
   ...createStartFacts({
     findMember: findEtcdMember,
     describeStart: describeEtcdStart,

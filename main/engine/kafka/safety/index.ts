@@ -8,6 +8,8 @@ import { listKafkaTakeoverGroups } from "./takeover";
 
 export const kafkaSafety: EngineSafetyFacts<KafkaSnapshot> = {
   listTakeoverGroups: listKafkaTakeoverGroups,
+  // Transactions and reassignments are kept in replicated logs, and continue under another broker.
+  readWorkInFlight: () => [],
   ...createStartFacts({
     findMember: findServer,
     describeStart: describeKafkaStart,

@@ -53,7 +53,7 @@ interface Pair extends Member {
 }
 
 /** A switchover ends open transactions. One that has written for longer than this is left to the operator. */
-export const maxOpenWriteSeconds = 60;
+const maxOpenWriteSeconds = 60;
 /** How long a host must be unreachable before a rollback stops waiting for it. */
 const hostLostAfterMs = 15_000;
 

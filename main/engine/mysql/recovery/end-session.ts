@@ -1,14 +1,11 @@
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import { type PartialRecoveryPlan, stateEffect } from "../../api/plan-parts";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { type MysqlSnapshot, type RunningServer, listRunningServers } from "../snapshot";
 import { describeBackupLock, formatSessions, listBackupSessions, listBlockingSessions } from "../locks";
 import { buildSqlStep, declareIrreversible } from "./steps";
-import { conditions, maxOpenWriteSeconds } from "./conditions";
+import { conditions } from "./conditions";
 import { disconnectClientsStatement } from "./sql";
-import type { PlanLookup } from "../../api/recovery";
-import { parseSqlRows } from "../../../probe/parse/rows";
-import { createSqlProbe } from "../readings/sql-probe";
 
 function listTargets(snapshot: MysqlSnapshot) {
   return listRunningServers(snapshot).flatMap((server) =>
@@ -75,23 +72,4 @@ export function planEndBackup(server: RunningServer): PartialRecoveryPlan {
       createMessage(kills.length > 0 ? "mysql/warning.ends-backup" : "mysql/warning.ends-all-sessions", { member }),
     ),
   };
-}
-
-const longWritersStatement = `SELECT ID AS id, CONCAT(USER, '@', HOST) AS account FROM information_schema.PROCESSLIST
- WHERE ID IN (SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX WHERE trx_rows_modified > 0 AND trx_started <= NOW() - INTERVAL ${maxOpenWriteSeconds} SECOND)
- OR (COMMAND = 'Query' AND TIME >= ${maxOpenWriteSeconds} AND INFO REGEXP '^(ALTER|OPTIMIZE|CREATE) ') ORDER BY 1 LIMIT 5`;
-
-/** Names the sessions whose transaction or schema change holds up a switchover. */
-export function nameLongWriters({ member, node, memberConfig }: RunningServer, lookUp: PlanLookup): readonly Message[] {
-  const probe = createSqlProbe(memberConfig.settings, [longWritersStatement], (text) =>
-    formatSessions(
-      parseSqlRows("the open transactions", text).map((row) => ({
-        id: row.number("id"),
-        account: row.text("account"),
-      })),
-    ),
-  );
-  const sessions = lookUp(node, probe);
-  if (sessions?.kind !== "value") return sessions === null ? [] : [sessions.reason];
-  return sessions.value === "" ? [] : [createMessage("mysql/long-writers", { member, sessions: sessions.value })];
 }

@@ -55,7 +55,7 @@ import {
 import { describeBackupLock } from "../locks";
 import { findPositionedChannel, usesFilePositions } from "../positions";
 import { buildNewLogStep, getPositionOptions } from "./log-start";
-import { nameLongWriters } from "./end-session";
+import { nameLongSessions } from "../safety/work-in-flight";
 import { warnOfFailedCheck } from "../../shared/safety/failed-check";
 
 /** Clients cannot write while the target catches up. */
@@ -249,7 +249,7 @@ function planSwitchover(
   const steps = [
     ...promotion.saveLogin,
     ...(saveOldRole ?? []),
-    { ...buildStopWritesStep(old, target, ready), pausesWrites: true as const },
+    { ...buildStopWritesStep(old, target, ready), pausesWrites: true as const, disconnects: old.member },
     ...(typeof position === "object" || byPosition.length > 0
       ? [buildNewLogStep(target, isQuiet, [target, ...byPosition].map(isLevel))]
       : []),
@@ -280,7 +280,7 @@ function planSwitchover(
       ],
       assumptions: listRoleAssumptions(snapshot.servers),
       goal: [conditions.follows({ member: old.member, primary: target.member }), conditions.readOnly(old.member)],
-      blockers: longWrite === null ? [] : [longWrite, ...nameLongWriters(old, lookUp)],
+      blockers: longWrite === null ? [] : [longWrite, ...nameLongSessions(old, lookUp)],
     },
   );
 }

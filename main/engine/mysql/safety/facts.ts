@@ -9,10 +9,12 @@ import { listStartChecks } from "./validate-options";
 import { listTakeoverGroups } from "./takeover";
 import { describeOutage } from "./outage";
 import { describeRivalry } from "./rivals";
+import { readWorkInFlight } from "./work-in-flight";
 
 export const mysqlSafety: EngineSafetyFacts<MysqlSnapshot> = {
   describeStrandedWrites,
   listTakeoverGroups: rankTakeoverGroups(listTakeoverGroups),
+  readWorkInFlight,
   describeOutage,
   describeRivalry,
   describeStart,

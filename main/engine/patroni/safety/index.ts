@@ -5,9 +5,11 @@ import type { PatroniMember, PatroniSnapshot } from "../snapshot";
 import { describeStart, listStartChecks } from "./start";
 import { describeTakeoverGroup } from "./takeover";
 import { describeOutage, describeRivalry } from "./leader-key";
+import { readWorkInFlight } from "./work-in-flight";
 
 export const patroniSafety: EngineSafetyFacts<PatroniSnapshot> = {
   listTakeoverGroups: rankTakeoverGroups((snapshot) => [describeTakeoverGroup(snapshot)]),
+  readWorkInFlight,
   describeOutage,
   describeRivalry,
   describeStart,

@@ -7,9 +7,11 @@ import { describeStrandedWrites } from "./stranded-writes";
 import { describeTakeoverGroup } from "./takeover";
 import { describeOutage } from "./outage";
 import { describeRivalry } from "./rivals";
+import { readWorkInFlight } from "./work-in-flight";
 
 export const postgresqlSafety: EngineSafetyFacts<PostgresClusterSnapshot> = {
   listTakeoverGroups: rankTakeoverGroups((snapshot) => [describeTakeoverGroup(snapshot)]),
+  readWorkInFlight,
   describeOutage,
   describeRivalry,
   describeStart,

@@ -22,9 +22,14 @@ import { listCommandShortfalls } from "./commands";
 import { listPreferredReplicas, listSelectionShortfalls } from "./selection";
 import { describeNamedMasters, describePossibleLeader } from "../../shared/redis-server/takeover/demotion";
 import { describeRivalry } from "./rivals";
+import { readRedisWork } from "../../shared/redis-server/work-in-flight";
 
 export const sentinelSafety: EngineSafetyFacts<SentinelSnapshot> = {
   listTakeoverGroups: rankTakeoverGroups((snapshot) => [describeTakeoverGroup(snapshot)]),
+  readWorkInFlight: (snapshot, interruption, lookUp) => {
+    const server = findSentinelMember(snapshot, interruption.member);
+    return server?.kind === "data" ? readRedisWork(server, interruption, lookUp) : [];
+  },
   describeOutage: (snapshot) => {
     const master = findDataServerByAddress(snapshot, snapshot.advertisedMaster?.address ?? "");
     return describeNamedMasters("redis-sentinel", master === null ? [] : [describePossibleLeader(master, [])]);

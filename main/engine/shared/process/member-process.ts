@@ -242,6 +242,7 @@ export function createStopStartStepBuilders(
       title: createStepTitle("step.stop", { member }),
       node,
       effect: createStopStepCommand(getControlOrDefault(engine, memberConfig), memberConfig.settings.account, pid),
+      stops: member,
       changes: true,
       deadlineMs: stopMs,
       preconditions,

@@ -18,6 +18,7 @@ import { listReplacementBlockers } from "./leader-replacement";
 import { assessFence, findProvenSuccessor } from "./split-brain";
 import { assessStart } from "../start/rules";
 import { assessElection, assessPromotion, listSuccessors, listTakeoverObstacles, mayMissSuccessor } from "./takeover";
+import { warnOfEndedWork } from "./work-in-flight";
 
 /** Applies the rules to the role changes that a recovery, its targets and its steps declare. Applying them twice changes nothing. */
 export function enforceSafetyRules<S>(facts: EngineSafetyFacts<S>, recovery: RecoveryAction<S>): RecoveryAction<S> {
@@ -53,6 +54,7 @@ export function enforceSafetyRules<S>(facts: EngineSafetyFacts<S>, recovery: Rec
       const merged = mergePartialRecoveryPlans(
         { ...plan, steps: plan.steps.map((step) => addStartChecks(facts, snapshot, step)) },
         ...found,
+        { warnings: lookUp === undefined ? [] : warnOfEndedWork(facts, snapshot, declared, lookUp) },
       );
       return found.some(mayLoseData) ? requireOperator(merged) : merged;
     },

@@ -7,6 +7,8 @@ import { listZookeeperTakeoverGroups } from "./takeover";
 
 export const zookeeperSafety: EngineSafetyFacts<EnsembleSnapshot> = {
   listTakeoverGroups: listZookeeperTakeoverGroups,
+  // Sessions move to another server, and a transaction is a single request.
+  readWorkInFlight: () => [],
   ...createStartFacts({
     findMember: findServer,
     describeStart: describeZookeeperStart,

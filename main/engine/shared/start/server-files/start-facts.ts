@@ -18,7 +18,7 @@ export function createStartFacts<S, M extends ServerOnHost>({
   describeStart,
   inspectConfiguration,
   listPartlyCheckedFiles = () => [],
-}: StartReaders<S, M>): Omit<EngineSafetyFacts<S>, "listTakeoverGroups"> {
+}: StartReaders<S, M>): Omit<EngineSafetyFacts<S>, "listTakeoverGroups" | "readWorkInFlight"> {
   return {
     describeStart: (snapshot, name, lookUp) => {
       const member = lookUp === undefined ? null : findMember(snapshot, name);
