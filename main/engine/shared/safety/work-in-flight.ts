@@ -1,6 +1,7 @@
 // A planned stop or change of leader names the backups, long transactions and jobs that it would end.
-import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createMessage } from "../../../../contract/i18n/message";
 import { formatNameList } from "../../../../contract/logic/verdicts";
+import { toWarnings, type Warning } from "../../../../contract/model/warning";
 import { removeDuplicates } from "../../api/plan-parts";
 import type { PlanLookup, RoleChange, Step } from "../../api/recovery";
 import type { EngineSafetyFacts, TakeoverGroup } from "../../api/safety";
@@ -16,7 +17,7 @@ export function warnOfEndedWork<S>(
   snapshot: S,
   changes: readonly DeclaredChange[],
   lookUp: PlanLookup,
-): readonly Message[] {
+): readonly Warning[] {
   const changesLeader = changes.some((one) => (one.promotes ?? one.replacesByElection) !== undefined);
   const groups = changesLeader ? facts.listTakeoverGroups(snapshot) : [];
   const interruptions = removeDuplicates(changes.flatMap((change) => listInterruptions(change, groups)));
@@ -53,7 +54,7 @@ function listHandoverParts(
 }
 
 /** Names each backup on its own, and a member's transactions and jobs in one sentence each. */
-function describeEndedWork(member: string, readings: readonly WorkReading[]): readonly Message[] {
+function describeEndedWork(member: string, readings: readonly WorkReading[]): readonly Warning[] {
   const work = listOldestByName(readings.flatMap((one) => (one?.kind === "value" ? one.value : [])));
   const warnings = work
     .filter(({ kind }) => kind === "backup")
@@ -74,7 +75,7 @@ function describeEndedWork(member: string, readings: readonly WorkReading[]): re
     warnings.push(
       createMessage("safety/warning.work-unread", { ...problem.facts, checked: member, checkProblem: problem.code }),
     );
-  return warnings;
+  return toWarnings(["work-ended now"], ...warnings);
 }
 
 /** Returns the oldest first. A parallel dump has several sessions under one name. */
