@@ -9,6 +9,7 @@ import type { Maintenance } from "../contract/model/maintenance";
 import type { Mute } from "../contract/model/mutes";
 import type { Preferences } from "../contract/model/preferences";
 import type { ClusterChangeAuditEntry } from "../contract/model/settings";
+import type { Acceptance } from "../contract/model/accepted-warnings";
 import type { Clock } from "./clock";
 import type { AnyEngine } from "./engine/api/engine";
 import type { CoreDeps } from "./ipc/port";
@@ -56,6 +57,8 @@ export interface LocalServices extends Stores {
   readonly findDataBlocker: () => "newer" | "fallback" | null;
   /** Looks up a saved cluster by ID. Returns null if there is none. */
   readonly findCluster: (clusterId: string) => Cluster | null;
+  /** Lists the acceptances of a cluster that are in force. */
+  readonly listAcceptances: (clusterId: string) => Acceptance[];
   readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
 }
 

@@ -25,6 +25,7 @@ export const requestNames = [
   "settings:read",
   "settings:change",
   "finding:dismiss",
+  "acceptances:list",
   "warning:accept",
   "warning:revoke",
   "certificates:read",

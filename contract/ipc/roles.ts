@@ -33,6 +33,7 @@ export const requestRoles: Readonly<Record<Privilege, TeamRole | "client">> = {
   "settings:read": "admin",
   "settings:change": "admin",
   "finding:dismiss": "operate",
+  "acceptances:list": "view",
   "warning:accept": "admin",
   "warning:revoke": "admin",
   "certificates:read": "view",

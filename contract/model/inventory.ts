@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { acceptedWarningSchema } from "./accepted-warnings";
+import { acceptanceSchema } from "./accepted-warnings";
 import { environments } from "./choices";
 import { autoRecoveryPolicySchema, autoRecoveryDelaySecondsSchema, maxLagBytesSchema } from "./automatic";
 import { backupSourceSchema } from "./backups";
@@ -109,7 +109,8 @@ export const clusterSchema = z.object({
   noticeSeconds: autoRecoveryDelaySecondsSchema.optional(),
   /** How much an automatic failover may lose; absent means the default. */
   maxLagBytes: maxLagBytesSchema.optional(),
-  acceptedWarnings: z.array(acceptedWarningSchema).optional(),
+  /** The acceptances of all kinds. Read them with `AcceptanceStore.list`. */
+  acceptedWarnings: z.array(acceptanceSchema).optional(),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 

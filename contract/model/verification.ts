@@ -126,7 +126,11 @@ const driftEntrySchema = z.object({
   details: z.array(messageSchema),
   /** Absent if the difference is not that of one setting's value. */
   correction: correctionSchema.optional(),
-  acceptance: z.object({ at: z.number(), operator: z.string(), reason: z.string() }).nullable(),
+  /** The findings that report the same difference, as `AcceptanceSubject` names them. */
+  restsOn: z.array(z.array(z.string())).optional(),
+  acceptance: z
+    .object({ at: z.number(), operator: z.string(), reason: z.string(), untilMs: z.number().nullable().default(null) })
+    .nullable(),
 });
 export type DriftEntry = z.infer<typeof driftEntrySchema>;
 

@@ -1,6 +1,6 @@
 import { carryLastLags } from "../../contract/logic/statements/replication-lag";
-import { separateAcceptedWarnings } from "../../contract/logic/accepted-warnings";
-import type { AcceptedWarning } from "../../contract/model/accepted-warnings";
+import { listAllFindings } from "../../contract/logic/acceptance";
+import type { Acceptance } from "../../contract/model/accepted-warnings";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Evidence } from "../../contract/model/metric";
 import type { BackupStatus } from "../../contract/model/backups";
@@ -35,6 +35,7 @@ import { lostRedundancyRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 import { deriveRiskLevel } from "../../contract/logic/plan-risk";
 import { corroborateFindings, explainCutOff } from "./lost-hosts";
+import { separateAccepted } from "./acceptance";
 
 export interface AssessmentInput<
   F extends SettingFields,
@@ -53,7 +54,8 @@ export interface AssessmentInput<
   readonly hosts: readonly MemberProbeResults<HF, HP>[];
   /** The hosts in maintenance; absent means none. */
   readonly inMaintenance?: MaintenanceByHost;
-  readonly acceptedWarnings?: readonly AcceptedWarning[] | undefined;
+  /** The acceptances that are in force. */
+  readonly acceptedWarnings?: readonly Acceptance[] | undefined;
   readonly sharedFindings?: readonly Finding[] | undefined;
   /** Metric history. If it is absent, no forecasts are made and no anomalies are detected. */
   readonly past?: AnomalyHistory & { readonly days: DailyMeansBySeries };
@@ -146,18 +148,18 @@ export function buildAssessment<
   );
   const cutOff = entries.filter(({ node }) => input.reachedByPeers?.includes(node)).map(({ member }) => member);
   const outage = cutOff.length === 0 ? undefined : engine.safety?.describeOutage?.(snapshot, { isAttested: false });
-  const found = (input.isUpstreamLost === true ? corroborateFindings(linked) : explainCutOff(linked, cutOff, outage))
-    .map((finding) => ({
-      ...addClusterName(finding, cluster),
-      traits: traits[finding.code] ?? [],
-      consequences: finding.consequences ?? [
-        ...(engine.consequences[finding.code] ?? host.consequences[finding.code] ?? []),
-      ],
-      firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
-    }))
-    .map((finding) => (input.confirmsCriticalFindings === true ? requireSecondPoll(input.previous, finding) : finding));
-  const { open, accepted } = separateAcceptedWarnings(found, input.acceptedWarnings ?? [], takenAt);
-  const { findings, setAside } = suppressMaintenanceFindings(open, maintained, (member) => nodeByMember.get(member));
+  const explained = input.isUpstreamLost === true ? corroborateFindings(linked) : explainCutOff(linked, cutOff, outage);
+  const found = explained.map((finding) => ({
+    ...addClusterName(finding, cluster),
+    traits: traits[finding.code] ?? [],
+    consequences: finding.consequences ?? [
+      ...(engine.consequences[finding.code] ?? host.consequences[finding.code] ?? []),
+    ],
+    firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
+  }));
+  const { open, accepted } = separateAccepted(found, input.acceptedWarnings ?? []);
+  const counted = input.confirmsCriticalFindings ? open.map((one) => requireSecondPoll(input.previous, one)) : open;
+  const { findings, setAside } = suppressMaintenanceFindings(counted, maintained, (member) => nodeByMember.get(member));
   const level = getMostSevereLevel(findings);
   const members = entries.map((entry): MemberHealthAndMetrics => ({
     ...addRoleTraits(traits, entry),
@@ -200,7 +202,7 @@ export function buildAssessment<
     ...(engine.drawing && { drawing: engine.drawing(snapshot) }),
     evidence: [...input.evidence],
   };
-  const get = deferRecoveryOffers(engine, snapshot, found);
+  const get = deferRecoveryOffers(engine, snapshot, counted);
   return Object.defineProperty(assessment, "recoveries", { get, enumerable: true }) as Assessment;
 }
 
@@ -284,8 +286,9 @@ function linkFindingCauses(rules: readonly HealthRule<unknown>[], findings: read
 }
 
 function findPreviousFinding(previous: Assessment | null, finding: Finding): Finding | undefined {
+  if (previous === null) return undefined;
   const key = getSubjectKey(finding.subject);
-  return [...(previous?.findings ?? []), ...(previous?.setAside ?? [])].find(
+  return [...listAllFindings(previous), ...previous.setAside].find(
     ({ code, subject }) => code === finding.code && getSubjectKey(subject) === key,
   );
 }

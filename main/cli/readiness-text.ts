@@ -1,6 +1,6 @@
 // Prints the result of a readiness check.
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { describeAcceptance } from "../../contract/logic/accepted-warnings";
+import { describeAcceptance } from "../../contract/logic/acceptance";
 import {
   describeDomain,
   getAnswerMark,

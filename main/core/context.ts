@@ -11,6 +11,8 @@ import { openPlatformStore, type PlatformStore } from "../platform/store";
 import { createOwnFaultList, type OwnFaultList } from "./own-faults";
 import { findDataDirectoryBlocker, openDataDirectory, openStores } from "./stores";
 import type { EventPublisher, LocalServices } from "../services";
+import { addClosedEvents } from "../acceptance/events";
+import { openAcceptanceStore, type AcceptanceStore } from "../acceptance/store";
 
 /** The local services, with the features' stores that take part in every poll. */
 export interface CoreContext extends LocalServices {
@@ -18,6 +20,7 @@ export interface CoreContext extends LocalServices {
   readonly leaders: LastLeaderStore;
   readonly engineMemory: EngineMemoryStore;
   readonly comparisons: ComparisonStore;
+  readonly acceptances: AcceptanceStore;
   readonly platforms: PlatformStore;
 }
 
@@ -42,8 +45,20 @@ export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreC
     findLegacy: leaders.findLegacyLeader,
   });
   const comparisons = openComparisonStore(getDataPath, corruptionHandling);
+  const findCluster = (clusterId: string): Cluster | null =>
+    indexClusters(stores.inventory.read()).get(clusterId) ?? null;
+  const acceptances = openAcceptanceStore({
+    ...stores,
+    comparisons,
+    clock,
+    findCluster,
+    getDataPath,
+    corruptionHandling,
+  });
   return {
     ...stores,
+    acceptances,
+    listAcceptances: acceptances.list,
     comparisons,
     core,
     clock,
@@ -55,13 +70,14 @@ export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreC
     leaders,
     engineMemory,
     platforms: openPlatformStore(getDataPath("platform.json"), corruptionHandling),
-    getEngineForCluster: (cluster) =>
-      addMemoryToSnapshots(addComparisonResults(findEngine(cluster), cluster, comparisons), () =>
-        engineMemory.find(cluster.clusterId),
-      ),
+    getEngineForCluster: (cluster) => {
+      const compared = addComparisonResults(findEngine(cluster), cluster, comparisons);
+      const engine = addClosedEvents(compared, () => acceptances.list(cluster.clusterId));
+      return addMemoryToSnapshots(engine, () => engineMemory.find(cluster.clusterId));
+    },
     operator: userInfo().username,
     findDataBlocker: () => findDataDirectoryBlocker(core.userDataDirectory, stores, corruptFiles),
-    findCluster: (clusterId) => indexClusters(stores.inventory.read()).get(clusterId) ?? null,
+    findCluster,
   };
 }
 

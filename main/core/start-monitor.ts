@@ -42,7 +42,7 @@ export function startMonitor(
     getEngineForCluster,
     host: hostMonitoringEngine,
     inMaintenance: () => getActiveMaintenance(facts.listMaintenance(), clock.nowMs()),
-    listAcceptedWarnings: (clusterId) => context.findCluster(clusterId)?.acceptedWarnings,
+    listAcceptedWarnings: context.listAcceptances,
     readSharedFindings: facts.readFindings,
     loadPastMetrics: createMetricHistoryCache(clock, history),
     pauseMs: () => preferences.read().cycleSeconds * 1000,

@@ -1,16 +1,13 @@
 import type { Cluster } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
-import { listMemberSettings, applyDismissals, applySettingsChange, type ChangedCluster } from "./member-settings";
+import { listMemberSettings, applySettingsChange, type ChangedCluster } from "./member-settings";
 import type { Services } from "../services";
 import type { SharedHandlerFunctions } from "./request-helpers";
 
-interface ClusterHandlerDeps extends Pick<Services, "inventory" | "getEngineForCluster">, SharedHandlerFunctions {
-  /** Dismisses the findings that stand for records on the hosts, and returns the codes of the others. */
-  readonly dismissShared: (cluster: Cluster, codes: readonly string[]) => Promise<readonly string[]>;
-}
+type ClusterHandlerDeps = Pick<Services, "inventory" | "getEngineForCluster"> & SharedHandlerFunctions;
 
-type ClusterRequestName = "settings:read" | "settings:change" | "finding:dismiss" | "cluster:rename";
+type ClusterRequestName = "settings:read" | "settings:change" | "cluster:rename";
 
 /** Logs and saves a change to a cluster's member settings, and restarts the cluster's polls. */
 async function changeSettings(
@@ -45,11 +42,6 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<IpcRequest
       const { settings: fields } = deps.getEngineForCluster(deps.getCluster(clusterId));
       const cluster = await changeSettings(deps, clusterId, (one) => applySettingsChange(fields, one, members, change));
       return listMemberSettings(fields, cluster);
-    },
-    "finding:dismiss": async ({ clusterId, codes }) => {
-      const engine = deps.getEngineForCluster(deps.getCluster(clusterId));
-      const others = await deps.dismissShared(deps.getCluster(clusterId), codes);
-      if (others.length > 0) await changeSettings(deps, clusterId, (one) => applyDismissals(engine, one, others));
     },
     "cluster:rename": async ({ clusterId, name }) => {
       const { name: before } = deps.getCluster(clusterId);

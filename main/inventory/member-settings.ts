@@ -4,7 +4,6 @@ import { customCommandFields } from "../../contract/logic/custom-commands";
 import { redact } from "../../contract/logic/redact";
 import { createMessage } from "../../contract/i18n/message";
 import type { ClusterChangeAuditEntry, MemberSettings, SettingsChange } from "../../contract/model/settings";
-import type { AnyEngine } from "../engine/api/engine";
 import type { SettingField, SettingFields } from "../engine/api/member";
 import { RequestError } from "../ipc/dispatch";
 
@@ -71,21 +70,6 @@ export function applySettingsChange(
     ];
   });
   return { cluster: { ...cluster, members }, changes };
-}
-
-/**
- * Adds codes to the first member's list of dismissed findings. If the list outgrows a setting, the oldest codes are
- * dropped, which at worst reports an old finding again.
- */
-export function applyDismissals(engine: AnyEngine, cluster: Cluster, codes: readonly string[]): ChangedCluster {
-  const setting = engine.open(({ dismissalSetting }) => dismissalSetting);
-  const [first] = cluster.members;
-  if (setting === undefined || first === undefined)
-    throw new RequestError("refused", createMessage("request/nothing-to-dismiss", { name: cluster.name }));
-  const earlier = String(first.settings[setting] ?? "").split(/[\s,]+/);
-  const all = [...new Set([...earlier, ...codes])].filter((code) => code !== "");
-  while (all.join(",").length > maxTextLength) all.shift();
-  return applySettingsChange(engine.settings, cluster, [first.member], { [setting]: all.join(",") });
 }
 
 function applyMemberChange({ found: earlier = {}, ...member }: Member, change: SettingsChange): Member {

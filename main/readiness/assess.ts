@@ -4,6 +4,8 @@ import { compareSeverity } from "../../contract/logic/level";
 import { findPlannedStop } from "../../contract/logic/platform";
 import { readinessQuestions } from "../../contract/model/choices";
 import type { ClusterReadiness, ReadinessFix, ReadinessQuestion, ReadinessRisk } from "../../contract/model/readiness";
+import { buildSubjectKey, canBeAccepted, includeAccepted } from "../../contract/logic/acceptance";
+import { getDifferenceSubject, getFindingSubject, listFacts } from "../assess/acceptance";
 import { answerBackup } from "./answers/backup";
 import { answerOldLeader, answerReboot } from "./answers/boot";
 import { answerClients } from "./answers/clients";
@@ -20,7 +22,8 @@ export interface AssessedReadiness {
   readonly isFailoverBlocked: boolean;
 }
 
-export function assessReadiness(facts: ReadinessFacts): AssessedReadiness {
+export function assessReadiness(collected: ReadinessFacts): AssessedReadiness {
+  const facts = { ...collected, assessment: includeAccepted(collected.assessment) };
   const { clusterId, name, engine, environment = null } = facts.cluster;
   const failoverFix = findFailoverFix(facts);
   const scene = { observed: facts.observed, withoutFailover: new Set(failoverFix === null ? [] : [clusterId]) };
@@ -89,7 +92,25 @@ function mergeUnreadRisks(verdicts: Verdicts, { assessment }: ReadinessFacts): V
   return merged;
 }
 
-function completeRisk(question: ReadinessQuestion, { identity, reasons = [], ...risk }: FoundRisk): ReadinessRisk {
+function completeRisk(question: ReadinessQuestion, found: FoundRisk): ReadinessRisk {
+  const { identity, level, problem, fix, reasons = [] } = found;
   const digest = createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 6);
-  return { ...risk, code: `${question}-${digest}`, question, reasons: [...reasons], acceptance: null };
+  const code = `${question}-${digest}`;
+  return {
+    level,
+    problem,
+    fix,
+    code,
+    question,
+    reasons: [...reasons],
+    restsOn: listRiskFacts(code, found),
+    acceptance: null,
+  };
+}
+
+/** A finding that is too severe to be accepted keeps counting, and its risk then needs an acceptance of its own. */
+function listRiskFacts(code: string, { findings = [], differences = [] }: FoundRisk): string[][] {
+  const parts = [...findings.filter(canBeAccepted).map(getFindingSubject), ...differences.map(getDifferenceSubject)];
+  const own = findings.every(canBeAccepted) ? [] : [{ key: buildSubjectKey("risk", code) }];
+  return [...parts, ...own].flatMap(listFacts);
 }

@@ -3,13 +3,14 @@ import { createHash } from "node:crypto";
 import { compareLossEffects } from "../../contract/logic/readiness";
 import { redactAll } from "../../contract/logic/redact";
 import type { Cluster } from "../../contract/model/inventory";
-import type { ClusterLoss, ClusterReadiness, Readiness } from "../../contract/model/readiness";
+import type { ClusterLoss, Readiness } from "../../contract/model/readiness";
+import { markAcceptedRisks } from "../assess/acceptance";
 import { createConcurrencyLimiter } from "../limiter";
 import { logStoreFailure } from "../store/store-error";
 import { assessReadiness } from "./assess";
 import { collectFacts, type ReadinessDeps } from "./collect";
 import { explainLoss, predictLoss } from "./loss";
-import { openReadinessStore, type ReadinessDecisions, type ReadinessStore, type StoredResult } from "./store";
+import { openReadinessStore, type ReadinessStore, type StoredResult } from "./store";
 import { listServerHosts, startSurvey, type Survey } from "./survey";
 
 export interface ReadinessChecker {
@@ -54,7 +55,9 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
     return {
       clusters: clusters.flatMap((cluster) => {
         const stored = results.get(cluster.clusterId);
-        return stored === undefined ? [] : applyDecisions(stored.result, cluster, decisions, deps.clock.nowMs());
+        if (stored === undefined) return [];
+        const risks = markAcceptedRisks(stored.result.risks, deps.listAcceptances(cluster.clusterId));
+        return { ...stored.result, name: cluster.name, environment: cluster.environment ?? null, risks };
       }),
       unchecked: clusters
         .filter((one) => !results.has(one.clusterId))
@@ -65,7 +68,7 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
 
   function describeBasis(survey: Survey, cluster: Cluster): string {
     const parts = [
-      survey.listWithRequired(cluster),
+      survey.listWithRequired(cluster).map((one) => ({ ...one, acceptedWarnings: undefined })),
       store.decisions().read().labels,
       deps.runner.runs(cluster.clusterId).map(({ runId, endedAt }) => [runId, endedAt]),
       deps.comparisons.read(cluster.clusterId),
@@ -132,22 +135,6 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
       return predictForFleet(deps, new Set(nodes), new Set(blocked.map(([clusterId]) => clusterId)));
     },
   };
-}
-
-function applyDecisions(
-  result: ClusterReadiness,
-  { clusterId, name, environment }: Cluster,
-  { acceptances }: ReadinessDecisions,
-  nowMs: number,
-): ClusterReadiness {
-  const current = acceptances.filter((one) => one.clusterId === clusterId && (one.untilMs ?? Infinity) > nowMs);
-  const risks = result.risks.map((risk) => {
-    const found = current.find(({ code }) => code === risk.code);
-    if (found === undefined) return risk;
-    const { reason, operator, at, untilMs } = found;
-    return { ...risk, acceptance: { reason, operator, at, untilMs } };
-  });
-  return { ...result, name, environment: environment ?? null, risks };
 }
 
 async function predictForFleet(

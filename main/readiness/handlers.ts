@@ -1,18 +1,17 @@
 import { createMessage } from "../../contract/i18n/message";
 import type { HostLabel } from "../../contract/model/readiness";
 import type { SharedHandlerFunctions } from "../inventory/request-helpers";
-import { getOperatorName } from "../ipc/caller";
 import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
 import type { Services } from "../services";
 import type { ReadinessChecker } from "./checker";
 
-type RequestName = Extract<keyof IpcRequestHandlers, `readiness:${string}`>;
+type RequestName = Exclude<Extract<keyof IpcRequestHandlers, `readiness:${string}`>, "readiness:accept">;
 
 export function createReadinessHandlers(
-  deps: Pick<Services, "inventory" | "clock" | "operator"> & { readonly readiness: ReadinessChecker },
+  deps: Pick<Services, "inventory"> & { readonly readiness: ReadinessChecker },
   { getCluster, note }: SharedHandlerFunctions,
 ): Pick<IpcRequestHandlers, RequestName> {
-  const { readiness, clock } = deps;
+  const { readiness } = deps;
   const listClusterNames = (node: string): readonly string[] => {
     const clusters = deps.inventory.read().filter(({ nodes }) => nodes.some((one) => one.node === node));
     if (clusters.length === 0) throw new RequestError("not-found", createMessage("request/node-unknown", { node }));
@@ -27,40 +26,6 @@ export function createReadinessHandlers(
     "readiness:predict": ({ nodes }) => {
       nodes.forEach(listClusterNames);
       return readiness.predict(nodes);
-    },
-    "readiness:accept": async ({ clusterId, codes, decision }) => {
-      const { name } = getCluster(clusterId);
-      const risks = readiness.read([clusterId]).clusters[0]?.risks ?? [];
-      const gone = codes.find((code) => !risks.some((risk) => risk.code === code));
-      if (gone !== undefined)
-        throw new RequestError("not-found", createMessage("readiness/risk-gone", { name, code: gone }));
-      const [at, operator] = [clock.nowMs(), getOperatorName(deps.operator)];
-      const added =
-        decision === null
-          ? []
-          : codes.map((code) => ({
-              clusterId,
-              code,
-              reason: decision.reason,
-              operator,
-              at,
-              untilMs: at + decision.forMs,
-            }));
-      await readiness.store.decisions().update((before) => {
-        const changes = risks
-          .filter(({ code }) => codes.includes(code))
-          .map(({ code, acceptance }) => ({
-            name: `accepted risk: ${code}`,
-            before: acceptance?.reason ?? null,
-            after: decision?.reason ?? null,
-          }));
-        note(name, name, changes);
-        const kept = before.acceptances.filter(
-          (one) => (one.untilMs ?? Infinity) > at && !(one.clusterId === clusterId && codes.includes(one.code)),
-        );
-        return { ...before, acceptances: [...kept, ...added] };
-      });
-      return readiness.read();
     },
     "readiness:label": async ({ nodes, kind, name }) => {
       const clusterNames = nodes.map(listClusterNames);

@@ -7,6 +7,7 @@ import { openJsonDocument, type JsonDocument } from "../store/durable-file";
 
 const decisionsSchema = z.object({
   labels: z.array(hostLabelSchema),
+  /** Only earlier versions add to this. */
   acceptances: z.array(acceptedWarningSchema.omit({ key: true }).extend({ clusterId: z.string() })),
 });
 export type ReadinessDecisions = z.infer<typeof decisionsSchema>;

@@ -56,7 +56,11 @@ const messageCodePattern = /^[a-z][a-z-]*\/[\w.-]+$/;
 export function anonymiseReports(reports: readonly Report[]): Report[] {
   const shared = reports.map((one) => (one.readiness ? { ...one, readiness: removeFixSteps(one.readiness) } : one));
   const clusters = reports.map(({ cluster }) => cluster);
-  const readiness = shared.flatMap((one) => one.readiness ?? []);
+  const acceptances = reports.flatMap(({ cluster, assessment }) => [
+    ...(cluster.acceptedWarnings ?? []),
+    ...(assessment.accepted ?? []).map(({ acceptance }) => acceptance),
+  ]);
+  const readiness = [...shared.flatMap((one) => one.readiness ?? []), ...acceptances];
   return replaceNames(shared, buildAliasMap({ reports, clusters, readiness }));
 }
 
@@ -101,7 +105,7 @@ function replaceNames<T>(data: T, replaced: ReadonlyMap<string, string>): T {
 interface NameSources {
   readonly reports: readonly Report[];
   readonly clusters: readonly Cluster[];
-  /** Readiness results, which also name the clusters and hosts that these clusters rely on. */
+  /** Readiness results and acceptances, which also name the clusters and hosts that these clusters rely on. */
   readonly readiness: readonly object[];
 }
 

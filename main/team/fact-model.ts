@@ -48,6 +48,7 @@ const contentSchema = z.discriminatedUnion("kind", [
     successor: textSchema,
     lostCount: z.number(),
     command: z.string(),
+    isAccepted: z.boolean().optional(),
   }),
   z.object({ kind: z.literal("watcher") }),
 ]);

@@ -145,7 +145,7 @@ export function listFactFindings(view: FactView): readonly Finding[] {
   return [
     ...listOpenFacts(facts.trusted, "stranded").flatMap((fact): readonly Finding[] => {
       const member = resolveMemberReference(cluster, machines, fact.content.member)?.member;
-      if (member === undefined) return [];
+      if (member === undefined || fact.content.isAccepted) return [];
       return [
         {
           ...create("team/StrandedWrites", "critical", describeStranded(fact, member)),
@@ -214,6 +214,12 @@ export function listRejoinedFacts(
     const name = resolveMemberReference(cluster, machines, content.member)?.member;
     return members.some((one) => one.member === name && hasRoleTrait(one, "replica"));
   });
+}
+
+/** The record of stranded writes stays open, because a plan that would destroy them must still say so. */
+export function acceptFact(fact: HostFact): FactDraft {
+  const { key, content } = fact;
+  return content.kind === "stranded" ? { key, content: { ...content, isAccepted: true } } : closeFact(fact);
 }
 
 export function closeFact({ key, content }: HostFact): FactDraft {

@@ -22,6 +22,7 @@ import { getOperatorName } from "../ipc/caller";
 import { listFactsOfAnyAccount, listOpenFacts } from "./fact-model";
 import {
   type FactView,
+  acceptFact,
   closeFact,
   draftRunFacts,
   findFactHold,
@@ -208,18 +209,19 @@ export function createSharedFacts(context: SharedFactsContext, { access, listRun
       }
       return store.publish(cluster, drafts);
     },
-    /** Closes the facts that have these dismissal codes, and returns the other codes. */
+    /** Ends the findings of the facts that have these codes, for every installation. Returns the codes that it knew. */
     dismiss: async (cluster: Cluster, codes: readonly string[]): Promise<readonly string[]> => {
-      const own = listFactFindings(getView(cluster)).map(getDismissalCode);
-      if (
-        !(await close(
-          cluster,
-          codes.filter((code) => own.includes(code)),
-        ))
-      )
+      const reported = listFactFindings(getView(cluster)).map(getDismissalCode);
+      const own = codes.filter((code) => reported.includes(code));
+      if (own.length === 0) return [];
+      const drafts = store
+        .recall(cluster.clusterId)
+        .all.filter(({ key }) => own.includes(key))
+        .map(acceptFact);
+      if (!(await store.publish(cluster, drafts)))
         throw new RequestError("unavailable", createMessage("team/not-stored"));
       changed(cluster.clusterId);
-      return codes.filter((code) => !own.includes(code));
+      return own;
     },
     flush: async (): Promise<void> => void (await settlesWithin(Promise.all(pending), closeWaitMs)),
   };

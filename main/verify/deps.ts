@@ -22,7 +22,7 @@ export interface ComparisonDeps
 
 type ComparedEngine<S> = Pick<Engine<never, never, S>, "comparison" | "health" | "versions">;
 
-/** Passes on the snapshot of the last poll. It is built without stored results, so accepted differences are in it. */
+/** Passes on the snapshot of the last poll. It is built without stored results. */
 export function openLastSnapshot<R>(
   { monitor }: ComparisonDeps,
   cluster: Cluster,

@@ -3,10 +3,11 @@ import { createMessage } from "../../contract/i18n/message";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
 import type { DriftReport } from "../../contract/model/verification";
+import { getAcceptanceTerms, identifyWarning } from "../../contract/logic/acceptance";
+import { findAcceptance, getDifferenceSubject, identifyFact } from "../assess/acceptance";
 import type { SettingRules, SettingSource, SettingValues } from "../engine/shared/verify/api";
-import { acceptableFindingCodes } from "../engine/shared/verify/known-differences";
+import { acceptableFindingCodes, identifySuccessorDifference } from "../engine/shared/verify/known-differences";
 import { getMember } from "../engine/shared/verify/units";
-import { getOperatorName } from "../ipc/caller";
 import { createConcurrencyLimiter } from "../limiter";
 import { addCorrection, deferToManager, type Corrector } from "./correction";
 import {
@@ -19,17 +20,12 @@ import {
 } from "./drift";
 import { createQuerySender, describeWithoutData } from "./io";
 import { packBaseline, settingsBaselineSchema, unpackBaseline } from "./settings-baseline";
-import { RequestError } from "../ipc/dispatch";
 import { createAbortController, openLastSnapshot, type ComparisonDeps } from "./deps";
 
 export interface DriftReader {
   read(cluster: Cluster, isFresh: boolean): Promise<DriftReport>;
   /** Like a fresh `read`, for a cluster that has just been polled. */
   compare(cluster: Cluster): Promise<DriftReport>;
-  accept(
-    cluster: Cluster,
-    decision: { readonly codes: readonly string[]; readonly isAccepted: boolean; readonly reason: string },
-  ): Promise<DriftReport>;
   isDue(assessment: Assessment): boolean;
   /** Reads the running settings, and adds their changes to the timeline. */
   recordChanges(cluster: Cluster, assessment: Assessment): Promise<void>;
@@ -46,7 +42,7 @@ const maxConcurrentServers = 8;
 const maxSlotHoldMs = 5_000;
 
 export function createDriftReader(deps: ComparisonDeps): DriftReader {
-  const { comparisons, clock } = deps;
+  const { clock } = deps;
   const controller = createAbortController();
   const send = createQuerySender(deps, controller.signal);
   const readings = new Map<string, DriftReading>();
@@ -79,7 +75,7 @@ export function createDriftReader(deps: ComparisonDeps): DriftReader {
       if (!controller.signal.aborted) await saveChanges(deps, cluster, servers, rules);
       const successorDifferences = engine.health
         .filter(({ code }) => acceptableFindingCodes.includes(code))
-        .flatMap((rule) => [...rule.find(snapshot)]);
+        .flatMap((rule) => rule.find(snapshot).map((one) => ({ ...one, code: rule.code })));
       const correct: Corrector = (member, change) =>
         limiter
           .run(
@@ -87,7 +83,11 @@ export function createDriftReader(deps: ComparisonDeps): DriftReader {
             maxSlotHoldMs,
           )
           .catch((error: unknown) => describeWithoutData(error, member));
-      const entries = isRequested ? listDrift(servers, rules, successorDifferences) : [];
+      const differences = isRequested ? listDrift(servers, rules, successorDifferences) : [];
+      const entries = differences.map((entry) => {
+        const own = successorDifferences.filter((one) => entry.findings.includes(identifySuccessorDifference(one)));
+        return { ...entry, restsOn: own.map((one) => identifyFact(identifyWarning(one), one)) };
+      });
       return {
         takenAt: clock.nowMs(),
         serverCount: servers.length,
@@ -108,15 +108,10 @@ export function createDriftReader(deps: ComparisonDeps): DriftReader {
   }
 
   function addAcceptances({ clusterId }: Cluster, reading: DriftReading): DriftReport {
-    const { accepted } = comparisons.read(clusterId);
-    const entries = reading.entries.map(({ findings, ...entry }) => {
-      const found = accepted.find(
-        (one) => one.code === entry.code && findings.every((finding) => one.findings.includes(finding)),
-      );
-      return {
-        ...entry,
-        acceptance: found === undefined ? null : { at: found.at, operator: found.operator, reason: found.reason },
-      };
+    const acceptances = deps.listAcceptances(clusterId);
+    const entries = reading.entries.map(({ findings: _findings, ...entry }) => {
+      const found = findAcceptance(getDifferenceSubject(entry), acceptances);
+      return { ...entry, acceptance: found && getAcceptanceTerms(found) };
     });
     return {
       ...reading,
@@ -127,35 +122,6 @@ export function createDriftReader(deps: ComparisonDeps): DriftReader {
   return {
     read: async (cluster, isFresh) => addAcceptances(cluster, await getReading(cluster, isFresh)),
     compare: async (cluster) => addAcceptances(cluster, await readCluster(cluster, true)),
-    accept: async (cluster, { codes, isAccepted, reason }) => {
-      const reading = await getReading(cluster, false);
-      const unknown = codes.find((code) => !reading.entries.some((entry) => entry.code === code));
-      if (unknown !== undefined)
-        throw new RequestError("not-found", createMessage("verify/drift.unknown-code", { code: unknown }));
-      const chosen = reading.entries.filter(({ code }) => codes.includes(code));
-      const decided = { at: clock.nowMs(), operator: getOperatorName(deps.operator) };
-      const changes = chosen.map(({ setting }) => ({
-        name: `accepted difference: ${setting}`,
-        before: String(!isAccepted),
-        after: String(isAccepted),
-      }));
-      deps.log.append({ ...decided, cluster: cluster.name, subject: cluster.name, changes });
-      await comparisons.update(cluster.clusterId, ({ accepted }) => ({
-        accepted: [
-          ...accepted.filter(
-            (one) =>
-              !chosen.some(
-                ({ code, findings }) => code === one.code || findings.some((finding) => one.findings.includes(finding)),
-              ),
-          ),
-          ...(isAccepted
-            ? chosen.map(({ code, findings }) => ({ code, findings: [...findings], reason, ...decided }))
-            : []),
-        ],
-      }));
-      if (deps.core.watch) deps.monitor.refreshSoon(cluster.clusterId);
-      return addAcceptances(cluster, reading);
-    },
     isDue: ({ clusterId, level, cycle }) => {
       const last = recorded.get(clusterId);
       // The first polls draw the window, and must not wait for this.

@@ -16,7 +16,7 @@ import { logStoreFailure } from "../store/store-error";
 
 /** Data verification and configuration drift: their requests, and what they do by themselves while clusters are watched. */
 export interface Comparisons {
-  readonly requests: Pick<IpcRequestHandlers, Extract<keyof IpcRequestHandlers, `${"verify" | "drift"}:${string}`>>;
+  readonly requests: Pick<IpcRequestHandlers, Extract<keyof IpcRequestHandlers, `verify:${string}` | "drift:read">>;
   /** Compares the settings now, on the servers that the last poll saw. */
   readDrift(cluster: Cluster): Promise<DriftReport>;
   notePoll(assessment: Assessment): void;
@@ -78,7 +78,6 @@ export function startComparisons(deps: ComparisonDeps): Comparisons {
       "verify:schedule": ({ clusterId, everyMs }) =>
         comparisons.update(getDataCluster(clusterId).clusterId, () => ({ everyMs })),
       "drift:read": ({ clusterId, isFresh }) => drift.read(getCluster(clusterId), isFresh),
-      "drift:accept": ({ clusterId, ...decision }) => drift.accept(getCluster(clusterId), decision),
     },
     readDrift: (cluster) => drift.compare(cluster),
     notePoll: (assessment) => {

@@ -13,6 +13,7 @@ const recordSchema = z.object({
   wanted: z.enum(["running", "paused"]).nullable(),
   history: z.array(verificationSummarySchema),
   differences: z.array(dataDifferenceSchema),
+  /** Only earlier versions add to this. */
   accepted: z.array(
     z.object({
       code: z.string(),
@@ -90,11 +91,10 @@ export function addComparisonResults(
         use({
           ...opened,
           snapshot: (members) => {
-            const { differences, accepted } = store.read(cluster.clusterId);
-            if (differences.length + accepted.length === 0) return opened.snapshot(members);
+            const { differences } = store.read(cluster.clusterId);
+            if (differences.length === 0) return opened.snapshot(members);
             return attachKnownDifferences(opened.snapshot(members), {
               data: differences.filter((one) => cluster.members.some(({ member }) => member === one.member)),
-              accepted: accepted.flatMap(({ findings }) => findings),
             });
           },
           consistency: (snapshot) => {

@@ -50,7 +50,7 @@ test("Health names what fills a disk and why a save fails, and a warning can be 
     await page.getByLabel("Reason").fill("The disk is replaced on Monday");
     await saveScreenshot(page, "accept-warning");
     await page.getByRole("button", { name: "Accept", exact: true }).click();
-    await page.getByText("1 accepted warning").click(patient);
+    await page.getByText("1 acceptance").click(patient);
     await expect(page.getByText("The disk is replaced on Monday")).toBeVisible();
     await expect(page.getByRole("heading", { name: /is \d+% full/ })).toHaveCount(0);
     await saveScreenshot(page, "accepted-warning");

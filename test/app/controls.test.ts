@@ -128,7 +128,7 @@ it("no page has an enabled control that the user's role may not use", async () =
       return [...found];
     };
     const drift = [{ clusterIds: [healthy] }, [tab(healthy, "consistency")]];
-    expect(await listExcess("admin", drift, "view")).toContain('admin, consistency: "Revoke" sends drift:accept');
+    expect(await listExcess("admin", drift, "view")).toContain('admin, consistency: "Revoke" sends warning:revoke');
     for (const tour of tours) expect.soft(await listExcess("view", tour)).toEqual([]);
     expect(await listExcess("operate", tours[0])).toEqual([]);
   });

@@ -93,8 +93,9 @@ async function dismissCanceledJob(page: Page): Promise<void> {
   // A busy test machine can cause a worse finding, and this one is then a collapsed line.
   const finding = panel.locator(".incident h2, .findings summary").filter({ hasText: "The job “count” was canceled." });
   await finding.click(patient);
-  await panel.getByRole("button", { name: "Dismiss…" }).click();
-  await page.getByRole("dialog").getByRole("button", { name: "Dismiss", exact: true }).click();
+  await panel.getByRole("button", { name: "Accept…" }).first().click();
+  await page.getByRole("dialog").getByLabel("Reason").fill("No longer needed");
+  await page.getByRole("dialog").getByRole("button", { name: "Accept", exact: true }).click();
   await expect(finding).toHaveCount(0, patient);
   await saveScreenshot(page, "flink-dismissed");
 }

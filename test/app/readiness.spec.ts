@@ -56,6 +56,7 @@ test("Readiness answers for a new cluster, and its fixes, labels and acceptances
     await dialog.getByLabel("Reason").fill("Snapshots of the virtual machines");
     await saveScreenshot(page, "readiness-accept");
     await dialog.getByRole("button", { name: "Accept", exact: true }).click();
+    await expect(dialog).toHaveCount(1, patient);
     await expect(dialog).toContainText(/Accepted by .* until .*Snapshots of the virtual machines/);
     await page.keyboard.press("Escape");
     await expect(answer(/^Recent backup\? Accepted/)).toBeVisible();

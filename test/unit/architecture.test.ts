@@ -11,16 +11,7 @@ const wire = (folder, files) => Object.fromEntries(files.map((file) => [`main/${
  * only those above it in this list.
  */
 const features = {
-  inventory: [
-    "accept-warnings",
-    "dependencies",
-    "edit-cluster",
-    "find-by-address",
-    "logins",
-    "read-only",
-    "request-helpers",
-    "summary",
-  ],
+  inventory: ["dependencies", "edit-cluster", "find-by-address", "logins", "read-only", "request-helpers", "summary"],
   credentials: ["certificate-handlers", "connections", "handlers", "password-file", "saved-secrets"],
   attach: ["control-server", "open-stream", "restrict-reply", "roles", "server-session", "tickets"],
   discover: ["find-cluster", "preview-cluster", "rediscover"],
@@ -35,7 +26,8 @@ const features = {
   leaders: ["failover-readiness", "last-leader", "store"],
   team: ["after-run", "fact-rules", "references", "shared-facts"],
   maintenance: ["handlers"],
-  readiness: ["checker", "handlers"],
+  readiness: ["checker", "handlers", "store"],
+  acceptance: ["events", "handlers", "store"],
   report: [
     "export-metrics",
     "export-readiness",
@@ -276,6 +268,13 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "main/attach/": wiring,
   "main/automatic/": wiring,
   "main/credentials/": wiring,
+  "main/assess/acceptance": [
+    "contract/",
+    "main/engine/api/",
+    "main/engine/shared/verify/known-differences",
+    "node:crypto",
+  ],
+  "main/acceptance/": wiring,
   "main/inventory/": wiring,
   "main/investigate/": wiring,
   "main/leaders/": wiring,

@@ -105,7 +105,9 @@ export async function buildExampleDrift({ clusterId, members }: Cluster, nowMs: 
   const entries = (await Promise.all(found.map((entry) => addCorrection(entry, settings, correct)))).map((entry) => ({
     ...entry,
     acceptance:
-      entry.setting === "work_mem" ? { at: nowMs - 86_400_000, operator: "ops", reason: "Runs the reports" } : null,
+      entry.setting === "work_mem"
+        ? { at: nowMs - 86_400_000, operator: "ops", reason: "Runs the reports", untilMs: null }
+        : null,
   }));
   return { takenAt: nowMs, serverCount: members.length, entries, gaps: [] };
 }

@@ -125,6 +125,7 @@ export const recordedHandlers: RequestHandlers = {
     notes: [{ code: "verify/kafka.method", facts: {} }],
     missingGrants: [],
   }),
+  "acceptances:list": () => [],
   "drift:read": ({ clusterId }) => buildExampleDrift(buildCaseCluster(clusterId), getGalleryTimeMs()),
   "readiness:read": (_taken, { clusterIds }) => buildExampleReadiness(clusterIds, getGalleryTimeMs()),
   "readiness:check": (_taken, { clusterIds }) => buildExampleReadiness(clusterIds, getGalleryTimeMs()),

@@ -198,7 +198,13 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
       "flink-dismiss",
       "flink/job-vanished",
       { kind: "cluster", clusterId: "flink/job-vanished", page: "overview" },
-      { act: (page) => page.getByRole("button", { name: /^(Dismiss|忽略)…$/ }).click() },
+      {
+        act: (page) =>
+          page
+            .getByRole("button", { name: /^(Accept|接受)…$/ })
+            .first()
+            .click(),
+      },
     ),
     defineScreenshot(
       "verification",

@@ -11,6 +11,7 @@ import { logCursorSchema, logsSchema } from "../../model/logs";
 import { messageSchema } from "../../i18n/message";
 import { memberSettingsSchema, settingsChangeSchema } from "../../model/settings";
 import { clusterId, defineRequest, voidSchema } from "./define";
+import { acceptanceSchema } from "../../model/accepted-warnings";
 
 const verificationScope = clusterId.extend({ only: z.array(z.string().min(1).max(500)).max(1_000).optional() });
 const warningKeys = z.array(z.string().max(20_000)).min(1).max(1_000);
@@ -72,7 +73,7 @@ export const clusterRequests = {
       .strict(),
     z.array(memberSettingsSchema),
   ]),
-  /** Adds the dismissal codes of findings to the cluster's settings. Fails like `settings:change`. */
+  /** Like `warning:accept`, but only for events, which need no administrator. */
   "finding:dismiss": defineRequest(() => [
     z
       .object({
@@ -81,11 +82,14 @@ export const clusterRequests = {
           .array(z.string().regex(/^[\w@-]{1,64}$/))
           .min(1)
           .max(1_000),
+        reason: z.string().trim().max(2_000).optional(),
+        untilMs: z.number().nullable().optional(),
       })
       .strict(),
     voidSchema,
   ]),
-  /** The keys come from `identifyWarning`, and must belong to findings of the last poll. */
+  "acceptances:list": defineRequest(() => [clusterId, z.array(acceptanceSchema)]),
+  /** Accepts current subjects of any kind. The keys come from `getFindingSubjectKey` and `buildSubjectKey`. */
   "warning:accept": defineRequest(() => [
     clusterId.extend({
       keys: warningKeys,

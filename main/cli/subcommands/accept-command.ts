@@ -1,8 +1,19 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { canBeAccepted, describeAcceptance, identifyWarning } from "../../../contract/logic/accepted-warnings";
-import { getFindingMessage } from "../../../contract/logic/findings";
+import {
+  buildSubjectKey,
+  canBeAccepted,
+  describeAcceptance,
+  describeSubject,
+  getAcceptanceTerms,
+  getFindingSubjectKey,
+  getSubjectKind,
+  listAllFindings,
+  parseEventCodes,
+} from "../../../contract/logic/acceptance";
+import { getDismissalCode, getFindingMessage } from "../../../contract/logic/findings";
+import type { Acceptance } from "../../../contract/model/accepted-warnings";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Finding } from "../../../contract/model/health";
+import { readinessQuestions } from "../../../contract/model/choices";
 import { failCommand, fetchFreshAssessment, resolveClusterId, sendCoreRequest, type CommandContext } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { parseDurationMs } from "../duration";
@@ -10,15 +21,18 @@ import { isKnownMessageCode, printTable } from "../output";
 import { stripEnginePrefix } from "../run-text";
 
 const maxDays = 3_660;
+/** The codes that an operator has just read are still good. */
+const maxRiskAgeMs = 3_600_000;
 
-/** Lists a cluster's warnings, accepts those that are named, or takes acceptances back. */
+/** Lists a cluster's acceptances, accepts the findings, risks and differences that are named, or takes that back. */
 export const acceptCommand: CliCommandUsingBackend = {
   name: "accept",
-  arguments: "<cluster> [warning...]",
+  arguments: "<cluster> [subject...]",
   options: ["reason", "for", "revoke"],
   examples: [
     "accept shop",
     "accept shop CommitsNotDurable --reason 'reporting copy' --for 90d",
+    "accept cache backup --reason 'can be rebuilt'",
     "accept shop --revoke CommitsNotDurable",
   ],
   access: "read",
@@ -26,60 +40,94 @@ export const acceptCommand: CliCommandUsingBackend = {
   run: async (context, [cluster = "", ...names], options) => {
     const reason = options.reason?.trim() ?? "";
     if (names.length > 0 && reason === "") return failCommand(context, createMessage("cli/accept.needs-reason"));
-    const forMs = options.for === undefined ? null : parseDurationMs("for", options.for, maxDays, "12h, 30d, 26w");
+    const forMs = options.for === undefined ? null : parseDurationMs("--for", options.for, maxDays, "12h, 30d, 26w");
     const clusterId = await resolveClusterId(context, cluster);
     const before = await fetchFreshAssessment(context, clusterId, { takesSamples: true });
+    const listAcceptances = (): Promise<Acceptance[]> => sendCoreRequest(context, "acceptances:list", { clusterId });
 
-    const keys = findKeys(context, cluster, before.findings.filter(canBeAccepted), names);
-    const revoked = findKeys(context, cluster, listAccepted(before), options.revoke ?? []);
-    const untilMs = forMs === null ? null : before.takenAt + forMs;
-    if (keys.length > 0) await sendCoreRequest(context, "warning:accept", { clusterId, keys, reason, untilMs });
+    const keys = await resolveNames(context, before, names, []);
+    const revoked = await resolveNames(context, before, options.revoke ?? [], await listAcceptances());
+    const decision = { clusterId, reason, untilMs: forMs === null ? null : before.takenAt + forMs };
+    const codes = parseEventCodes(keys);
+    if (codes !== null) await sendCoreRequest(context, "finding:dismiss", { ...decision, codes });
+    else if (keys.length > 0) await sendCoreRequest(context, "warning:accept", { ...decision, keys });
     if (revoked.length > 0) await sendCoreRequest(context, "warning:revoke", { clusterId, keys: revoked });
 
-    printWarnings(context, (await sendCoreRequest(context, "cluster:read", { clusterId })) ?? before);
+    const after = (await sendCoreRequest(context, "cluster:read", { clusterId })) ?? before;
+    printList(context, after, await listAcceptances());
     return 0;
   },
 };
 
-function listAccepted({ accepted = [] }: Assessment): readonly Finding[] {
-  return accepted.map(({ finding }) => finding);
-}
+const isNamed = (code: string, name: string): boolean => code === name || stripEnginePrefix(code) === name;
 
-/** A name stands for every current occurrence of that warning. */
-function findKeys(
+/** Returns the keys of the named subjects. `saved` lets an acceptance be named although its subject has gone. */
+async function resolveNames(
   context: CommandContext,
-  cluster: string,
-  findings: readonly Finding[],
+  assessment: Assessment,
   names: readonly string[],
-): string[] {
-  return names.flatMap((name) => {
-    const named = findings.filter(({ code }) => code === name || stripEnginePrefix(code) === name);
-    if (named.length === 0) return failCommand(context, createMessage("cli/accept.unknown", { cluster, name }));
-    return named.map(identifyWarning);
-  });
+  saved: readonly Acceptance[],
+): Promise<string[]> {
+  const keys: string[] = [];
+  for (const name of names) {
+    const savedKeys = saved.filter(({ code }) => isNamed(code, name)).map(({ key }) => key);
+    const known = [...savedKeys, ...listFindingKeys(assessment, name)];
+    const found = known.length > 0 ? known : await readOtherKeys(context, assessment.clusterId, name);
+    if (found.length === 0)
+      return failCommand(context, createMessage("cli/accept.unknown", { cluster: assessment.name, name }));
+    keys.push(...found);
+  }
+  return keys;
 }
 
-function printWarnings(context: CommandContext, { name, findings, accepted = [] }: Assessment): void {
+/** A finding's name stands for every current occurrence of it. */
+function listFindingKeys(assessment: Assessment, name: string): string[] {
+  return listAllFindings(assessment)
+    .filter((one) => canBeAccepted(one) && (isNamed(one.code, name) || getDismissalCode(one) === name))
+    .map(getFindingSubjectKey);
+}
+
+async function readOtherKeys(context: CommandContext, clusterId: string, name: string): Promise<string[]> {
+  if (readinessQuestions.some((question) => name === question || name.startsWith(`${question}-`))) {
+    const { clusters } = await sendCoreRequest(context, "readiness:check", {
+      clusterIds: [clusterId],
+      maxAgeMs: maxRiskAgeMs,
+    });
+    return clusters
+      .flatMap(({ risks }) => risks)
+      .filter(({ code, question }) => code === name || question === name)
+      .map(({ code }) => buildSubjectKey("risk", code));
+  }
+  const { entries } = await sendCoreRequest(context, "drift:read", { clusterId, isFresh: false });
+  return entries
+    .filter(({ code, setting }) => code === name || setting === name)
+    .map(({ code }) => buildSubjectKey("difference", code));
+}
+
+function printList(context: CommandContext, assessment: Assessment, saved: readonly Acceptance[]): void {
   const { deps, translate } = context;
-  const all = [...findings.filter(canBeAccepted).map((finding) => ({ finding, acceptance: null })), ...accepted];
-  const warnings = all.map(({ finding, acceptance }) => ({
+  const open = assessment.findings.filter(canBeAccepted).map((finding) => ({ finding, acceptance: null }));
+  const warnings = [...open, ...(assessment.accepted ?? [])].map(({ finding, acceptance }) => ({
     code: finding.code,
+    name: getDismissalCode(finding) ?? stripEnginePrefix(finding.code),
     subject: finding.subject,
     text: translate(getFindingMessage(finding, isKnownMessageCode)),
-    acceptance: acceptance && {
-      reason: acceptance.reason,
-      operator: acceptance.operator,
-      at: acceptance.at,
-      untilMs: acceptance.untilMs,
-    },
+    acceptance: acceptance && getAcceptanceTerms(acceptance),
   }));
-  context.data({ warnings });
-  if (warnings.length === 0) return deps.out(translate(createMessage("cli/accept.none", { name })));
-  printTable(
-    context,
-    warnings.map(({ code, text, acceptance }) => [
-      stripEnginePrefix(code),
-      acceptance === null ? text : `${text} ${translate(describeAcceptance(acceptance))}`,
+  const acceptances = saved.map((one) => ({
+    kind: getSubjectKind(one.key),
+    name: stripEnginePrefix(one.code),
+    text: translate(describeSubject(one)),
+    ...getAcceptanceTerms(one),
+  }));
+  context.data({ warnings, acceptances });
+  if (open.length + saved.length === 0)
+    return deps.out(translate(createMessage("cli/accept.none", { name: assessment.name })));
+  printTable(context, [
+    ...warnings.filter(({ acceptance }) => acceptance === null).map(({ name, text }) => [name, text]),
+    ...acceptances.flatMap((one) => [
+      [one.name, one.text],
+      ["", translate(describeAcceptance(one))],
     ]),
-  );
+  ]);
 }

@@ -8,6 +8,7 @@ import {
   type BackupSourceSettings,
   type BackupStatus,
 } from "../../../contract/model/backups";
+import { describeAcceptance, getAcceptanceTerms } from "../../../contract/logic/acceptance";
 import { quoteShellArgs } from "../../ssh/quote";
 import {
   failCommand,
@@ -128,8 +129,17 @@ async function showBackups(context: CommandContext, name: string): Promise<numbe
         remedy: translate(getFindingMessage(finding, isKnownMessageCode, "remedy")),
       };
     });
+  const accepted = (assessment.accepted ?? [])
+    .filter(({ finding }) => finding.code.startsWith("backup/"))
+    .map(({ finding, acceptance }) => ({
+      code: finding.code,
+      source: finding.facts["name"],
+      text: translate(getFindingMessage(finding, isKnownMessageCode)),
+      acceptance: getAcceptanceTerms(acceptance),
+    }));
   context.data({
     findings,
+    accepted,
     sources: sources.map(({ source, reading, problem }) => ({
       ...source,
       ...reading,
@@ -144,6 +154,10 @@ async function showBackups(context: CommandContext, name: string): Promise<numbe
   for (const { level, text, cause, remedy } of findings) {
     deps.out(`[${level}] ${text}`);
     for (const line of [cause ?? [], remedy].flat()) deps.out(`  ${line}`);
+  }
+  for (const { text, acceptance } of accepted) {
+    deps.out(`[accepted] ${text}`);
+    deps.out(`  ${translate(describeAcceptance(acceptance))}`);
   }
   return sources.length === 0 || sources.some(({ problem }) => problem !== null) ? 3 : Math.min(1, findings.length);
 }

@@ -1,5 +1,5 @@
 import { createMessage, messageSchema } from "../../../contract/i18n/message";
-import { describeAcceptance } from "../../../contract/logic/accepted-warnings";
+import { describeAcceptance } from "../../../contract/logic/acceptance";
 import { getMostSevereLevel } from "../../../contract/logic/level";
 import {
   describeReadiness,

@@ -7,7 +7,7 @@ import { RequestError, type IpcRequestHandlers } from "../../ipc/dispatch";
 import { createPlatformHandlers } from "../../platform/handlers";
 import { createReadinessHandlers } from "../../readiness/handlers";
 import { createBackupHandlers } from "../../backups/handlers";
-import { createAcceptanceHandlers } from "../../inventory/accept-warnings";
+import { createAcceptanceHandlers } from "../../acceptance/handlers";
 import { createClusterHandlers } from "../../inventory/edit-cluster";
 import { createMaintenanceHandlers } from "../../maintenance/handlers";
 import { createRediscoveryHandlers } from "../../discover/rediscover";
@@ -44,7 +44,7 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
     ],
     "load:read": ({ clusterId, member }) => readServerLoad(deps, helpers.getCluster(clusterId), member),
     ...createPlatformHandlers(deps, helpers),
-    ...createClusterHandlers({ ...deps, ...helpers, dismissShared: deps.facts.dismiss }),
+    ...createClusterHandlers({ ...deps, ...helpers }),
     ...createReadOnlyHandlers(deps, helpers),
     ...createAcceptanceHandlers(deps, helpers),
     ...createCertificateHandlers(deps, helpers),

@@ -101,8 +101,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
    */
   isSettledByOnePoll?(snapshot: S): boolean;
   /**
-   * The text setting that lists the codes of dismissed findings, separated by commas. A finding that has the fact
-   * `dismissalCode` can be dismissed, and the engine's rules must then look for that code in every member's list.
+   * The text setting in which a snapshot gets the codes of the events that are accepted without an end, separated by
+   * commas. A finding is about an event if it has the fact `dismissalCode`. Rules need not hide accepted findings.
    */
   readonly dismissalSetting?: string;
   balance(snapshot: S): readonly ClusterLoadDistribution[];

@@ -56,10 +56,7 @@ const notTried: HealthRule<HiveSnapshot> = {
   find: ({ daemons }) => {
     const dismissalCode = "not-tried";
     const untried = daemons.filter(({ readings }) => readings.request === undefined);
-    const isDismissed = daemons.some(({ memberConfig }) =>
-      splitCommaList(memberConfig.settings.dismissedFindings).includes(dismissalCode),
-    );
-    if (untried.length === 0 || isDismissed) return [];
+    if (untried.length === 0) return [];
     const transports = [...new Set(untried.map(({ memberConfig }) => memberConfig.settings.transport))].join(", ");
     const facts = { members: formatNameList(untried.map(({ member }) => member)), transports, dismissalCode };
     return [{ subject: { kind: "cluster" }, facts, evidence: untried.map(({ answer }) => answer.evidence.id) }];

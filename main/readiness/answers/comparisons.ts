@@ -81,9 +81,11 @@ export function answerSettings({ cluster, drift }: ReadinessFacts): Verdict {
     reason,
   ]);
   const found = { details: [createMessage("verify/drift.summary", counts), ...ofGaps], atMs: takenAt };
-  if (open.length > 0) {
-    const summary = createMessage("readiness/short.settings-differ", { count: open.length });
-    return { ...found, answer: "no", summary, risks: [buildDriftRisk(cluster, open)] };
+  if (entries.length > 0) {
+    const summary = createMessage("readiness/short.settings-differ", { count: entries.length });
+    // The accepted differences are a risk apart, so that the fix for the others does not undo them.
+    const groups = [open, entries.filter((one) => !open.includes(one))].filter((group) => group.length > 0);
+    return { ...found, answer: "no", summary, risks: groups.map((group) => buildDriftRisk(cluster, group)) };
   }
   if (serverCount === 0 || gaps.length > 0) return leaveUnanswered(cluster, unread, ofGaps);
   return { ...found, answer: "yes", summary: createMessage("readiness/short.yes") };
@@ -99,6 +101,7 @@ function buildDriftRisk(cluster: Cluster, entries: readonly DriftEntry[]): Found
   const settings = [...new Set(entries.filter(isAboutSetting).map(({ setting }) => setting))];
   return {
     identity: entries.map(({ code }) => code).sort(),
+    differences: entries,
     level: "watch",
     problem:
       settings.length === 0

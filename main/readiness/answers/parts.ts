@@ -5,6 +5,7 @@ import { isSharedMessage } from "../../../contract/logic/traits";
 import type { Finding } from "../../../contract/model/health";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { ReadinessAnswer, ReadinessFix, ReadinessRisk } from "../../../contract/model/readiness";
+import type { DriftEntry } from "../../../contract/model/verification";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { ReadinessFacts } from "../facts";
 
@@ -15,6 +16,9 @@ export interface FoundRisk extends Pick<ReadinessRisk, "level" | "problem" | "fi
   /** What an acceptance covers. Leave out whatever changes while the risk stays the same, such as ages. */
   readonly identity: unknown;
   readonly reasons?: readonly Message[];
+  /** The findings and differences that the risk consists of. Accepting the risk accepts them, and the reverse. */
+  readonly findings?: readonly Finding[];
+  readonly differences?: readonly DriftEntry[];
 }
 
 export interface Verdict extends Pick<ReadinessAnswer, "answer" | "summary"> {

@@ -14,6 +14,7 @@ import { ClusterFindingList } from "../cluster/findings";
 import { BackupSourceCard } from "./source-card";
 import { BackupSourceForm } from "./source-form";
 import { NeedsRole } from "../../components/needs-role";
+import { AcceptedFindings } from "../cluster/acceptances";
 
 export function BackupsPage({
   assessment,
@@ -58,6 +59,12 @@ export function BackupsPage({
         isOld={false}
         recoveries={[]}
       />
+      {isLive && (
+        <AcceptedFindings
+          clusterId={clusterId}
+          accepted={assessment.accepted?.filter(({ finding }) => finding.code.startsWith("backup/"))}
+        />
+      )}
       {isEmpty && <h2 className="card pad">{t("backup/none-known")}</h2>}
       {isLive && (
         <div className="row wraps">

@@ -34,8 +34,7 @@ import { navigate, useStore } from "../../state/store";
 import { UnmonitoredMemberActions } from "../add-cluster/discover-again";
 import { useFailoverTargetLagText } from "../recovery/last-lag";
 import { useLastRunDuration } from "../recovery/last-run-duration";
-import { AcceptWarning } from "./accepted-warnings";
-import { DismissFinding } from "./dismiss-finding";
+import { AcceptFinding } from "./acceptances";
 import { DiagnosisCauses, DiskUsageBar, InvestigateAgain } from "./diagnosis";
 import { NeedsRole } from "../../components/needs-role";
 
@@ -129,8 +128,7 @@ function WorstFinding(props: FindingProps & { readonly alsoCritical: readonly Fi
           <p className="small dim">{t("ui/diagnosis.running")}</p>
         )}
         {isNow && <UnmonitoredMemberActions clusterId={assessment.clusterId} code={finding.code} />}
-        {isNow && <DismissFinding clusterId={assessment.clusterId} finding={finding} />}
-        {isNow && <AcceptWarning clusterId={assessment.clusterId} finding={finding} />}
+        {isNow && <AcceptFinding clusterId={assessment.clusterId} finding={finding} />}
       </div>
       {diagnosis !== null && (
         <DiagnosisPanel {...{ finding, assessment, diagnosis, isNow }} hasRecovery={best !== undefined}>
@@ -414,8 +412,7 @@ function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
         {diagnosis !== null && <DiagnosisPanel {...{ finding, assessment, diagnosis, isNow }} hasRecovery={false} />}
         <FindingDetails finding={finding} remedy={diagnosis === null ? "shown" : "hidden"} />
         <UnmonitoredMemberActions clusterId={assessment.clusterId} code={finding.code} />
-        {isNow && <DismissFinding clusterId={clusterId} finding={finding} />}
-        {isNow && <AcceptWarning clusterId={clusterId} finding={finding} />}
+        {isNow && <AcceptFinding clusterId={clusterId} finding={finding} />}
       </details>
       {requested !== null && (
         <NeedsRole request="recovery:plan">

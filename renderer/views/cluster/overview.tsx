@@ -5,7 +5,7 @@ import { StoppedBanner } from "../platform/stopped-banner";
 import { ViewedTimeContext } from "../../state/clock";
 import { useIsPollDataStale } from "../../components/level-icon";
 import { useStableValue } from "../../state/use-stable-value";
-import { AcceptedWarnings } from "./accepted-warnings";
+import { ClusterAcceptances } from "./acceptances";
 import { ClusterFindingList } from "./findings";
 import { KeyMetricTiles } from "./key-metrics";
 import { LikelyCauseAlerts, ColocatedClusters } from "./colocated-clusters";
@@ -44,7 +44,7 @@ export function ClusterHealthTab({ assessment, atMs }: OverviewProps): ReactElem
         <Timeline clusterId={assessment.clusterId} load={load} atMs={atMs} />
       </ViewedTimeContext.Provider>
       <ServerTable assessment={assessment} />
-      {atMs === null && <AcceptedWarnings assessment={assessment} />}
+      {atMs === null && <ClusterAcceptances clusterId={assessment.clusterId} cycle={assessment.cycle} />}
       {atMs === null && <ColocatedClusters clusterId={assessment.clusterId} />}
     </div>
   );

@@ -1,18 +1,13 @@
-import { Button, NativeSelect, TextInput } from "@mantine/core";
-import { useState, type ReactElement } from "react";
-import type { Message } from "../../../contract/i18n/message";
-import { describeAcceptance } from "../../../contract/logic/accepted-warnings";
-import type { RequestInput } from "../../../contract/ipc/channels";
+import { Button } from "@mantine/core";
+import type { ReactElement } from "react";
+import { buildSubjectKey, describeAcceptance } from "../../../contract/logic/acceptance";
 import type { ClusterReadiness, ReadinessFix, ReadinessRisk } from "../../../contract/model/readiness";
-import { request } from "../../api";
+import { AcceptButton } from "../../components/accept-button";
 import { CommandBlock } from "../../components/command-block";
 import { NeedsRole } from "../../components/needs-role";
 import { useTranslator } from "../../i18n/translator";
 import { navigate } from "../../state/store";
-import { receiveReadiness } from "./use-readiness";
-
-const dayMs = 86_400_000;
-const periodsDays = [30, 90, 180, 365];
+import { readLastResults } from "./use-readiness";
 
 interface RiskProps {
   readonly cluster: ClusterReadiness;
@@ -20,19 +15,10 @@ interface RiskProps {
   readonly showsName?: boolean;
 }
 
-type Decision = RequestInput<"readiness:accept">["decision"];
-
 /** A risk with its reasons, and the means to accept it. */
 export function RiskDetails({ cluster: { clusterId, name }, risk, showsName = false }: RiskProps): ReactElement {
   const { t, translateMessage } = useTranslator();
-  const [isAccepting, setAccepting] = useState(false);
-  const [problem, setProblem] = useState<Message | null>(null);
   const { acceptance } = risk;
-  const decide = async (decision: Decision): Promise<void> => {
-    const reply = await request("readiness:accept", { clusterId, codes: [risk.code], decision });
-    setProblem(reply.ok ? null : reply.sentence);
-    if (reply.ok) setAccepting(!receiveReadiness(reply));
-  };
   const statement = translateMessage(risk.problem);
   return (
     <div>
@@ -40,18 +26,14 @@ export function RiskDetails({ cluster: { clusterId, name }, risk, showsName = fa
         <p className={acceptance === null ? "strong told" : "strong"} data-level={risk.level}>
           {showsName ? t("ui/readiness.risk-of", { name, statement }) : statement}
         </p>
-        {!isAccepting && (
-          <NeedsRole request="readiness:accept">
-            <Button
-              variant="subtle"
-              size="compact-sm"
-              flex="none"
-              onClick={() => (acceptance === null ? setAccepting(true) : void decide(null))}
-            >
-              {t(acceptance === null ? "ui/accept.open" : "ui/accept.revoke")}
-            </Button>
-          </NeedsRole>
-        )}
+        <AcceptButton
+          clusterId={clusterId}
+          subjectKey={buildSubjectKey("risk", risk.code)}
+          title={risk.problem}
+          isAccepted={acceptance !== null}
+          changed={() => void readLastResults()}
+          look={{ variant: "subtle" }}
+        />
       </div>
       {risk.reasons.map((reason, at) => (
         <p key={at} className="reason">
@@ -59,43 +41,6 @@ export function RiskDetails({ cluster: { clusterId, name }, risk, showsName = fa
         </p>
       ))}
       {acceptance !== null && <p className="dim reason">{translateMessage(describeAcceptance(acceptance))}</p>}
-      {isAccepting && <AcceptForm accept={(decision) => void decide(decision)} cancel={() => setAccepting(false)} />}
-      {problem !== null && <p role="alert">{translateMessage(problem)}</p>}
-    </div>
-  );
-}
-
-interface AcceptFormProps {
-  readonly accept: (decision: Decision) => void;
-  readonly cancel: () => void;
-}
-
-function AcceptForm({ accept, cancel }: AcceptFormProps): ReactElement {
-  const { t } = useTranslator();
-  const [reason, setReason] = useState("");
-  const [days, setDays] = useState(90);
-  return (
-    <div className="row wraps" style={{ alignItems: "end", marginTop: 8 }}>
-      <TextInput
-        className="grow"
-        label={t("ui/accept.reason")}
-        required
-        value={reason}
-        maxLength={2_000}
-        onChange={({ currentTarget }) => setReason(currentTarget.value)}
-      />
-      <NativeSelect
-        label={t("ui/accept.period")}
-        value={String(days)}
-        data={periodsDays.map((count) => ({ value: String(count), label: t("ui/accept.days", { count }) }))}
-        onChange={({ currentTarget }) => setDays(Number(currentTarget.value))}
-      />
-      <Button variant="default" onClick={cancel}>
-        {t("ui/cancel")}
-      </Button>
-      <Button disabled={reason.trim() === ""} onClick={() => accept({ reason, forMs: days * dayMs })}>
-        {t("ui/accept.confirm")}
-      </Button>
     </div>
   );
 }

@@ -39,7 +39,7 @@ export async function checkReadiness(maxAgeMs = maxResultAgeMs): Promise<void> {
   useReadiness.setState((state) => ({ pendingCheckCount: state.pendingCheckCount - 1, progress: null }));
 }
 
-async function readLastResults(): Promise<void> {
+export async function readLastResults(): Promise<void> {
   receiveReadiness(await request("readiness:read", undefined));
 }
 

@@ -1,9 +1,10 @@
-import { Button, Group, Modal, Stack, Text, TextInput } from "@mantine/core";
+import { Button, Group, Stack } from "@mantine/core";
 import { memo, useCallback, useEffect, useState, type ReactElement } from "react";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import type { DriftEntry, DriftReport } from "../../../contract/model/verification";
+import { buildSubjectKey, describeAcceptance, describeDifference } from "../../../contract/logic/acceptance";
 import { request } from "../../api";
-import { NeedsRole } from "../../components/needs-role";
+import { AcceptButton } from "../../components/accept-button";
 import { Timestamp } from "../../components/time";
 import { useTranslator } from "../../i18n/translator";
 import { useLastReply } from "../../state/use-last-reply";
@@ -15,7 +16,6 @@ export const DriftCard = memo(function DriftCard({ clusterId }: { readonly clust
   const { t, translateMessage } = useTranslator();
   const [{ value: report, problem }, show] = useLastReply<DriftReport>();
   const [isReading, setReading] = useState(true);
-  const [chosen, choose] = useState<DriftEntry | null>(null);
   const read = useCallback(
     (isFresh: boolean): void =>
       void request("drift:read", { clusterId, isFresh }).then((reply) => {
@@ -28,10 +28,6 @@ export const DriftCard = memo(function DriftCard({ clusterId }: { readonly clust
   const compareAgain = (): void => {
     setReading(true);
     read(true);
-  };
-  const decide = ({ code, acceptance }: DriftEntry, reason = ""): void => {
-    choose(null);
-    void request("drift:accept", { clusterId, codes: [code], isAccepted: acceptance === null, reason }).then(show);
   };
   const { entries = [], gaps = [], serverCount = 0 } = report ?? {};
   const count = entries.filter(({ acceptance }) => acceptance === null).length;
@@ -71,22 +67,19 @@ export const DriftCard = memo(function DriftCard({ clusterId }: { readonly clust
         ))}
         {gaps.length > maxGaps && <p className="dim small">{t("ui/and-more", { count: gaps.length - maxGaps })}</p>}
       </Stack>
-      {entries.length > 0 && (
-        <DriftTable entries={entries} toggle={(entry) => (entry.acceptance === null ? choose(entry) : decide(entry))} />
-      )}
-      {chosen !== null && (
-        <AcceptDialog entry={chosen} accept={(reason) => decide(chosen, reason)} close={() => choose(null)} />
-      )}
+      {entries.length > 0 && <DriftTable entries={entries} clusterId={clusterId} changed={() => read(false)} />}
     </section>
   );
 });
 
 function DriftTable({
   entries,
-  toggle,
+  clusterId,
+  changed,
 }: {
   readonly entries: readonly DriftEntry[];
-  readonly toggle: (entry: DriftEntry) => void;
+  readonly clusterId: string;
+  readonly changed: () => void;
 }): ReactElement {
   const { t, translateMessage } = useTranslator();
   const [corrected, setCorrected] = useState<DriftEntry | null>(null);
@@ -123,9 +116,7 @@ function DriftTable({
                   ))}
                   {open !== undefined && <div className="dim small">{open.advice.map(translateMessage).join(" ")}</div>}
                   {acceptance !== null && (
-                    <div className="dim small">
-                      {t("verify/drift.accepted-by", acceptance)} {escapeInvisibleChars(acceptance.reason)}
-                    </div>
+                    <div className="dim small">{translateMessage(describeAcceptance(acceptance))}</div>
                   )}
                 </td>
                 <td>
@@ -135,11 +126,13 @@ function DriftTable({
                         {t("verify/drift.correct")}
                       </Button>
                     )}
-                    <NeedsRole request="drift:accept">
-                      <Button size="compact-sm" variant="default" onClick={() => toggle(entry)}>
-                        {t(acceptance === null ? "verify/drift.accept" : "verify/drift.revoke")}
-                      </Button>
-                    </NeedsRole>
+                    <AcceptButton
+                      clusterId={clusterId}
+                      subjectKey={buildSubjectKey("difference", code)}
+                      title={describeDifference(entry)}
+                      isAccepted={acceptance !== null}
+                      changed={changed}
+                    />
                   </Group>
                 </td>
               </tr>
@@ -156,42 +149,5 @@ function DriftTable({
         />
       )}
     </div>
-  );
-}
-
-function AcceptDialog({
-  entry,
-  accept,
-  close,
-}: {
-  readonly entry: DriftEntry;
-  readonly accept: (reason: string) => void;
-  readonly close: () => void;
-}): ReactElement {
-  const { t } = useTranslator();
-  const [reason, setReason] = useState("");
-  return (
-    <Modal
-      opened
-      onClose={close}
-      title={t("verify/drift.accept-title", { setting: entry.setting })}
-      withCloseButton={false}
-    >
-      <Stack>
-        <Text size="sm">{t("verify/drift.accept-effect")}</Text>
-        <TextInput
-          label={t("verify/drift.reason")}
-          value={reason}
-          maxLength={2_000}
-          onChange={({ currentTarget }) => setReason(currentTarget.value)}
-        />
-        <Group justify="end">
-          <Button variant="default" onClick={close}>
-            {t("ui/cancel")}
-          </Button>
-          <Button onClick={() => accept(reason)}>{t("verify/drift.accept")}</Button>
-        </Group>
-      </Stack>
-    </Modal>
   );
 }

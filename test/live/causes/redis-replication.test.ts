@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { identifyWarning } from "../../../contract/logic/accepted-warnings";
+import { identifyWarning } from "../../../contract/logic/acceptance";
 import { openLabConsole, runAllCleanups, summarizeFindings } from "../../../tools/lab/console";
 import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";
 import { shareCluster } from "../between-scenarios";

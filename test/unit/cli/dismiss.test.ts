@@ -4,8 +4,6 @@ import { dismissCommand } from "../../../main/cli/subcommands/dismiss-command";
 import { checkCommand } from "../../../main/cli/subcommands/status-commands";
 import { catalogues } from "../../../main/catalogue";
 import { addMessages } from "../../../main/cli/output";
-import { findEngine } from "../../../main/engine/find-engine";
-import { applyDismissals } from "../../../main/inventory/member-settings";
 import { buildClusterSummary } from "../../../main/inventory/summary";
 import { buildCaseAssessment, buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
 
@@ -44,7 +42,7 @@ it.each(["job-failed", "job-vanished", "job-canceled", "started-without-state"])
     const listed = await run(dismissCommand, `flink/${name}`);
     expect(listed).toEqual({ lines: [expect.stringMatching(/^\S+@\d+\tThe job “count”/)], dismissed: [] });
     const [code, text] = listed.lines[0].split("\t");
-    expect((await run(checkCommand, `flink/${name}`)).lines[0]).toContain(`evenkeel dismiss ${name} ${code}`);
+    expect((await run(checkCommand, `flink/${name}`)).lines[0]).toContain(`evenkeel accept ${name} ${code}`);
     expect(await run(dismissCommand, `flink/${name}`, code)).toEqual({
       lines: [`Dismissed: ${text}`],
       dismissed: [code],
@@ -63,14 +61,4 @@ it("prints the error of a failed job below its finding", async () => {
   expect((await run(checkCommand, "flink/job-failed")).lines).toContainEqual(
     expect.stringMatching(/^ {2}Last error: \w/),
   );
-});
-
-it("keeps the earlier codes, and drops the oldest only when the setting is full", () => {
-  const dismiss = (cluster, codes) => applyDismissals(findEngine(cluster), cluster, codes).cluster;
-  const readCodes = ({ members }) => members[0].settings.dismissedJobs.split(",");
-  const cluster = dismiss(dismiss(buildCaseCluster("flink/healthy"), ["a@1"]), ["b@2", "a@1"]);
-  expect(readCodes(cluster)).toEqual(["a@1", "b@2"]);
-  const many = Array.from({ length: 300 }, (_, at) => `87e9ca5a@${1_797_526_639 + at}`);
-  expect(readCodes(dismiss(cluster, many))).toEqual(many.slice(-204));
-  expect(() => dismiss(buildCaseCluster("etcd/healthy"), ["a@1"])).toThrow();
 });

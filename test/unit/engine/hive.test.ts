@@ -65,7 +65,7 @@ describe("findings", () => {
           .assess(),
       ),
     ).toContain("degraded hive/DaemonStopped");
-    expect(secured().set(/./, { dismissedFindings: "not-tried" }).assess().findings).toEqual([]);
+    expect(secured().assess().findings[0].facts.dismissalCode).toBe("not-tried");
   });
 
   it("counts a passive HiveServer2 as a stand-in", () => {

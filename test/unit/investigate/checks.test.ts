@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { identifyWarning, separateAcceptedWarnings } from "../../../contract/logic/accepted-warnings";
 import { getDiagnosis } from "../../../contract/logic/diagnoses";
 import { removeSensitiveText } from "../../../contract/logic/row-values";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
@@ -228,31 +227,6 @@ describe("a proved cause", () => {
     expect(formatCauseAndRepair(one, [one], translator)).toMatch(
       /^Cause: The master rejects the password of g1\. Repair: On g1, set masterauth .* On g1: true$/,
     );
-  });
-});
-
-describe("an acceptance", () => {
-  const warning = {
-    code: "x/NotDurable",
-    kind: "other",
-    level: "watch",
-    subject,
-    facts: { settings: "a = 0", ageMs: 1 },
-  };
-  const isAccepted = (finding, untilMs = null) =>
-    separateAcceptedWarnings([finding], [{ key: identifyWarning(warning), untilMs }], nowMs).open.length === 0;
-
-  it("holds while only numbers change", () => {
-    expect(isAccepted({ ...warning, facts: { ageMs: 2, settings: "a = 0" } }, nowMs + 1)).toBe(true);
-  });
-
-  it("lapses at its end, and if the finding gets worse or names something else", () => {
-    expect([
-      isAccepted(warning, nowMs),
-      isAccepted({ ...warning, level: "degraded" }),
-      isAccepted({ ...warning, facts: { settings: "a = 0, b = 0" } }),
-      isAccepted({ ...warning, subject: { kind: "member", member: "g2" } }),
-    ]).toEqual([false, false, false, false]);
   });
 });
 

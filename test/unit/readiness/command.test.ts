@@ -43,7 +43,7 @@ it("keeps an acceptance until its end date, and records it", async () => {
     /accepted risk: host-loss-\w+","before":null,"after":"retired"/,
   );
   expect(await isAccepted()).toBe(true);
-  editJson("readiness.json", ({ acceptances }) => (acceptances[0].untilMs -= 2 * 86_400_000));
+  editJson("inventory.json", ([{ acceptedWarnings }]) => (acceptedWarnings.at(-1).untilMs -= 2 * 86_400_000));
   expect(await isAccepted()).toBe(false);
   await accept("host-loss", "--reason", "retired", "--for", "1d");
   await accept("--revoke", "host-loss");

@@ -11,6 +11,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import type { RequestOutput, RequestReply, RequestName, RequestInput } from "../../../contract/ipc/channels";
 import type { RunRecord } from "../../../contract/model/recovery";
+import { getDismissalCode } from "../../../contract/logic/findings";
+import { buildCaseAssessment, buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
 import type { MessageToElectron } from "../../../main/ipc/process-protocol";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
 import { superuser } from "../../../tools/lab/embedded/streaming";
@@ -34,6 +36,7 @@ const preload = ["--require", join(import.meta.dirname, "released-process.cjs")]
 const work = "/tmp/evenkeel-fixture";
 const data = join(work, "data");
 const sshConfigPath = join(work, "ssh_config");
+const closedPortConfig = "Host *\n  HostName 127.0.0.1\n  Port 9\n  IdentityAgent none\n";
 
 function startCore(watch: boolean) {
   const child = fork(join(build, "core-process.cjs"), { execArgv: preload });
@@ -105,6 +108,30 @@ async function recordRoutineWork(cluster: EmbeddedCluster): Promise<void> {
   evenkeel("alerts", "add", "managers", "webhook", "--url", "env:FIXTURE_PAGER_URL", "--report", "weekly");
 }
 
+/** Stores an accepted warning and an accepted risk. */
+function recordAcceptances(cluster: EmbeddedCluster): void {
+  const dump = `${cluster.nodes[1].socketDirectory}/orders-1.sql`;
+  execFileSync("ssh", ["-F", sshConfigPath, "keel-2", `touch -d '40 days ago' ${dump}`]);
+  runCommand("backups", "orders");
+  evenkeel("accept", "orders", "Overdue", "--reason", "dumps are paused", "--for", "90d");
+  evenkeel("readiness", "accept", "orders", "rehearsal", "--reason", "planned for spring", "--for", "180d");
+}
+
+/** Only JVM engines store dismissals. The request needs no running server, so the cluster is that of a recording. */
+async function recordDismissal(): Promise<void> {
+  writeFileSync(sshConfigPath, closedPortConfig);
+  mkdirSync(data, { mode: 0o700 });
+  const cluster = buildCaseCluster("flink/job-failed");
+  const { clusterId } = cluster;
+  const codes = buildCaseAssessment(clusterId, 0).findings.flatMap((one) => getDismissalCode(one) ?? []);
+  writeFileSync(join(data, "inventory.json"), JSON.stringify([cluster]));
+  const core = startCore(false);
+  await core.ask("finding:dismiss", { clusterId, codes });
+  await core.end("close");
+  saveDataDirectory("dismissal");
+  rmSync(data, { recursive: true });
+}
+
 /** PostgreSQL has no planned stop, so this uses the lab's etcd and a data directory of its own. */
 async function recordPlannedStop(): Promise<void> {
   const cluster = await startLab("etcd");
@@ -134,6 +161,9 @@ rmSync(work, { recursive: true, force: true });
 mkdirSync(work, { mode: 0o755 });
 // Verification, backups, incidents and platforms came in one release, which kept format 3.
 const hasPlatforms = /^ {2}platform\b/m.test(runCommand("--help").stdout);
+const hasReadiness = /^ {2}readiness\b/m.test(runCommand("--help").stdout);
+// Later releases have one store for all acceptances.
+if (fixtureName === "3-e70f0a1d") await recordDismissal();
 if (hasPlatforms) await recordPlannedStop();
 const lab = await startEmbeddedCluster({ directory: join(work, "hosts") });
 try {
@@ -152,6 +182,7 @@ try {
     await core.ask("settings:change", { clusterId, members: ["keel-3"], change: { serverName: "keel-3.example" } });
   }
   if (hasPlatforms) await recordRoutineWork(lab);
+  if (hasReadiness) recordAcceptances(lab);
   await pause(6_000);
   await lab.killPrimary();
   for (let poll = 0; poll < 3; poll += 1) await pause(1_500).then(() => core.ask("cluster:refresh", { clusterId }));
@@ -180,7 +211,7 @@ try {
 } finally {
   await lab.stop();
 }
-writeFileSync(sshConfigPath, "Host *\n  HostName 127.0.0.1\n  Port 9\n  IdentityAgent none\n");
+writeFileSync(sshConfigPath, closedPortConfig);
 const core = startCore(false);
 const [{ clusterId } = { clusterId: "" }] = await core.ask("fleet:read", undefined);
 const runs = await core.ask("recovery:runs", { clusterId });

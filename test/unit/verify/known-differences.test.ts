@@ -11,7 +11,7 @@ function describePlans(caseName: string, action: string, odd: string): readonly 
     { unit: "shop.orders", member: odd, peers, wasLeader: odd === "pg-1", lacksMajority: false, foundAt: 0 },
   ];
   return postgresql.open((engine) => {
-    const snapshot = attachKnownDifferences(engine.snapshot(replayCase(engine, caseName)), { data, accepted: [] });
+    const snapshot = attachKnownDifferences(engine.snapshot(replayCase(engine, caseName)), { data });
     const recovery = engine.recoveries.find((one) => one.action === "postgresql/" + action)!;
     return recovery.targets(snapshot).map(({ target }) => {
       const plan = recovery.plan(snapshot, target, {});
@@ -50,7 +50,7 @@ it.each([
     foundAt: 0,
   }));
   postgresql.open((engine) => {
-    const snapshot = attachKnownDifferences(engine.snapshot(replayCase(engine, "healthy")), { data, accepted: [] });
+    const snapshot = attachKnownDifferences(engine.snapshot(replayCase(engine, "healthy")), { data });
     expect(Math.min(...engine.tolerance(snapshot).map((one) => one.tolerates))).toBe(tolerates);
     expect(engine.failureImpact(snapshot, new Set()).find(({ member }) => member === "pg-1").level).toBe(level);
   });

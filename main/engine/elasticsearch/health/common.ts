@@ -3,7 +3,6 @@ import type { FindingCode } from "../../../../contract/model/health";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
 import type { ManagedLayout } from "../probes";
-import { splitList } from "../readings/response";
 import { type SearchNode, type SearchSnapshot, getLayoutEvidence } from "../snapshot";
 
 export type SearchRule = HealthRule<SearchSnapshot>;
@@ -42,8 +41,4 @@ export function createClusterRule(
 
 export function getSettingsEvidence({ master }: SearchSnapshot): string | undefined {
   return master?.readings.clusterSettings.evidence.id;
-}
-
-export function listDismissed({ nodes }: SearchSnapshot): ReadonlySet<string> {
-  return new Set(nodes.flatMap(({ memberConfig }) => splitList(memberConfig.settings.dismissedFindings)));
 }

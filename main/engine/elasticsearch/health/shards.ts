@@ -8,7 +8,7 @@ import { type Shard, blockIds } from "../readings/layout";
 import { getValue } from "../readings/response";
 import { describeShards, listBlockedIndices, listShardsOn, summarizeShards } from "../shards";
 import { type SearchSnapshot, getTier, listDataNodes, nameNode } from "../snapshot";
-import { type SearchRule, createClusterRule, createNodeRule, getSettingsEvidence, listDismissed } from "./common";
+import { type SearchRule, createClusterRule, createNodeRule, getSettingsEvidence } from "./common";
 
 const primariesUnassigned = createClusterRule("elasticsearch/PrimariesUnassigned", "critical", (layout) => {
   const shards = summarizeShards(layout).unassignedPrimaries;
@@ -49,8 +49,7 @@ const noReplica = createClusterRule("elasticsearch/IndicesWithoutReplica", "watc
     ({ index }) => !(layout.blocks.has(index) && managed?.has(index) === true),
   );
   const dismissalCode = "no-replica";
-  if (shards.length === 0 || listDataNodes(snapshot).length < 2 || listDismissed(snapshot).has(dismissalCode))
-    return null;
+  if (shards.length === 0 || listDataNodes(snapshot).length < 2) return null;
   return { facts: { ...describeShards(shards), dismissalCode } };
 });
 
@@ -102,7 +101,6 @@ const writeBlocked = createClusterRule("elasticsearch/IndicesWriteBlocked", "deg
   if (indices.length === 0) return null;
   // A block on a further index is reported again.
   const dismissalCode = `write-blocks-${indices.length}`;
-  if (listDismissed(snapshot).has(dismissalCode)) return null;
   return { facts: { count: indices.length, indices: formatNameList(indices), dismissalCode } };
 });
 

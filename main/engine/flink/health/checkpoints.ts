@@ -10,7 +10,6 @@ import {
 } from "../jobs";
 import type { FlinkSnapshot } from "../model";
 import { buildDismissalCode } from "../remember-jobs";
-import { listDismissalCodes } from "../snapshot";
 import { classifyStorage } from "../storage";
 import { findStorageFault, getJobManagerGroup } from "../safety/candidates";
 import { findCheckpointDirectory, findOwnCheckpointDirectory } from "../recovery/paths";
@@ -158,7 +157,7 @@ const startedWithoutState = withKind(
       snapshot.nowMs - lostState.lostAtMs,
       `state-${buildDismissalCode(id, lostState.startTime)}`,
     ];
-    if (ageMs > lostStateReportedMs.watch || listDismissalCodes(snapshot.members).has(dismissalCode)) return null;
+    if (ageMs > lostStateReportedMs.watch) return null;
     return {
       facts: { path: lostState.path, dismissalCode },
       ...(ageMs > lostStateReportedMs.degraded && { level: "watch" }),
@@ -175,7 +174,7 @@ const duplicateJobs: HealthRule<FlinkSnapshot> = {
     const running = listActiveJobsWithMemory(snapshot)
       .filter(({ state }) => state === "RUNNING")
       .toSorted((one, other) => one.remembered.firstStartedAtMs - other.remembered.firstStartedAtMs);
-    const [findOwner, dismissed] = [createStateOwnerFinder(running), listDismissalCodes(snapshot.members)];
+    const findOwner = createStateOwnerFinder(running);
     const firstToRestore = new Map<string, ActiveJob>();
     return running.flatMap((job) => {
       const path = getDetailValue(job.checkpoints)?.restored?.path;
@@ -184,7 +183,7 @@ const duplicateJobs: HealthRule<FlinkSnapshot> = {
       const other = findOwner(path) ?? firstToRestore.get(path);
       if (other === undefined) firstToRestore.set(path, job);
       const dismissalCode = `copy-${job.remembered.dismissalCode}`;
-      if (other === undefined || other.id === job.id || dismissed.has(dismissalCode)) return [];
+      if (other === undefined || other.id === job.id) return [];
       const facts = { other: nameJobInFinding(snapshot, other), path, dismissalCode };
       return [describeJobProblem(snapshot, job, { facts })];
     });

@@ -9,8 +9,6 @@ import type { EngineSafetyFacts, Shortfall, TakeoverGroup } from "../../api/safe
 
 export interface KnownDifferences {
   readonly data: readonly DataDifference[];
-  /** The successor differences that the user has accepted, as `identifySuccessorDifference` names them. */
-  readonly accepted: readonly string[];
 }
 
 export const dataDiffersCode = "verify/DataDiffers";
@@ -107,14 +105,4 @@ export function heedDataDifferences<S>(safety: EngineSafetyFacts<S>, recovery: R
 export function identifySuccessorDifference({ subject, facts }: Pick<DetectedProblem, "subject" | "facts">): string {
   const values = Object.entries(facts).filter(([, value]) => value !== facts["currentLeader"]);
   return JSON.stringify(["member" in subject ? subject.member : "", ...values.map((pair) => pair.join("=")).sort()]);
-}
-
-/** An accepted difference is no longer a finding. It remains a shortfall, so plans still state it. */
-export function hideAcceptedDifferences<S>(rule: HealthRule<S>): HealthRule<S> {
-  if (!acceptableFindingCodes.includes(rule.code)) return rule;
-  const find = (snapshot: S) => {
-    const accepted = findKnownDifferences(snapshot)?.accepted;
-    return rule.find(snapshot).filter((one) => accepted?.includes(identifySuccessorDifference(one)) !== true);
-  };
-  return { ...rule, find } as HealthRule<S>;
 }

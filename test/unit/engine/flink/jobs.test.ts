@@ -140,13 +140,12 @@ describe("a job that has ended", () => {
 });
 
 describe("a copy of a running job", () => {
-  it("is reported if it restored that job's checkpoint, until it is dismissed", async () => {
+  it("is reported if it restored that job's checkpoint, as an event that can be accepted", async () => {
     const { cluster, job } = await startJob();
     cluster.addJob({ name: "copy", restored: { id: job.checkpoint.id, path: getCheckpointPath(job) } });
     const { findings } = await cluster.poll();
     expect(findings).toMatchObject([{ code: "flink/DuplicateJobs", facts: { job: "copy", other: "orders" } }]);
-    cluster.dismissedJobs = findings[0].facts.dismissalCode;
-    expect(list(await cluster.poll())).toEqual([]);
+    expect(findings[0].facts.dismissalCode).toMatch(/^copy-/);
   });
 
   it("is reported if both restored one savepoint, but a job that restored its own checkpoint is no copy", async () => {
