@@ -61,6 +61,7 @@ export async function approveAndRunPlan(
   cluster: string,
   reply: RequestReply<"recovery:plan">,
   options: ParsedCliOptions,
+  hintsIfUnapproved: readonly Message[] = [],
 ): Promise<number> {
   const { deps, translate, isJson } = context;
   if (!reply.ok)
@@ -83,7 +84,7 @@ export async function approveAndRunPlan(
     return 0;
   }
   const typed = await getConfirmation(context, plan, options, () => showPlan("commands"));
-  if (typeof typed !== "string") return printPlanRefusalReasons(context, [typed], plan);
+  if (typeof typed !== "string") return printPlanRefusalReasons(context, [typed, ...hintsIfUnapproved], plan);
 
   const follower = followRuns(context, plan, show);
   try {

@@ -2,6 +2,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { listBlockersForChosenOptions, listRecoveryOptionErrors } from "../../../contract/logic/recovery-options";
 import type { RecoveryActionAvailability, RecoveryOptionValues } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { chooseFailover, findOpenTarget, listFailovers } from "../../../contract/logic/failover-choice";
 import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import {
   approvalOptions,
@@ -12,7 +13,7 @@ import {
 } from "../approve-plan";
 import { fetchFreshAssessment, failCommand, rejectInvalidValue, UsageError, type CommandContext } from "../context";
 import type { CliCommandUsingBackend, ParsedCliOptions } from "../definition";
-import { checkSuggestions } from "../next-steps";
+import { checkSuggestions, formatRecoverCommand } from "../next-steps";
 import { printTable, addTranslatedText } from "../output";
 import { findClusterRecoveryBlockers } from "../read-runs";
 import { stripEnginePrefix } from "../run-text";
@@ -22,11 +23,24 @@ type Shortcut = "failover" | "switchover";
 
 /** Goes by traits, because Redis, HDFS and YARN call a planned switchover "failover". */
 export function findFailoverOrSwitchover(
-  offers: readonly RecoveryActionAvailability[],
+  assessment: Pick<Assessment, "findings" | "recoveries">,
   shortcut: Shortcut,
 ): RecoveryActionAvailability | undefined {
-  if (shortcut === "failover") return offers.find((offer) => hasRecoveryTrait(offer, "failover"));
-  return offers.find((offer) => hasRecoveryTrait(offer, "switchover", "demotion") && offer.risk !== "R3");
+  if (shortcut === "failover") return chooseFailover(assessment);
+  return assessment.recoveries.find(
+    (offer) => hasRecoveryTrait(offer, "switchover", "demotion") && offer.risk !== "R3",
+  );
+}
+
+/** After the refusal of a failover, names another that could run, as when the peers have not confirmed a host's loss. */
+function listOtherFailovers({ name, recoveries }: Assessment, refused: RecoveryActionAvailability): readonly Message[] {
+  if (!hasRecoveryTrait(refused, "failover") || findOpenTarget(refused) !== undefined) return [];
+  return listFailovers(recoveries).flatMap((offer) => {
+    const target = findOpenTarget(offer);
+    if (target === undefined || offer.answers.length === 0) return [];
+    const command = formatRecoverCommand(name, { action: offer.action, target });
+    return createMessage(offer.risk === "R3" ? "recovery/next.force" : "cli/next.repair", { command });
+  });
 }
 
 /**
@@ -40,7 +54,7 @@ export function chooseRecoveryTarget(
 ): string | readonly Message[] {
   if (offer.objections.length > 0) return offer.objections;
   const possible = offer.targets.filter(({ objections }) => objections.length === 0);
-  const [best] = possible;
+  const best = possible.find(({ notSuggested = [] }) => notSuggested.length === 0) ?? possible[0];
   if (best === undefined)
     return offer.targets.length === 0
       ? [createMessage("recovery/nobody-to-act-on")]
@@ -61,17 +75,23 @@ async function recover(
 ): Promise<number> {
   checkApprovalOptions(options);
   await requireWritableJournal(context);
-  const assessment = await fetchFreshAssessment(context, cluster);
+  const polled = await fetchFreshAssessment(context, cluster);
+  // `status` passes over a candidate whose trial plan is refused, and so must a failover that chooses by itself.
+  const choosesSuccessor = isShortcut && target === undefined && hasRecoveryTrait(findOffer(polled), "failover");
+  const assessment = choosesSuccessor ? await checkSuggestions(context, polled) : polled;
   const offer = findOffer(assessment);
   const skipsPrompt = options.yes === true || options.confirm !== undefined;
+  // Nothing runs on a target that nobody has seen. A plan that may lose data always needs the prompt or its fingerprint.
+  const isTargetReviewed = !skipsPrompt || options.fingerprint !== undefined || offer.risk === "R3";
   const values = parseRecoveryOptions(offer, options.option ?? []);
   const chosen =
     (target === undefined ? undefined : resolveTargetId(offer, target)) ??
     chooseRecoveryTarget(
       { ...offer, objections: [...listBlockersForChosenOptions(offer, values)] },
-      isShortcut && (!skipsPrompt || options.fingerprint !== undefined),
+      isShortcut && isTargetReviewed,
     );
-  if (typeof chosen !== "string") return printPlanRefusalReasons(context, chosen);
+  const others = listOtherFailovers(assessment, offer);
+  if (typeof chosen !== "string") return printPlanRefusalReasons(context, [...chosen, ...others]);
   const { clusterId, name } = assessment;
   const { command } = options;
   const planRequest = {
@@ -80,20 +100,19 @@ async function recover(
     ...(options.option !== undefined && { options: values }),
   };
   const reply = await context.core.handle("recovery:plan", planRequest);
+  if (reply.ok && reply.value.state === "refused")
+    return printPlanRefusalReasons(context, [...reply.value.objections, ...listValidChoices(offer, chosen), ...others]);
+  const review = createMessage("recovery/next.review", { command: formatRecoverCommand(name, planRequest) });
+  return approveAndRunPlan(context, name, reply, options, hasRecoveryTrait(offer, "failover") ? [review] : []);
+}
+
+function listValidChoices(offer: RecoveryActionAvailability, chosen: string): readonly Message[] {
   const targets = offer.targets.map((one) => one.target);
-  if (reply.ok && reply.value.state === "refused" && targets.length > 0 && !targets.includes(chosen))
-    return printPlanRefusalReasons(context, [
-      ...reply.value.objections,
-      createMessage("cli/targets", { targets: targets.join(", ") }),
-    ]);
-  if (reply.ok && reply.value.state === "refused" && offer.textOptions !== undefined) {
-    const names = [...(offer.options ?? []).map((one) => one.name), ...offer.textOptions].join(", ");
-    return printPlanRefusalReasons(context, [
-      ...reply.value.objections,
-      createMessage("cli/recovery-options", { names }),
-    ]);
-  }
-  return approveAndRunPlan(context, name, reply, options);
+  if (targets.length > 0 && !targets.includes(chosen))
+    return [createMessage("cli/targets", { targets: targets.join(", ") })];
+  if (offer.textOptions === undefined) return [];
+  const names = [...(offer.options ?? []).map((one) => one.name), ...offer.textOptions].join(", ");
+  return [createMessage("cli/recovery-options", { names })];
 }
 
 /** Lets the operator name a target by its ID, such as a Flink job's. */
@@ -128,9 +147,9 @@ function defineShortcutCommand(name: Shortcut, examples: readonly string[]): Cli
     access: "recover",
     promptsForSecrets: true,
     run: (context, args, options) => {
-      const findOffer = ({ recoveries, name: cluster }: Assessment): RecoveryActionAvailability =>
-        findFailoverOrSwitchover(recoveries, name) ??
-        failCommand(context, createMessage("cli/no-shortcut", { shortcut: name, cluster }));
+      const findOffer = (assessment: Assessment): RecoveryActionAvailability =>
+        findFailoverOrSwitchover(assessment, name) ??
+        failCommand(context, createMessage("cli/no-shortcut", { shortcut: name, cluster: assessment.name }));
       return recover(context, args, options, findOffer, true);
     },
   };

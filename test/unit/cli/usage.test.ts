@@ -299,9 +299,10 @@ describe("the shortcut commands", () => {
     ["kafka", undefined, "demote-broker"],
     ["cassandra", undefined, undefined],
   ])("of %s are %s and %s", (id, ...expected) => {
-    const offers = engines.find((one) => one.id === id)!.open((engine) => engine.recoveries) as never;
+    const actions = engines.find((one) => one.id === id)!.open((engine) => engine.recoveries);
+    const recoveries = actions.map((one) => ({ ...one, objections: [], targets: [] }));
     const names = (["failover", "switchover"] as const).map(
-      (one) => findFailoverOrSwitchover(offers, one)?.action.split("/")[1],
+      (one) => findFailoverOrSwitchover({ recoveries, findings: [] }, one)?.action.split("/")[1],
     );
     expect(names).toEqual(expected);
   });

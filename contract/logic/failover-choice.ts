@@ -1,0 +1,32 @@
+// Which of an engine's failovers "fail over" means in the cluster's present state.
+import type { Assessment } from "../model/assessment";
+import type { RecoveryActionAvailability } from "../model/recovery";
+import { listRootCauseFindings } from "./findings";
+import { listSuggestedActions } from "./suggested-actions";
+import { hasRecoveryTrait } from "./traits";
+
+/**
+ * Returns the engine's ordinary failover if that can run, and otherwise the one that is suggested for the outage, such
+ * as the forced failover from a lost host. A blocked suggestion counts too, because its objections are what is left
+ * after an attestation.
+ */
+export function chooseFailover({
+  findings,
+  recoveries,
+}: Pick<Assessment, "findings" | "recoveries">): RecoveryActionAvailability | undefined {
+  const failovers = listFailovers(recoveries);
+  const [ordinary] = failovers;
+  if (ordinary === undefined || findOpenTarget(ordinary) !== undefined) return ordinary;
+  const suggestions = listRootCauseFindings(findings).flatMap((one) => listSuggestedActions(one, findings, failovers));
+  const suggested = suggestions.find(({ objections }) => objections.length === 0) ?? suggestions[0];
+  return failovers.find(({ action }) => action === suggested?.action) ?? ordinary;
+}
+
+/** The ordinary failover comes first. */
+export function listFailovers(recoveries: Assessment["recoveries"]): readonly RecoveryActionAvailability[] {
+  return recoveries.filter((offer) => hasRecoveryTrait(offer, "failover"));
+}
+
+export function findOpenTarget({ objections, targets }: RecoveryActionAvailability): string | undefined {
+  return objections.length > 0 ? undefined : targets.find((one) => one.objections.length === 0)?.target;
+}
