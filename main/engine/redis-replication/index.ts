@@ -16,6 +16,7 @@ import { createRedisReplicationProbes } from "./probes";
 import { judges } from "./recovery/conditions";
 import { replicationFailoverAction } from "./recovery/failover";
 import { replicationComparison } from "./verify";
+import { startCheckActions } from "./recovery/start-check";
 import { startCluster } from "./recovery/start-cluster";
 import { fenceMasterAction, rejoinAsReplicaAction } from "./recovery/rejoin";
 import { restartServerAction } from "./recovery/restart";
@@ -86,6 +87,7 @@ export const redisReplicationEngine = defineEngine(
         startServerAction,
         restartServerAction,
         replicationRollingRestartAction,
+        ...startCheckActions,
       ],
     }),
   ),

@@ -30,7 +30,9 @@ export interface StartCheckMember {
 }
 
 export interface StartCheckEngine<S, M extends StartCheckMember> {
-  readonly engine: "postgresql" | "mysql";
+  readonly engine: "postgresql" | "mysql" | "redis-replication";
+  /** Runs the check without the restrictions of the server's unit, but still as the server's account. */
+  readonly leavesSandbox?: true;
   listMembers(snapshot: S): readonly M[];
   /** Returns null unless the member runs in a cluster with one leader and a replica, whose login the check uses. */
   describe(
@@ -75,7 +77,15 @@ export function defineStartCheckActions<S, M extends StartCheckMember>(
       withoutSecret: createMessage("probe/secret-missing", { node: secretInput.node }),
     };
     const command: Command = {
-      argv: ["/bin/sh", "-c", installCheckScript, "sh", findSystemUnit(one) ?? "", account],
+      argv: [
+        "/bin/sh",
+        "-c",
+        installCheckScript,
+        "sh",
+        findSystemUnit(one) ?? "",
+        account,
+        adapter.leavesSandbox ? "+" : "",
+      ],
       stdin: `${buildCheckScript(program, account)}\n`,
       runAs: "root",
     };

@@ -52,12 +52,16 @@ exit 1`;
 const locate = `base=${startCheckDirectory}/$1 dropin=/etc/systemd/system/$1.d/${dropInName}`;
 const isLoaded = `systemctl show -p ExecStartPre "$1" | grep -qF ${startCheckDirectory}/`;
 
-/** Takes the unit and the account as arguments, and the password and then the check on standard input. */
+/**
+ * Takes the unit, the account and a prefix for ExecStartPre as arguments, and the password and then the check on standard
+ * input. systemd knows the prefix `+` from version 231.
+ */
 export const installCheckScript = `set -e; umask 022; ${locate}
 mkdir -p "\${base%/*}" "\${dropin%/*}"; IFS= read -r hidden
 (umask 077; printf '%s\\n' "$hidden" >"$base.login"); chown "$2" "$base.login"
 cat >"$base.new"; ${buildFlushCommand('"$base.new"')}; ${buildFlushCommand('"$base.login"')}; mv "$base.new" "$base.sh"
-printf '%s\\n' '[Unit]' Wants=network-online.target After=network-online.target '[Service]' "ExecStartPre=/bin/sh $base.sh" >"$dropin"
+prefix=$3; [ "$(systemctl --version | awk 'NR == 1 { print $2 + 0 }')" -ge 231 ] || prefix=
+printf '%s\\n' '[Unit]' Wants=network-online.target After=network-online.target '[Service]' "ExecStartPre=$prefix/bin/sh $base.sh" >"$dropin"
 ${buildFlushCommand('"$dropin"')}; ${buildFlushCommand('"$(dirname "$base")"')}; systemctl daemon-reload; ${isLoaded}`;
 
 export const removeCheckScript = `set -e; ${locate}

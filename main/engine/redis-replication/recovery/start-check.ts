@@ -1,0 +1,29 @@
+import { bindArguments, loadScript } from "../../../ssh/script";
+import { defineStartCheckActions } from "../../shared/start/peer-check/actions";
+import { findSoleMaster, type ReplicationServer, type ReplicationSnapshot } from "../snapshot";
+import { getAnnouncedAddress } from "./steps";
+
+const functions = loadScript(new URL("./start-check.sh", import.meta.url));
+
+/** A server that would start as a master has been replaced if a peer is one. Its configuration file has the login. */
+export const startCheckActions = defineStartCheckActions<ReplicationSnapshot, ReplicationServer>({
+  engine: "redis-replication",
+  // Debian's unit has NoExecPaths=/, under which the check could not run and the server would never start.
+  leavesSandbox: true,
+  listMembers: ({ servers }) => servers,
+  describe: (snapshot, server) => {
+    const master = findSoleMaster(snapshot);
+    const peers = snapshot.servers.filter((peer) => peer !== server);
+    if (master === null || peers.length === 0 || server.memberState.kind !== "serving") return null;
+    const { configFile, programDirectory } = server.memberConfig.settings;
+    return {
+      isLeader: server === master,
+      secret: null,
+      functions: bindArguments(functions, [configFile, programDirectory]),
+      peers: peers.map((peer) => {
+        const { host, port } = getAnnouncedAddress(peer);
+        return [peer.member, host, String(port)];
+      }),
+    };
+  },
+});
