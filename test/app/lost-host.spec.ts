@@ -202,7 +202,7 @@ for (const subject of subjects)
       await followButtons(launched, lab, subject, client, losesWrites);
     });
 
-test("turning on automatic failover offers the start check, until it is installed", async () => {
+test("turning on automatic failover includes the start check, and shows the risk if that is declined", async () => {
   const skipReason = checkLabRequirements("postgresql");
   test.skip(skipReason !== null, skipReason ?? "");
   test.setTimeout(300_000);
@@ -225,6 +225,16 @@ test("turning on automatic failover offers the start check, until it is installe
 
   await openSettings();
   await mode.getByText("On", { exact: true }).click();
+  await dialog.getByRole("checkbox", { name: "Install the start check" }).uncheck();
+  await dialog.getByRole("button", { name: "Turn on", exact: true }).click();
+  const risk = page.getByText("no start check is known to be installed");
+  await risk.scrollIntoViewIfNeeded();
+  await expect(dialog).toBeHidden();
+  await checkAllAppearances(page, "start-check-missing");
+  await mode.getByText("Off", { exact: true }).click();
+  await expect(risk).toBeHidden();
+
+  await mode.getByText("On", { exact: true }).click();
   await expect(dialog).toContainText("The start check prevents that.");
   await checkAllAppearances(page, "start-check-offer");
   await dialog.getByRole("button", { name: "Turn on and review the start check" }).click();
@@ -232,6 +242,7 @@ test("turning on automatic failover offers the start check, until it is installe
 
   await openSettings();
   await expect(mode.getByRole("radio", { name: "On" })).toBeChecked();
+  await expect(risk).toBeHidden();
   await mode.getByText("Off", { exact: true }).click();
   await expect(mode.getByRole("radio", { name: "Off" })).toBeChecked();
   await mode.getByText("On", { exact: true }).click();

@@ -4,7 +4,7 @@ import { autoRecoveryKinds } from "../../contract/model/automatic";
 import { computeMedian } from "../bench/measure";
 import { startLab } from "../lab/start-lab";
 import { openLabConsole, summarizeRun } from "../lab/console";
-import { addCluster } from "./operator";
+import { addCluster, installStartCheck } from "./operator";
 import { startPowerController } from "./power-controller";
 import { runDrillRound, type RoundOutcome, type DrillRound } from "./round";
 import type { DrillTarget } from "./drill-target";
@@ -17,9 +17,10 @@ export interface MeasureOptions extends Pick<DrillRound, "noticeSeconds" | "last
   readonly isByHand: boolean;
   /** Whether to set fencing commands, in engines that have a failover from an unreachable host. */
   readonly hasFencing: boolean;
+  readonly wantsStartCheck: boolean;
 }
 
-type CompletedRound = DrillRound & RoundOutcome;
+type CompletedRound = DrillRound & RoundOutcome & { readonly hasStartCheck: boolean };
 
 /**
  * Injects one fault per round and prints the times to the alarm and to restored writes. Returns false if there were two
@@ -29,7 +30,8 @@ export async function measureFaults(recipe: string, subject: DrillTarget, option
   const pending = buildRounds(options);
   const completed: CompletedRound[] = [];
   const hasFencing = options.hasFencing && subject.attestedFailover !== undefined;
-  while (pending.length > 0) completed.push(...(await runRoundsOnNewLab(recipe, subject, pending, hasFencing)));
+  while (pending.length > 0)
+    completed.push(...(await runRoundsOnNewLab(recipe, subject, pending, { ...options, hasFencing })));
   const summarize = (name: string) => summarizeRounds(completed.filter(({ fault }) => fault === name));
   console.table(Object.fromEntries(options.faultNames.map((name) => [name, summarize(name)])));
   const abortedCount = options.roundCount - completed.length;
@@ -37,9 +39,9 @@ export async function measureFaults(recipe: string, subject: DrillTarget, option
   return abortedCount === 0 && !completed.some(hasFailed);
 }
 
-/** A failover from a host that is off warns that its server takes writes from its next boot until it is fenced. */
-function hasFailed({ hadTwoLeaders, lostOtherwise, left, runs }: RoundOutcome): boolean {
-  const wasWarned = runs.some(({ deferredFences }) => deferredFences !== undefined);
+/** Without the start check, a replaced leader takes writes from its next boot until it is fenced, as the plan warns. */
+function hasFailed({ hadTwoLeaders, lostOtherwise, left, runs, hasStartCheck }: CompletedRound): boolean {
+  const wasWarned = !hasStartCheck && runs.some(({ deferredFences }) => deferredFences !== undefined);
   return (hadTwoLeaders && !wasWarned) || lostOtherwise > 0 || left.length > 0;
 }
 
@@ -70,7 +72,7 @@ async function runRoundsOnNewLab(
   recipe: string,
   subject: DrillTarget,
   pending: DrillRound[],
-  hasFencing: boolean,
+  { hasFencing, wantsStartCheck }: MeasureOptions,
 ): Promise<CompletedRound[]> {
   const completed: CompletedRound[] = [];
   const lab = await startLab(recipe);
@@ -82,8 +84,9 @@ async function runRoundsOnNewLab(
       try {
         const clusterId = await addCluster(evenkeel, subject, recipe);
         await controller?.configureFencing(evenkeel, clusterId);
+        const hasStartCheck = wantsStartCheck && (await installStartCheck(evenkeel));
         const outcome = await runDrillRound(lab, subject, evenkeel, round);
-        completed.push({ ...round, ...outcome });
+        completed.push({ ...round, ...outcome, hasStartCheck });
         printRound(round, outcome);
         if (outcome.left.length > 0) break;
         for (const host of subject.hosts) await lab.faults.revive(host, subject.unit);

@@ -1,8 +1,9 @@
 import { listRootCauseFindings } from "../../contract/logic/findings";
 import { foreignChannel } from "./mysql";
+import { findStartCheckOffer } from "../../contract/logic/start-check";
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
-import { summarizeFindings, type LabConsole } from "../lab/console";
+import { summarizeFindings, summarizeRun, type LabConsole } from "../lab/console";
 import type { DrillTarget } from "./drill-target";
 
 export interface Advice {
@@ -22,6 +23,15 @@ export async function addCluster(
     if (found?.nodes.length === subject.hosts.length) return (await evenkeel.keep(found, "drill")).clusterId;
     if (tries === 3) throw new Error(`not all hosts were found: ${JSON.stringify(problems)}`);
   }
+}
+
+/** Installs the start check, as allowing automatic failover does by default. Returns false if the engine has none. */
+export async function installStartCheck(evenkeel: LabConsole): Promise<boolean> {
+  const offer = findStartCheckOffer(await evenkeel.until((seen) => listProblems(seen).length === 0));
+  if (offer === null) return false;
+  const run = await evenkeel.recover(offer.action, offer.target);
+  if (run.state !== "done") throw new Error(`the start check was not installed: ${JSON.stringify(summarizeRun(run))}`);
+  return true;
 }
 
 const isOfThisCluster = ({ subject }: Assessment["findings"][number]): boolean =>

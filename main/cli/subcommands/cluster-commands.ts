@@ -9,8 +9,6 @@ import type { SettingValue } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
 import type { MemberSetting, SettingsChange } from "../../../contract/model/settings";
 import {
-  fetchFreshAssessment,
-  type CommandContext,
   sendCoreRequest,
   parseChoice,
   rejectInvalidValue,
@@ -18,9 +16,8 @@ import {
   failCommand,
   UsageError,
 } from "../context";
-import { findStartCheckOffer } from "../../../contract/logic/start-check";
-import { formatRecoverCommand } from "../next-steps";
-import { readRuns } from "../read-runs";
+import { allowsAutomaticFailover } from "../../../contract/logic/start-check";
+import { canApproveStartCheck, installStartCheck, isStartCheckMissing, warnOfMissingStartCheck } from "../start-check";
 import type { CliCommandUsingBackend } from "../definition";
 import { addTranslatedText } from "../output";
 
@@ -107,20 +104,25 @@ function formatMaxLag(bytes: number): string {
 export const autoRecoveryCommand: CliCommandUsingBackend = {
   name: "automatic",
   arguments: "<cluster> [kind=mode...]",
-  options: [],
+  options: ["yes"],
   examples: [
     "automatic orders",
     "automatic orders start=on fail-over=dry-run",
+    "automatic orders fail-over=on --yes",
+    "automatic orders fail-over=on start-check=skip",
     "automatic orders notice=10 max-lag=1MiB",
   ],
   access: "read",
-  run: async (context, [cluster = "", ...words]) => {
+  run: async (context, [cluster = "", ...words], options) => {
     // Validate all arguments first, so that an invalid one cannot cause a partial change.
     const assignments = words.map(splitAssignment);
     const notices = assignments.filter(([name]) => name === "notice").map(([, value]) => parseNoticeSeconds(value));
     const lags = assignments.filter(([name]) => name === "max-lag").map(([, value]) => parseMaxLagBytes(value));
+    const skips = assignments
+      .filter(([name]) => name === "start-check")
+      .map(([name, value]) => parseChoice(name, value, ["skip"]));
     const changes = assignments
-      .filter(([name]) => name !== "notice" && name !== "max-lag")
+      .filter(([name]) => !["notice", "max-lag", "start-check"].includes(name))
       .map(([kind, mode]) => ({
         kind: parseChoice("KIND", kind, autoRecoveryKinds),
         mode: parseChoice(kind, mode, [...autoRecoveryModes, "off"]),
@@ -135,24 +137,18 @@ export const autoRecoveryCommand: CliCommandUsingBackend = {
     context.data({ automatic: Object.fromEntries(modes), noticeSeconds, maxLagBytes });
     for (const row of [...modes, ["notice", noticeSeconds], ["max-lag", formatMaxLag(maxLagBytes)]])
       context.deps.out(row.join("\t"));
-    if (changes.some(({ kind, mode }) => mode === "on" && (kind === "fail-over" || kind === "power-off")))
-      await offerStartCheck(context, cluster);
-    return 0;
+    if (!allowsAutomaticFailover(allowed) || !(await isStartCheckMissing(context, clusterId))) return 0;
+    const isTurnedOn = changes.some(({ kind, mode }) => mode === "on" && allowsAutomaticFailover({ [kind]: mode }));
+    if (!isTurnedOn || skips.length > 0 || !canApproveStartCheck(context, options)) {
+      warnOfMissingStartCheck(context, cluster);
+      return 0;
+    }
+    const exitCode = await installStartCheck(context, autoRecoveryCommand, cluster, options);
+    if (exitCode !== 0) warnOfMissingStartCheck(context, cluster);
+    // The settings are saved either way, so only a script that asked for the check gets its outcome.
+    return options.yes ? exitCode : 0;
   },
 };
-
-/** Writes to standard error, because scripts read the settings from standard output. */
-async function offerStartCheck(context: CommandContext, cluster: string): Promise<void> {
-  const assessment = await fetchFreshAssessment(context, cluster);
-  const offer = findStartCheckOffer(assessment, await readRuns(context, assessment.clusterId));
-  if (offer === null) return;
-  const command = formatRecoverCommand(assessment.name, { ...offer, target: null });
-  for (const message of [
-    createMessage("team/start-check.offer"),
-    createMessage("team/start-check.offer.command", { command }),
-  ])
-    context.deps.err(context.translate(message));
-}
 
 /**
  * The `preferences` command, which shows or changes the settings for read-only mode and automatic recovery. On a server

@@ -1,5 +1,6 @@
 import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
+import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import type { RunRecord, RunState, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition, RecoveryStepCommand, PoweredOffHost } from "../../engine/api/recovery";
@@ -172,13 +173,15 @@ export function endRun(
   verdict: Message,
   steps: readonly RunStep[] = live.run().steps,
 ): void {
+  // The pause after a run would hold back the automatic failover that the start check is installed for.
+  const isSettled = state === "done" && hasRecoveryTrait(live.run(), "start-check");
   live.record({
     // A run continues past an independent part whose outcome is unknown, but that outcome must still be established.
     ...transitionRun(live.run(), steps.some(isStepInFlight) ? "in-doubt" : state),
     steps: skipUnsentSteps(steps),
     endedAt: deps.clock.nowMs(),
     verdict,
-    needsAcknowledgement: steps.some(wasStepSent),
+    needsAcknowledgement: steps.some(wasStepSent) && !isSettled,
   });
 }
 

@@ -1,4 +1,4 @@
-import { Button, Modal, NativeSelect, SegmentedControl } from "@mantine/core";
+import { Button, Checkbox, Modal, NativeSelect, SegmentedControl } from "@mantine/core";
 import { memo, useEffect, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import {
@@ -12,7 +12,8 @@ import {
 } from "../../../contract/model/automatic";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { RequestReply } from "../../../contract/ipc/channels";
-import { findStartCheckOffer } from "../../../contract/logic/start-check";
+import { allowsAutomaticFailover, findStartCheckOffer, mayOldLeaderReturn } from "../../../contract/logic/start-check";
+import type { Readiness } from "../../../contract/model/readiness";
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
@@ -53,6 +54,37 @@ function NumberSelect({
   );
 }
 
+function useMayOldLeaderReturn(clusterId: string): boolean {
+  const runs = Object.values(useStore((state) => state.runs)).filter((run) => run.clusterId === clusterId);
+  const [readiness, setReadiness] = useState<Readiness | null>(null);
+  useEffect(
+    () => void unwrapOrShowError(request("readiness:read", undefined)).then((now) => now && setReadiness(now)),
+    [clusterId],
+  );
+  return mayOldLeaderReturn(
+    runs,
+    readiness?.clusters.find((one) => one.clusterId === clusterId),
+  );
+}
+
+function MissingStartCheck({ onInstall }: { readonly onInstall: (() => void) | null }): ReactElement {
+  const { t } = useTranslator();
+  return (
+    <div className="card pad row between wraps">
+      <span className="told" data-level="watch" style={{ flex: "1 1 320px" }}>
+        {t("recovery/start-check.missing")}
+      </span>
+      {onInstall !== null && (
+        <NeedsRole request="recovery:plan">
+          <Button size="xs" variant="default" onClick={onInstall}>
+            {t("recovery/start-check.install")}
+          </Button>
+        </NeedsRole>
+      )}
+    </div>
+  );
+}
+
 /** Shows a cluster's automatic recovery settings and the log of automatic recoveries, including dry runs. */
 export const AutoRecoveryCard = memo(function AutoRecoveryCard({
   clusterId,
@@ -66,8 +98,12 @@ export const AutoRecoveryCard = memo(function AutoRecoveryCard({
       findReadOnlyScope(preferences, fleet?.get(clusterId)) !== null || preferences.automaticOff === true,
   );
   const upcoming = useStore((state) => state.upcoming[clusterId]);
-  const runs = Object.values(useStore((state) => state.runs)).filter((run) => run.clusterId === clusterId);
-  const startCheck = findStartCheckOffer({ recoveries }, runs);
+  const isUnprotected = useMayOldLeaderReturn(clusterId);
+  const startCheck = isUnprotected ? findStartCheckOffer({ recoveries }) : null;
+  const [wantsStartCheck, setWantsStartCheck] = useState(true);
+  const planStartCheck = (): void => {
+    if (startCheck !== null) navigate({ kind: "cluster", clusterId, page: "recovery", wanted: startCheck });
+  };
   const [automation, setAutomation] = useState<AutoRecoveryStatus | null>(null);
   const [isConfirming, setConfirming] = useState(false);
   const [kindToConfirm, setKindToConfirm] = useState<AutoRecoveryKind>("fail-over");
@@ -91,7 +127,7 @@ export const AutoRecoveryCard = memo(function AutoRecoveryCard({
   if (automation === null || kinds.length === 0) return null;
   const modes = kinds.flatMap((kind) => automation.allowed[kind] ?? []);
   const state = modes.length === 0 ? "none" : isOff ? "all-off" : modes.includes("on") ? "some" : "dry";
-  return (
+  const settings = (
     <details className="card pad">
       <summary data-control="automatic">
         {t("ui/by-itself")} <span className="dim">{t(`ui/by-itself.${state}`)}</span>
@@ -112,6 +148,7 @@ export const AutoRecoveryCard = memo(function AutoRecoveryCard({
                 const mode = autoRecoveryModes.find((one) => one === value) ?? null;
                 if (mode !== "on" || (kind !== "fail-over" && kind !== "power-off")) return allow(kind, mode);
                 setKindToConfirm(kind);
+                setWantsStartCheck(true);
                 setConfirming(true);
               }}
             />
@@ -145,33 +182,28 @@ export const AutoRecoveryCard = memo(function AutoRecoveryCard({
             seconds: automation.noticeSeconds,
           })}
         </p>
-        {startCheck !== null && <p className="why">{t("team/start-check.offer")}</p>}
+        {startCheck !== null && (
+          <Checkbox
+            mt="md"
+            label={t("recovery/start-check.choice")}
+            description={t("team/start-check.offer")}
+            checked={wantsStartCheck}
+            onChange={({ currentTarget }) => setWantsStartCheck(currentTarget.checked)}
+          />
+        )}
         <div className="row right" style={{ marginTop: 16 }}>
           <Button variant="default" data-autofocus onClick={() => setConfirming(false)}>
             {t("ui/cancel")}
           </Button>
           <Button
-            variant={startCheck === null ? "filled" : "default"}
             onClick={() => {
               setConfirming(false);
               allow(kindToConfirm, "on");
+              if (wantsStartCheck) planStartCheck();
             }}
           >
-            {t("ui/auto-failover.turn-on")}
+            {t(startCheck !== null && wantsStartCheck ? "team/start-check.offer.button" : "ui/auto-failover.turn-on")}
           </Button>
-          {startCheck !== null && (
-            <NeedsRole request="recovery:plan">
-              <Button
-                onClick={() => {
-                  setConfirming(false);
-                  allow(kindToConfirm, "on");
-                  navigate({ kind: "cluster", clusterId, page: "recovery", wanted: startCheck });
-                }}
-              >
-                {t("team/start-check.offer.button")}
-              </Button>
-            </NeedsRole>
-          )}
         </div>
       </Modal>
       {automation.records.length > 0 && (
@@ -191,5 +223,12 @@ export const AutoRecoveryCard = memo(function AutoRecoveryCard({
         </ul>
       )}
     </details>
+  );
+  const isAtRisk = isUnprotected && allowsAutomaticFailover(automation.allowed);
+  return (
+    <>
+      {settings}
+      {isAtRisk && <MissingStartCheck onInstall={startCheck && planStartCheck} />}
+    </>
   );
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { allMembersTarget } from "../../../main/engine/shared/plans/rolling-restart";
 import { listProblems } from "../../../tools/drill/operator";
+import { redisReplication } from "../../../tools/drill/referee/targets/redis";
 import { drillTargets } from "../../../tools/drill/targets";
 import { listAvailableTargets, summarizeRun } from "../../../tools/lab/console";
 import { checkLabRequirements } from "../../../tools/lab/lab-requirements";
@@ -9,8 +10,16 @@ import { startWriter } from "../../../tools/drill/writer";
 
 const patient = { timeout: 120_000, interval: 500 };
 
-describe.each(["mariadb"])("the start check on %s", (recipe) => {
-  const subject = drillTargets[recipe];
+const redis = {
+  ...redisReplication,
+  switchover: "redis-replication/switchover",
+  attestedFailover: "redis-replication/failover",
+};
+
+describe.each([
+  ["mariadb", drillTargets["mariadb"], "mysql/rejoin-as-replica"],
+  ["redis-replication", redis, "redis-replication/rejoin"],
+])("the start check on %s", (recipe, subject, rejoin) => {
   const { hosts, unit, engine = recipe } = subject;
   const [first, second] = hosts;
 
@@ -24,7 +33,9 @@ describe.each(["mariadb"])("the start check on %s", (recipe) => {
       const writer = startWriter(lab, subject);
       onTestFinished(writer.stop);
       await app.until((now) => listProblems(now).length === 0);
-      expect(summarizeRun(await app.recover(`${engine}/install-start-check`, allMembersTarget))).toBe("done");
+      const installation = await app.recover(`${engine}/install-start-check`, allMembersTarget);
+      expect(summarizeRun(installation)).toBe("done");
+      expect(installation.needsAcknowledgement).toBe(false);
 
       await Promise.all(hosts.map((host) => lab.faults.switchOff(host)));
       await Promise.all(hosts.map((host) => lab.faults.switchOn(host)));
@@ -41,7 +52,6 @@ describe.each(["mariadb"])("the start check on %s", (recipe) => {
       const count = writer.writes.length;
       await lab.faults.switchOn(first);
       await expect.poll(readUnitLog, patient).toContain("Evenkeel: not starting");
-      const rejoin = `${engine}/rejoin-as-${engine === "mysql" ? "replica" : "standby"}`;
       await app.until((now) => listAvailableTargets(now, rejoin).length > 0);
       expect.soft(summarizeRun(await app.recover(rejoin, findMember(first)))).toBe("done");
       expect(writer.writes.slice(count).filter(({ host }) => host === first)).toEqual([]);

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { redact } from "../../../contract/logic/redact";
+import { mayOldLeaderReturn } from "../../../contract/logic/start-check";
 import { buildCheckScript } from "../../../main/engine/shared/start/peer-check/script";
 import { replayCase } from "../../../tools/record/case";
 import { openEngine } from "./redis-support";
@@ -16,7 +17,7 @@ it.each([
   expect(spawnSync("sh", ["-c", script]).status === 0).toBe(starts);
 });
 
-it.each(["postgresql", "mysql"])("%s: the check is valid shell code without a secret", (id) => {
+it.each(["postgresql", "mysql", "redis-replication"])("%s: the check is valid shell code without a secret", (id) => {
   const engine = openEngine(id);
   const { steps } = engine.recoveries
     .find(({ traits = [] }) => traits.includes("start-check"))
@@ -27,4 +28,20 @@ it.each(["postgresql", "mysql"])("%s: the check is valid shell code without a se
     expect(String(spawnSync("sh", ["-n", "-c", script]).stderr)).toBe("");
     expect(redact(script)).toBe(script);
   }
+});
+
+it.each([
+  [null, null, true],
+  ["start-check", null, false],
+  ["removes-start-check", null, true],
+  [null, ["yes", 1], false],
+  ["start-check", ["no", 1], false],
+  ["start-check", ["no", 3], true],
+  ["start-check", ["unknown", 3], false],
+  ["removes-start-check", ["yes", 1], true],
+])("after the run %s at time 2 and the answer %j, the old leader may return: %s", (trait, said, expected) => {
+  const runs = trait === null ? [] : [{ state: "done", traits: [trait], approvedAt: 2, endedAt: 2 }];
+  const readiness =
+    said === null ? undefined : { checkedAt: said[1], answers: [{ question: "old-leader", answer: said[0] }] };
+  expect(mayOldLeaderReturn(runs, readiness)).toBe(expected);
 });

@@ -4,6 +4,7 @@ import { eventNames, type EventName, type RefereeTarget } from "./target";
 export interface RefereeRound {
   readonly weaknesses: readonly string[];
   readonly event: EventName;
+  readonly hasStartCheck: boolean;
 }
 
 /** Draws up to three weaknesses, and an event that exposes the first. Most other events would leave it untested. */
@@ -19,7 +20,8 @@ export function drawRefereeRound(target: RefereeTarget, seed: number): RefereeRo
     weaknesses.push(name);
     candidates = candidates.filter(([otherName, other]) => (other.group ?? otherName) !== group);
   }
-  return { weaknesses, event: choose(`${target.engine} event`, events) };
+  const hasStartCheck = !target.electsLeader && choose(`${target.engine} start check`, [true, false]);
+  return { weaknesses, hasStartCheck, event: choose(`${target.engine} event`, events) };
 }
 
 export function listEvents({ impossibleEvents = [] }: RefereeTarget): readonly EventName[] {

@@ -34,7 +34,8 @@ else await runDrill();
 
 // postgresql:reboot-second,unit-disabled,third-stopped
 function parseRound(text: string): { readonly recipe: string; readonly round: RefereeRound } {
-  const [recipe = "", eventName, ...weaknesses] = text.split(/[:,]/);
+  const [recipe = "", eventName, ...words] = text.split(/[:,]/);
+  const weaknesses = words.filter((word) => word !== "start-check");
   if (!recipes.includes(recipe)) throw new Error("--repeat takes CLUSTER:EVENT,WEAKNESS,... for a named cluster");
   const target = getRefereeTarget(recipe);
   const event = listEvents(target).find((one) => one === eventName);
@@ -42,7 +43,7 @@ function parseRound(text: string): { readonly recipe: string; readonly round: Re
   const known = Object.keys(target.weaknesses);
   if (weaknesses.some((one) => !known.includes(one)))
     throw new Error(`the weaknesses of ${recipe} are: ${known.join(", ")}`);
-  return { recipe, round: { event, weaknesses } };
+  return { recipe, round: { event, weaknesses, hasStartCheck: words.includes("start-check") } };
 }
 
 async function runDrill(): Promise<void> {

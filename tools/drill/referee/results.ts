@@ -27,8 +27,9 @@ export function classifyRound(outcome: RefereeOutcome): "passed" | "failed" | "b
 }
 
 export function describeResult(result: RefereeResult): string {
-  const { recipe, seed, seconds, event, weaknesses } = result;
-  const title = `${recipe}:${[event, ...weaknesses].join(",")} (seed ${seed ?? "none"}, ${seconds} s) ${classifyRound(result)}`;
+  const { recipe, seed, seconds, event, weaknesses, hasStartCheck } = result;
+  const words = [event, ...weaknesses, ...(hasStartCheck ? ["start-check"] : [])];
+  const title = `${recipe}:${words.join(",")} (seed ${seed ?? "none"}, ${seconds} s) ${classifyRound(result)}`;
   if (result.state === "broken off") return `${title}\n  ${result.error.slice(0, 500)}`;
   return [title, ...result.judgements.filter(isFalse).map(describeJudgement)].join("\n");
 }

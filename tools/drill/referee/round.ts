@@ -1,7 +1,7 @@
 import { openLabConsole, type LabConsole } from "../../lab/console";
 import type { Lab } from "../../lab/start-lab";
 import { describeWrites, formatTime, readLogs } from "../evidence";
-import { addCluster, listProblems } from "../operator";
+import { addCluster, installStartCheck, listProblems } from "../operator";
 import { password } from "../targets";
 import { readUntil, startClient, type Client } from "./client";
 import type { RefereeRound } from "./draw";
@@ -30,6 +30,7 @@ export async function runRefereeRound(lab: Lab, target: RefereeTarget, round: Re
     recorder.note("booted");
     const site = await waitForCluster(lab, target, client, evenkeel);
     recorder.note(`${site.leader} leads`);
+    if (round.hasStartCheck) await installStartCheck(evenkeel);
     const weaknesses = Object.entries(target.weaknesses).flatMap(([name, one]) =>
       round.weaknesses.includes(name) ? [one] : [],
     );

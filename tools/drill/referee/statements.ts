@@ -41,8 +41,9 @@ export function quotePrediction({ effect, reasons }: ClusterLoss, hosts: readonl
     case "failover":
       return [{ ...aided, claim: noHarm }];
     case "needs-operator":
-    case "stops":
       return [{ ...unaided, claim: someHarm }];
+    case "stops":
+      return [{ ...aided, claim: someHarm }];
     case "unknown":
       return [{ ...unaided, claim: null }];
   }

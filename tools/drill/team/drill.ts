@@ -1,12 +1,11 @@
-// `npm run drill:team CLUSTER... [-- --rounds N --minutes N --seed N --start-check]` exits with 1 if a round fails.
+// `npm run drill:team CLUSTER... [-- --rounds N --minutes N --seed N --no-start-check]` exits with 1 if a round fails.
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { allMembersTarget } from "../../../main/engine/shared/plans/rolling-restart";
 import { openLabConsole } from "../../lab/console";
 import { startLab } from "../../lab/start-lab";
 import { drawRound } from "../draw";
 import type { DrillTarget } from "../drill-target";
-import { addCluster } from "../operator";
+import { addCluster, installStartCheck } from "../operator";
 import { startPowerController } from "../power-controller";
 import { continueInIsolation } from "../processes";
 import { resetCluster, saveCluster } from "../saved-cluster";
@@ -19,7 +18,9 @@ const { values, positionals } = parseArgs({
     rounds: { type: "string", default: "100" },
     minutes: { type: "string", default: "600" },
     seed: { type: "string", default: "1" },
-    "start-check": { type: "boolean", default: false },
+    // This is the default. The flag remains for commands that name it.
+    "start-check": { type: "boolean" },
+    "no-start-check": { type: "boolean", default: false },
   },
 });
 const subjects = positionals.flatMap((recipe) => {
@@ -31,7 +32,7 @@ if (![values.rounds, values.minutes, values.seed].every((text) => /^[1-9]\d*$/.t
   throw new Error("--rounds, --minutes and --seed take a positive whole number");
 await continueInIsolation(positionals);
 const untilMs = performance.now() + Number(values.minutes) * 60_000;
-const hasStartCheck = values["start-check"];
+const hasStartCheck = !values["no-start-check"];
 
 let startedCount = 0;
 
@@ -53,8 +54,8 @@ async function runRounds(recipe: string, subject: DrillTarget): Promise<void> {
     await template.ask("automatic:set-notice", { clusterId, seconds: 3 });
     for (const kind of ["fail-over", "power-off"] as const)
       await template.ask("automatic:allow", { clusterId, kind, mode: "on" });
-    if (hasStartCheck) await template.recover(`${subject.engine ?? recipe}/install-start-check`, allMembersTarget);
-    // This also waits until the hosts know that the run is acknowledged.
+    if (hasStartCheck) await installStartCheck(template);
+    // This also waits until the hosts know that the run has ended.
     await template.restart();
     await saveCluster(lab, subject);
     const setup = { lab, subject, hasStartCheck, inventoryPath: join(template.directory, "inventory.json") };
