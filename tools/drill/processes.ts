@@ -1,8 +1,11 @@
 // The processes of a drill: one without a route out of the lab, and a worker for each cluster.
 import { execFileSync, fork, spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { networkInterfaces } from "node:os";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { Plugin } from "vite";
 import { getClusterRecipe } from "../lab/clusters/recipes";
 import { checkoutDirectory } from "../lab/hosts/labs";
 import { buildClusterLayers } from "../lab/hosts/layers";
@@ -42,8 +45,37 @@ export function describeCommit(): string {
   return execFileSync("git", args, { cwd: checkoutDirectory, encoding: "utf8" }).trim();
 }
 
-export function startWorker(module: URL): ChildProcess {
-  return fork(fileURLToPath(module));
+/**
+ * Bundles a worker and returns the bundle's path. Module by module, each worker would spend over ten seconds on loading
+ * Evenkeel, and one that starts later would see the sources as they are by then.
+ */
+export async function buildWorker(module: URL): Promise<string> {
+  // Node finds the bundle's packages from here.
+  const cache = join(checkoutDirectory, "node_modules/.cache");
+  mkdirSync(cache, { recursive: true });
+  const outDir = mkdtempSync(join(cache, "drill-"));
+  process.on("exit", () => rmSync(outDir, { recursive: true }));
+  const { build } = await import("vite");
+  await build({
+    configFile: false,
+    logLevel: "error",
+    plugins: [keepModuleUrls],
+    build: { ssr: fileURLToPath(module), outDir, rolldownOptions: { output: { entryFileNames: "worker.mjs" } } },
+  });
+  return join(outDir, "worker.mjs");
+}
+
+/** Modules find their shell scripts beside their source. */
+const keepModuleUrls: Plugin = {
+  name: "keep-module-urls",
+  transform: {
+    filter: { code: "import.meta.url" },
+    handler: (code, id) => code.replaceAll("import.meta.url", JSON.stringify(pathToFileURL(id))),
+  },
+};
+
+export function startWorker(bundlePath: string): ChildProcess {
+  return fork(bundlePath, { execArgv: [] });
 }
 
 export async function requestRound<Outcome>(worker: ChildProcess, request: object): Promise<Outcome | BrokenOffRound> {

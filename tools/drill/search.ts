@@ -5,7 +5,7 @@ import { appendResult, describeFailure, printSummary, type RoundResult, type Seq
 import { saveCluster } from "./saved-cluster";
 import type { DrillTarget } from "./drill-target";
 import { drillTargets } from "./targets";
-import { describeCommit, requestRound, startWorker } from "./processes";
+import { buildWorker, describeCommit, requestRound, startWorker } from "./processes";
 import { evidenceTimeZone } from "./evidence";
 
 export interface SearchOptions {
@@ -38,7 +38,7 @@ export async function searchForFaults(recipes: readonly string[], options: Searc
   const untilMs = performance.now() + options.minutes * 60_000;
   const lab = await startLab(recipes, { timeZone: evidenceTimeZone });
   try {
-    const context = { ...options, lab, untilMs, commit: describeCommit() };
+    const context = { ...options, lab, untilMs, commit: describeCommit(), workerPath: await buildWorker(workerUrl) };
     const results = (
       await Promise.all(
         streams.map(({ recipe, subject }, at) => {
@@ -63,12 +63,17 @@ export async function searchForFaults(recipes: readonly string[], options: Searc
 async function runStream(
   recipe: string,
   subject: DrillTarget,
-  context: SearchOptions & { readonly lab: Lab; readonly untilMs: number; readonly commit: string },
+  context: SearchOptions & {
+    readonly lab: Lab;
+    readonly untilMs: number;
+    readonly commit: string;
+    readonly workerPath: string;
+  },
 ): Promise<readonly RoundResult[]> {
   const { lab, commit, firstSeed, roundCount, untilMs } = context;
   const repeats = context.repeats.filter((one) => one.recipe === recipe);
   const results: RoundResult[] = [];
-  let worker = startWorker(workerUrl);
+  let worker = startWorker(context.workerPath);
   try {
     await saveCluster(lab, subject);
     for (let at = 0; at < repeats.length + roundCount && performance.now() < untilMs; at += 1) {
@@ -88,7 +93,7 @@ async function runStream(
       if (outcome.state === "checked") continue;
       // The steps of a round that was broken off may still be running, and must not reach into the next round.
       worker.kill("SIGKILL");
-      worker = startWorker(workerUrl);
+      worker = startWorker(context.workerPath);
     }
   } finally {
     worker.kill("SIGKILL");

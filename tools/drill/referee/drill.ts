@@ -3,7 +3,7 @@ import { parseArgs } from "node:util";
 import { restoreDisks, saveDisks } from "../../lab/hosts/saved-disks";
 import { startLab, type Lab } from "../../lab/start-lab";
 import { evidenceTimeZone } from "../evidence";
-import { continueInIsolation, describeCommit, requestRound, startWorker } from "../processes";
+import { buildWorker, continueInIsolation, describeCommit, requestRound, startWorker } from "../processes";
 import { appendResult, readResults } from "../results";
 import { drawRefereeRound, listEvents, type RefereeRound } from "./draw";
 import { classifyRound, describeResult, printSummary, type RefereeOutcome, type RefereeResult } from "./results";
@@ -49,9 +49,10 @@ function parseRound(text: string): { readonly recipe: string; readonly round: Re
 async function runDrill(): Promise<void> {
   for (const recipe of recipes.length === 0 ? [""] : recipes) getRefereeTarget(recipe);
   await continueInIsolation(recipes);
+  const workerPath = await buildWorker(workerUrl);
   const lab = await startLab(recipes, { timeZone: evidenceTimeZone });
   // A cluster that cannot be prepared does not end the rounds of the others.
-  const streams = await Promise.allSettled(recipes.map((recipe) => runRounds(lab, recipe)));
+  const streams = await Promise.allSettled(recipes.map((recipe) => runRounds(lab, recipe, workerPath)));
   await lab.stop();
   const results = streams.flatMap((one) => (one.status === "fulfilled" ? one.value : []));
   printSummary(results);
@@ -59,7 +60,7 @@ async function runDrill(): Promise<void> {
   if (results.length === 0 || results.some((one) => classifyRound(one) !== "passed")) process.exitCode = 1;
 }
 
-async function runRounds(lab: Lab, recipe: string): Promise<readonly RefereeResult[]> {
+async function runRounds(lab: Lab, recipe: string, workerPath: string): Promise<readonly RefereeResult[]> {
   const target = getRefereeTarget(recipe);
   const seeds = Array.from({ length: Number(values.rounds) }, (_, at) => Number(values.seed) + at);
   const rounds = [
@@ -67,7 +68,7 @@ async function runRounds(lab: Lab, recipe: string): Promise<readonly RefereeResu
     ...seeds.map((seed) => ({ ...drawRefereeRound(target, seed), seed })),
   ];
   const results: RefereeResult[] = [];
-  let worker = startWorker(workerUrl);
+  let worker = startWorker(workerPath);
   try {
     await target.prepare(lab);
     await saveRunningHosts(lab, target.hosts);
@@ -84,7 +85,7 @@ async function runRounds(lab: Lab, recipe: string): Promise<readonly RefereeResu
       if (outcome.state === "judged") continue;
       // The steps of a round that was broken off may still be running.
       worker.kill("SIGKILL");
-      worker = startWorker(workerUrl);
+      worker = startWorker(workerPath);
     }
   } finally {
     worker.kill("SIGKILL");

@@ -22,7 +22,10 @@ export function breakNextStart(script: string): Weakness {
 }
 
 export function disableUnit(unit: string): Weakness {
-  return { ...breakNextStart(`systemctl disable ${unit}`), exposedBy: ["reboot-second"] };
+  return {
+    ...breakNextStart(`rm /etc/systemd/system/multi-user.target.wants/${unit}.service`),
+    exposedBy: ["reboot-second"],
+  };
 }
 
 export function requireMissingFile(unit: string): Weakness {
