@@ -24,7 +24,6 @@ it.each(["postgresql", "patroni", "mysql", "redis-replication", "redis-cluster",
     const outages = listCaseNames(engine)
       .map((name) => assessAsLost(engine, name))
       .filter(findOfferedFailover);
-    console.log(engine, outages.map(findOfferedFailover));
     expect(outages).not.toEqual([]);
     expect(outages.map((seen) => chooseFailover(seen).action)).toEqual(outages.map(findOfferedFailover));
   },
