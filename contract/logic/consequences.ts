@@ -1,6 +1,6 @@
-import { harms, type Consequence, type Occasion } from "../model/consequence";
+import { harms, occasions, type Consequence, type Harm, type Occasion } from "../model/consequence";
 
-/** A finding or a warning. Those that earlier versions stored have no consequences. */
+/** A finding, warning, blocker or plan. Those that earlier versions stored have no consequences. */
 interface Declared {
   readonly consequences?: readonly string[] | undefined;
 }
@@ -13,4 +13,20 @@ export function leadsTo({ consequences = [] }: Declared, ...wanted: readonly Con
 /** Returns true if any harm was declared for the occasion. */
 export function doesHarm(declared: Declared, occasion: Occasion): boolean {
   return harms.some((harm) => leadsTo(declared, `${harm} ${occasion}`));
+}
+
+export interface DeclaredHarm {
+  readonly harm: Harm;
+  readonly occasion: Occasion;
+}
+
+const harmByConsequence = new Map(
+  harms.flatMap((harm) =>
+    occasions.map((occasion): [string, DeclaredHarm] => [`${harm} ${occasion}`, { harm, occasion }]),
+  ),
+);
+
+/** Keeps the order of the declaration, which puts the main consequence first. */
+export function listConsequences({ consequences = [] }: Declared): readonly DeclaredHarm[] {
+  return consequences.flatMap((one) => harmByConsequence.get(one) ?? []);
 }

@@ -2,6 +2,8 @@
 import { createMessage, identifyMessage, type Message } from "../i18n/message";
 import type { PlanEffectKind } from "../model/plan-effects";
 import type { Plan, PlanStep } from "../model/recovery";
+import type { Consequence } from "../model/consequence";
+import { doesHarm, leadsTo } from "./consequences";
 import { assessPlanLoss, type LossAmount } from "./data-loss";
 import { hasRecoveryTrait } from "./traits";
 
@@ -43,8 +45,16 @@ export function rankWarnings(plan: Plan): readonly RankedWarning[] {
   const levels = new Map(effects.map(({ kind, message }) => [identifyMessage(message), warningLevels[kind]]));
   const ranked = [...warnings, ...backups]
     .filter((message) => !told.includes(identifyMessage(message)))
-    .map((message): RankedWarning => ({ level: levels.get(identifyMessage(message)) ?? "note", message }));
+    .map((message): RankedWarning => ({ level: rateWarning(message, levels.get(identifyMessage(message))), message }));
   return (["critical", "degraded", "note"] as const).flatMap((level) => ranked.filter((one) => one.level === level));
+}
+
+/** A harm that outlasts the run is more than a note. */
+function rateWarning(
+  warning: Plan["warnings"][number],
+  ofEffect: RankedWarning["level"] = "note",
+): RankedWarning["level"] {
+  return ofEffect === "note" && doesHarm(warning, "now") ? "degraded" : ofEffect;
 }
 
 function describeDataAtRisk(plan: Plan): PlanFact {
@@ -71,6 +81,10 @@ const interruptionLevels = {
   "only-target": "ok",
   "writes-pause": "degraded",
   brief: "degraded",
+  "ends-work": "degraded",
+  "until-back": "degraded",
+  "outlasts-for-some": "degraded",
+  outlasts: "critical",
   "until-start": "critical",
   unknown: "unknown",
 } as const;
@@ -81,12 +95,22 @@ function describeInterruption(plan: Plan): PlanFact {
   return { name: "interruption", level: interruptionLevels[kind], answer, detail: null };
 }
 
+function planLeadsTo(plan: Plan, ...wanted: readonly Consequence[]): boolean {
+  return [plan, ...plan.warnings].some((one) => leadsTo(one, ...wanted));
+}
+
 function classifyInterruption(plan: Plan): keyof typeof interruptionLevels {
   if (hasRecoveryTrait(plan, "cluster-stop")) return "until-start";
+  if (planLeadsTo(plan, "clients-refused now")) return "outlasts";
+  if (planLeadsTo(plan, "some-clients-refused now")) return "outlasts-for-some";
+  if (planLeadsTo(plan, "work-ended now")) return "ends-work";
   if (hasRecoveryTrait(plan, "pauses-writes")) return "writes-pause";
   if (hasRecoveryTrait(plan, "switchover")) return "brief";
   if (hasRecoveryTrait(plan, "failover", "cluster-start")) return "ends-outage";
+  if (leadsTo(plan, "clients-refused during-run")) return "until-back";
+  if (planLeadsTo(plan, "clients-refused during-run")) return "writes-pause";
   if (hasRecoveryTrait(plan, "rejoin", "rewind", "rebuild")) return "only-target";
+  if (planLeadsTo(plan, "some-clients-refused during-run")) return "brief";
   if (plan.risk === "R0" || plan.risk === "R1" || hasRecoveryTrait(plan, "start")) return "none";
   if (plan.risk === "R2" || plan.effects?.some(({ kind }) => kind === "interruption")) return "brief";
   if (plan.effects?.length && plan.effects.every(({ isProtectionOnly }) => isProtectionOnly)) return "none";
@@ -106,7 +130,8 @@ function describeUndo(plan: Plan): PlanFact {
     const answer = createMessage(hasRollback ? "recovery/fact.yes" : "recovery/fact.nothing-to-undo");
     return { name, level: "ok", answer, detail: null };
   }
-  if (hasRecoveryTrait(plan, "switchover") && plan.risk !== "R3")
+  const maySwitchBack = plan.risk !== "R3" && !planLeadsTo(plan, "replication-stops now", "start-fails now");
+  if (hasRecoveryTrait(plan, "switchover") && maySwitchBack)
     return { name, level: "ok", answer: createMessage("recovery/fact.switch-back"), detail: null };
   // Stopping a server again does not bring back what its start discarded.
   const mayDiscard = describeDataAtRisk(plan).level !== "ok" && !hasRecoveryTrait(plan, "cluster-stop");

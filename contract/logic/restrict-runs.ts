@@ -104,7 +104,17 @@ export function restrictPlan(plan: Plan, commands: readonly string[]): Plan {
   const isCustom = createCustomStepTest([...commands, ...listRequestedCommands(plan)]);
   return applyRules(plan, {
     ...keep("planId", "clusterId", "action", "traits", "target", "promotes", "risk", "undoes", "deferredFences"),
-    ...keep("fencesFor", "powersOff", "assumptions", "goal", "watchMs", "warnings", "backups", "effects"),
+    ...keep(
+      "fencesFor",
+      "powersOff",
+      "assumptions",
+      "goal",
+      "watchMs",
+      "warnings",
+      "consequences",
+      "backups",
+      "effects",
+    ),
     ...keep("comparisons", "confirmation", "fingerprint", "madeAt", "expiresAt"),
     command: hideText,
     options: (options) =>

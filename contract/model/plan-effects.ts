@@ -6,7 +6,7 @@ const planEffectKindSchema = z.enum([
   "change",
   // Some clients are disconnected or have to wait.
   "interruption",
-  // A failed leader may not have sent its last writes. Nothing shows that any are missing.
+  // Some writes may not have been replicated, such as the last ones of a failed leader. Nothing shows that any are missing.
   "unreplicated-writes",
   // There is a sign that confirmed writes may be lost, such as a replica that could not be compared.
   "possible-loss",

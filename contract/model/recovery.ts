@@ -4,6 +4,7 @@ import { findingCodeSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 import { handoverSchema, rehearsalHalfSchema } from "./leader-change";
 import { lossComparisonSchema, planEffectSchema } from "./plan-effects";
+import { consequencesSchema } from "./consequence";
 import { warningSchema } from "./warning";
 import { traitsSchema } from "./traits";
 
@@ -247,6 +248,8 @@ export const planSchema = z.object({
   watchMs: z.number().default(0),
   /** What the operator should know before approving, such as possible data loss and expected downtime. */
   warnings: z.array(warningSchema),
+  /** What the steps do to clients, apart from what the warnings declare. */
+  consequences: consequencesSchema.optional(),
   /** For a plan that may lose data: the last usable backup of each source, or that none is known. */
   backups: z.array(messageSchema).optional(),
   /** What the plan does to clients and data, besides what every plan of its recovery does. Each is also a warning. */

@@ -13,6 +13,7 @@ import type { ClusterObserver, StepOutcome, RecoveryStepExecutor } from "../../m
 import type { FakeClock } from "./fake-clock";
 import { emptyEngineDefaults } from "./empty-engine";
 import type { PlanEffect } from "../../contract/model/plan-effects";
+import type { Warning } from "../../contract/model/warning";
 import { createMetricWithValue } from "../../main/engine/shared/views/metric-values";
 
 /** The state of a fake cluster, as named boolean switches. */
@@ -64,6 +65,7 @@ export interface FakeStep {
   /** The member of this name is to be fenced when it returns. */
   readonly isFencedLater?: true;
   readonly effects?: readonly PlanEffect[];
+  readonly warnings?: readonly Warning[];
 }
 
 export const fakeCluster: Cluster = {
@@ -195,7 +197,7 @@ export function createFakeEngine(
         targets: () => [{ target: "n1", blockers: [] }],
         plan: (now) => ({
           steps: planned,
-          warnings: [],
+          warnings: steps.flatMap(({ warnings = [] }) => warnings),
           deferredFences: steps
             .filter((one) => one.isFencedLater)
             .map(({ name }) => ({ action: "fake/fence", member: name, node: "n1" })),

@@ -1,3 +1,4 @@
+import type { Consequence } from "../../../contract/model/consequence";
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import type { RecoveryAction, Step } from "../../engine/api/recovery";
 
@@ -15,4 +16,11 @@ export function interruptsService(
   const started = new Set(steps.flatMap(({ starts }) => starts ?? []));
   // A server that is down has no impact, so one that is listed and started is restarted.
   return started.size > 0 && listImpacts().some(({ member, level }) => level === "critical" && started.has(member));
+}
+
+/** Stopping a running server disconnects its clients, even if the cluster keeps serving. */
+export function listStepConsequences(steps: readonly Step[], isOutage: boolean): Consequence[] {
+  if (isOutage) return ["clients-refused during-run"];
+  const stopsServer = steps.some(({ stops, disconnects }) => (stops ?? disconnects) !== undefined);
+  return stopsServer ? ["some-clients-refused during-run"] : [];
 }

@@ -44,11 +44,11 @@ import {
   listStepsToUndo,
   findUndoBlocker,
 } from "./guards";
-import { interruptsService } from "./interruption";
+import { interruptsService, listStepConsequences } from "./interruption";
 import { planWithLookups } from "./lookups";
 import { wasStepSent } from "../journal/run-state";
 import type { LossComparison } from "../../../contract/model/plan-effects";
-import { deriveRiskLevel } from "../../../contract/logic/plan-risk";
+import { deriveEffects, deriveRiskLevel } from "../../../contract/logic/plan-risk";
 import { mergePartialRecoveryPlans, mergeWarnings, stateEffect, warnOfEffects } from "../../engine/api/plan-parts";
 import { computePlanFingerprint } from "./fingerprint";
 import { showSteps, type StepDisplayDeps } from "./show-steps";
@@ -175,7 +175,9 @@ export function draftRecoveryPlan(
         target,
       );
     const plannedSteps = await confirmSalvage(deps.performer, proposed, runs, deps.clock.nowMs());
-    const { warnings, effects = [], assumptions, goal, watchMs = 0, deferredFences = [] } = plannedSteps;
+    const { effects: stated = [], assumptions, goal, watchMs = 0, deferredFences = [] } = plannedSteps;
+    const warnings = mergeWarnings([...plannedSteps.warnings, ...warnOfEffects(stated)]);
+    const effects = [...stated, ...deriveEffects(warnings, stated)];
     const risk = deriveRiskLevel(recovery.baseEffect, effects);
     const left = plannedSteps.steps.filter(
       ({ rollingMember }) => rollingMember === undefined || !leftOut.includes(rollingMember),
@@ -192,17 +194,16 @@ export function draftRecoveryPlan(
     const started = recovery.preparesMembers ? [] : steps.flatMap(({ starts }) => starts ?? []);
     const startObstacles = (await deps.listStartObstacles?.({ engine, cluster, snapshot }, started)) ?? [];
     const listImpacts = () => engine.failureImpact(snapshot, new Set());
-    const dependents =
-      deps.listDependentWarnings && interruptsService(recovery, steps, listImpacts)
-        ? await deps.listDependentWarnings(cluster)
-        : [];
+    const isOutage = interruptsService(recovery, steps, listImpacts);
+    const dependents = deps.listDependentWarnings && isOutage ? await deps.listDependentWarnings(cluster) : [];
     return buildPlanDraft(deps, cluster, steps, recovery.verifyWithinMs, {
       action,
       traits: [...(recovery.traits ?? [])],
       handover: describeHandover(recovery, snapshot, target, plannedSteps),
       target,
       risk,
-      effects: [...effects],
+      effects,
+      consequences: listStepConsequences(steps, isOutage),
       ...(comparison && { comparisons: [comparison] }),
       undoes: null,
       warnings: [
@@ -214,7 +215,7 @@ export function draftRecoveryPlan(
         ...earlierRunWarnings,
         ...dependents,
         ...startObstacles,
-        ...mergeWarnings([...warnings, ...warnOfEffects(effects)]),
+        ...warnings,
         ...deferredFences.map(({ member, node }) =>
           createWarning("recovery/warning.fence-deferred", ["data-lost eventually"], { member, node }),
         ),

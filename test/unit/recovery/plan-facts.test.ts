@@ -5,6 +5,7 @@ import { predictTopology } from "../../../contract/logic/predict-topology";
 import type { PlanEffect } from "../../../contract/model/plan-effects";
 import type { Plan } from "../../../contract/model/recovery";
 import type { Topology } from "../../../contract/model/topology";
+import { createWarning } from "../../../contract/model/warning";
 import { formatPlanSteps } from "../../../main/cli/run-text";
 import { warnOfFailedCheck } from "../../../main/engine/shared/safety/failed-check";
 import { createRunnerHarness } from "./runner-harness";
@@ -33,6 +34,20 @@ it("says that a plan cannot be undone only if nothing restores the earlier state
   expect(listAnswers({ ...plan, traits: ["cluster-stop"], steps })).toEqual(["none", "until-start", "separately"]);
   expect(listAnswers({ ...plan, traits: ["start"], steps })).toEqual(["none", "none", "separately"]);
   expect(listAnswers({ ...plan, traits: ["start"], steps, risk: "R3" })).toEqual(["unknown", "none", "no"]);
+});
+
+it.each([
+  ["data-lost now", "switchover", "R3", ["unknown", "brief", "no"]],
+  ["data-lost unchecked", "switchover", "R2", ["unknown", "brief", "switch-back"]],
+  ["replication-stops now", "switchover", "R2", ["none", "brief", "no"]],
+  ["work-ended now", "switchover", "R2", ["none", "ends-work", "switch-back"]],
+  ["clients-refused now", "failover", "R2", ["none", "outlasts", "no"]],
+  ["clients-refused during-run", "start", "R2", ["none", "writes-pause", "no"]],
+  ["data-lost on-failure", "start", "R2", ["none", "none", "no"]],
+])("derives the risk and facts from a warning of %s in a %s", async (consequence, trait, risk, answers) => {
+  const warnings = [createWarning("fake/loses", [consequence])];
+  const plan = await createRunnerHarness([{ name: "promoted", undo: "none", warnings }]).plan();
+  expect([plan.risk, listAnswers({ ...plan, traits: [trait] })]).toEqual([risk, answers]);
 });
 
 it("confines the interruption of a job's kill to that job", async () => {

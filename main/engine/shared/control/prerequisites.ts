@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { blockEveryStart } from "../../../../contract/model/warning";
 import { redact } from "../../../../contract/logic/redact";
 import { dialFromPeer } from "../../../probe/dial-from-peer";
 import type { CommandLimits, DialTarget, HostSshClient } from "../../../ssh/access";
@@ -69,7 +70,7 @@ async function runValidator(
     .trim()
     .slice(0, maxProblemLength);
   const result = { code: message.code, facts: { ...message.facts, problem } };
-  return [isWarning ? warnFromHost(result, "start-fails unchecked") : result];
+  return [isWarning ? warnFromHost(result, "start-fails unchecked") : blockEveryStart(result)];
 }
 
 async function reachesNone(access: HostSshClient, targets: readonly DialTarget[]): Promise<boolean> {

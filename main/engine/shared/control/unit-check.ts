@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { blockEveryStart } from "../../../../contract/model/warning";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command } from "../../../ssh/access";
 import type { SystemdUnit } from "./service-control";
@@ -55,7 +56,7 @@ export function parseMissingStartPrerequisites(text: string, node: string): read
     );
     return part === undefined
       ? []
-      : [createMessage(`control/start-needs.${part}`, { node, name: line.slice(part.length + 1) })];
+      : [blockEveryStart(createMessage(`control/start-needs.${part}`, { node, name: line.slice(part.length + 1) }))];
   });
 }
 
