@@ -109,7 +109,7 @@ describe.skipIf(siteSkipReason !== null)("Patroni installations", { timeout: 480
     const settings = { synchronous_mode: true, synchronous_node_count: 2, postgresql: { parameters } };
     await site.run(
       first,
-      `${psql} 'CREATE TABLE t (n int); CREATE UNLOGGED TABLE cache (n int)'
+      `${psql} 'CREATE TABLE t (n int); CREATE UNLOGGED TABLE cache AS SELECT 1 AS n'
 curl -sf -u patroni:${restPassword} -X PATCH -d '${JSON.stringify({ ...settings, ignore_slots: [{ name: "feed" }] })}' http://$ADDRESS:8008/config`,
     );
     await site.waitFor(first, `${psql} "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync'"`, "2");
@@ -120,9 +120,14 @@ curl -sf -u patroni:${restPassword} -X PATCH -d '${JSON.stringify({ ...settings,
     const { plan } = await app.plan("patroni/switchover", second.name);
     expect(plan.warnings).toEqual(
       expect.arrayContaining([
-        { code: "patroni/warning.unlogged-tables", facts: { member: first.name, databases: "postgres" } },
+        {
+          code: "patroni/warning.unlogged-tables",
+          consequences: ["data-lost now"],
+          facts: { member: first.name, databases: "postgres" },
+        },
         {
           code: "patroni/warning.logical-slots-stay",
+          consequences: ["replication-stops eventually"],
           facts: { slots: "feed", primary: first.name, target: second.name },
         },
       ]),

@@ -155,7 +155,7 @@ describe.skipIf(siteSkipReason !== null)("PostgreSQL incidents", { timeout: 480_
     await site.run(first, cluster.buildSql("SELECT pg_create_logical_replication_slot('feed', 'pgoutput')"));
     await configure(cluster, first, "synchronous_standby_names = '*'");
     await configure(cluster, second, "recovery_min_apply_delay = '1h'");
-    await site.run(first, cluster.buildSql("CREATE UNLOGGED TABLE cache (n int)"));
+    await site.run(first, cluster.buildSql("CREATE UNLOGGED TABLE cache AS SELECT 1 AS n"));
     const app = site.openConsole();
     await app.findAndKeep(first.name, "postgresql");
     await app.until((now) => listAvailableTargets(now, "postgresql/switchover").includes(third.name));

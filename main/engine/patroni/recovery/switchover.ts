@@ -1,6 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../contract/model/warning";
-import { listLogicalSlotWarnings, listUnloggedTableWarnings } from "../../shared/postgresql-server/not-replicated";
+import { listLogicalSlotWarnings, assessUnloggedRows } from "../../shared/postgresql-server/not-replicated";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import {
   findSoleLeader,
   isStreaming,
@@ -67,7 +68,7 @@ export const switchoverAction = defineMemberAction<PatroniSnapshot, PatroniMembe
     const others = snapshot.members.filter(
       (other) => other.member !== target.member && (other === leader || isStreaming(snapshot, other)),
     );
-    return {
+    const plan = {
       steps: buildSwitchoverSteps(leader, target),
       warnings: [
         createWarning("patroni/warning.writes-stop", ["clients-refused during-run"], { leader: leader.member }),
@@ -84,7 +85,6 @@ export const switchoverAction = defineMemberAction<PatroniSnapshot, PatroniMembe
         ...listSlowShutdownWarnings(snapshot, target.member),
         ...listPatroniPausedWarnings(snapshot, target.member),
         ...listScheduleWarnings(snapshot),
-        ...listUnloggedTableWarnings("patroni", leader),
         ...listLogicalSlotWarnings("patroni", leader, target),
         ...listSuccessorWarnings(snapshot, target),
       ],
@@ -97,6 +97,7 @@ export const switchoverAction = defineMemberAction<PatroniSnapshot, PatroniMembe
           .map(({ member }) => conditions.takesNoWrites(member)),
       ],
     };
+    return mergePartialRecoveryPlans(plan, assessUnloggedRows("patroni", leader));
   },
 });
 

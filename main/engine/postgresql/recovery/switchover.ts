@@ -19,7 +19,7 @@ import {
   buildSettingsSavedMarker,
 } from "./rejoining/follow";
 import { planStandbyRepoint, listDelayedStandbyWarnings, markIndependent } from "./promotion";
-import { listLogicalSlotWarnings, listUnloggedTableWarnings } from "../../shared/postgresql-server/not-replicated";
+import { listLogicalSlotWarnings, assessUnloggedRows } from "../../shared/postgresql-server/not-replicated";
 import { findSyncStandbyShortage } from "./synchronous";
 import { buildUpstreamConnection } from "./rejoining/upstream";
 import {
@@ -112,7 +112,6 @@ export const switchoverAction = defineMemberAction<PostgresClusterSnapshot, Post
       warnings: [
         ...repointPlan.warnings,
         ...listDelayedStandbyWarnings(primary, target),
-        ...listUnloggedTableWarnings("postgresql", primary),
         ...listLogicalSlotWarnings("postgresql", primary, target),
         ...listComparisonWarnings("postgresql", primary.setup, target.setup, listFollowerSetups(snapshot)),
       ],
@@ -123,7 +122,12 @@ export const switchoverAction = defineMemberAction<PostgresClusterSnapshot, Post
       "interruption",
       createMessage("postgresql/warning.writes-stop", { primary: primary.member }),
     );
-    return mergePartialRecoveryPlans(pause, plan, assessOtherManagers(snapshot, target.member));
+    return mergePartialRecoveryPlans(
+      pause,
+      plan,
+      assessUnloggedRows("postgresql", primary),
+      assessOtherManagers(snapshot, target.member),
+    );
   },
 });
 

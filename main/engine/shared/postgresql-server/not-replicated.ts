@@ -1,18 +1,30 @@
 import { createWarning, type Warning } from "../../../../contract/model/warning";
 import type { Reading } from "../../../probe/probe";
+import { stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { ReplicationSlot } from "./probes";
 import type { PostgresqlEngineId } from "./messages";
 
-/** Warns that the server's unlogged tables will be empty on the new primary, because they are not replicated. */
+interface ServerWithUnloggedTables {
+  readonly member: string;
+  readonly unlogged: Reading<readonly string[]>;
+}
+
+/** A switchover loses the rows of the primary's unlogged tables, which a clean restart would keep. */
+export function assessUnloggedRows(engine: PostgresqlEngineId, primary: ServerWithUnloggedTables): PartialRecoveryPlan {
+  const warnings = listUnloggedTableWarnings(engine, primary);
+  return primary.unlogged.kind === "value" ? stateEffect("known-loss", ...warnings) : { warnings };
+}
+
+/** For a failover, which is not held back for these tables: a standby cannot tell whether they had rows, and a crash empties them anyway. */
 export function listUnloggedTableWarnings(
   engine: PostgresqlEngineId,
-  { unlogged, member }: { readonly member: string; readonly unlogged: Reading<readonly string[]> },
+  { unlogged, member }: ServerWithUnloggedTables,
 ): readonly Warning[] {
   if (unlogged.kind === "value")
     return unlogged.value.length === 0
       ? []
       : [
-          createWarning(`${engine}/warning.unlogged-tables`, ["data-lost now"], {
+          createWarning(`${engine}/warning.unlogged-tables`, ["data-lost unchecked"], {
             member,
             databases: unlogged.value.join(", "),
           }),

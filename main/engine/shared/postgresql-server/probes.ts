@@ -203,12 +203,15 @@ function createWalDiskParser(engine: PostgresqlEngineId): (text: string) => WalD
 
 /**
  * SQL that lists the databases that have unlogged tables. It looks for `_init` fork files, because `pg_class` covers
- * only the current database. Those files also exist on standbys.
+ * only the current database. Those files also exist on standbys. A primary leaves out the tables that are empty, and the
+ * indexes, whose `_init` fork is not.
  */
 const unloggedDatabasesSql = String.raw`SELECT datname AS name FROM pg_database d WHERE EXISTS (
  SELECT FROM (SELECT 'base' UNION ALL
    SELECT 'pg_tblspc/' || t || '/' || v FROM pg_ls_dir('pg_tblspc', true, false) t, pg_ls_dir('pg_tblspc/' || t, true, false) v
-  ) spaces(path), pg_ls_dir(path || '/' || d.oid, true, false) file WHERE file LIKE '%\_init') ORDER BY 1`;
+  ) spaces(path), pg_ls_dir(path || '/' || d.oid, true, false) file WHERE CASE WHEN file LIKE '%\_init' THEN pg_is_in_recovery() OR
+   (pg_stat_file(path || '/' || d.oid || '/' || file, true)).size = 0 AND
+   (pg_stat_file(path || '/' || d.oid || '/' || left(file, -5), true)).size > 0 END) ORDER BY 1`;
 
 /** Parses a query result with a single `name` column, such as `[{"name":"orders"}]`. */
 export function parseNameColumn(text: string): readonly string[] {

@@ -166,7 +166,9 @@ describe("a replica that receives no WAL", () => {
     const other = replicasOf(lagging).find((one) => one !== behind) ?? "";
     const waits = { code: "patroni/warning.stop-waits", facts: { members: behind } };
     expect(switchoverAction.plan(lagging, other).warnings).toContainEqual(expect.objectContaining(waits));
-    expect(restartPostgresAction.plan(lagging, findSoleLeader(lagging)?.member ?? "").warnings).toContainEqual(waits);
+    expect(restartPostgresAction.plan(lagging, findSoleLeader(lagging)?.member ?? "").warnings).toContainEqual(
+      expect.objectContaining(waits),
+    );
     expect(codes(restartPostgresAction.plan(lagging, other).warnings)).toEqual([]);
     const healthy = buildPatroniSnapshot(recorded("healthy-with-settings"));
     expect(codes(switchoverAction.plan(healthy, replicasOf(healthy)[0] ?? "").warnings)).toEqual([
