@@ -82,6 +82,7 @@ type SharedMessageName =
   | "tolerance.hosts"
   | "warning.address-not-moved"
   | "warning.clients-not-moved"
+  | "warning.logical-slots-stay"
   | "warning.manager-kept"
   | "warning.other-managers";
 

@@ -7,7 +7,8 @@ import type { LeaderChangeOutcome } from "../../contract/model/leader-change";
 import type { Plan, RunRecord } from "../../contract/model/recovery";
 import { isStepInFlight } from "../recovery/journal/run-state";
 import type { ServiceSample } from "./measure";
-import { describeRiskToData, type RehearsalDraft } from "./plan";
+import { describeRiskToData } from "./harm";
+import type { RehearsalDraft } from "./plan";
 
 export interface EndedHalf {
   readonly run: RunRecord;

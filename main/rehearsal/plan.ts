@@ -1,8 +1,7 @@
 import { createHash } from "node:crypto";
 import { createMessage, type Message, type MessageParam } from "../../contract/i18n/message";
 import { createWarning } from "../../contract/model/warning";
-import { rankWarnings } from "../../contract/logic/plan-facts";
-import { hasTrait, isSharedMessage } from "../../contract/logic/traits";
+import { isSharedMessage } from "../../contract/logic/traits";
 import type { Cluster } from "../../contract/model/inventory";
 import type { Plan } from "../../contract/model/recovery";
 import type { RehearsalPlan } from "../../contract/model/rehearsal";
@@ -10,6 +9,7 @@ import { removeDuplicates } from "../engine/api/plan-parts";
 import { findClientAddress } from "../engine/shared/client-routing/client-address";
 import { createSnapshotConditionChecker } from "../recovery/execute/observe";
 import type { RehearsalDeps } from "./deps";
+import { listHarmObjections } from "./harm";
 import { chooseRoute, type Route } from "./route";
 import { findCriticalFinding } from "./sample";
 
@@ -27,14 +27,13 @@ export async function draftRehearsal(
   cluster: Cluster,
   target?: string,
 ): Promise<RehearsalDraft | Refusal> {
-  const { snapshot, route, fault, leaders, traits } = await deps.getEngineForCluster(cluster).open(async (engine) => {
+  const { snapshot, route, fault, leaders } = await deps.getEngineForCluster(cluster).open(async (engine) => {
     const seen = (await deps.observer.observe(engine, cluster)).snapshot;
     const observation = createSnapshotConditionChecker(engine, seen);
     return {
       snapshot: seen as unknown,
       route: chooseRoute(engine, seen, target),
       fault: findCriticalFinding(observation.describeSuccess()),
-      traits: engine.traits,
       leaders: observation.listLeaders(),
     };
   });
@@ -45,9 +44,8 @@ export async function draftRehearsal(
     return { objections: [createMessage("rehearsal/no-leader")] };
   const response = await deps.runner.plan(cluster, route.action, route.target);
   if (response.state === "refused") return response;
-  if (response.plan.risk === "R3") return { objections: describeRiskToData(response.plan) };
-  const stranded = response.plan.warnings.filter(({ code }) => hasTrait(traits, code, "cannot-follow"));
-  if (stranded.length > 0) return { objections: stranded };
+  const harms = listHarmObjections(response.plan);
+  if (harms.length > 0) return { objections: harms };
   const obstacles = removeDuplicates([
     ...route.wayBack.blockers,
     ...(await listRestartObstacles(deps, cluster, route, snapshot)),
@@ -55,13 +53,6 @@ export async function draftRehearsal(
   if (obstacles.length > 0)
     return { objections: [createMessage("rehearsal/no-way-back", { from: route.from }), ...obstacles] };
   return { plan: buildPlan(cluster, route, response.plan, findClientAddress(snapshot)), cluster, route };
-}
-
-export function describeRiskToData(plan: Plan): Message[] {
-  const grave = rankWarnings(plan).filter(({ level }) => level !== "note");
-  const effects = (plan.effects ?? []).filter(({ kind }) => kind !== "change" && kind !== "interruption");
-  const reasons = removeDuplicates([...grave, ...effects].map(({ message: { code, facts } }) => ({ code, facts })));
-  return [createMessage("rehearsal/may-lose-data"), ...reasons];
 }
 
 async function listRestartObstacles(
@@ -106,6 +97,8 @@ function adaptWarning(warning: Message, from: string): Message {
     return createWarning("rehearsal/warning.clients-not-moved", ["clients-refused during-run"], { from });
   if (isSharedMessage(warning, "warning.address-not-moved"))
     return createWarning("rehearsal/warning.address-not-moved", ["clients-refused unchecked"], warning.facts);
+  if (isSharedMessage(warning, "warning.logical-slots-stay"))
+    return createWarning("rehearsal/warning.logical-slots-wait", ["replication-stops during-run"], warning.facts);
   return warning;
 }
 

@@ -7,6 +7,7 @@ import { wasStepSent } from "../recovery/journal/run-state";
 import { RecoveryError } from "../recovery/recovery-error";
 import { describeSameState, listDifferences, type ClusterState } from "./compare";
 import type { RehearsalDeps } from "./deps";
+import { listEndedWork } from "./harm";
 import {
   describeFailedHalf,
   describeService,
@@ -159,7 +160,7 @@ async function startWayBack(rehearsal: Rehearsal, out: EndedHalf): Promise<Start
   const notBack = createMessage("rehearsal/back-refused");
   for (let shownCode = ""; !stopping.aborted; await deps.pause(retryPauseMs)) {
     deps.closing.throwIfAborted();
-    const attempt = await tryWayBack(rehearsal, out.run.handover?.to ?? "");
+    const attempt = await tryWayBack(rehearsal, out);
     if ("run" in attempt) return attempt;
     const { objections, isFinal } = attempt;
     if (isFinal || deps.clock.monotonicMs() >= untilMs) return [notBack, ...objections];
@@ -174,10 +175,11 @@ async function startWayBack(rehearsal: Rehearsal, out: EndedHalf): Promise<Start
 
 async function tryWayBack(
   rehearsal: Rehearsal,
-  successor: string,
+  out: EndedHalf,
 ): Promise<StartedHalf | { readonly objections: readonly Message[]; readonly isFinal: boolean }> {
   const { deps, draft, stopping } = rehearsal;
   const { action, from, to } = draft.route;
+  const successor = out.run.handover?.to ?? "";
   const readOnly = deps.runner.explainReadOnly(draft.cluster.clusterId);
   if (readOnly !== null) return { objections: [readOnly], isFinal: true };
   try {
@@ -186,6 +188,9 @@ async function tryWayBack(
     const { plan } = response;
     const changes = listUnapprovedChanges(draft, deps.findCluster(plan.clusterId) ?? draft.cluster, plan);
     if (changes.length > 0 || stopping.aborted) return { objections: changes, isFinal: changes.length > 0 };
+    // If clients cannot use the new leader, ending their outage comes first.
+    const work = hasPassed(out) ? listEndedWork(plan) : [];
+    if (work.length > 0) return { objections: work, isFinal: false };
     return await startHalf(rehearsal, "back", plan, plan.confirmation.kind === "type" ? plan.confirmation.text : "");
   } catch (error) {
     if (!(error instanceof RecoveryError) || error.kind !== "refused") throw error;

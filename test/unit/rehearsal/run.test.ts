@@ -1,6 +1,7 @@
 // The real runner and rehearsal on a model of two servers, for the moments that no lab can hit on demand.
 import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it, vi } from "vitest";
+import { createWarning } from "../../../contract/model/warning";
 import { createMessage } from "../../../contract/i18n/message";
 import { listJournalledLeaderChanges } from "../../../contract/logic/leader-changes";
 import { findPlannedOperationCausingOutage } from "../../../contract/model/history/period";
@@ -25,6 +26,7 @@ function createModel() {
     timeout: "1",
     readOnly: null,
     obstacles: [],
+    warnings: [],
     onMove() {},
   };
   const listMembers = ({ leader }) =>
@@ -43,7 +45,7 @@ function createModel() {
     blockers: ({ leader, isBackBlocked }) => (leader === "b" && isBackBlocked ? [createMessage("fake/not-yet")] : []),
     targets: ({ leader }) => [{ target: leader === "a" ? "b" : "a", blockers: [], replacedLeader: leader }],
     assessWayBack: ({ obstacles }) => ({ blockers: obstacles }),
-    plan: ({ leader, losesData }, target) => ({
+    plan: ({ leader, losesData, warnings }, target) => ({
       steps: [
         {
           title: createMessage("fake/move", { from: leader, to: target }),
@@ -57,7 +59,7 @@ function createModel() {
         },
       ],
       effects: losesData === target ? [{ kind: "possible-loss", message: createMessage("fake/loss") }] : [],
-      warnings: [],
+      warnings,
       assumptions: [leads(leader)],
       goal: [leads(target)],
     }),
@@ -180,6 +182,21 @@ describe("a rehearsal", () => {
     await expect(app.approve(plan)).rejects.toThrow("fake/excluded");
     expect(listCodes((await app.plan()).objections)).toEqual(["rehearsal/no-way-back", "fake/excluded"]);
     expect(sent).toEqual([]);
+  });
+
+  it.each([
+    ["data-lost now", "may-lose-data"],
+    ["data-lost unchecked", "may-lose-data"],
+    ["replication-stops now", "would-harm"],
+    ["work-ended now", "would-harm"],
+    ["some-clients-refused now", "would-harm"],
+    ["start-fails now", "would-harm"],
+  ])("is refused for any warning that declares %s", async (consequence, refusal) => {
+    const { app, world } = createModel();
+    world.warnings = [createWarning("fake/pause", ["clients-refused during-run"])];
+    expect((await app.plan()).objections).toBeUndefined();
+    world.warnings.push(createWarning("fake/harm", [consequence]));
+    expect(listCodes((await app.plan()).objections)).toEqual([`rehearsal/${refusal}`, "fake/harm"]);
   });
 
   it("is refused if its first half may lose data", async () => {
