@@ -142,8 +142,6 @@ export type Trait =
   | TableTrait
   | ColumnTrait
   | ClaimTrait
-  /** On a warning of a leader change: some server could not replicate from the successor. No rehearsal accepts that. */
-  | "cannot-follow"
   /** A tolerance that counts the leader with its successors, and falls to zero without a sole leader. */
   | "leadership"
   /** On an engine's title: its clusters keep no copies of their users' data. */

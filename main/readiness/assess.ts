@@ -11,7 +11,8 @@ import { answerOldLeader, answerReboot } from "./answers/boot";
 import { answerClients } from "./answers/clients";
 import { answerCopies, answerSettings } from "./answers/comparisons";
 import { answerHostLoss, type DomainPrediction } from "./answers/host-loss";
-import type { FoundRisk, Verdict } from "./answers/parts";
+import { heedFindings, type Verdicts } from "./answers/findings";
+import type { FoundRisk } from "./answers/parts";
 import { answerRecovery, findFailoverFix } from "./answers/recovery";
 import { answerRehearsal } from "./answers/rehearsal";
 import type { ReadinessFacts } from "./facts";
@@ -31,7 +32,7 @@ export function assessReadiness(collected: ReadinessFacts): AssessedReadiness {
     domain,
     loss: predictLoss(scene, facts, new Set(domain.nodes)),
   }));
-  const verdicts = mergeUnreadRisks(answerQuestions(facts, predictions, failoverFix), facts);
+  const verdicts = mergeUnreadRisks(heedFindings(facts, answerQuestions(facts, predictions, failoverFix)), facts);
   const answers = readinessQuestions.map((question) => {
     const { answer, summary, details = [], evidence = [], atMs = facts.assessment.takenAt } = verdicts[question];
     return { question, answer, summary, details: [...details], atMs, evidence: [...evidence] };
@@ -49,8 +50,6 @@ export function assessReadiness(collected: ReadinessFacts): AssessedReadiness {
     isFailoverBlocked: failoverFix !== null,
   };
 }
-
-type Verdicts = Readonly<Record<ReadinessQuestion, Verdict>>;
 
 function answerQuestions(
   facts: ReadinessFacts,

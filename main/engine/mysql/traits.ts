@@ -1,7 +1,6 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("mysql", {
-  "cannot-follow": ["mysql/warning.newer-version"],
   "split-brain": ["mysql/TwoPrimaries", "mysql/ClusterSplit", "mysql/WriterOutsideCluster"],
   "run-effect": ["mysql/ReceiverStopped", "mysql/ApplierStopped", "mysql/ReplicaDetached", "mysql/ReplicaLagging"],
   peer: ["mysql/role.synced"],

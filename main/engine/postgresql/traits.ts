@@ -1,11 +1,6 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("postgresql", {
-  "cannot-follow": [
-    "postgresql/successor.refuses-standbys",
-    "postgresql/warning.cannot-follow",
-    "postgresql/warning.limit-higher",
-  ],
   "split-brain": ["postgresql/TwoPrimaries"],
   "run-effect": [
     "postgresql/RepmgrRecordsWrong",

@@ -62,6 +62,7 @@ function listFaults(facts: ReadinessFacts): readonly FoundRisk[] {
   const { cluster } = facts;
   return listBackupFindings(facts).map((finding) => ({
     identity: [finding.code, finding.subject],
+    findings: [finding],
     level: "watch",
     problem: createMessage("readiness/risk.backup-faulty", { source: finding.facts["name"] ?? "" }),
     reasons: [describeFinding(facts, finding)],

@@ -1,5 +1,6 @@
 // The two questions about a reboot: do the servers come back, and does a replaced primary stay down?
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { doesHarm } from "../../../contract/logic/consequences";
 import { removeDuplicates } from "../../../contract/logic/lists";
 import { describeLeadership } from "../../../contract/logic/statements/leadership";
 import { findOffer, hasRoleTrait } from "../../../contract/logic/traits";
@@ -21,16 +22,6 @@ import {
   type FoundRisk,
   type Verdict,
 } from "./parts";
-
-/** The blockers of a start that would also make the service manager's own start fail. */
-const failedStartCodes: readonly string[] = [
-  "control/configuration-invalid",
-  "control/start-needs.program",
-  "control/start-needs.directory",
-  "control/start-needs.file",
-  "control/start-needs.account",
-  "control/next-start.needs-empty",
-];
 
 function listConditions({ conditions }: ServerBoot): readonly BootCondition[] {
   return conditions.flatMap((one) => (one.problem === undefined ? one.value : []));
@@ -92,7 +83,7 @@ function buildBootRisk(facts: ReadinessFacts, staying: readonly ServerBoot[]): F
 function listFailedStartRisks({ cluster, plans }: ReadinessFacts): readonly FoundRisk[] {
   if (plans.problem !== undefined) return [];
   const blockers = plans.value.preflight.recoveries.flatMap(({ checks }) => checks.flatMap((one) => one.blockers));
-  const reasons = removeDuplicates(blockers.filter(({ code }) => failedStartCodes.includes(code)));
+  const reasons = removeDuplicates(blockers.filter((one) => doesHarm(one, "on-restart")));
   if (reasons.length === 0) return [];
   // The same work clears the blockers of the recoveries.
   const fix = createFix(cluster, createMessage("readiness/fix.unblock", { name: cluster.name }));

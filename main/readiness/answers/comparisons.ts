@@ -57,6 +57,7 @@ function findDifferences(facts: ReadinessFacts): Verdict | null {
   if (findings.length === 0) return null;
   const risk: FoundRisk = {
     identity: findings.map(({ subject }) => subject),
+    findings,
     level: "critical",
     problem: createMessage("readiness/risk.data-differs"),
     reasons: findings.map((one) => describeFinding(facts, one)),

@@ -1,5 +1,7 @@
 // What the answers to the questions are built from.
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { DeclaredHarm } from "../../../contract/logic/consequences";
+import type { Harm } from "../../../contract/model/consequence";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { isSharedMessage } from "../../../contract/logic/traits";
 import type { Finding } from "../../../contract/model/health";
@@ -48,6 +50,19 @@ export function createFix({ clusterId }: Cluster, title: Message, rest: Partial<
     opens: null,
     ...rest,
   };
+}
+
+export function describeHarm({ harm, occasion }: DeclaredHarm): Message {
+  if (occasion === "now") return createMessage(`readiness/risk.${harm}`);
+  // A selector of a message cannot contain a hyphen.
+  return createMessage("readiness/risk.harm", {
+    harm: `readiness/harm.${harm}`,
+    occasion: occasion.replaceAll("-", "_"),
+  });
+}
+
+export function createHarmFix(cluster: Cluster, harm: Harm, rest: Partial<ReadinessFix> = {}): ReadinessFix {
+  return createFix(cluster, createMessage(`readiness/fix.${harm}`, { name: cluster.name }), rest);
 }
 
 export function createPlanFix(

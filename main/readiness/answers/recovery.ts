@@ -1,31 +1,24 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { leadsTo } from "../../../contract/logic/consequences";
 import { groupBy, removeDuplicates } from "../../../contract/logic/lists";
-import { hasRecoveryTrait, hasTrait } from "../../../contract/logic/traits";
+import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { groupPreflightBlockers, type RecoveryActionPreflightResult } from "../../../contract/model/preflight";
 import type { ReadinessFix } from "../../../contract/model/readiness";
 import type { RecoveryTrait } from "../../../contract/model/traits";
 import type { ReadinessFacts } from "../facts";
-import {
-  createFix,
-  describeFinding,
-  formatCommand,
-  hasManualFailover,
-  leaveUnanswered,
-  type FoundRisk,
-  type Verdict,
-} from "./parts";
+import { createFix, formatCommand, hasManualFailover, leaveUnanswered, type FoundRisk, type Verdict } from "./parts";
+import { listHarmfulWarnings, listHarmRisks, listUncheckedParts, type HarmfulWarning } from "./plan-harms";
 
 /** The recoveries that restore a service. Dry runs of all others would take several times as long. */
 export const checkedRecoveryTraits: readonly RecoveryTrait[] = ["failover", "switchover", "start"];
-
-/** The other findings about successors are in the answers on host loss and on settings. */
-const dataLossFindingCodes: readonly string[] = ["safety/SuccessorLacksData", "safety/WritesMayBeSkipped"];
 
 interface Blocker {
   readonly action: string;
   readonly isFailover: boolean;
   readonly message: Message;
+  /** Empty if the recovery is blocked for every target. */
+  readonly onlyFor: readonly string[];
 }
 
 /** Would the cluster's recoveries work with this login? */
@@ -34,34 +27,39 @@ export function answerRecovery(facts: ReadinessFacts): Verdict {
   const unchecked = createMessage("readiness/risk.recovery-unchecked");
   if (plans.problem !== undefined) return leaveUnanswered(cluster, unchecked, [plans.problem]);
   const { problems, takenAt } = plans.value.preflight;
-  const recoveries = plans.value.preflight.recoveries.map((one) => blockIfStranding(facts, one));
-  const working = recoveries.filter(({ status }) => status === "would-work");
+  const recoveries = plans.value.preflight.recoveries.map((one) => omitFaultyTargets(facts, one));
+  const harmful = recoveries.flatMap((one) => listHarmfulWarnings(facts, one));
+  const working = recoveries.filter(
+    (one) => one.status === "would-work" && listHarmfulWarnings(facts, one).length === 0,
+  );
   const blocked = listBlockerRisks(facts, listBlockers(facts, recoveries));
-  const risks = [...blocked, ...listDataLossRisks(facts)];
   const details = [
     ...working.map(({ action }) => createMessage("readiness/recovery.works", { action })),
     createMessage("readiness/recovery.method", { command: formatCommand("doctor", cluster.name) }),
+    ...listUncheckedParts(working),
   ];
-  if (risks.length > 0)
-    return { answer: "no", summary: summarizeRisks(blocked), details: [...problems, ...details], atMs: takenAt, risks };
+  const summary = summarizeFaults(blocked, harmful);
+  if (summary !== null) {
+    const risks = [...blocked, ...listHarmRisks(facts, harmful)];
+    return { answer: "no", summary, details: [...problems, ...details], atMs: takenAt, risks };
+  }
   if (problems.length > 0) return leaveUnanswered(cluster, unchecked, problems);
   if (working.length === 0)
     return leaveUnanswered(cluster, unchecked, removeDuplicates(recoveries.flatMap((one) => one.reasons)));
   return { answer: "yes", summary: createMessage("readiness/short.yes"), details, atMs: takenAt };
 }
 
-/** A switchover that leaves a server unable to follow is allowed with a warning, but it would not end well. */
-function blockIfStranding(
-  { assessment }: ReadinessFacts,
+/** A failover needs only one successor. While it has one, a replica that is out of service does not count against it. */
+function omitFaultyTargets(
+  facts: ReadinessFacts,
   result: RecoveryActionPreflightResult,
 ): RecoveryActionPreflightResult {
-  const offer = assessment.recoveries.find(({ action }) => action === result.action);
-  if (offer === undefined || !hasRecoveryTrait(offer, "switchover") || result.status !== "would-work") return result;
-  const checks = result.checks.map((check) => ({
-    ...check,
-    blockers: check.warnings.filter(({ code }) => hasTrait(assessment.traits, code, "cannot-follow")),
-  }));
-  return checks.some(({ blockers }) => blockers.length > 0) ? { ...result, status: "partly", checks } : result;
+  if (result.status !== "partly" || result.reasons.length > 0 || !isFailover(facts, result.action)) return result;
+  const faulty = facts.assessment.findings
+    .filter((one) => leadsTo(one, "replication-stops now"))
+    .flatMap(({ subject }) => (subject.kind === "member" ? subject.member : []));
+  const checks = result.checks.filter(({ target, blockers }) => blockers.length === 0 || !faulty.includes(target));
+  return { ...result, checks, status: checks.some(({ blockers }) => blockers.length > 0) ? "partly" : "would-work" };
 }
 
 /** Returns the fix for the first blocker if a dry run has shown that no failover would work, and otherwise null. */
@@ -84,10 +82,11 @@ function listBlockers(facts: ReadinessFacts, recoveries: readonly RecoveryAction
   return recoveries
     .filter(({ status }) => status === "blocked" || status === "partly")
     .flatMap((recovery) =>
-      groupPreflightBlockers(recovery).map(({ blocker }) => ({
+      groupPreflightBlockers(recovery).map(({ blocker, targets }) => ({
         action: recovery.action,
         isFailover: recovery.status === "blocked" && isFailover(facts, recovery.action),
         message: blocker,
+        onlyFor: recovery.status === "partly" ? targets : [],
       })),
     );
 }
@@ -102,7 +101,7 @@ function listBlockerRisks(facts: ReadinessFacts, blockers: readonly Blocker[]): 
       const actions = [...new Set(group.map(({ action }) => action))];
       const messages = removeDuplicates(group.map(({ message }) => message));
       const needsSudo = getSudoers(group[0].message) !== null;
-      const affected = actions.map((action) => createMessage("readiness/recovery.blocked", { action }));
+      const affected = actions.map((action) => describeBlocked(action, group));
       return {
         identity: needsSudo ? "sudo" : [...new Set(messages.map(({ code }) => code))].sort(),
         level: group.some((one) => one.isFailover) && hasManualFailover(facts) ? "critical" : "watch",
@@ -112,6 +111,12 @@ function listBlockerRisks(facts: ReadinessFacts, blockers: readonly Blocker[]): 
       };
     })
     .sort((one, other) => Number(other.level === "critical") - Number(one.level === "critical"));
+}
+
+function describeBlocked(action: string, blockers: readonly Blocker[]): Message {
+  const targets = new Set(blockers.filter((one) => one.action === action).flatMap(({ onlyFor }) => onlyFor));
+  if (targets.size === 0) return createMessage("readiness/recovery.blocked", { action });
+  return createMessage("readiness/recovery.blocked-for", { action, targets: formatNameList([...targets]) });
 }
 
 function createSudoFix({ cluster }: ReadinessFacts, messages: readonly Message[]): ReadinessFix {
@@ -129,22 +134,8 @@ function createUnblockFix({ cluster }: ReadinessFacts): ReadinessFix {
   return createFix(cluster, createMessage("readiness/fix.unblock", { name: cluster.name }));
 }
 
-function listDataLossRisks(facts: ReadinessFacts): readonly FoundRisk[] {
-  const { cluster, assessment } = facts;
-  const findings = assessment.findings.filter(({ code }) => dataLossFindingCodes.includes(code));
-  return groupBy(findings, ({ code }) => code).map((group) => ({
-    identity: [group[0].code, removeDuplicates(group.map(({ facts: { shortfall } }) => shortfall))],
-    level: "watch",
-    problem: createMessage("readiness/risk.loses-data"),
-    reasons: removeDuplicates(group.map((one) => describeFinding(facts, one))),
-    fix: createFix(cluster, createMessage("readiness/fix.replicate", { name: cluster.name }), {
-      advice: [describeFinding(facts, group[0], "remedy")],
-    }),
-  }));
-}
-
-function summarizeRisks([worst]: readonly FoundRisk[]): Message {
-  if (worst === undefined) return createMessage("readiness/short.loses-data");
+function summarizeFaults([worst]: readonly FoundRisk[], [harmful]: readonly HarmfulWarning[]): Message | null {
+  if (worst === undefined) return harmful === undefined ? null : createMessage(`readiness/short.${harmful.harm}`);
   if (worst.identity === "sudo") return createMessage("readiness/short.no-sudo");
   return createMessage(worst.level === "critical" ? "readiness/short.no-failover" : "readiness/short.blocked");
 }

@@ -1,11 +1,12 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { assessRunLoss, describeLoss } from "../../../contract/logic/data-loss";
 import { listJournalledLeaderChanges } from "../../../contract/logic/leader-changes";
 import { findOffer } from "../../../contract/logic/traits";
 import type { LeaderChange } from "../../../contract/model/leader-change";
 import type { ReadinessFacts } from "../facts";
 import { createRehearsalFix, markNotApplicable, maxProofAgeMs, type FoundRisk, type Verdict } from "./parts";
 
-/** When did the leader last change under Evenkeel, and how long did it take? Real switchovers and failovers count. */
+/** When did the leader last change under Evenkeel, and how long did it take? Real switchovers and failovers count if they lost nothing. */
 export function answerRehearsal({ cluster, assessment, runs, nowMs }: ReadinessFacts): Verdict {
   const [last] = listJournalledLeaderChanges(runs);
   const createRisk = (problem: Message, reasons: readonly Message[] = []): readonly FoundRisk[] => [
@@ -26,9 +27,19 @@ export function answerRehearsal({ cluster, assessment, runs, nowMs }: ReadinessF
     return { answer: "unknown", summary: createMessage("readiness/short.unfinished"), atMs: last.startedAt, risks };
   }
   const found = { details: describeChange(last), atMs: last.startedAt };
-  if (last.outcome !== "done") {
+  // The note of a switchover or failover that is done says what it left undone.
+  if (last.outcome !== "done" || (last.kind !== "rehearsal" && last.notes.length > 0)) {
     const risks = createRisk(createMessage("readiness/risk.rehearsal-failed", { kind: last.kind }), last.notes);
     return { ...found, answer: "no", summary: createMessage("readiness/short.failed"), risks };
+  }
+  const loss = runs
+    .filter(({ runId }) => last.runIds.includes(runId))
+    .map((run) => assessRunLoss(run))
+    .find(({ answer }) => answer !== "none");
+  if (loss !== undefined) {
+    const risks = createRisk(createMessage("readiness/risk.change-lost-data"), describeLoss(loss));
+    const summary = createMessage("readiness/short.lost-data", { loss: loss.answer });
+    return { ...found, answer: loss.answer === "lost" ? "no" : "unknown", summary, risks };
   }
   if (nowMs - last.startedAt <= maxProofAgeMs) return { ...found, answer: "yes", summary: null };
   return {

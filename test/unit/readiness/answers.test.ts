@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
+import { blockEveryStart, createWarning } from "../../../contract/model/warning";
 import { addExampleBackups } from "../../../tools/gallery/example-backups";
 import { ask, assess, dayMs, nowMs } from "./facts";
 
@@ -39,11 +40,16 @@ describe("recoveries", () => {
   });
 
   it("does not say that a switchover would work if the old primary could not follow", () => {
-    const warnings = [createMessage("postgresql/successor.refuses-standbys", { member: "pg-2", members: "pg-1" })];
+    const warnings = [
+      createWarning("postgresql/successor.refuses-standbys", ["replication-stops now"], {
+        member: "pg-2",
+        members: "pg-1",
+      }),
+    ];
     const checks = [{ target: "pg-2", scenario: null, blockers: [], warnings }];
     const recoveries = [{ action: "postgresql/switchover", status: "would-work", checks, reasons: [] }];
     const change = withPlans(({ preflight }) => ({ preflight: { ...preflight, recoveries } }));
-    expect(ask("recovery", postgresql, change).said).toBe("no: Blocked");
+    expect(ask("recovery", postgresql, change).said).toBe("no: Replication stops");
   });
 
   it("names a tool that may fail over without the operator", () => {
@@ -65,7 +71,9 @@ describe("recoveries", () => {
 
   it("says that a server with a broken configuration would not come back", () => {
     const broken = createMessage("control/configuration-invalid", { member: "pg-2", problem: "line 3" });
-    expect(ask("reboot", postgresql, block(/start-standby/, broken)).said).toBe("no: Start would fail");
+    expect(ask("reboot", postgresql, block(/start-standby/, blockEveryStart(broken))).said).toBe(
+      "no: Start would fail",
+    );
   });
 
   it("answers what it can during a recovery", () => {
@@ -111,6 +119,13 @@ describe("clients and rehearsals", () => {
     expect(askWith("rehearsal", run(2), run(1, { state: "running", endedAt: null })).said).toBe(
       "unknown: Not finished",
     );
+  });
+
+  it("does not count a failover that lost writes, or may have", () => {
+    const failover = (kind) =>
+      run(1, { traits: ["failover"], effects: [{ kind, message: createMessage("recovery/loss.unknown") }] });
+    expect(askWith("rehearsal", failover("known-loss")).said).toBe("no: Lost data");
+    expect(askWith("rehearsal", failover("unreplicated-writes")).said).toBe("unknown: Loss not known");
   });
 
   it("asks for no rehearsal without a second server", () => {
