@@ -21,6 +21,7 @@ import { createMessage } from "../../contract/i18n/message";
 import type { ConfirmedOrSuspectedProblem, HealthRule } from "../engine/api/rules";
 import type { Engine } from "../engine/api/engine";
 import type { EngineMember, MemberProbeResults, SettingFields } from "../engine/api/member";
+import { lookUpConsequences } from "../engine/api/consequences";
 import { addRoleTraits } from "../engine/api/traits";
 import type { Probes } from "../probe/probe";
 import { quoteShellArgs } from "../ssh/quote";
@@ -152,9 +153,9 @@ export function buildAssessment<
   const found = explained.map((finding) => ({
     ...addClusterName(finding, cluster),
     traits: traits[finding.code] ?? [],
-    consequences: finding.consequences ?? [
-      ...(engine.consequences[finding.code] ?? host.consequences[finding.code] ?? []),
-    ],
+    consequences:
+      finding.consequences ??
+      lookUpConsequences((finding.code in host.consequences ? host : engine).consequences, finding),
     firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
   }));
   const { open, accepted } = separateAccepted(found, input.acceptedWarnings ?? []);

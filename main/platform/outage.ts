@@ -5,7 +5,7 @@ import { getMostSevereLevel } from "../../contract/logic/level";
 import { findPlannedStop, plannedStopCode } from "../../contract/logic/platform";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Finding } from "../../contract/model/health";
-import { commonConsequences } from "../engine/api/consequences";
+import { commonConsequences, lookUpConsequences } from "../engine/api/consequences";
 import { hostUnreachableCode } from "../../contract/model/host-codes";
 
 export function listStoppedMembers({ members }: Assessment): readonly string[] {
@@ -80,7 +80,7 @@ export function addOutageCause(assessment: Assessment, { required, dependentName
   const isCertain = fault.level === "critical" || listStoppedMembers(assessment).length === assessment.members.length;
   const cause: Finding = {
     code,
-    consequences: [...(commonConsequences[code] ?? [])],
+    consequences: lookUpConsequences(commonConsequences, { code, level: "critical" }),
     kind: "other",
     ...(isCertain ? { level: "critical" } : { level: "unknown", mayBeCritical: true }),
     ...(fault.isCorroborated && { isCorroborated: true }),

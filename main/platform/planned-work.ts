@@ -6,13 +6,13 @@ import { formatNameList } from "../../contract/logic/verdicts";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Finding } from "../../contract/model/health";
 import type { PlannedStop, PlatformRun } from "../../contract/model/platform";
-import { commonConsequences } from "../engine/api/consequences";
+import { commonConsequences, lookUpConsequences } from "../engine/api/consequences";
 import { findServiceFault } from "./outage";
 import { isDowntimePlanned } from "./planned-stops";
 
 function buildFinding(code: Finding["code"], facts: Finding["facts"], firstSeenAt: number): Finding {
   const subject = { kind: "cluster" } as const;
-  const consequences = [...(commonConsequences[code] ?? [])];
+  const consequences = lookUpConsequences(commonConsequences, { code, level: "watch" });
   return {
     code,
     consequences,

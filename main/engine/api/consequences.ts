@@ -1,5 +1,6 @@
 import type { MessageCode } from "../../../contract/i18n/message";
 import type { Consequence } from "../../../contract/model/consequence";
+import type { Finding } from "../../../contract/model/health";
 import type sharedMessages from "../shared/messages.en.json";
 
 /** Selects `etcd/NoLeader` from `etcd/NoLeader.remedy`. Every finding has a remedy, and a capitalised name without a dot. */
@@ -12,10 +13,15 @@ type FindingOf<Code> = Code extends `${string}.${string}.remedy`
     : never;
 type NameOf<Code extends string> = Code extends `${string}/${infer Name}` ? Name : Code;
 
-/** What each finding among these message codes leads to. An empty list declares that it does no harm of its own. */
-export type FindingConsequences<Code> = Readonly<Record<FindingOf<Code>, readonly Consequence[]>>;
+/** The second form is for a rule that raises its level when the harm sets in, or when the server is the leader. */
+type Declaration =
+  | readonly Consequence[]
+  | { readonly usually: readonly Consequence[]; readonly ifCritical: readonly Consequence[] };
 
-export type ConsequenceTable = Readonly<Record<string, readonly Consequence[]>>;
+/** What each finding among these message codes leads to. An empty list declares that it does no harm of its own. */
+export type FindingConsequences<Code> = Readonly<Record<FindingOf<Code>, Declaration>>;
+
+export type ConsequenceTable = Readonly<Record<string, Declaration>>;
 
 const serverConsequences: FindingConsequences<keyof typeof sharedMessages> = { VersionsDiffer: [] };
 
@@ -79,4 +85,13 @@ export function declareConsequences(
     .flatMap((table) => Object.entries(table))
     .map(([name, consequences]) => [`${engine}/${name}`, consequences] as const);
   return { ...commonConsequences, ...Object.fromEntries(prefixed), ...own };
+}
+
+export function lookUpConsequences(
+  table: ConsequenceTable,
+  { code, level, mayBeCritical }: Pick<Finding, "code" | "level" | "mayBeCritical">,
+): Consequence[] {
+  const declared = table[code] ?? [];
+  if (!("usually" in declared)) return [...declared];
+  return [...(level === "critical" || mayBeCritical === true ? declared.ifCritical : declared.usually)];
 }

@@ -3,10 +3,13 @@ import { addressCheckConsequences } from "../shared/advertised-addresses/consequ
 import type messages from "./messages.en.json";
 
 const own: FindingConsequences<keyof typeof messages> = {
-  "cassandra/AdvertisesLoopback": ["some-clients-refused on-failure"],
+  "cassandra/AdvertisesLoopback": { usually: ["some-clients-refused eventually"], ifCritical: ["clients-refused now"] },
   "cassandra/ClientPortClosed": [],
   "cassandra/CompactionsBehind": [],
-  "cassandra/DataCentreUnknown": ["some-clients-refused now"],
+  "cassandra/DataCentreUnknown": {
+    usually: ["some-clients-refused eventually"],
+    ifCritical: ["some-clients-refused now"],
+  },
   "cassandra/DiskGuardrailReached": ["some-clients-refused now"],
   "cassandra/GossipStopped": ["replication-stops now"],
   "cassandra/HeapFull": ["some-clients-refused eventually"],

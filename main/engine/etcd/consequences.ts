@@ -14,7 +14,7 @@ const own: FindingConsequences<keyof typeof messages> = {
   "etcd/Fragmented": [],
   "etcd/FsyncSlow": [],
   "etcd/KeepsRestarting": ["start-fails now"],
-  "etcd/KeysDiffer": ["data-lost now"],
+  "etcd/KeysDiffer": { usually: ["data-lost unchecked"], ifCritical: ["data-lost now"] },
   "etcd/LeaderChanging": [],
   "etcd/LeaderViewsDiffer": [],
   "etcd/MemberBehind": [],

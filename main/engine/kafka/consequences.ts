@@ -3,7 +3,7 @@ import { addressCheckConsequences } from "../shared/advertised-addresses/consequ
 import type messages from "./messages.en.json";
 
 const own: FindingConsequences<keyof typeof messages> = {
-  "kafka/AdvertisesLoopback": ["some-clients-refused now"],
+  "kafka/AdvertisesLoopback": { usually: ["some-clients-refused now"], ifCritical: ["clients-refused now"] },
   "kafka/BrokerEmpty": [],
   "kafka/BrokerFenced": ["replication-stops now"],
   "kafka/BrokersShareAddress": ["some-clients-refused now"],
@@ -47,7 +47,7 @@ const own: FindingConsequences<keyof typeof messages> = {
   "kafka/TransactionHangs": ["some-clients-refused now"],
   "kafka/UncleanElectionAllowed": ["data-lost on-failure"],
   "kafka/UpgradeNotFinalized": [],
-  "kafka/WritesStalled": ["some-clients-refused now"],
+  "kafka/WritesStalled": { usually: ["replication-stops now"], ifCritical: ["some-clients-refused now"] },
 };
 
 export const consequences = declareConsequences("kafka", own, addressCheckConsequences);

@@ -34,7 +34,7 @@ const own: FindingConsequences<keyof typeof messages> = {
   "patroni/StoreNotSeen": ["clients-refused eventually"],
   "patroni/StoreUnwell": [],
   "patroni/SwitchoverScheduled": [],
-  "patroni/SynchronousMissing": ["data-lost on-failure"],
+  "patroni/SynchronousMissing": { usually: ["data-lost on-failure"], ifCritical: ["clients-refused now"] },
   "patroni/SynchronousTooFew": [],
   "patroni/SystemIdentifierDiffers": ["replication-stops now"],
   "patroni/TimelineBehind": ["replication-stops now"],

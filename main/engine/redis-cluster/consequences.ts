@@ -26,9 +26,22 @@ const own: FindingConsequences<keyof typeof messages> = {
   "redis-cluster/VotesOnOneHost": ["clients-refused on-failure"],
 };
 
+/** A master that refuses writes stops only its own slots. */
+const ofOneShard: Partial<typeof redisServerConsequences> = {
+  MemoryNearLimit: { usually: ["some-clients-refused eventually"], ifCritical: ["some-clients-refused now"] },
+  PersistenceFails: {
+    usually: ["data-lost on-restart"],
+    ifCritical: ["some-clients-refused now", "data-lost on-restart"],
+  },
+  ScriptRuns: { usually: ["replication-stops now"], ifCritical: ["some-clients-refused now"] },
+  WritesPaused: ["some-clients-refused now"],
+  WritesRefused: ["some-clients-refused now"],
+};
+
 export const consequences = declareConsequences(
   "redis-cluster",
   own,
   addressCheckConsequences,
   redisServerConsequences,
+  ofOneShard,
 );

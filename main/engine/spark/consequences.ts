@@ -26,7 +26,7 @@ const own: FindingConsequences<keyof typeof messages> = {
   "spark/NoActiveMaster": ["clients-refused now"],
   "spark/NoResourceManager": ["clients-refused now"],
   "spark/NoWorker": ["clients-refused now"],
-  "spark/NoZooKeeper": ["clients-refused eventually"],
+  "spark/NoZooKeeper": { usually: ["clients-refused eventually"], ifCritical: ["clients-refused now"] },
   "spark/RecoveryNotConfigured": ["work-ended on-restart"],
   "spark/StageNotAdvancing": [],
   "spark/StageSkewed": [],

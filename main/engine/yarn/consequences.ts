@@ -17,7 +17,7 @@ const own: FindingConsequences<keyof typeof messages> = {
   "yarn/NodeManagerUnhealthy": ["work-ended eventually"],
   "yarn/QueueFull": [],
   "yarn/QueueStarved": [],
-  "yarn/QueuesRejectApplications": ["some-clients-refused now"],
+  "yarn/QueuesRejectApplications": { usually: ["some-clients-refused now"], ifCritical: ["clients-refused now"] },
   "yarn/ResourceManagerStopped": [],
   "yarn/TwoActiveResourceManagers": ["work-ended eventually"],
   "yarn/WritesStalled": ["clients-refused now"],

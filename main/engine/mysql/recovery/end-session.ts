@@ -1,5 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { type PartialRecoveryPlan, stateEffect } from "../../api/plan-parts";
+import { toWarnings } from "../../../../contract/model/warning";
+import { type PartialRecoveryPlan } from "../../api/plan-parts";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { type MysqlSnapshot, type RunningServer, listRunningServers } from "../snapshot";
 import { describeBackupLock, formatSessions, listBackupSessions, listBlockingSessions } from "../locks";
@@ -40,8 +41,8 @@ export const endSession = defineMemberAction({
     return {
       steps: [step],
       goal,
-      ...stateEffect(
-        "interruption",
+      warnings: toWarnings(
+        ["work-ended now"],
         createMessage("mysql/warning.ends-session", { member, sessions: formatSessions([holder]) }),
       ),
     };
@@ -67,8 +68,8 @@ export function planEndBackup(server: RunningServer): PartialRecoveryPlan {
   );
   return {
     steps: [step],
-    ...stateEffect(
-      "interruption",
+    warnings: toWarnings(
+      ["work-ended now"],
       createMessage(kills.length > 0 ? "mysql/warning.ends-backup" : "mysql/warning.ends-all-sessions", { member }),
     ),
   };

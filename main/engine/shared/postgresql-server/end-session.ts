@@ -1,6 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { createWarning } from "../../../../contract/model/warning";
 import type { PostgresLogin, Reading } from "../../../probe/probe";
-import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import type { Condition, RecoveryAction, Step } from "../../api/recovery";
 import type { ProcessConditionParams } from "../plans/conditions";
 import { type LockQueue, transactionStartSql } from "./lock-queues";
@@ -69,7 +70,7 @@ export function createEndSessionAction<S, M extends ServerWithLocks>(
       };
       return mergePartialRecoveryPlans(
         { steps: [step], goal: step.postconditions },
-        stateEffect("interruption", createMessage(`${engine}/warning.ends-session`, { pid, session })),
+        { warnings: [createWarning(`${engine}/warning.ends-session`, ["work-ended now"], { pid, session })] },
       );
     },
   };
