@@ -163,7 +163,14 @@ async function runFirst(scene: Scene, choices: readonly Advice[]): Promise<RunRe
       scene.note(`${action} ${target} is refused: ${JSON.stringify(answer.objections)}`);
       continue;
     }
-    const run = await evenkeel.ended(await evenkeel.approve(answer));
+    const runId = await evenkeel.approve(answer).catch((error: unknown) => {
+      // The cluster can change between the plan and its approval. Any other error breaks off the round.
+      if (!String(error).includes("recovery:approve: refused")) throw error;
+      scene.note(String(error));
+      return null;
+    });
+    if (runId === null) continue;
+    const run = await evenkeel.ended(runId);
     scene.note(`${describeRun(run)}; warnings: ${answer.plan.warnings.map(({ code }) => code).join(", ")}`);
     if (run.state === "refused") continue;
     scene.quote(...quotePlan(answer.plan), quoteVerdict(run));
