@@ -1,7 +1,8 @@
 // Turns Evenkeel's answers into claims about harm, as a user would understand them.
-import type { DataLoss } from "../../../contract/logic/data-loss";
-import { assessPlanLoss } from "../../../contract/logic/data-loss";
+import { leadsTo } from "../../../contract/logic/consequences";
+import { assessPlanLoss, type DataLoss } from "../../../contract/logic/data-loss";
 import { listPlanFacts } from "../../../contract/logic/plan-facts";
+import type { Consequence } from "../../../contract/model/consequence";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { ClusterLoss, ClusterReadiness, ReadinessQuestion } from "../../../contract/model/readiness";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
@@ -76,7 +77,16 @@ export function quotePlan(plan: Plan): readonly Said[] {
       about: [harms.refusedAfterRun],
       claim: interpretHealth(interruption.level, false),
     },
+    quoteWarnings(plan, harms.serverLeftBehind, "replication-stops now", "start-fails now"),
+    quoteWarnings(plan, harms.workEnded, "work-ended now"),
   ];
+}
+
+/** A plan that does not warn of a harm says that there is none. */
+function quoteWarnings({ action, warnings }: Plan, harm: string, ...consequences: readonly Consequence[]): Said {
+  const said = `${action}: ${warnings.map(({ code }) => code).join(", ")}`;
+  const claim = warnings.some((one) => leadsTo(one, ...consequences)) ? someHarm : noHarm;
+  return { source: "plan: warnings", said, about: [harm], claim };
 }
 
 export function quoteVerdict({ action, state, verdict }: RunRecord): Said {
