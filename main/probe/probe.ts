@@ -120,6 +120,8 @@ export interface MysqlCall {
   readonly fallbackStatements?: readonly string[];
   /** Statements to run first, in order, on the same connection. Use it only with `endsSession`. */
   readonly prelude?: readonly string[];
+  /** Set for a statement that keeps no state in its session, which may therefore be replaced. */
+  readonly isRoutine?: true;
   /** If set, the call has a connection of its own, which is closed afterwards. */
   readonly endsSession?: true;
   /** As in `JmxCall`. The password is empty if the account has none, and no statement is sent. */

@@ -62,7 +62,9 @@ export function createMysqlClient(passwords: ServicePasswordProvider, known: Pin
       call.returnsPassword === true
         ? fetchPassword({ access, call, deadlineMs, known }, passwords)
         : sessions.run(
-            call.endsSession === true ? null : JSON.stringify([access.node, call.login]),
+            call.endsSession === true
+              ? null
+              : { key: JSON.stringify([access.node, call.login]), isRoutine: call.isRoutine },
             () => openSession({ access, call, deadlineMs, known }, passwords),
             (session) => {
               beforeSend();

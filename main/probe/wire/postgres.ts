@@ -53,7 +53,9 @@ export function createPostgresClient(passwords: ServicePasswordProvider): Postgr
   return {
     call: (access, call, deadlineMs, maxBytes, beforeSend) =>
       sessions.run(
-        call.endsSession === true ? null : JSON.stringify([access.node, call.login]),
+        call.endsSession === true
+          ? null
+          : { key: JSON.stringify([access.node, call.login]), isRoutine: call.isRoutine },
         () => openSession(access, call.login, deadlineMs, passwords),
         (session, sentAhead: SentStatement | undefined) => {
           beforeSend();

@@ -4,16 +4,22 @@ import { createSessionCache } from "./session-cache";
 /** A result row with its values as text, exactly as the server sent them. */
 export type RawRow = Readonly<Record<string, string | null>>;
 
+export interface SharedSession {
+  readonly key: string;
+  /** Set by polls, which keep no state in a session. Theirs is replaced from time to time. */
+  readonly isRoutine: true | undefined;
+}
+
 export interface SqlSessionCache<S> {
   /**
-   * Calls `send` when the session's earlier statements have finished, and returns the rows as JSON. Sessions are shared
-   * by `key`; with a null key, the session is closed afterwards. `send` returns null if it sent nothing because the
+   * Calls `send` when the session's earlier statements have finished, and returns the rows as JSON. Unless it is
+   * `shared`, the session is closed afterwards. `send` returns null if it sent nothing because the
    * session has ended, and is then called with a new session. `sendAhead` is called at once, if every earlier statement
    * has been sent too, and its result is passed to `send`. A statement fails unsent if earlier ones time out in three
    * sessions in a row.
    */
   run<A>(
-    key: string | null,
+    shared: SharedSession | null,
     open: () => Promise<S>,
     send: (session: S, sentAhead: A | undefined) => Promise<readonly RawRow[] | null>,
     sendAhead?: (session: S) => A | undefined,
@@ -38,23 +44,31 @@ interface QueuedSession<S> {
  */
 const maxTimeoutsAhead = 3;
 
+async function drainQueue(queued: QueuedSession<unknown>): Promise<void> {
+  const { last } = queued;
+  await last;
+  if (queued.last !== last) await drainQueue(queued);
+}
+
 export function createSqlSessionCache<S>(closeSession: (session: S) => void): SqlSessionCache<S> {
   const sessions = createSessionCache<QueuedSession<S>>(({ session }) => closeSession(session));
 
-  function getOrOpenSession(key: string | null, open: () => Promise<S>): Promise<QueuedSession<S>> {
+  function getOrOpenSession(shared: SharedSession | null, open: () => Promise<S>): Promise<QueuedSession<S>> {
     const openQueue = async (forget: () => void): Promise<QueuedSession<S>> => ({
       session: await open(),
       forget,
       last: Promise.resolve(),
       serialCount: 0,
     });
-    return key === null ? openQueue(() => undefined) : sessions.getOrOpen(key, openQueue);
+    return shared === null
+      ? openQueue(() => undefined)
+      : sessions.getOrOpen(shared.key, openQueue, shared.isRoutine && drainQueue);
   }
 
   return {
-    run: async (key, open, send, sendAhead) => {
+    run: async (shared, open, send, sendAhead) => {
       for (let timeoutsAhead = 0; ;) {
-        const queued = await getOrOpenSession(key, open);
+        const queued = await getOrOpenSession(shared, open);
         const sentAhead = queued.serialCount === 0 ? sendAhead?.(queued.session) : undefined;
         if (sentAhead === undefined) queued.serialCount += 1;
         // The time spent connecting is not deducted from the statement's timeout, because connecting has its own
@@ -72,7 +86,7 @@ export function createSqlSessionCache<S>(closeSession: (session: S) => void): Sq
           if (timeoutsAhead === maxTimeoutsAhead) throw queued.timeout;
         } finally {
           if (sentAhead === undefined) queued.serialCount -= 1;
-          if (key === null) closeSession(queued.session);
+          if (shared === null) closeSession(queued.session);
         }
       }
     },

@@ -11,7 +11,13 @@ export function createSqlProbe<T>(
 ): Probe<T> {
   const login = buildMysqlLogin(settings);
   return {
-    ask: { kind: "mysql", login, statement, ...(fallbackStatements.length > 0 && { fallbackStatements }) },
+    ask: {
+      kind: "mysql",
+      login,
+      statement,
+      isRoutine: true,
+      ...(fallbackStatements.length > 0 && { fallbackStatements }),
+    },
     parse,
   };
 }

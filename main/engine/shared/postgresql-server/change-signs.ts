@@ -4,14 +4,15 @@ import type { ProbeReuse, Probes, Reading, Readings, ValueReading } from "../../
 import type { PostgresqlEngineId } from "./messages";
 
 export interface ChangeSigns {
-  /** The time since the server started or reloaded its configuration. */
+  /** The time since the server reloaded its configuration, or the session began with the settings of its role and database. */
   readonly configurationAgeMs: number;
   readonly hasSenders: boolean;
   readonly hasSlots: boolean;
   readonly hasPreparedTransactions: boolean;
 }
 
-export const changeSignsSelectSql = `round(extract(epoch FROM clock_timestamp() - pg_conf_load_time()) * 1000) AS configuration_age_ms,
+export const changeSignsSelectSql = `round(extract(epoch FROM clock_timestamp() -
+  (SELECT greatest(pg_conf_load_time(), min(backend_start)) FROM pg_stat_get_activity(pg_backend_pid()))) * 1000) AS configuration_age_ms,
  EXISTS (SELECT FROM pg_stat_get_wal_senders()) AS has_senders, EXISTS (SELECT FROM pg_replication_slots) AS has_slots,
  EXISTS (SELECT FROM pg_prepared_xact()) AS has_prepared`;
 
