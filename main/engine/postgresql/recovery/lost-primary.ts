@@ -111,11 +111,29 @@ function findPrimaryAfterVipMove(snapshot: PostgresClusterSnapshot): PostgresSer
 type StandbyServer = ReturnType<typeof listStandbys>[number];
 
 /**
- * Finds a standby that is still streaming from a server that may be the primary. Cascading standbys are ignored,
+ * Finds a standby that is still streaming from `source`, or from an unknown server. Cascading standbys are ignored,
  * because they keep streaming after the primary fails.
  */
-export function findStreamingStandby(snapshot: PostgresClusterSnapshot): StandbyServer | undefined {
-  return listStandbys(snapshot).find((one) => isStreaming(one) && !isStreamingFromStandby(snapshot, one));
+export function findStreamingStandby(
+  snapshot: PostgresClusterSnapshot,
+  source: PostgresServerSnapshot,
+): StandbyServer | undefined {
+  return listStandbys(snapshot).find((one) => mayStreamFrom(snapshot, one, source));
+}
+
+/**
+ * A standby whose address leads to another possible primary is a witness of that server, and not of this one. Any other
+ * address may be a virtual IP that has moved since the connection was opened.
+ */
+function mayStreamFrom(
+  snapshot: PostgresClusterSnapshot,
+  standby: StandbyServer,
+  source: PostgresServerSnapshot,
+): boolean {
+  if (!isStreaming(standby) || isStreamingFromStandby(snapshot, standby)) return false;
+  const upstream = findUpstreamServer(standby.memberState.state, snapshot.servers);
+  if (upstream === null || upstream === source) return true;
+  return upstream !== findFailedPrimary(snapshot) && !mayBePrimary(upstream);
 }
 
 /**
@@ -133,10 +151,11 @@ const idleSilenceMs = 35_000;
  */
 export function findRecentlyStreamingStandby(
   snapshot: PostgresClusterSnapshot,
-  { reachability }: PostgresServerSnapshot,
+  source: PostgresServerSnapshot,
 ): StandbyServer | undefined {
+  const { reachability } = source;
   return listStandbys(snapshot).find((one) => {
-    if (!isStreaming(one) || isStreamingFromStandby(snapshot, one)) return false;
+    if (!mayStreamFrom(snapshot, one, source)) return false;
     const lastContactMs = one.memberState.state.receiverIdleMs ?? 0;
     const isMessageAfterOutage =
       reachability.state !== "unreachable" || one.state.evidence.takenAt - lastContactMs > reachability.since;

@@ -73,7 +73,7 @@ function listReceivers(
   server: PostgresServerSnapshot,
   isAttested: boolean,
 ): readonly string[] | null {
-  const receiver = isAttested ? findRecentlyStreamingStandby(snapshot, server) : findStreamingStandby(snapshot);
+  const receiver = isAttested ? findRecentlyStreamingStandby(snapshot, server) : findStreamingStandby(snapshot, server);
   if (receiver !== undefined) return [receiver.member];
   return listStandbys(snapshot).some(({ memberState }) => memberState.state.activity === null) ? null : [];
 }

@@ -46,11 +46,13 @@ export function listLockReplacementBlockers(outage: LockOutage, isAttested = fal
   const { lock, unreachable = [], receivers = [], wording } = outage;
   const attested = isAttested ? unreachable : [];
   const unproven = lock.possibleWriters.filter((member) => !attested.includes(member));
+  // A replica shows that it receives, but not from which of several unread servers.
+  const receiversCode = attested.length === 1 ? "safety/still-receives" : "safety/still-receives-one-of";
   return [
     checkLockIsFree(outage),
     ...unproven.map((member) => wording.mayTakeWrites(member)),
     attested.length > 0 && receivers.length > 0
-      ? createMessage("safety/still-receives", { receivers: receivers.join(", "), members: attested.join(", ") })
+      ? createMessage(receiversCode, { receivers: receivers.join(", "), members: attested.join(", ") })
       : null,
   ].filter((one) => one !== null);
 }
