@@ -22,6 +22,8 @@ export interface DataLoss {
   readonly losses: readonly Message[];
   /** Why the loss is not known, or why it may be larger. */
   readonly doubts: readonly Message[];
+  /** What the answer `none` does not cover. */
+  readonly limits?: readonly Message[];
 }
 
 interface LossEvidence {
@@ -32,7 +34,8 @@ interface LossEvidence {
 export function assessPlanLoss({ risk, target, effects = [], comparisons = [] }: Plan): DataLoss {
   const loss = assessLoss(attributeToTarget(target, { effects, comparisons }));
   // A recovery can be risky in itself, without an effect that says how.
-  return risk === "R3" && !effects.some(concernsData) ? doubt(loss) : loss;
+  if (risk === "R3" && !effects.some(concernsData)) return doubt(loss);
+  return { ...loss, results: [...loss.results, ...(loss.limits ?? [])] };
 }
 
 /** `measured` adds comparisons that are stored elsewhere than in the run. */
@@ -64,9 +67,11 @@ export function assessComparison(comparison: LossComparison): DataLoss {
 }
 
 /** Says the answer in full sentences, for a place that has no room for its parts. */
-export function describeLoss({ answer, results, losses, doubts }: DataLoss): readonly Message[] {
+export function describeLoss({ answer, results, losses, doubts, limits = [] }: DataLoss): readonly Message[] {
   if (answer === "unknown") return [createMessage("recovery/loss.unknown"), ...doubts];
-  if (answer === "none") return results.length > 0 ? results : [createMessage("recovery/loss.none")];
+  if (answer === "none" && results.length > 0) return results;
+  if (answer === "none")
+    return [createMessage(limits.length > 0 ? "safety/loss.none-logged" : "recovery/loss.none"), ...limits];
   return [
     ...results,
     ...(losses.length === 0 ? [] : [createMessage("recovery/note.lost"), ...losses]),
@@ -110,6 +115,11 @@ export function listIncurredEffects(run: RunRecord): readonly PlanEffect[] {
   return run.effects !== undefined && hasTakenEffect(run) ? run.effects : [];
 }
 
+/** Returns true if the run's plan knew of a way in which confirmed writes could have missed the old leader's log. */
+export function mayHaveUnloggedWrites({ effects = [] }: RunRecord): boolean {
+  return effects.some((one) => one.isBeyondProof === true && concernsData(one));
+}
+
 function concernsData({ kind }: PlanEffect): boolean {
   return kind !== "change" && kind !== "interruption";
 }
@@ -139,8 +149,11 @@ function assessLoss({ effects, comparisons }: LossEvidence): DataLoss {
   const lost = counted.filter(({ count }) => count !== 0);
   const isLost = lost.length + known.length > 0;
   const isLowerBound = doubts.length + known.length > 0;
+  const answer = isLost ? "lost" : doubts.length > 0 ? "unknown" : "none";
+  const limits = effects.filter(({ isBeyondProof }) => isBeyondProof).map(({ message }) => message);
   return {
-    answer: isLost ? "lost" : doubts.length > 0 ? "unknown" : "none",
+    answer,
+    ...(answer === "none" && limits.length > 0 && { limits }),
     amount: sumComparisons(lost, isLowerBound) ?? findLargestAmount(known),
     results: (isLowerBound || isLost ? lost : counted).map((one) => describeResult(one, isLowerBound)),
     losses: removeRepeats(known.map(({ message }) => message)),
@@ -149,7 +162,8 @@ function assessLoss({ effects, comparisons }: LossEvidence): DataLoss {
 }
 
 /** Journals from before `unsentBy` do not say whose writes an effect is about. */
-function settles({ member }: LossComparison, { kind, unsentBy }: PlanEffect): boolean {
+function settles({ member }: LossComparison, { kind, unsentBy, isBeyondProof }: PlanEffect): boolean {
+  if (isBeyondProof) return false;
   return unsentBy === undefined ? kind === "unreplicated-writes" : unsentBy === member;
 }
 

@@ -30,6 +30,8 @@ const plainEffectSchema = z.object({
   unsentBy: z.string().optional(),
   /** For a possible loss: no write is lost now, but a protection is given up, such as a slot's WAL or synchronous commits. */
   isProtectionOnly: z.literal(true).optional(),
+  /** It is about data that no comparison can show. With the kind `change`, it only names what "nothing lost" does not cover. */
+  isBeyondProof: z.literal(true).optional(),
 });
 
 /** What a plan does to clients or data. The plan's risk level is derived from its effects. */

@@ -6,6 +6,7 @@ import {
   assessComparison,
   assessRunLoss,
   describeLoss,
+  mayHaveUnloggedWrites,
   mergeComparisons,
 } from "../../contract/logic/data-loss";
 import { sumLosses, toLossTotal } from "../../contract/logic/loss-total";
@@ -145,6 +146,7 @@ function assessReplacedLeader(record: IncidentRecord, part: IncidentPart, leader
   const loss =
     run !== undefined ? assessRunLoss(run, comparisons) : comparison ? assessComparison(comparison) : unknown;
   if (loss.answer !== "unknown" || comparison !== undefined) return loss;
+  if (run !== undefined && mayHaveUnloggedWrites(run)) return loss;
   // Where Evenkeel kept no comparison, a rejoin stands in for one: it refuses a server that has anything the primary lacks.
   const [first] = listReturnRuns(part, leader);
   const hasRejoined = first?.state === "done" && part.outage.runs.includes(first) && hasRecoveryTrait(first, "rejoin");

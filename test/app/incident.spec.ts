@@ -110,7 +110,8 @@ test("a failover is done by keyboard alone at 200% zoom, and its receipt says wh
   await expect.soft(page.getByText("Point applications at keel-2.")).toBeVisible();
   await expect.soft(page.getByLabel("What you checked")).toHaveValue("");
   // The smallest PostgreSQL build has no pg_waldump either.
-  if (lab.hasRewind) await expect.soft(page.getByText("No writes were lost in the change of leader.")).toBeVisible();
+  if (lab.hasRewind)
+    await expect.soft(page.getByText(/No (writes were|logged write was) lost in the change of leader/)).toBeVisible();
   await expectNoSidewaysScrolling("the receipt");
   await setZoom(1);
   await saveScreenshot(page, "41-receipt");

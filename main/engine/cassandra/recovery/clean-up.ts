@@ -6,6 +6,7 @@ import { listKeyspacesUsedByClients, type CassandraSnapshot, type CassandraNode 
 import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
+import { stateProofLimit } from "../../shared/safety/proof-limits";
 
 /** The only target that the cleanup action offers, because a cleanup always runs on all nodes. */
 const allNodesTarget = "all";
@@ -44,6 +45,7 @@ export const nodetoolCleanupAction: RecoveryAction<CassandraSnapshot> = {
     const steps = listRingNodes(snapshot).map((node) => buildCleanupStep(node, newestTableAt));
     return {
       steps,
+      effects: stateProofLimit(createMessage("cassandra/limit.unstreamed-rows")).effects,
       warnings: [createWarning("cassandra/warning.clean-up", []), ...listSkippedNodeWarnings(snapshot)],
       assumptions: buildRolesUnchangedConditions("cassandra", snapshot.nodes),
       // At the end of the run, verify only the last node's cleanup. Earlier nodes were verified after their own steps,

@@ -10,6 +10,7 @@ import { summarizePartitionCountAndNames } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildReassignmentPlan } from "./moves";
 import { buildPreferredElectionStep } from "./steps";
+import { leaderChangeLimits } from "./unawaited-writes";
 
 /**
  * Moves partition leadership off a broker, for example while it is slow. The broker keeps its replicas and no data is
@@ -65,6 +66,7 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
           );
     return {
       ...plan,
+      effects: [...(plan.effects ?? []), ...leaderChangeLimits],
       warnings: [...plan.warnings, ...stays, createWarning("kafka/warning.demoted", [], { member })],
       goal: [
         ...plan.goal,

@@ -6,6 +6,7 @@ import { formatTruncatedList } from "../name-lists";
 import { getServerName, listNonPreferredLeaders, findBrokerForAdminRequests, type KafkaSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildPreferredElectionStep } from "./steps";
+import { leaderChangeLimits } from "./unawaited-writes";
 
 /** The target name of the preferred leader election, which always covers all affected partitions. */
 const allPartitionsTarget = "all";
@@ -32,6 +33,7 @@ export const electPreferredLeaders: RecoveryAction<KafkaSnapshot> = {
     if (adminBroker === null) return emptyRecoveryPlan;
     return {
       steps: [buildPreferredElectionStep(adminBroker, listNonPreferredLeaders(snapshot))],
+      effects: leaderChangeLimits,
       warnings: [createWarning("kafka/warning.leaders-change", ["some-clients-refused during-run"])],
       assumptions: [conditions.serves(adminBroker.member)],
       goal: [conditions.preferredLead()],

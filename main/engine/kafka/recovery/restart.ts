@@ -7,6 +7,7 @@ import { createRestartAction } from "../../shared/plans/restart-action";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import { willWaitForQuorum } from "../../shared/quorum/voter-start";
 import { assessEmptiedBroker } from "../safety/broker-start";
+import { leaderChangeLimits } from "./unawaited-writes";
 
 /**
  * Restarts a running server if the cluster can tolerate it, starts a stopped server, or kills and restarts a hung
@@ -39,6 +40,7 @@ export const restartServer = createRestartAction<KafkaSnapshot, KafkaServer>({
       !hasController && isBroker && !usesZooKeeper && controllers.length > 0 && willWaitForQuorum(controllers, member);
     return {
       ...mergePartialRecoveryPlans(lookUp === undefined ? {} : assessEmptiedBroker(snapshot, server, lookUp), {
+        effects: isBroker && !isDown(memberState) ? leaderChangeLimits : [],
         warnings: [
           ...(isDown(memberState)
             ? []

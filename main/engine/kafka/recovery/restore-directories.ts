@@ -9,6 +9,7 @@ import { formatTruncatedList } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { kafkaStartStopStepBuilders } from "./steps";
 import { defineMemberAction } from "../../shared/plans/member-action";
+import { formatPartitionName } from "../readings/parsers";
 
 const formatTimeoutMs = 30_000;
 
@@ -41,6 +42,11 @@ export const restoreLogDirectories = defineMemberAction<KafkaSnapshot, KafkaServ
     ];
     if (blockers.length > 0) return { blockers };
     const lost = listLostReplicas(snapshot, server) ?? [];
+    const onlyCopies = snapshot.partitions
+      .filter(({ replicas }) => replicas.length === 1)
+      .map(formatPartitionName)
+      .filter((name) => lost.includes(name));
+    const isEmptied = onDisk.value.some(({ path, holds }) => paths.includes(path) && holds === "nothing");
     const works = conditions.directoriesWork(member);
     return {
       steps: [
@@ -65,6 +71,14 @@ export const restoreLogDirectories = defineMemberAction<KafkaSnapshot, KafkaServ
                 partitions: formatTruncatedList(lost),
               }),
             ]),
+        ...(isEmptied && onlyCopies.length > 0
+          ? [
+              createWarning("kafka/warning.leads-empty", ["data-lost now"], {
+                member,
+                partitions: formatTruncatedList(onlyCopies),
+              }),
+            ]
+          : []),
         createWarning("kafka/warning.leaders-move", ["some-clients-refused during-run"], { member }),
       ],
       assumptions: buildRolesUnchangedConditions("kafka", snapshot.servers),

@@ -24,6 +24,7 @@ import { formatTruncatedList } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildPreferredElectionStep, rollingRestartStepBuilders } from "./steps";
 import type { PartialRecoveryPlan } from "../../api/plan-parts";
+import { leaderChangeLimits } from "./unawaited-writes";
 
 const serial = {
   action: "kafka/rolling-restart",
@@ -71,6 +72,7 @@ function describeWhole(snapshot: KafkaSnapshot): PartialRecoveryPlan {
   const elects = !usesZooKeeper(snapshot);
   return {
     steps: elects ? [buildPreferredElectionStep(adminBroker, null)] : [],
+    effects: leaderChangeLimits,
     warnings: [
       ...leftOut,
       createWarning(elects ? "kafka/warning.each-moves" : "kafka/warning.elect-afterwards", [

@@ -24,6 +24,7 @@ import { assessUnmonitoredSlotRisk } from "./unknown-slots";
 import { planLogSalvage } from "../../shared/safety/salvage";
 import { describeWalSalvage } from "./salvage/plan";
 import { hasUnsentCommits, type UnsentWal } from "./salvage/unsent-wal";
+import { stateProofLimit, stateUnloggedWrites } from "../../shared/safety/proof-limits";
 
 export interface Succession {
   readonly failedPrimary: PostgresServerSnapshot;
@@ -71,16 +72,22 @@ export function planAgainstLoss(
 }
 
 /** States why the failed primary may have confirmed commits that are not in the WAL that was read. */
-export function assessUnloggedCommits({ failedPrimary, unsent }: Succession, lookUp?: PlanLookup): PartialRecoveryPlan {
-  const primary = failedPrimary.member;
-  const doubts = stateEffect(
-    "unreplicated-writes",
-    unsent.kind === "read" && unsent.wal.hasProcesses
-      ? createMessage("postgresql/warning.may-still-commit", { primary })
-      : null,
-    findDurabilityDoubt(failedPrimary, lookUp),
+export function assessUnloggedCommits(
+  { failedPrimary, target, unsent }: Succession,
+  lookUp?: PlanLookup,
+): PartialRecoveryPlan {
+  const { member: primary, controlFile } = failedPrimary;
+  const mayStillCommit = unsent.kind === "read" && unsent.wal.hasProcesses;
+  // A clean shutdown writes out every commit before its checkpoint, and the WAL was read up to that.
+  if (!mayStillCommit && controlFile.kind === "value" && controlFile.value.isShutDown) return {};
+  const doubt = findDurabilityDoubt(failedPrimary, target, lookUp);
+  if (doubt === null && !mayStillCommit)
+    return stateProofLimit(createMessage("postgresql/limit.asynchronous-sessions"));
+  const later = mayStillCommit ? createMessage("postgresql/warning.may-still-commit", { primary }) : null;
+  return attributeToLeader(
+    primary,
+    mergePartialRecoveryPlans(stateEffect("unreplicated-writes", later), stateUnloggedWrites(doubt)),
   );
-  return attributeToLeader(primary, doubts);
 }
 
 /** Counts the commits in the failed primary's WAL that the target lacks. Failing that, the last checkpoint gives a lower bound. */
@@ -111,6 +118,8 @@ function hasEveryConfirmedCommit(
   { member, parameters }: ServerSetup,
 ): boolean {
   if (parameters === null || !waitsForStandbys(parameters)) return false;
+  const lowered = ["asynchronous_committers", "local_committers"];
+  if (lowered.some((name) => (target.setup.parameters?.[name] ?? parameters[name]) !== undefined)) return false;
   const known = ["*", member, ...snapshot.servers.map(getStandbyApplicationName)].map((name) => name.toLowerCase());
   return (
     parseSynchronousStandbyNames(parameters["synchronous_standby_names"] ?? "").every((name) =>

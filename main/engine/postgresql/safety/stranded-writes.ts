@@ -41,17 +41,26 @@ export function describeStrandedWrites(
     command: buildListingCommand(server, fork, wal),
     unit: "transactions",
     doubts: wal.readToBytes === null ? [describeWalGap(wal, member, successor.member)] : [],
-    crashDoubt: findDurabilityDoubt(server, lookUp),
+    crashDoubt: findDurabilityDoubt(server, successor, lookUp),
   };
 }
 
 /** Says why a failed primary may have confirmed commits that never reached its WAL on disk. */
-export function findDurabilityDoubt(server: PostgresServerSnapshot, lookUp?: PlanLookup): Message | null {
+export function findDurabilityDoubt(
+  server: PostgresServerSnapshot,
+  successor: PostgresServerSnapshot,
+  lookUp?: PlanLookup,
+): Message | null {
   const primary = server.member;
-  const { parameters } = lookUpSetup(server, lookUp);
-  if (parameters === null) return createMessage("postgresql/warning.durability-unread", { primary });
-  const setting = ["synchronous_commit", "fsync"].find((name) => parameters[name] === "off");
-  return setting === undefined ? null : createMessage("postgresql/warning.not-durable", { primary, setting });
+  const own = lookUpSetup(server, lookUp).parameters;
+  const replicated = successor.setup.parameters;
+  const names = replicated?.["asynchronous_committers"] ?? own?.["asynchronous_committers"];
+  if (names !== undefined) return createMessage("postgresql/warning.asynchronous-commits", { primary, names });
+  const setting = ["synchronous_commit", "fsync"].find((name) => own?.[name] === "off");
+  if (setting !== undefined) return createMessage("postgresql/warning.not-durable", { primary, setting });
+  // A setting of Evenkeel's own role or database hides the server's value from its session.
+  const isRead = own !== null && replicated !== null && own["commit_level_source"] === undefined;
+  return isRead ? null : createMessage("postgresql/warning.durability-unread", { primary });
 }
 
 /** The segments are named, because pg_waldump otherwise fails if the first file that it finds is still unused. */

@@ -60,7 +60,7 @@ export const repointReplicaAction = defineMemberAction<SentinelSnapshot, RedisDa
         ]),
       ],
       warnings: [
-        createWarning("redis-sentinel/warning.whole-copy", [], {
+        createWarning("redis-sentinel/warning.whole-copy", ["data-lost unchecked"], {
           member: target,
           source: getServerNameByAddress(snapshot, before),
         }),

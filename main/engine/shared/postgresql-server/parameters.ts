@@ -56,9 +56,20 @@ export const comparedSettings = [
 /** Matches an archive_command that archives nothing. The command itself may hold a secret, so it never leaves its host. */
 export const idleArchiveCommandPattern = "^ *((/usr)?(/bin/)?true|:|cd [.]|exit 0|[(]disabled[)])? *$";
 
+/**
+ * Lists the roles and databases that lower synchronous_commit, in a row for each of the two levels that is in use. The
+ * catalog is replicated, so a standby answers for a failed primary. It keeps a value as it was spelled.
+ */
+const loweredCommitsSql = `SELECT CASE WHEN entry ~* '=local$' THEN 'local_committers' ELSE 'asynchronous_committers' END,
+ string_agg(coalesce(nullif(concat_ws(' IN ', 'ROLE ' || r.rolname, 'DATABASE ' || d.datname), ''), 'ROLE ALL'), ', ' ORDER BY r.rolname, d.datname)
+ FROM pg_db_role_setting s CROSS JOIN unnest(s.setconfig) entry LEFT JOIN pg_roles r ON r.oid = s.setrole LEFT JOIN pg_database d ON d.oid = s.setdatabase
+ WHERE entry ~* '^synchronous_commit=(off|false|no|0|local)$' AND r.rolcanlogin IS NOT FALSE GROUP BY 1`;
+
 export const parametersSql = `SELECT name, setting FROM pg_settings WHERE name IN ('${comparedSettings.join("', '")}')
 UNION ALL SELECT 'has_archive_command', (current_setting('archive_command') !~ '${idleArchiveCommandPattern}')::text
 UNION ALL SELECT name, setting FROM pg_settings WHERE name = 'max_slot_wal_keep_size'
+UNION ALL ${loweredCommitsSql}
+UNION ALL SELECT 'commit_level_source', source FROM pg_settings WHERE name = 'synchronous_commit' AND source IN ('user', 'database', 'database user')
 UNION ALL (SELECT 'repmgr_database', datname FROM pg_database WHERE datallowconn AND has_database_privilege(oid, 'CONNECT')
  AND (datname ~ 'repmgr' OR pg_get_userbyid(datdba) = 'repmgr' OR oid IN (SELECT datid FROM pg_stat_activity WHERE application_name = 'repmgrd'))
  ORDER BY oid IN (SELECT datid FROM pg_stat_activity WHERE application_name = 'repmgrd') DESC, datname <> 'repmgr', datname LIMIT 1)

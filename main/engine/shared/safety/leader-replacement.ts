@@ -104,7 +104,8 @@ export function assessMissingWrites({ message, bytes, count, areUnconfirmed }: M
 /** Marks a plan's effects as being about writes of `leader`, which a later comparison of that member will count. */
 export function attributeToLeader(leader: string | undefined, plan: PartialRecoveryPlan): PartialRecoveryPlan {
   if (leader === undefined || plan.effects === undefined) return plan;
-  const mark = (effect: PlanEffect): PlanEffect => ({ ...effect, unsentBy: leader });
+  const mark = (effect: PlanEffect): PlanEffect =>
+    effect.kind === "change" && effect.isBeyondProof ? effect : { ...effect, unsentBy: leader };
   const effects = plan.effects.map(({ salvage, ...effect }) =>
     salvage === undefined ? mark(effect) : { ...effect, salvage: { ...salvage, ifFailed: salvage.ifFailed.map(mark) } },
   );

@@ -22,6 +22,8 @@ import { computePostgresqlTolerance } from "../../../../main/engine/postgresql/t
 import { replayCase } from "../../../../tools/record/case";
 import { postgresqlSafety } from "../../../../main/engine/postgresql/safety";
 import { enforceSafetyRules } from "../../../../main/engine/shared/safety/enforce";
+import { assessRunLoss, describeLoss } from "../../../../contract/logic/data-loss";
+import { assessUnloggedCommits } from "../../../../main/engine/postgresql/recovery/failover-loss";
 
 const fencePrimary = enforceSafetyRules(postgresqlSafety, fenceDefinition);
 const switchoverAction = enforceSafetyRules(postgresqlSafety, switchoverDefinition);
@@ -222,6 +224,58 @@ it("names the databases whose unlogged tables a switchover empties", () => {
   expect(plan(switchoverAction, change(healthy, "pg-1", { unlogged: ["shop"] }), "pg-2").warnings).toContainEqual(
     expect.objectContaining(createMessage("postgresql/warning.unlogged-tables", { member: "pg-1", databases: "shop" })),
   );
+});
+
+it("does not take the lost primary's standby for a witness of a host that was lost earlier", () => {
+  const cutOff = load("primary-host-gone");
+  const primary = find(cutOff, "p1");
+  const { host, port } = primary.memberConfig.settings;
+  const { takenAt } = find(cutOff, "p2").readings.state.evidence;
+  const lose = (name: string, agoMs: number) => ({
+    ...find(cutOff, name),
+    readings: primary.readings,
+    reachability: { state: "unreachable", reason: createMessage("ssh/silent"), since: takenAt - agoMs },
+  });
+  const listWitnesses = (receiverIdleMs: number) => {
+    const receiver = { status: "streaming", senderHost: host, senderPort: port };
+    const survivor = find(change(cutOff, "p2", { state: { receiver, receiverIdleMs } }), "p2");
+    const snapshot = buildPostgresClusterSnapshot([lose("p1", 5_000), survivor, lose("p3", 60_000)]);
+    const { possibleLeaders } = postgresqlSafety.describeOutage(snapshot, { isAttested: true });
+    return Object.fromEntries(possibleLeaders.map(({ member, receivers }) => [member, receivers]));
+  };
+  expect(listWitnesses(500)).toEqual({ p1: ["p2"], p3: [] });
+  expect(listWitnesses(12_000)).toEqual({ p1: [], p3: [] });
+});
+
+describe("the proof that a failed primary's WAL holds every confirmed commit", () => {
+  function assess(replicated: object, isShutDown = false, comparisons = []) {
+    const parameters = { synchronous_commit: "on", fsync: "on" };
+    const crashed = change(killed, "pg-1", { parameters, controlFile: { isShutDown } });
+    const [failedPrimary, target] = buildPostgresClusterSnapshot(
+      change(crashed, "pg-2", { parameters: { ...parameters, ...replicated } }),
+    ).servers;
+    const { effects } = assessUnloggedCommits({ failedPrimary, target, unsent: { kind: "read", wal: {} } });
+    const run = { state: "done", risk: "R2", target: "pg-2", traits: ["failover"], steps: [], effects };
+    return listCodes(describeLoss(assessRunLoss(run, comparisons)));
+  }
+  const asynchronous = { asynchronous_committers: "ROLE app" };
+
+  it("names the sessions that it cannot cover", () => {
+    expect(assess({})).toEqual(["safety/loss.none-logged", "limit.asynchronous-sessions"]);
+  });
+
+  it("fails for a role that commits asynchronously, even after a comparison of the logs", () => {
+    const compared = { member: "pg-1", successor: "pg-2", count: 0, unit: "transactions", doubts: [] };
+    for (const comparisons of [[], [compared]])
+      expect(assess(asynchronous, false, comparisons)).toEqual([
+        "recovery/loss.unknown",
+        "warning.asynchronous-commits",
+      ]);
+  });
+
+  it("is complete after a clean shutdown", () => {
+    expect(assess(asynchronous, true)).toEqual(["recovery/loss.none"]);
+  });
 });
 
 it("treats a WAL receiver as proof of a running primary only if its last message is recent", () => {

@@ -14,6 +14,7 @@ import { countExtraTransactions, getHeldGtids, getReplicatedGtids } from "../his
 import { findMissingSegments, type FailedSource } from "./find-missing";
 import { buildReplayLoginTest, planReplay } from "./replay";
 import { getSegmentGtids, type LogSegment } from "./scan-log";
+import { stateProofLimit, stateUnloggedWrites } from "../../../shared/safety/proof-limits";
 
 export interface SalvagePlan {
   /** The steps, and what the failover loses in spite of them. */
@@ -91,7 +92,8 @@ export function planSalvage(
 
 function assessUnsyncedLog({ source, lookUp }: FailedSource, target: RunningServer): PartialRecoveryPlan {
   const hasHostSurvived = source.storedLogs.kind === "value" && source.storedLogs.value.isWrittenSinceBoot;
-  return stateEffect("unreplicated-writes", hasHostSurvived ? null : findDurabilityDoubt(source, target, lookUp));
+  const doubt = hasHostSurvived ? null : findDurabilityDoubt(source, target, lookUp);
+  return doubt === null ? stateProofLimit(createMessage("mysql/limit.unlogged-sessions")) : stateUnloggedWrites(doubt);
 }
 
 /** Plans how another replica gets the failed source's transactions. Returns null if it cannot. */
