@@ -70,6 +70,8 @@ const backupSchema = z.object({
   isIncremental: z.boolean(),
   /** The tool's error, or the name of what is missing. */
   detail: z.string(),
+  /** The place in the cluster's log from which a restore continues, such as a GTID set. */
+  position: z.string().optional(),
 });
 export type Backup = z.infer<typeof backupSchema>;
 

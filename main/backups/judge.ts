@@ -57,13 +57,14 @@ export function judgeBackups(seen: BackupObservation): BackupReading {
     readAt,
     backups: judged
       .filter((one, index) => index < maxListedBackups || one === success || one === usable)
-      .map(({ label, at, state, sizeBytes, isIncremental, detail }): Backup => ({
+      .map(({ label, at, state, sizeBytes, isIncremental, detail, position }): Backup => ({
         label,
         at: at + offsetMs,
         state,
         sizeBytes,
         isIncremental,
         detail,
+        ...(position && { position }),
       })),
     recoveryPointAt:
       usable === undefined ? null : Math.max(usable.dataAt ?? usable.at, usable.reachedAt ?? 0) + offsetMs,

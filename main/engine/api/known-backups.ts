@@ -5,6 +5,8 @@ export interface BackupNeed {
   readonly name: string;
   /** A restore replays the log from this time on, by this computer's clock. Null if the source has not been read. */
   readonly sinceMs: number | null;
+  /** Where the backup is in the log, if it says so. Its time can mislead: a backup of a replica is as old as that replica's data. */
+  readonly position?: string | undefined;
 }
 
 /** A physical copy has the data of shortly before its end. The margin also covers a difference between the clocks. */
@@ -23,6 +25,8 @@ export function listBackupNeeds(snapshot: object): readonly BackupNeed[] {
       reading.backups.find(({ state }) => state === "usable") ??
       reading.backups.find(({ state }) => state === "unverified");
     // A dump has the data of its start, and only its end is known. It takes less than its interval.
-    return last === undefined ? [] : [{ name, sinceMs: last.at - (tool === "dump" ? everyMs : copyEndMarginMs) }];
+    return last === undefined
+      ? []
+      : [{ name, position: last.position, sinceMs: last.at - (tool === "dump" ? everyMs : copyEndMarginMs) }];
   });
 }

@@ -30,7 +30,9 @@ describe.skipIf(why !== null)(`Causes in MySQL and MariaDB ${why ?? ""}`, { time
         await lab.run(replica, `mysql --vertical -e 'SHOW ${flavor.replica} STATUS'`),
       )[1];
       await app.read();
-      if ((await readRefusal(app, purge, primary)) === "[]") await recover("purge-binary-logs", primary);
+      // The disk has room, so the logs before the replica's are purged by hand.
+      expect(await readRefusal(app, purge, primary)).toMatch(/purge\.(disk-has-room|kept-for-replica)/);
+      await sql(primary, `PURGE BINARY LOGS TO '${needed}'`);
       expect(await readRefusal(app, purge, primary)).toContain("purge.kept-for-replica");
       expect(await sql(primary, "SHOW BINARY LOGS")).toContain(needed);
       await recover("start-replication", replica);

@@ -1,6 +1,5 @@
 // Decides which of a server's binary logs the other servers and the backups are done with.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { BackupNeed } from "../../api/known-backups";
 import { hasReachedGtids } from "../gtid";
 import { isReplicating, listLinksOfServer, type ReplicationLink } from "../lag";
 import { getReceivedGtids, isRunning, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
@@ -20,14 +19,14 @@ export function selectPurgeable(
   snapshot: MysqlSnapshot,
   server: RunningServer,
   files: readonly StoredFile[],
-  backups: readonly BackupNeed[],
+  backups: readonly Need[],
 ): { readonly purgeable: readonly StoredFile[]; readonly need: Need } {
   const current: Need = { file: files.at(-1)?.file ?? "", reason: createMessage("mysql/purge.kept-current") };
   const needs = [
     ...snapshot.servers
       .filter((other) => other !== server)
       .flatMap((other) => listServerNeeds(snapshot, server, other, files)),
-    ...backups.flatMap((backup) => findBackupNeed(backup, files) ?? []),
+    ...backups,
   ];
   const [need = current] = [current, ...needs].toSorted((one, other) => compareFiles(one.file, other.file));
   return { purgeable: files.filter(({ file }) => compareFiles(file, need.file) < 0), need };
@@ -69,12 +68,6 @@ export function getNeededFile({ replica: { memberState }, channel }: Replication
     isReplicating(channel) &&
     hasReachedGtids(memberState.state.gtids.executed, getReceivedGtids(memberState.state));
   return (hasAppliedAll ? channel.readPosition : channel.appliedPosition).file;
-}
-
-function findBackupNeed({ name, sinceMs }: BackupNeed, files: readonly StoredFile[]): Need | null {
-  const first = files.find(({ modifiedAtMs }) => modifiedAtMs >= (sinceMs ?? 0));
-  const code = sinceMs === null ? "mysql/purge.kept-for-unread-backup" : "mysql/purge.kept-for-backup";
-  return first === undefined ? null : { file: first.file, reason: createMessage(code, { name }) };
 }
 
 /** Counts the readers of the binary log that are not monitored replicas, such as change capture. */

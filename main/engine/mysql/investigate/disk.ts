@@ -2,7 +2,8 @@
 import type { Cause } from "../../../../contract/model/diagnosis";
 import type { Inquiry, MeasuredContent, ServerDirectory, ServerFiles } from "../../api/investigation";
 import { createCause } from "../../shared/investigate/causes";
-import { listBackupNeeds } from "../../api/known-backups";
+import { resolveLookups } from "../../api/lookups";
+import { listRestoreNeeds } from "../binary-logs/backup-needs";
 import { selectPurgeable } from "../binary-logs/needs";
 import { createStoredFilesProbe, sumBytes } from "../binary-logs/stored-files";
 import { getFileName, resolveHostPath } from "../../shared/paths";
@@ -56,7 +57,10 @@ export async function explainBinaryLogs(
   const stored = await read(server.node, createStoredFilesProbe(server));
   if (stored.kind !== "value") return null;
   const { member, memberState } = server;
-  const { purgeable, need } = selectPurgeable(snapshot, server, stored.value.files, listBackupNeeds(snapshot));
+  const backups = await resolveLookups(read, (lookUp) =>
+    listRestoreNeeds(snapshot, server, stored.value.files, lookUp),
+  );
+  const { purgeable, need } = selectPurgeable(snapshot, server, stored.value.files, backups);
   const expiryMs = memberState.state.binaryLogExpiryMs;
   const facts = {
     ...{ member, bytes: measured.bytes, expiryMs, file: need.file, purgeableBytes: sumBytes(purgeable) },

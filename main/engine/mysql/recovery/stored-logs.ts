@@ -61,6 +61,27 @@ export function parseStoredLogs(text: string): StoredLogs {
   };
 }
 
+export function buildHeaderScanArguments(path: string): readonly [string, ...string[]] {
+  const types = `-v one=${eventTypes.previousGtids} -v other=${eventTypes.mariadbGtidList}`;
+  return [
+    "/bin/sh",
+    "-c",
+    `od -An -v -tu1 -N ${scannedLogBytes} "$1" | awk -v from=0 ${types} "$2"`,
+    "sh",
+    path,
+    findEventsProgram,
+  ];
+}
+
+/** Parses `event 7c1b306ba3010000002b0000…`. Returns null without that event, or for a set with tags. */
+export function parsePrecedingGtids(text: string): Gtids | null {
+  const hex = /^event ([0-9a-f]+)$/m.exec(text)?.[1];
+  if (hex === undefined) return null;
+  const event = Buffer.from(hex, "hex");
+  const hasTags = event[4] === eventTypes.previousGtids && event[headerBytes + 7] !== 0;
+  return hasTags ? null : decodeEvent(event);
+}
+
 function decodeEvent(event: Buffer): Gtids {
   try {
     return decodeEventBody(event[4], event.readUInt32LE(5), event.subarray(headerBytes));

@@ -4,7 +4,8 @@ import { parseStoredFiles } from "../../../../main/engine/mysql/binary-logs/stor
 import { open, read, running, stopped } from "./model-cluster";
 
 const hourMs = 3_600_000;
-const primary = (readings = {}) => running(1, "0-1-90", { variables: { binaryLogBase: "/data/bin" }, readings });
+const primary = (readings = {}, binaryLogExpiryMs = hourMs) =>
+  running(1, "0-1-90", { variables: { binaryLogBase: "/data/bin", binaryLogExpiryMs }, readings });
 const replica = (id, applied, channel = {}) =>
   running(id, "0-1-80", {
     source: 1,
@@ -16,17 +17,21 @@ const replica = (id, applied, channel = {}) =>
       ...channel,
     },
   });
-const backup = (tool, endedAtHour) => ({
+const backup = (tool, endedAtHour, position?) => ({
   source: { name: "nightly", tool, everyMs: 24 * hourMs },
-  reading: endedAtHour === null ? null : { backups: [{ state: "usable", at: endedAtHour * hourMs }] },
+  reading: endedAtHour === null ? null : { backups: [{ state: "usable", at: endedAtHour * hourMs, position }] },
 });
 
-/** The four files were last written after 10, 20, 30 and 40 hours, and their numbers outgrow six digits. */
-function planPurge(members, { backups = [], freeKib = 90_000, options = {} } = {}) {
+/** The four files have 1 MiB and 20 transactions each. They were last written after 10, 20, 30 and 40 hours, and their numbers outgrow six digits. */
+function planPurge(members, { backups = [], freeKib = 90_000, usedKib = 10_000, options = {} } = {}) {
   const { snapshot, find } = open(members);
   const names = ["bin.999998", "bin.999999", "bin.1000000", "bin.1000001"];
-  const listing = names.map((name, at) => `file 100 ${(at + 1) * 36_000} ${name}`).toSorted();
-  const lookUp = () => read(parseStoredFiles([`free ${freeKib}`, ...listing].join("\n")));
+  const listing = names.map((name, at) => `file 1048576 ${(at + 1) * 36_000} ${name}`).toSorted();
+  const lookUp = (_node, { ask }) => {
+    const at = names.findIndex((name) => ask.command.argv.includes(`/data/${name}`));
+    if (at >= 0) return read(`0-1-${20 * at}`);
+    return read(parseStoredFiles([`free ${freeKib} used ${usedKib}`, "now 144000", ...listing].join("\n")));
+  };
   const plan = find("purge-binary-logs").plan(attachBackups(snapshot, backups), "db1", options, lookUp);
   return {
     sent: plan.steps.map(({ effect }) => effect.statement ?? effect.command.argv.slice(4).join(" ")),
@@ -56,6 +61,35 @@ describe("purging binary logs", () => {
     ["dump", "bin.999999"],
   ])("keeps what a restore from a %s would replay", (tool, file) => {
     expect(planPurge(caughtUp, { backups: [backup(tool, 35)] }).sent).toEqual([purgeTo(file)]);
+  });
+
+  it.each([
+    ["0-1-39", "bin.999999"],
+    ["0-1-40", "bin.1000000"],
+  ])("keeps what follows a recent backup of a replica that was at %s", (position, file) => {
+    const backups = [backup("mariadb-backup", 39, position)];
+    expect(planPurge(caughtUp, { backups })).toMatchObject({ sent: [purgeTo(file)], effects: [] });
+  });
+
+  it.each([
+    ["what the disk needs", { freeKib: 19_500, usedKib: 80_500 }, "bin.999999"],
+    ["an amount", { options: { freeMiB: 2 } }, "bin.1000000"],
+    ["an age", { options: { olderThanHours: 15 } }, "bin.1000000"],
+    ["an amount, limited by an age", { options: { freeMiB: 3, olderThanHours: 25 } }, "bin.999999"],
+  ])("frees %s, which may lose data within the retention", (_, situation, file) => {
+    for (const expiryMs of [0, 168 * hourMs])
+      expect(planPurge([primary({}, expiryMs), caughtUp[1]], situation)).toMatchObject({
+        sent: [purgeTo(file)],
+        effects: ["possible-loss"],
+      });
+  });
+
+  it("takes only expired logs from a disk that has room", () => {
+    expect(planPurge([primary({}, 25 * hourMs), caughtUp[1]])).toMatchObject({
+      sent: [purgeTo("bin.999999")],
+      effects: [],
+    });
+    expect(planPurge([primary({}, 168 * hourMs), caughtUp[1]]).refusal).toBe("mysql/purge.disk-has-room");
   });
 
   it("goes past a backup only on request, and then states the loss", () => {
