@@ -83,7 +83,7 @@ export function restrictRun(run: RunRecord, { hidesAll = false, savedCommands }:
     ...keep("runId", "clusterId", "clusterName", "action", "traits", "target", "risk", "effects", "comparisons"),
     ...keep("state", "fingerprint", "operator", "reason", "isAutomatic", "approvedAt", "endedAt", "lease", "leaseId"),
     ...keep("origin", "goal", "deferredFences", "fencesFor", "acts", "wayBackEndedBy", "undoObstacle"),
-    ...keep("needsAcknowledgement", "acknowledgement", "handover", "rehearsal"),
+    ...keep("needsAcknowledgement", "acknowledgement", "handover", "rehearsal", "clientWarning"),
     rolling: hideRollingCommand,
     steps: (steps) =>
       steps.map((one) => (hidesAll || custom.includes(one) ? hideRunStep(one, custom.includes(one)) : one)),

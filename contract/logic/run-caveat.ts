@@ -10,6 +10,7 @@ const caveatCodes: readonly string[] = [
   ...partialCodes,
   "recovery/done-still-critical",
   "recovery/done-maybe-critical",
+  "recovery/done-refuses-clients",
 ];
 
 /** Returns the verdict of a run that ran to its end, if a part was left undone or clients may be unable to write. */

@@ -418,6 +418,8 @@ export const runRecordSchema = z.object({
     })
     .nullable()
     .default(null),
+  /** The warning of a change of leader that the successor would refuse clients. Such a run is never called verified. */
+  clientWarning: messageSchema.optional(),
   /** True if an operator must acknowledge this run before another one can start on the cluster. */
   needsAcknowledgement: z.boolean(),
   acknowledgement: z.string().nullable(),

@@ -28,6 +28,12 @@ export function getRemainingGoal(run: RunRecord): readonly Condition[] {
   });
 }
 
+/** Whom the new leader refuses shows only in a comparison with the old one, so no health rule finds it afterwards. */
+function recallClientWarning({ clientWarning }: RunRecord): Message | null {
+  if (clientWarning === undefined) return null;
+  return createMessage("recovery/done-refuses-clients", { ...clientWarning.facts, warning: clientWarning.code });
+}
+
 /**
  * Returns the state and verdict of a run that has reached its remaining goal. With a part left undone the state is
  * `failed`, so that scripts, host plans and alerts do not take the run for a success.
@@ -35,8 +41,8 @@ export function getRemainingGoal(run: RunRecord): readonly Condition[] {
 export function concludeRun(run: RunRecord, success: Message): readonly ["done" | "failed", Message] {
   // A stopped cluster is critical by intent.
   if (hasRecoveryTrait(run, "cluster-stop")) return ["done", createMessage("recovery/verified")];
-  if (listFailedParts(run).length === 0) return ["done", success];
   const isServing = findSuccessCaveat({ verdict: success }) === null;
+  if (listFailedParts(run).length === 0) return ["done", isServing ? (recallClientWarning(run) ?? success) : success];
   return [
     "failed",
     isServing ? createMessage("recovery/done-partly") : createMessage("recovery/done-partly-critical", success.facts),

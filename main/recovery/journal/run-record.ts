@@ -4,6 +4,8 @@ import {
   listRequestedCommands,
   listSavedCommands,
 } from "../../../contract/logic/custom-commands";
+import { leadsTo } from "../../../contract/logic/consequences";
+import { isLeaderChange } from "../../../contract/logic/traits";
 import type { OperatorActionOnRun, RunRecord } from "../../../contract/model/recovery";
 import type { Clock } from "../../clock";
 import { listStepsToUndo } from "../plan/guards";
@@ -54,6 +56,7 @@ export function createRunRecord(
   by: RunApproval,
   earlierRuns: readonly RunRecord[] = [],
 ): RunRecord {
+  const refusal = plan.warnings.find((one) => leadsTo(one, "clients-refused now", "some-clients-refused now"));
   return {
     runId,
     clusterId: cluster.clusterId,
@@ -65,6 +68,8 @@ export function createRunRecord(
     ...(plan.effects !== undefined && plan.effects.length > 0 && { effects: plan.effects }),
     ...(plan.comparisons !== undefined && { comparisons: plan.comparisons }),
     ...(handover !== undefined && { handover }),
+    ...(refusal !== undefined &&
+      isLeaderChange(plan) && { clientWarning: { code: refusal.code, facts: refusal.facts } }),
     state: "approved",
     fingerprint: plan.fingerprint,
     // An automatic run is attributed to Evenkeel, acting on behalf of the operator.

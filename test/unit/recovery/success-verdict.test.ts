@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { concludeRun } from "../../../main/recovery/execute/partial-goal";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { findSuccessCaveat } from "../../../contract/logic/run-caveat";
 import { catalogues } from "../../../main/catalogue";
@@ -35,4 +36,13 @@ it("a brief outage counts although its level is below critical", () => {
     describeSuccessfulRun([{ code: "a/B", level: "critical", find: () => [{ facts: {}, ...problem }] }], null).code;
   expect(describeWith({ level: "watch" })).toBe("recovery/verified");
   expect(describeWith({ level: "watch", isBriefOutage: true })).toBe("recovery/done-still-critical");
+});
+
+it("does not call a failover verified whose plan found that the successor refuses clients", () => {
+  const clientWarning = { code: "postgresql/successor.refuses-clients", facts: { member: "p2" } };
+  const run = { traits: ["failover"], steps: [], clientWarning };
+  expect(concludeRun(run, { code: "recovery/verified", facts: {} })).toEqual([
+    "done",
+    { code: "recovery/done-refuses-clients", facts: { member: "p2", warning: clientWarning.code } },
+  ]);
 });

@@ -1,5 +1,5 @@
 // The comparisons that several events share.
-import { isFindingSeenOnlyOnce } from "../../../contract/logic/findings";
+import { getShownClusterLevel, isFindingSeenOnlyOnce } from "../../../contract/logic/findings";
 import { summarizeFindings } from "../../lab/console";
 import { readUntil } from "./client";
 import { harms } from "./harms";
@@ -14,7 +14,7 @@ export async function compareHealth(scene: Scene, moment: string, isUntouched = 
   const { evenkeel, client, target } = scene;
   const look = async () => {
     const [seen, host] = await Promise.all([evenkeel.read(), client.waitForWrite(target.patienceMs / 5)]);
-    return { seen, isRefused: host === null, claim: interpretHealth(seen.level, isUntouched) };
+    return { seen, isRefused: host === null, claim: interpretHealth(getShownClusterLevel(seen), isUntouched) };
   };
   const { seen, isRefused, claim } = await readUntil(
     look,
@@ -26,7 +26,7 @@ export async function compareHealth(scene: Scene, moment: string, isUntouched = 
     healthGraceMs,
   );
   const harm = harms.refusedAt(moment);
-  const said = [seen.level, ...summarizeFindings(seen)].join(", ");
+  const said = [getShownClusterLevel(seen), ...summarizeFindings(seen)].join(", ");
   scene.quote({ source: "health", said, about: [harm], claim, mayOverstate: !isUntouched });
   scene.observe(harm, isRefused);
 }

@@ -2,6 +2,7 @@
 import { leadsTo } from "../../../contract/logic/consequences";
 import { assessPlanLoss, type DataLoss } from "../../../contract/logic/data-loss";
 import { listPlanFacts } from "../../../contract/logic/plan-facts";
+import { findSuccessCaveat } from "../../../contract/logic/run-caveat";
 import type { Consequence } from "../../../contract/model/consequence";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { ClusterLoss, ClusterReadiness, ReadinessQuestion } from "../../../contract/model/readiness";
@@ -75,7 +76,10 @@ export function quotePlan(plan: Plan): readonly Said[] {
       source: "plan: interruption",
       said: `${plan.action}: ${interruption.answer.code}`,
       about: [harms.refusedAfterRun],
-      claim: interpretHealth(interruption.level, false),
+      claim:
+        interruption.answer.code === "recovery/fact.outlasts-for-some"
+          ? someHarm
+          : interpretHealth(interruption.level, false),
     },
     quoteWarnings(plan, harms.serverLeftBehind, "replication-stops now", "start-fails now"),
     quoteWarnings(plan, harms.workEnded, "work-ended now"),
@@ -93,7 +97,7 @@ export function quoteVerdict({ action, state, verdict }: RunRecord): Said {
   const quote = { source: "receipt: verdict", said: `${action}: ${state} ${JSON.stringify(verdict)}` };
   const about = [harms.refusedAfterRun];
   if (state === "in-doubt" || verdict?.code === "recovery/done-maybe-critical") return { ...quote, about, claim: null };
-  if (state === "done" && verdict?.code !== "recovery/done-still-critical") return { ...quote, about, claim: noHarm };
+  if (state === "done" && findSuccessCaveat({ verdict }) === null) return { ...quote, about, claim: noHarm };
   return { ...quote, about: [...about, harms.serverLeftBehind], claim: someHarm };
 }
 
