@@ -1,3 +1,5 @@
+import { request, type IncomingMessage } from "node:http";
+import { text } from "node:stream/consumers";
 import { waitForOutput } from "../../../lab/clusters/cluster-recipe";
 import type { Lab } from "../../../lab/start-lab";
 import type { DrillClient } from "../../drill-target";
@@ -8,21 +10,27 @@ const hosts = ["h1", "h2", "h3"] as const;
 const unit = "hadoop-hdfs-namenode";
 const siteFile = "/etc/hadoop/conf/hdfs-site.xml";
 
+/** A DataNode sends "100 Continue" unasked, which `fetch` takes for an error. */
+async function send(method: string, url: URL | string, body = "") {
+  const response = await new Promise<IncomingMessage>((resolve, reject) =>
+    request(url, { method, agent: false, signal: AbortSignal.timeout(15_000) }, resolve)
+      .on("error", reject)
+      .end(body),
+  );
+  const content = await text(response);
+  if ((response.statusCode ?? 500) >= 400) throw new Error(`${String(url)}: ${response.statusCode} ${content}`);
+  return { content, location: response.headers.location };
+}
+
 /** Sends a WebHDFS request to a NameNode, and follows it to the DataNode that it names. */
 async function ask(lab: Lab, address: string, method: string, path: string, body?: string): Promise<string> {
-  const options = { method, redirect: "manual", signal: AbortSignal.timeout(15_000) } as const;
-  let response = await fetch(`http://${address}:9870/webhdfs/v1/${path}&user.name=hdfs`, options);
-  const location = response.headers.get("location");
-  if (location !== null) {
-    const url = new URL(location);
-    url.hostname = lab.host(url.hostname).address;
-    // The DataNode would otherwise try a lost NameNode first, for every request.
-    url.searchParams.set("namenoderpcaddress", `${address}:8020`);
-    response = await fetch(url, { ...options, body });
-  }
-  const text = await response.text();
-  if (!response.ok) throw new Error(`${path}: ${response.status} ${text}`);
-  return text;
+  const { content, location } = await send(method, `http://${address}:9870/webhdfs/v1/${path}&user.name=hdfs`);
+  if (location === undefined) return content;
+  const url = new URL(location);
+  url.hostname = lab.host(url.hostname).address;
+  // The DataNode would otherwise try a lost NameNode first, for every request.
+  url.searchParams.set("namenoderpcaddress", `${address}:8020`);
+  return (await send(method, url, body)).content;
 }
 
 /** Like a job, the client reads its input and then writes a file. */
