@@ -47,14 +47,14 @@ export function warnOfStaleLogins<S>(
       const plan = recovery.plan(snapshot, target, options, lookUp);
       const all = listServers(snapshot);
       const own = all.filter(({ member, role }) => member === target && role !== "primary");
-      const warnings = listWarnings(engine, isSwitchover || own.length === 0 ? all : own, all);
+      const warnings = listStaleLoginWarnings(engine, isSwitchover || own.length === 0 ? all : own, all);
       return warnings.length === 0 ? plan : mergePartialRecoveryPlans(plan, { warnings });
     },
   };
 }
 
 /** Standbys usually share their login, so those with the same fault share a warning. */
-function listWarnings(
+export function listStaleLoginWarnings(
   engine: PostgresqlEngineId,
   reconnecting: readonly ServerLogin[],
   all: readonly ServerLogin[],
