@@ -12,6 +12,10 @@ import { traitsSchema } from "./traits";
 export const healthLevelSchema = z.enum(["ok", "watch", "degraded", "critical", "unknown"]);
 export type HealthLevel = z.infer<typeof healthLevelSchema>;
 
+/** How much of its service a cluster gives to clients. */
+export const serviceSchema = z.enum(["all", "part", "none", "unknown"]);
+export type Service = z.infer<typeof serviceSchema>;
+
 /** A finding code has the form `<engine>/<Problem>`, for example `postgresql/NoPrimary`. */
 export const findingCodeSchema = z.custom<`${string}/${string}`>(
   (value) => typeof value === "string" && value.includes("/"),

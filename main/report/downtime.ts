@@ -2,10 +2,13 @@ import type { Interruption } from "../../contract/model/leader-change";
 import { type TimeInterval, intervalsOverlap } from "../../contract/model/history/event-history";
 import { type Incident, type PeriodSummary, sumOverlapMs } from "../../contract/model/history/period";
 import type { RunRecord } from "../../contract/model/recovery";
+import { isDowntime } from "../../contract/logic/service-history";
 
 export interface PeriodDowntime {
   /** The confirmed downtime, planned or not. Approved stops are not part of it. */
   readonly downMs: number;
+  /** The same, for the time at the critical level. */
+  readonly criticalMs: number;
   readonly plannedMs: number;
   readonly intervals: readonly TimeInterval[];
 }
@@ -28,13 +31,15 @@ export function measureDowntime(period: PeriodSummary): PeriodDowntime {
     untilMs: approvedAt + (getMeasuredMs(handover?.interruption) ?? 0),
   }));
   const replaced = listPolledPauses(period, rehearsed);
-  const correctionMs = sumOverlapMs(measured, period) - sumCriticalMs(replaced);
+  const correctionMs = sumOverlapMs(measured, period) - sumDownMs(replaced);
+  const replacedCriticalMs = replaced.reduce((sum, one) => sum + one.criticalMs, 0);
   const polled = (period.levels ?? []).filter(
-    (one) => one.level === "critical" && !replaced.some((outage) => intervalsOverlap(outage, one)),
+    (one) => isDowntime(one) && !replaced.some((outage) => intervalsOverlap(outage, one)),
   );
   return {
-    downMs: period.levelMs.critical + correctionMs,
-    plannedMs: sumCriticalMs(period.planned ?? []) + correctionMs,
+    downMs: period.unavailableMs + period.partialMs + correctionMs,
+    criticalMs: period.levelMs.critical + sumOverlapMs(measured, period) - replacedCriticalMs,
+    plannedMs: sumDownMs(period.planned ?? []) + correctionMs,
     intervals: [...polled, ...measured].map(({ fromMs, untilMs }) => ({
       fromMs: Math.max(fromMs, period.fromMs),
       untilMs: Math.min(untilMs, period.untilMs),
@@ -42,6 +47,16 @@ export function measureDowntime(period: PeriodSummary): PeriodDowntime {
   };
 }
 
-export function sumCriticalMs(outages: readonly Incident[]): number {
-  return outages.reduce((sum, one) => sum + one.criticalMs, 0);
+export function sumDownMs(outages: readonly Incident[]): number {
+  return outages.reduce((sum, one) => sum + (one.downMs ?? one.criticalMs), 0);
+}
+
+/** A cluster can be critical and serve every client, as with a disk that is nearly full. */
+export function isOutage({ criticalMs, downMs }: Incident): boolean {
+  return criticalMs === 0 || downMs !== 0;
+}
+
+/** Measures the unplanned downtime below the critical level, which belongs to no incident. */
+export function measureMinorOutagesMs({ unavailableMs, partialMs, incidents, planned = [] }: PeriodSummary): number {
+  return Math.max(0, unavailableMs + partialMs - sumDownMs([...incidents, ...planned]));
 }

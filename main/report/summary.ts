@@ -106,10 +106,12 @@ function buildConclusion(
 function describeAvailability(formatter: ReportFormatter, period: PeriodSummary): readonly string[] {
   const { incidents, watchedMs, fromMs, untilMs } = period;
   if (watchedMs === 0) return [];
-  const watched = formatShare(watchedMs, untilMs - fromMs);
+  const watched = formatShare(Math.max(0, watchedMs - period.blindMs), untilMs - fromMs);
   const dueMs = watchedMs - getStoppedMs(period);
   if (dueMs <= 0) return [formatter.translate("report/watched.all-stopped", { watched })];
-  const well = `${measureAvailablePercent(period)}%`;
+  const percent = measureAvailablePercent(period);
+  if (percent === null) return [];
+  const well = `${percent}%`;
   return [
     formatter.translate(dueMs < watchedMs ? "report/watched.with-stops" : "report/watched", { watched, well }),
     ...describeRecoveryTime(formatter, incidents),
@@ -121,7 +123,7 @@ function describeCoverageGaps(
   { translate, translateMessage, length, sentence }: ReportFormatter,
   { period, mutes, pastProblem }: Report,
 ): readonly string[] {
-  const { levelMs, watchedMs, unwatched } = period;
+  const { blindMs, watchedMs, unwatched } = period;
   const truncateLines = (maxLines: number, lines: readonly string[]): readonly string[] =>
     lines.length <= maxLines
       ? lines
@@ -138,7 +140,7 @@ function describeCoverageGaps(
     }),
   );
   return [
-    ...(levelMs.unknown > 0 ? [translate("report/untold", { length: length(levelMs.unknown) })] : []),
+    ...(blindMs > 0 ? [translate("report/untold", { length: length(blindMs) })] : []),
     ...truncateLines(maxGaps, gaps),
     ...truncateLines(maxMutes, muted),
     ...(pastProblem === null ? [] : [translateMessage(pastProblem)]),

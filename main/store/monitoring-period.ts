@@ -4,6 +4,7 @@ import { hasRoleTrait } from "../../contract/logic/traits";
 import { maxEvidencePerFinding, type Finding } from "../../contract/model/health";
 import type { LogLine } from "../../contract/model/logs";
 import type { HistoryEvent } from "../../contract/model/history/event-history";
+import { judgeService } from "../../contract/logic/service";
 
 /**
  * A period during which a cluster was polled without a gap, with the events (health level, findings and roles) that are
@@ -112,13 +113,12 @@ function addPreviousPoll(told: HistoryEvent, previousPollMs: number): HistoryEve
   return canBeginIncident ? { ...told, previousPollMs } : told;
 }
 
-function listObservedStates(
-  { findings, members, takenAt }: Assessment,
-  level: Assessment["level"],
-): ReadonlyMap<string, ObservedState> {
+function listObservedStates(assessment: Assessment, level: Assessment["level"]): ReadonlyMap<string, ObservedState> {
+  const { findings, members, takenAt } = assessment;
+  const service = judgeService(assessment);
   const worst = findings.filter((one) => one.level === level).map(({ firstSeenAt }) => firstSeenAt);
   const shown = new Map<string, ObservedState>([
-    [`level ${level}`, { told: { kind: "level", level }, sinceMs: Math.min(takenAt, ...worst) }],
+    [`level ${level} ${service}`, { told: { kind: "level", level, service }, sinceMs: Math.min(takenAt, ...worst) }],
   ]);
   for (const { isInvestigating: _isInvestigating, ...finding } of findings)
     shown.set(getFindingKey(finding), {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { findingSchema, healthLevelSchema } from "../health";
+import { findingSchema, healthLevelSchema, serviceSchema } from "../health";
 import { logPatternMatchSchema } from "../logs";
 import { messageSchema } from "../../i18n/message";
 import { traitsSchema } from "../traits";
@@ -9,7 +9,13 @@ const previousPollMs = z.number().optional();
 
 /** One entry in a cluster's history: a health level, a detected problem, a server's role or a log line. */
 export const historyEventSchema = z.discriminatedUnion("kind", [
-  z.object({ kind: z.literal("level"), level: healthLevelSchema, previousPollMs }),
+  z.object({
+    kind: z.literal("level"),
+    level: healthLevelSchema,
+    /** Absent in the history of earlier versions. */
+    service: serviceSchema.optional(),
+    previousPollMs,
+  }),
   /**
    * A finding as it was first raised. The raw server responses behind the finding are not included; they are fetched
    * separately by ID.

@@ -1,10 +1,15 @@
 import { z } from "zod";
 import { messageSchema } from "../../i18n/message";
 import { type EndedInterval, reviewDowntime, uniteIntervals } from "../../logic/downtime";
-import { isServerFailure, listConsequentFindingsChronologically, listRootCauseFindings } from "../../logic/findings";
+import {
+  isProbablyDown,
+  isServerFailure,
+  listConsequentFindingsChronologically,
+  listRootCauseFindings,
+} from "../../logic/findings";
 import { isPlatformChanging } from "../../logic/platform";
 import { isRunSideEffect } from "../../logic/run-effects";
-import { findingSchema, healthLevelSchema, type HealthLevel } from "../health";
+import { findingSchema, healthLevelSchema, serviceSchema, type HealthLevel, type Service } from "../health";
 import {
   eventActivePeriodSchema,
   timeIntervalSchema,
@@ -20,6 +25,7 @@ import {
   listLeaderChanges,
 } from "../../logic/timeline";
 import { hasRecoveryTrait, isLeaderChange } from "../../logic/traits";
+import { isDowntime, listServiceIntervals } from "../../logic/service-history";
 
 const endSchema = eventActivePeriodSchema.shape.end;
 
@@ -38,6 +44,8 @@ export const incidentSchema = timeIntervalSchema.extend({
   end: endSchema,
   /** The time spent at the critical level, excluding brief improvements during the incident. */
   criticalMs: z.number(),
+  /** The time in which all or some clients were refused. Set in reports. */
+  downMs: z.number().optional(),
   /** The finding that caused the incident; null if no critical root cause was recorded. */
   cause: findingSchema.nullable(),
   /** Set if the outage was only suspected until its leader was replaced: by a failover, or by the cluster. */
@@ -84,6 +92,14 @@ export const periodSummarySchema = timeIntervalSchema.extend({
    * suspected outage could not be confirmed.
    */
   fearedMs: z.number(),
+  /** The time in which all clients were served, some were refused, and all were refused. */
+  availableMs: z.number(),
+  partialMs: z.number(),
+  unavailableMs: z.number(),
+  /** The time of probable outages that were never confirmed. It counts against availability. */
+  suspectedMs: z.number(),
+  /** The remaining time in which the service was not known. It counts like time without monitoring. */
+  blindMs: z.number(),
   incidents: z.array(incidentSchema),
   /** The times in which an operator had stopped the cluster. They count towards no level. */
   stops: z.array(timeIntervalSchema.extend({ end: endSchema, operator: z.string(), at: z.number() })).optional(),
@@ -93,7 +109,7 @@ export const periodSummarySchema = timeIntervalSchema.extend({
    */
   planned: z.array(incidentSchema).optional(),
   /** The cluster's health level in each interval of the period, which reports draw as a timeline. */
-  levels: z.array(timeIntervalSchema.extend({ level: healthLevelSchema })).optional(),
+  levels: z.array(timeIntervalSchema.extend({ level: healthLevelSchema, service: serviceSchema })).optional(),
   /** The leader changes and recovery runs that happened outside any incident, such as planned work. */
   between: incidentSchema.pick({ takeovers: true, runs: true }),
   /**
@@ -228,6 +244,7 @@ export function summarizePeriod(recorded: EventHistory, runs: readonly RunRecord
     watchedMs: history.watched.reduce((sum, one) => sum + getOverlapMs(one), 0),
     levelMs,
     fearedMs: possibleOutages.reduce((sum, one) => sum + getOverlapMs(one), 0),
+    ...measureService(history, possibleOutages),
     incidents,
     planned,
     stops: stops.map(({ finding: { facts }, ...interval }) => ({
@@ -235,9 +252,7 @@ export function summarizePeriod(recorded: EventHistory, runs: readonly RunRecord
       operator: String(facts["operator"]),
       at: Number(facts["at"]),
     })),
-    levels: history.episodes.flatMap(({ told, fromMs, untilMs }) =>
-      told.kind === "level" ? [{ fromMs, untilMs, level: told.level }] : [],
-    ),
+    levels: listServiceIntervals(history),
     between: {
       takeovers: listLeaderChanges(history)
         .filter(({ fromMs }) => isOutsideIncidents(fromMs))
@@ -257,6 +272,32 @@ export function summarizePeriod(recorded: EventHistory, runs: readonly RunRecord
           (one.finding.mayBeCritical && !isInIncident(one) && possibleOutages.some((at) => intervalsOverlap(one, at))),
       ),
     unwatched: listMonitoringGaps(history),
+  };
+}
+
+function measureService(
+  history: EventHistory,
+  possibleOutages: readonly TimeInterval[],
+): Pick<PeriodSummary, "availableMs" | "partialMs" | "unavailableMs" | "suspectedMs" | "blindMs"> {
+  const intervals = listServiceIntervals(history);
+  const probable = history.episodes.filter(({ told }) => told.kind === "finding" && isProbablyDown(told.finding));
+  const suspicions = uniteIntervals(
+    [...possibleOutages, ...probable].map(({ fromMs, untilMs }) => ({
+      fromMs: Math.max(fromMs, history.fromMs),
+      untilMs: Math.min(untilMs, history.untilMs),
+      end: "over",
+    })),
+  );
+  const sumMs = (service: Service, windows: readonly TimeInterval[] = [history]): number => {
+    const own = intervals.filter((one) => one.service === service);
+    return windows.reduce((sum, window) => sum + sumOverlapMs(own, window), 0);
+  };
+  return {
+    availableMs: sumMs("all") - sumMs("all", suspicions),
+    partialMs: sumMs("part"),
+    unavailableMs: sumMs("none"),
+    suspectedMs: sumMs("all", suspicions) + sumMs("unknown", suspicions),
+    blindMs: sumMs("unknown") - sumMs("unknown", suspicions),
   };
 }
 
@@ -319,7 +360,8 @@ function clipIncident(history: EventHistory, incident: Incident): Incident {
     fromMs: Math.max(history.fromMs, incident.fromMs),
     untilMs: Math.min(history.untilMs, incident.untilMs),
   };
-  return { ...incident, criticalMs: sumOverlapMs(critical, inside) };
+  const downMs = sumOverlapMs(listServiceIntervals(history).filter(isDowntime), inside);
+  return { ...incident, criticalMs: sumOverlapMs(critical, inside), downMs };
 }
 
 /**

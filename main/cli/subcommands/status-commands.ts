@@ -28,6 +28,7 @@ import { listSuggestedActions, selectTopSuggestedActions } from "../../../contra
 import { quoteShellArgs } from "../../ssh/quote";
 import { stripEnginePrefix } from "../run-text";
 import type { Assessment } from "../../../contract/model/assessment";
+import { judgeService } from "../../../contract/logic/service";
 
 /** The monitoring-plugin exit code for each health level. `nagiosStatusNames` lists the status name for each code. */
 const pluginExitCodes: Readonly<Record<HealthLevel, number>> = {
@@ -171,10 +172,14 @@ function formatAge({ translate }: CommandContext, all: readonly PolledCluster[])
   );
 }
 
-function toClusterData(context: CommandContext, { row, assessment, openRuns, status, ageMs }: PolledCluster): object {
+function toClusterData(
+  context: CommandContext,
+  { row, assessment, openRuns, status, ageMs, lateness }: PolledCluster,
+): object {
   const { clusterId, name, engine, environment, tolerates, takenAt } = row;
   return {
     ...{ clusterId, name, engine, environment, ...status, tolerates, takenAt },
+    service: lateness === null ? judgeService(assessment) : "unknown",
     stopped: findPlannedStop(assessment.findings)?.facts ?? null,
     ageMs,
     pollDelayMs: row.pollDelayMs ?? 0,

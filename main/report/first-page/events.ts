@@ -12,7 +12,8 @@ import { type Incident, type PeriodSummary, sumOverlapMs } from "../../../contra
 import type { Report } from "../../../contract/model/history/report";
 import type { LeaderChange } from "../../../contract/model/leader-change";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { listPolledPauses, sumCriticalMs } from "../downtime";
+import { isDowntime } from "../../../contract/logic/service-history";
+import { isOutage, listPolledPauses, sumDownMs } from "../downtime";
 import type { ReportFormatter } from "../formatter";
 import type { NumberedEvent, PeriodEvent, TonedText } from "./model";
 
@@ -54,21 +55,24 @@ export function rankEvents(events: readonly NumberedEvent[]): readonly NumberedE
 }
 
 function describeOutage(formatter: ReportFormatter, incident: Incident): ClusterEvent {
-  const { fromMs, criticalMs, end, explanation } = incident;
-  const length = formatter.length(criticalMs);
+  const { fromMs, end, explanation } = incident;
+  const downMs = sumDownMs([incident]);
+  const length = formatter.length(downMs);
   const measured = end === "over" ? length : formatter.translate("report/at-least", { amount: length });
   return {
     kind: "outage",
     fromMs,
-    lengthMs: criticalMs,
+    lengthMs: downMs,
     what: formatter.sentence(
       formatter.translateMessage(explanation?.summary?.[0] ?? nameOutage(incident, formatter.has)),
     ),
     outcome: describeOutcome(formatter, incident),
-    downtime: {
-      text: criticalMs === 0 && end === "over" ? formatter.translate("report/cell.brief") : measured,
-      tone: "plain",
-    },
+    downtime: !isOutage(incident)
+      ? describeNone(formatter)
+      : {
+          text: downMs === 0 && end === "over" ? formatter.translate("report/cell.brief") : measured,
+          tone: "plain",
+        },
     loss: explanation?.loss ?? { answer: "unknown", amounts: [] },
   };
 }
@@ -100,6 +104,7 @@ function describeOutcome({ translate, act, sentence }: ReportFormatter, incident
 
 function listFindingEvents(formatter: ReportFormatter, period: PeriodSummary): readonly ClusterEvent[] {
   const { translate, translateMessage, length, has } = formatter;
+  const downtimes = (period.levels ?? []).filter((one) => one.level === "degraded" && isDowntime(one));
   return period.others.flatMap((span): readonly ClusterEvent[] => {
     const { finding, fromMs, end, isRunEffect } = span;
     if (isRunEffect === true) return [];
@@ -110,9 +115,15 @@ function listFindingEvents(formatter: ReportFormatter, period: PeriodSummary): r
       return [{ ...event, kind: "possible-outage", outcome: "", downtime, loss: null }];
     }
     const isAftermath = period.incidents.some((one) => intervalsOverlap(one, { fromMs, untilMs: fromMs }, aftermathMs));
-    if (finding.level !== "degraded" || lengthMs < minDegradedMs || isAftermath) return [];
+    if (finding.level !== "degraded" || isAftermath) return [];
+    const downMs = sumOverlapMs(downtimes, {
+      fromMs: Math.max(fromMs, period.fromMs),
+      untilMs: Math.min(span.untilMs, period.untilMs),
+    });
+    if (lengthMs < minDegradedMs && downMs === 0) return [];
+    const downtime: TonedText = downMs > 0 ? { text: length(downMs), tone: "plain" } : describeNone(formatter);
     const outcome = translate(`report/outcome.degraded.${end}`, { length: length(span.untilMs - fromMs) });
-    return [{ ...event, kind: "degraded", outcome, downtime: describeNone(formatter), loss: null }];
+    return [{ ...event, kind: "degraded", outcome, downtime, loss: null }];
   });
 }
 
@@ -150,7 +161,7 @@ function listRunEvents(formatter: ReportFormatter, period: PeriodSummary): reado
       return describeLeaderChange(formatter, period, change, own);
     }),
     ...others.map((run): ClusterEvent => {
-      const lengthMs = sumCriticalMs(listPolledPauses(period, [run]));
+      const lengthMs = sumDownMs(listPolledPauses(period, [run]));
       return {
         kind: "planned",
         fromMs: run.approvedAt,
@@ -185,7 +196,7 @@ function describeLeaderChange(
   const seen = measured.filter(({ isBelowResolution }) => !isBelowResolution);
   const sumMs = (some: typeof measured): number => some.reduce((sum, { durationMs }) => sum + durationMs, 0);
   const pauses = listPolledPauses(period, runs);
-  const lengthMs = measured.length > 0 ? sumMs(seen) : sumCriticalMs(pauses);
+  const lengthMs = measured.length > 0 ? sumMs(seen) : sumDownMs(pauses);
   const measuredText = seen.length > 0 ? length(lengthMs) : `< ${length(sumMs(measured))}`;
   // A failover that paused a working cluster was planned, whatever its recovery is called.
   const shownKind = kind === "failover" && pauses.length > 0 ? "switchover" : kind;

@@ -8,7 +8,7 @@ import {
   isMostlyUnmonitored,
 } from "../../../contract/model/history/period";
 import type { Report } from "../../../contract/model/history/report";
-import { measureDowntime } from "../downtime";
+import { isOutage, measureDowntime, measureMinorOutagesMs } from "../downtime";
 import type { ReportFormatter } from "../formatter";
 import { measureAvailablePercent } from "../scheduled/availability";
 import type { KeyFigure, PeriodEvent, TonedText } from "./model";
@@ -18,8 +18,11 @@ const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 const minHistoryMs = 15 * minuteMs;
 
 export function hasHistory(period: PeriodSummary): boolean {
-  const { watchedMs, incidents, fearedMs, levelMs } = period;
-  return watchedMs >= minHistoryMs || incidents.length + fearedMs + levelMs.critical + getStoppedMs(period) > 0;
+  const { watchedMs, incidents, suspectedMs, levelMs, partialMs, unavailableMs } = period;
+  return (
+    watchedMs >= minHistoryMs ||
+    incidents.length + suspectedMs + levelMs.critical + partialMs + unavailableMs + getStoppedMs(period) > 0
+  );
 }
 
 export function describeAvailability({ translate, length }: ReportFormatter, period: PeriodSummary): KeyFigure {
@@ -32,8 +35,7 @@ export function describeAvailability({ translate, length }: ReportFormatter, per
   const basis = isMostlyUnmonitored(period)
     ? translate("report/note.of-length", { length: length(period.watchedMs) })
     : translate("report/note.of-monitored");
-  // Unknown time lowers the percentage without being downtime.
-  const unknownMs = period.levelMs.unknown + period.fearedMs;
+  const unknownMs = period.blindMs + period.suspectedMs;
   const note = unknownMs === 0 ? basis : translate("report/note.with-unknown", { basis, length: length(unknownMs) });
   return { label, text: `${percent}%`, tone: "plain", note };
 }
@@ -41,11 +43,12 @@ export function describeAvailability({ translate, length }: ReportFormatter, per
 export function describeDowntime({ translate, length }: ReportFormatter, period: PeriodSummary): KeyFigure {
   const label = translate("report/figure.downtime");
   const { downMs, plannedMs } = measureDowntime(period);
-  const { fearedMs, incidents } = period;
+  const { suspectedMs, partialMs } = period;
+  const incidents = period.incidents.filter(isOutage);
   const unknown = { label, text: translate("report/level.unknown"), tone: "unknown" } as const;
   if (!hasHistory(period)) return { ...unknown, note: translate("report/note.not-monitored") };
-  if (downMs === 0 && fearedMs > 0)
-    return { ...unknown, note: translate("report/possibly", { amount: length(fearedMs) }) };
+  if (downMs === 0 && suspectedMs > 0)
+    return { ...unknown, note: translate("report/possibly", { amount: length(suspectedMs) }) };
   if (downMs === 0 && incidents.length > 0)
     return {
       label,
@@ -62,9 +65,13 @@ export function describeDowntime({ translate, length }: ReportFormatter, period:
     };
 
   const figure = { label, text: length(downMs), tone: "plain" } as const;
-  if (fearedMs > 0) return { ...figure, note: translate("report/note.possibly-more", { length: length(fearedMs) }) };
-  if (incidents.length === 0) return { ...figure, note: translate("report/note.all-planned") };
+  if (suspectedMs > 0)
+    return { ...figure, note: translate("report/note.possibly-more", { length: length(suspectedMs) }) };
+  if (partialMs > 0)
+    return { ...figure, note: translate("report/note.partial", { length: length(Math.min(partialMs, downMs)) }) };
+  if (incidents.length === 0 && plannedMs === downMs) return { ...figure, note: translate("report/note.all-planned") };
   if (plannedMs > 0) return { ...figure, note: translate("report/note.planned", { length: length(plannedMs) }) };
+  if (measureMinorOutagesMs(period) > 0) return { ...figure, note: translate("report/note.while-monitored") };
   return { ...figure, note: translate("report/note.in-outages", { count: incidents.length }) };
 }
 

@@ -10,7 +10,7 @@ import {
   sumOverlapMs,
 } from "../../../contract/model/history/period";
 import type { Report } from "../../../contract/model/history/report";
-import { measureDowntime } from "../downtime";
+import { isOutage, measureDowntime, measureMinorOutagesMs } from "../downtime";
 import type { ReportFormatter } from "../formatter";
 import { countAnswers } from "../readiness/figures";
 import { measureAvailablePercent } from "../scheduled/availability";
@@ -105,16 +105,16 @@ function writeFleetSentences(
       ...losses,
     ];
   }
-  const affected = recorded.filter(({ period }) => period.incidents.length > 0);
-  const outages = affected.reduce((sum, { period }) => sum + period.incidents.length, 0);
+  const affected = recorded.filter(({ period }) => period.incidents.some(isOutage));
+  const partlyDown = recorded.filter(({ period }) => measureMinorOutagesMs(period) > 0);
+  const outages = affected.reduce((sum, { period }) => sum + period.incidents.filter(isOutage).length, 0);
   const uncertain = recorded.filter(
-    ({ period }) =>
-      period.fearedMs > 0 || (getWorstLevelInPeriod(period) === "unknown" && !isMostlyUnmonitored(period)),
+    ({ period }) => period.suspectedMs > 0 || (period.blindMs >= period.watchedMs / 2 && !isMostlyUnmonitored(period)),
   );
   const stopped = recorded.filter(({ period }) => getStoppedMs(period) > 0);
   const isPartial = reports.some(({ period }) => !hasHistory(period) || isMostlyUnmonitored(period));
   const quiet =
-    now.length + uncertain.length > 0
+    now.length + uncertain.length + partlyDown.length > 0
       ? []
       : [translate(isPartial ? "report/fleet.quiet-while-monitored" : "report/fleet.quiet", { all: reports.length })];
   return [
@@ -122,6 +122,7 @@ function writeFleetSentences(
     ...(outages === 0
       ? quiet
       : [translate("report/fleet.outages", { outages, count: affected.length, all: reports.length })]),
+    ...(partlyDown.length === 0 ? [] : [translate("report/fleet.partial", { names: listNames(partlyDown) })]),
     ...losses,
     ...(uncertain.length === 0 ? [] : [translate("report/fleet.untold", { count: uncertain.length })]),
     ...(stopped.length === 0 ? [] : [translate("report/fleet.stopped", { count: stopped.length })]),
@@ -157,7 +158,9 @@ function describeLowestAvailability({ translate }: ReportFormatter, recorded: re
       label,
       text: translate("report/level.unknown"),
       tone: "unknown",
-      note: translate("report/note.all-stopped"),
+      note: translate(
+        recorded.some(({ period }) => period.blindMs > 0) ? "report/note.not-monitored" : "report/note.all-stopped",
+      ),
     };
   const note =
     lowest.percent === 100
@@ -176,15 +179,15 @@ function describeFleetDowntime(
   const intervals = recorded.flatMap(({ period }) => measureDowntime(period).intervals);
   const downMs = sumOverlapMs(uniteIntervals(intervals.map((one) => ({ ...one, end: "over" }))), interval);
   if (downMs > 0) return { label, text: length(downMs), tone: "plain", note: translate("report/note.any-down") };
-  const fearedMs = Math.max(...recorded.map(({ period }) => period.fearedMs));
-  if (fearedMs > 0)
+  const suspectedMs = Math.max(...recorded.map(({ period }) => period.suspectedMs));
+  if (suspectedMs > 0)
     return {
       label,
       text: translate("report/level.unknown"),
       tone: "unknown",
-      note: translate("report/possibly", { amount: length(fearedMs) }),
+      note: translate("report/possibly", { amount: length(suspectedMs) }),
     };
-  return recorded.some(({ period }) => period.incidents.length > 0)
+  return recorded.some(({ period }) => period.incidents.some(isOutage))
     ? { label, text: translate("report/cell.brief"), tone: "plain", note: translate("report/length.between-polls") }
     : { label, text: translate("report/cell.none"), tone: "plain", note: translate("report/note.while-monitored") };
 }

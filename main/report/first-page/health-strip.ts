@@ -3,6 +3,7 @@ import { getUtcOffsetMs, toInstantMs } from "../../../contract/i18n/time-zone";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { TimeInterval } from "../../../contract/model/history/event-history";
 import { type PeriodSummary, sumOverlapMs } from "../../../contract/model/history/period";
+import { isDowntime } from "../../../contract/logic/service-history";
 
 export const cellStates = ["ok", "watch", "planned", "degraded", "outage", "partly-known", "unmonitored"] as const;
 export type CellState = (typeof cellStates)[number];
@@ -52,7 +53,8 @@ export function rateCell(period: PeriodSummary, cell: TimeInterval): CellState {
   if (incidents.some(touches)) return "outage";
   if (watchedMs === 0) return "unmonitored";
   if (others.some((one) => one.finding.level === "unknown" && touches(one))) return "partly-known";
-  if (measureMs("degraded") >= notableMs) return "degraded";
+  if (measureMs("degraded") >= notableMs || own.some((one) => one.level === "degraded" && isDowntime(one)))
+    return "degraded";
   if (lengthMs - watchedMs + measureMs("unknown") >= notableMs) return "partly-known";
   if ([...planned, ...stops].some(touches)) return "planned";
   return measureMs("watch") + measureMs("degraded") >= notableMs ? "watch" : "ok";

@@ -4,7 +4,7 @@ import { findPlannedStop } from "../../../contract/logic/platform";
 import { findAnswer } from "../../../contract/logic/readiness";
 import { getStoppedMs, isMostlyUnmonitored } from "../../../contract/model/history/period";
 import type { Report } from "../../../contract/model/history/report";
-import { measureDowntime, sumCriticalMs } from "../downtime";
+import { isOutage, measureDowntime, measureMinorOutagesMs, sumDownMs } from "../downtime";
 import type { ReportFormatter } from "../formatter";
 import { formatLoss, hasHistory, sumEventLosses } from "./figures";
 import type { PeriodEvent } from "./model";
@@ -37,14 +37,14 @@ function describeAlarm({ translate, finding, length, moment }: ReportFormatter, 
   if (!isAlarming(report) || worst === undefined) return [];
   const { incidents } = report.period;
   const current = incidents.find(({ end }) => end === "lasts");
-  const earlier = incidents.filter((one) => one !== current);
+  const earlier = incidents.filter((one) => one !== current && isOutage(one));
   const confirmed = current === undefined ? "report/sentence.critical-first-seen" : "report/sentence.critical";
   const now = translate(worst.level === "critical" ? confirmed : "report/sentence.probably-down", {
     when: moment(current?.fromMs ?? worst.firstSeenAt),
     what: finding(worst),
   });
   if (earlier.length === 0) return [now];
-  return [now, translate("report/sentence.earlier", { count: earlier.length, length: length(sumCriticalMs(earlier)) })];
+  return [now, translate("report/sentence.earlier", { count: earlier.length, length: length(sumDownMs(earlier)) })];
 }
 
 function describePresent({ translate, finding }: ReportFormatter, { assessment, isStale, levelNow }: Report): string {
@@ -65,15 +65,22 @@ function describeSurvival({ translate }: ReportFormatter, { readiness }: Report)
 }
 
 function describePast({ translate, length }: ReportFormatter, { period }: Report): readonly string[] {
-  const { incidents, fearedMs, levelMs, watchedMs } = period;
-  const feared = fearedMs > 0 ? [translate("report/answer.feared", { length: length(fearedMs) })] : [];
+  const { suspectedMs, blindMs, levelMs, watchedMs } = period;
+  const incidents = period.incidents.filter(isOutage);
+  const minorMs = measureMinorOutagesMs(period);
+  const servedCount = period.incidents.length - incidents.length;
+  const others = [
+    ...(minorMs > 0 ? [translate("report/answer.partial", { length: length(minorMs) })] : []),
+    ...(suspectedMs > 0 ? [translate("report/answer.feared", { length: length(suspectedMs) })] : []),
+    ...(servedCount > 0 ? [translate("report/answer.served", { count: servedCount })] : []),
+  ];
   if (incidents.length > 0) {
-    const criticalMs = sumCriticalMs(incidents);
-    const code = criticalMs === 0 ? "report/sentence.brief-outages" : "report/sentence.outages";
-    return [translate(code, { count: incidents.length, length: length(criticalMs) }), ...feared];
+    const downMs = sumDownMs(incidents);
+    const code = downMs === 0 ? "report/sentence.brief-outages" : "report/sentence.outages";
+    return [translate(code, { count: incidents.length, length: length(downMs) }), ...others];
   }
-  if (feared.length > 0) return feared;
-  if (levelMs.unknown > 0 && levelMs.unknown >= watchedMs / 2) return [translate("report/sentence.unread")];
+  if (others.length > 0) return others;
+  if (blindMs > 0 && blindMs >= watchedMs / 2) return [translate("report/sentence.unread")];
   const plannedMs = measureDowntime(period).plannedMs + getStoppedMs(period);
   return [
     isMostlyUnmonitored(period)

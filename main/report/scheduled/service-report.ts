@@ -113,10 +113,11 @@ function collectData({ schedule, period, clusters, incidents }: ServiceReportInp
     from: new Date(period.fromMs).toISOString(),
     until: new Date(period.untilMs).toISOString(),
     targetPercent: schedule.targetPercent,
-    clusters: clusters.map(({ name, availability, previous }) => ({
+    clusters: clusters.map(({ name, availability: { byLevel, ...service }, previous }) => ({
       name,
-      ...availability,
-      previousPercent: previous.percent,
+      ...byLevel,
+      previousPercent: previous.byLevel.percent,
+      service: { ...service, previousPercent: previous.percent },
     })),
     incidents: incidents.map(({ incidentId, began, detectedMs, untilMs, state }) => ({
       incidentId,

@@ -30,7 +30,7 @@ function measure(watched: number, critical: number, unknown = 0): Availability {
       fromMs: 0,
       untilMs: 1_000 * hourMs,
       watchedMs: watched * hourMs,
-      fearedMs: 0,
+      ...{ fearedMs: 0, suspectedMs: 0, partialMs: 0, unavailableMs: critical * hourMs, blindMs: unknown * hourMs },
       between: { runs: [] },
       levelMs: { critical: critical * hourMs, unknown: unknown * hourMs },
     } as never,
@@ -43,7 +43,8 @@ it.each([
   [1_000, 1.001, 0, "missed"],
   [900, 0, 0, "met-while-monitored"],
   [100, 0, 0, "unconfirmed"],
-  [1_000, 0, 2, "unconfirmed"],
+  [1_000, 0, 2, "met-while-monitored"],
+  [1_000, 0, 600, "unconfirmed"],
   [0, 0, 0, "unconfirmed"],
 ])("with %d hours monitored, %d down and %d unknown, the target is %s", (watched, critical, unknown, verdict) => {
   expect(measure(watched, critical, unknown).verdict).toBe(verdict);

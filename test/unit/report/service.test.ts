@@ -1,0 +1,41 @@
+import { expect, it } from "vitest";
+import { judgeService } from "../../../contract/logic/service";
+import { summarizePeriod } from "../../../contract/model/history/period";
+import { measureAvailability } from "../../../main/report/scheduled/availability";
+import { buildCaseAssessment, listRecordedClusterIds } from "../../../tools/gallery/recorded-fleet";
+
+const judge = (id) => judgeService(buildCaseAssessment(id, 0));
+
+it.each([
+  ["postgresql/one-node-unreachable", "all"],
+  ["postgresql/standby-stopped", "all"],
+  ["redis-sentinel/no-quorum", "all"],
+  ["hbase/server-hung", "part"],
+  ["kafka/last-copy-killed", "part"],
+  ["postgresql/primary-killed", "none"],
+  ["zookeeper/quorum-lost", "none"],
+  ["postgresql/primary-host-gone", "unknown"],
+])("the service of %s is %s", (id, service) => expect(judge(id)).toBe(service));
+
+it("knows the service of every healthy cluster, unless none of its servers can be read", () => {
+  const ids = listRecordedClusterIds().filter((id) => id.endsWith("/healthy") && !id.startsWith("linux/"));
+  expect(ids.length).toBeGreaterThan(10);
+  expect(ids.filter((id) => judge(id) !== "all")).toEqual([]);
+  expect(judgeService({ findings: [], setAside: [], members: [{ role: { state: "missing" } }] })).toBe("unknown");
+}, 120_000);
+
+it.each([
+  ["a lost replica", "unknown", "all", 100, 75],
+  ["a blind monitor", "unknown", "unknown", 100, 75],
+  ["a nearly full disk", "critical", "all", 100, 75],
+  ["a partial outage", "degraded", "part", 75, 100],
+  ["an outage that an earlier version stored", "critical", undefined, 75, 75],
+])("counts a quarter of the time with %s by its service", (_what, level, service, percent, percentByLevel) => {
+  const whole = { fromMs: 0, untilMs: 400_000 };
+  const episodes = [
+    { fromMs: 0, untilMs: 100_000, end: "over", told: { kind: "level", level, service } },
+    { fromMs: 100_000, untilMs: 400_000, end: "lasts", told: { kind: "level", level: "ok", service: "all" } },
+  ];
+  const period = summarizePeriod({ ...whole, watched: [whole], episodes }, []);
+  expect(measureAvailability(period, 99)).toMatchObject({ percent, byLevel: { percent: percentByLevel } });
+});
