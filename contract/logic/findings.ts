@@ -177,6 +177,11 @@ export function getFindingMessage(
     return { code: part === "title" ? seenOnceCode : `${seenOnceCode}.${part}`, facts: { ...facts, seenOnce: code } };
   if (isProbablyDown(finding) && "lostHosts" in facts)
     return { code: part === "title" ? probablyDownCode : `${probablyDownCode}.${part}`, facts };
+  if (part === "remedy" && finding.expected !== undefined) {
+    const { work } = finding.expected;
+    return { code: "assess/expected", facts: { ...work.facts, work: work.code } };
+  }
+  if (part === "remedy" && "fencedAt" in facts) return { code: "assess/stays-fenced", facts };
   const messageCode = level === "unknown" && has(`${code}.doubt`) ? `${code}.doubt` : code;
   // A rule can word one situation differently without changing the message of stored findings.
   const headline = `${String(facts["headline"])}${level === "unknown" ? ".doubt" : ""}`;

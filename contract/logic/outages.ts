@@ -1,6 +1,6 @@
 import { type EventActivePeriod, type EventHistory, intervalsOverlap } from "../model/history/event-history";
 import type { IncidentSummary } from "../model/history/incident";
-import { type Incident, findPlannedOperationCausingOutage, listIncidents } from "../model/history/period";
+import { type Incident, isPlannedOutage, listIncidents } from "../model/history/period";
 import type { RunRecord } from "../model/recovery";
 import { reviewDowntime, uniteIntervals } from "./downtime";
 import { isServerFailure } from "./findings";
@@ -34,9 +34,7 @@ export function listClusterOutages(
   const critical = episodes.filter(({ told }) => told.kind === "level" && told.level === "critical");
   const sound = episodes.filter(({ told }) => told.kind === "level" && ["ok", "watch"].includes(told.level));
   const probable = listProbableOutages(episodes);
-  const outages = listIncidents(history, runs, probable).filter(
-    (one) => findPlannedOperationCausingOutage(history, one) === undefined,
-  );
+  const outages = listIncidents(history, runs, probable).filter((one) => !isPlannedOutage(history, one));
   return outages.map((outage, at) => {
     const isAmong = (some: readonly EventActivePeriod[]): boolean => some.some((one) => intervalsOverlap(one, outage));
     const severity = isAmong(critical) ? "critical" : isAmong(probable) ? "probable" : "takeover";

@@ -1,7 +1,6 @@
-import type { Assessment } from "../model/assessment";
 import type { Finding } from "../model/health";
 import type { EventActivePeriod } from "../model/history/event-history";
-import type { RunRecord } from "../model/recovery";
+import type { PlanStep, RunRecord } from "../model/recovery";
 import { getFindingKind, hasFindingTrait, isLeaderChange } from "./traits";
 
 /** A poll shows the effect of a step, and its end, up to this much later. */
@@ -14,7 +13,21 @@ function isDuringRun({ approvedAt, endedAt, state }: RunRecord, atMs: number): b
   return isOnCourse && atMs >= approvedAt && atMs <= (endedAt ?? Infinity) + settleMs;
 }
 
-/** Finds the run whose steps explain a finding that began at `fromMs`. A possible outage is never explained away. */
+/** Lists the steps that can have caused what a poll first showed at `atMs`. */
+export function listStepsInEffect({ steps }: RunRecord, atMs: number): readonly PlanStep[] {
+  return steps
+    .filter(
+      ({ startedAt, endedAt }) => startedAt !== null && atMs >= startedAt && atMs <= (endedAt ?? Infinity) + settleMs,
+    )
+    .map(({ step }) => step)
+    .filter(({ changes }) => changes);
+}
+
+export function actsOnMember({ turnOf, title, node }: PlanStep, member: string): boolean {
+  return [turnOf, title.facts["member"] ?? node].includes(member);
+}
+
+/** Finds the run whose steps explain a finding that began at `fromMs`. `main/intent` judges outages. */
 function findCausingRun(finding: Finding, fromMs: number, runs: readonly RunRecord[]): RunRecord | undefined {
   const { level, subject, mayBeCritical } = finding;
   const isStopped = getFindingKind(finding) === "stopped";
@@ -23,10 +36,8 @@ function findCausingRun(finding: Finding, fromMs: number, runs: readonly RunReco
   return runs.find(
     (run) =>
       isDuringRun(run, fromMs) &&
-      run.steps.some(({ step, startedAt, endedAt }) => {
-        if (!step.changes || startedAt === null || fromMs < startedAt || fromMs > (endedAt ?? Infinity) + settleMs)
-          return false;
-        const isOnMember = [step.turnOf, step.title.facts["member"] ?? step.node].includes(member ?? "");
+      listStepsInEffect(run, fromMs).some((step) => {
+        const isOnMember = actsOnMember(step, member ?? "");
         if (isStopped) return isOnMember;
         return member === null || isOnMember || subject.kind === "object" || isLeaderChange(run);
       }),
@@ -53,12 +64,4 @@ export function isRunSideEffect(
   return (
     end === "over" && (wasBrief || finding.level === "watch") && findCausingRun(finding, fromMs, runs) !== undefined
   );
-}
-
-/** Removes from a poll the findings that a running step causes, so that they raise no alert. */
-export function holdBackRunEffects(assessment: Assessment, runs: readonly RunRecord[]): Assessment {
-  return {
-    ...assessment,
-    findings: assessment.findings.filter((one) => findRunningCause(one, runs, assessment.takenAt) === undefined),
-  };
 }

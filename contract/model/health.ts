@@ -62,6 +62,8 @@ export const findingSchema = z.object({
   firstSeenAt: z.number(),
   /** The code of the finding that causes this one. The UI nests this finding under its cause. */
   explainedBy: findingCodeSchema.nullable(),
+  /** Set while work that is on course explains the finding. It then raises no alert. */
+  expected: z.object({ during: z.enum(["run", "maintenance", "handover", "backup"]), work: messageSchema }).optional(),
   /** The result of the finding's last investigation. Read it with `getDiagnosis`. */
   diagnosis: diagnosisSchema.optional(),
   /** Set while its first investigation is queued or running. */

@@ -5,7 +5,13 @@ export type FindingTrait =
   /** Several servers, or groups of them, accept writes independently. */
   | "split-brain"
   /** A state that a recovery's steps pass through, such as a replica that catches up. It raises no alert during the run. */
-  | "run-effect";
+  | "run-effect"
+  /** The outage that comes with restarting or replacing a leader. Planned work may cause it for a while. */
+  | "interruption"
+  /** A state that the engine's own change of leader passes through while every server runs. */
+  | "handover"
+  /** A replica pauses or falls behind, as it may while a backup runs on it. */
+  | "backup-effect";
 
 export type RoleTrait =
   | "leads"

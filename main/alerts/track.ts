@@ -7,6 +7,8 @@ import { isBeingInvestigated, maxCauseWaitMs } from "../../contract/logic/diagno
 import { isFindingSeenOnlyOnce, getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Finding, AffectedResource } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
+import { judgeService } from "../../contract/logic/service";
+import { findSubjectHost } from "../../contract/logic/subjects";
 import { type FindingEpisodes, flappingWindowMs } from "./flapping";
 import { enqueueAlertEvent } from "./queue";
 import { formatCauseAndRepair, type AlertTranslator } from "./text";
@@ -30,6 +32,8 @@ export interface PollResultForAlerting {
  * second poll has already confirmed them. The other delays let an election or a reconnect finish first.
  */
 const confirmAfterMs = { critical: 0, degraded: 15_000, unknown: 30_000, watch: 60_000 } as const;
+/** A member that is unreadable for longer than a reboot takes is as much of a problem as one that has stopped. */
+const lostMemberAfterMs = 2 * 60_000;
 const clearPollsToResolve = 2;
 /** An episode of a flapping finding gets an alert of its own once it has lasted this long. */
 const lastingEpisodeMs = 60_000;
@@ -64,13 +68,14 @@ export function updateAlertsFromPoll(state: AlertState, poll: PollResultForAlert
     const successor = confirmed.find(({ code, subject }) => code === alert.code && subject === alert.subject);
     // If a new alert (`successor`) reports the same problem at another severity, withdraw the old alert. Keep the old
     // alert if the new severity is "unknown", because the problem may be as bad as before.
-    if (successor !== undefined && successor.level !== "unknown") {
+    const isAccepted = assessment.accepted?.some(({ finding }) => isAbout(alert, finding)) === true;
+    if (isAccepted || (successor !== undefined && successor.level !== "unknown")) {
       emit(alert.channels, alert, "withdrawn");
       return [];
     }
     const clearPolls = hasCleared(alert, assessment) ? alert.clearPolls + 1 : 0;
     if (clearPolls < clearPollsToResolve) return [{ ...alert, clearPolls }];
-    emit(alert.channels, alert, "resolved");
+    emit(alert.channels, { ...alert, title: describeResolution(alert, poll) }, "resolved");
     return [];
   });
 
@@ -145,11 +150,13 @@ function listConfirmedAlerts({ cluster, assessment, translator, flapping }: Poll
       ? ageMs >= lastingEpisodeMs
       : finding.isCorroborated === true || ageMs >= confirmAfterMs[finding.level];
   });
+  const lost = listLostMemberFindings(roots, assessment);
   const describe = (finding: Finding): Alert => {
     const subject = formatAlertSubject(finding.subject);
     // Alert at the critical level for an unconfirmed finding that may be critical. For example, if a primary's host
     // loses power, the failure cannot be confirmed and an unconfirmed finding is the only sign of it.
-    const level = finding.mayBeCritical === true ? "critical" : finding.level;
+    const ownLevel = lost.includes(finding) ? "degraded" : finding.level;
+    const level = finding.mayBeCritical === true ? "critical" : ownLevel;
     return {
       key: JSON.stringify([cluster.clusterId, finding.code, subject, level]),
       clusterId: cluster.clusterId,
@@ -177,19 +184,46 @@ function listConfirmedAlerts({ cluster, assessment, translator, flapping }: Poll
   return [...new Map(alerts.map((alert) => [alert.key, alert])).values()];
 }
 
+/** Selects one finding for each host whose servers have been unreadable for long. A suspected outage has its own alert. */
+function listLostMemberFindings(roots: readonly Finding[], assessment: Assessment): readonly Finding[] {
+  if (roots.some(({ mayBeCritical }) => mayBeCritical)) return [];
+  const lasting = roots.filter(
+    (one) => one.level === "unknown" && assessment.takenAt - one.firstSeenAt >= lostMemberAfterMs,
+  );
+  const unread = assessment.members.filter(({ role }) => role.state === "missing").map(({ node }) => node);
+  const hosts = new Set([...unread, ...listUnreachableHosts(assessment)]);
+  return [...hosts].flatMap(
+    (host) => lasting.find(({ subject }) => findSubjectHost(subject, assessment) === host) ?? [],
+  );
+}
+
+function isAbout(alert: Alert, { code, subject }: Finding): boolean {
+  return code === alert.code && formatAlertSubject(subject) === alert.subject;
+}
+
+/** An outage's title can name a lost host. If the cluster got over it without that host, the title would say it is back. */
+function describeResolution(alert: ActiveAlert, { assessment, translator }: PollResultForAlerting): string {
+  const stillLost = listUnreachableHosts(assessment).filter((node) => alert.unreachableNodes.includes(node));
+  if (alert.subject !== "" || alert.level !== "critical" || stillLost.length === 0) return alert.title;
+  const code = judgeService(assessment) === "all" ? "alerts/resolved.served" : "alerts/resolved.changed";
+  return translator.format(createMessage(code, { nodes: stillLost.join(", ") }));
+}
+
 /**
  * Returns true if the problem behind an alert is confirmed to be gone. A finding that disappeared only because its
  * hosts became unreachable or entered maintenance does not count as gone.
  */
 function hasCleared(alert: ActiveAlert, assessment: Assessment): boolean {
-  const isSame = ({ code, subject }: Finding): boolean =>
-    code === alert.code && formatAlertSubject(subject) === alert.subject;
+  const isSame = (finding: Finding): boolean => isAbout(alert, finding);
   if (assessment.findings.some(isSame) || assessment.setAside.some(isSame)) return false;
   const unreachable = listUnreachableHosts(assessment);
   if (unreachable.length === assessment.nodes.length) return false;
-  const member = assessment.members.find((one) => one.member === alert.subject);
+  const member = assessment.members.find(
+    (one) => one.member === alert.subject || alert.subject.startsWith(`${one.member}/`),
+  );
   if (member !== undefined) return !unreachable.includes(member.node) && member.role.state !== "missing";
   if (assessment.nodes.some(({ node }) => node === alert.subject)) return !unreachable.includes(alert.subject);
+  if (assessment.members.length > 0 && assessment.members.every(({ role }) => role.state === "missing")) return false;
   return unreachable.every((node) => alert.unreachableNodes.includes(node));
 }
 

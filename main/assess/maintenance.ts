@@ -1,5 +1,9 @@
 import type { Finding, AffectedResource } from "../../contract/model/health";
 import type { Maintenance } from "../../contract/model/maintenance";
+import { doesHarm, leadsTo } from "../../contract/logic/consequences";
+import { isServerFailure } from "../../contract/logic/findings";
+import { refusesClients } from "../../contract/logic/service";
+import { hasFindingTrait } from "../../contract/logic/traits";
 
 /** The active maintenance windows by host. */
 export type MaintenanceByHost = ReadonlyMap<string, Maintenance>;
@@ -14,11 +18,21 @@ export interface MaintenanceSuppressionResult {
   readonly setAside: readonly Finding[];
 }
 
+export const inMaintenanceCode = "assess/InMaintenance";
+
 /**
- * Suppresses findings about hosts in maintenance and their servers, and adds one "in maintenance" finding per host.
- * Critical findings and confirmed findings about shards, slots or files are not suppressed, because they affect clients
- * even during maintenance.
+ * Work on a host makes it unreadable, stops its servers and lets them fall behind. A failed start, damaged data or a
+ * filling disk is a fault even then, and so is whatever is confirmed about a shard, slot or file.
  */
+function comesWithMaintenance(finding: Finding): boolean {
+  const { level, kind, subject } = finding;
+  if (level === "unknown") return true;
+  if (level === "critical" || subject.kind === "object" || kind === "start-failure") return false;
+  if (level === "watch" || isServerFailure(finding) || hasFindingTrait(finding, "run-effect")) return true;
+  return !refusesClients(finding) && !leadsTo(finding, "data-lost now") && !doesHarm(finding, "eventually");
+}
+
+/** Sets aside what maintenance does to its hosts and their servers, and adds one finding for each window. */
 export function suppressMaintenanceFindings(
   findings: readonly Finding[],
   maintained: MaintenanceByHost,
@@ -27,12 +41,11 @@ export function suppressMaintenanceFindings(
   if (maintained.size === 0) return { findings, setAside: [] };
   const getSubjectHost = (subject: AffectedResource): string | undefined =>
     subject.kind === "cluster" ? undefined : subject.kind === "node" ? subject.node : getMemberNode(subject.member);
-  const isSuppressed = ({ subject, level }: Finding): boolean =>
-    maintained.has(getSubjectHost(subject) ?? "") &&
-    (level === "unknown" || (level !== "critical" && subject.kind !== "object"));
+  const isSuppressed = (one: Finding): boolean =>
+    maintained.has(getSubjectHost(one.subject) ?? "") && comesWithMaintenance(one);
   const setAside = findings.filter(isSuppressed);
   const maintenanceFindings = [...maintained.values()].map(({ node, untilMs, sinceMs, reason }): Finding => ({
-    code: "assess/InMaintenance",
+    code: inMaintenanceCode,
     level: "watch",
     subject: { kind: "node", node },
     facts: { node, untilMs, reason, count: setAside.filter(({ subject }) => getSubjectHost(subject) === node).length },

@@ -1,4 +1,4 @@
-import { holdBackRunEffects } from "../../contract/logic/run-effects";
+import { setAsideExpected } from "../../contract/logic/expected";
 import type { ScheduledReport } from "../../contract/model/alerts";
 import type { RunRecord } from "../../contract/model/recovery";
 import { clusterChangeAuditEntrySchema } from "../../contract/model/settings";
@@ -100,15 +100,14 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
   const monitor = startMonitor(context, connections, backups, {
     investigator,
     suggestions,
+    listRuns: (clusterId): readonly RunRecord[] => runner.runs(clusterId),
     startsAfter: start.painted,
     isRecovering: (clusterId): boolean => runner.isRecoveryActive(clusterId),
     announce: (assessment, startedAt) => {
       if (startedAt !== null) trust.roundRead(assessment.clusterId, startedAt);
       if (deps.watch && startedAt !== null) {
         const { clusterId } = assessment;
-        notifier.notePoll(
-          runner.isRecoveryActive(clusterId) ? holdBackRunEffects(assessment, runner.runs(clusterId)) : assessment,
-        );
+        notifier.notePoll(setAsideExpected(assessment));
         if (recovery.barred === null)
           context.leaders.note(assessment, context.findCluster(assessment.clusterId)?.maxLagBytes);
         if (deps.mayRecover) void runAsCaller(null, () => byItself.seen(assessment));

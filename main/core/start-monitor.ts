@@ -12,6 +12,8 @@ import type { ConnectionsAndCredentials } from "../credentials/connections";
 import type { Monitor, MonitorDeps } from "../monitor/monitor";
 import type { SuggestionChecker } from "../preflight/suggestion-checker";
 import type { SharedFacts } from "../team/shared-facts";
+import { createIntentMarker } from "../intent/start";
+import type { RunRecord } from "../../contract/model/recovery";
 
 /**
  * Starts the monitor that polls the clusters. Each health assessment is saved to the history stores and then passed to
@@ -28,13 +30,22 @@ export function startMonitor(
     facts,
     suggestions,
     investigator,
+    listRuns,
   }: Required<Pick<MonitorDeps, "startsAfter" | "announce" | "isRecovering">> & {
+    readonly listRuns: (clusterId: string) => readonly RunRecord[];
     readonly facts: SharedFacts;
     readonly investigator: Investigator;
     readonly suggestions: SuggestionChecker;
   },
 ): Monitor {
   const { core, clock, getEngineForCluster, preferences, history, past, statusHistory, debugLog } = context;
+  const markIntent = createIntentMarker({
+    ...context,
+    access,
+    wire,
+    listRuns,
+    findLastReadings: (clusterId) => monitor.findLastReadings(clusterId),
+  });
   const monitor: Monitor = createMonitor({
     clock,
     access,
@@ -58,7 +69,7 @@ export function startMonitor(
     listBackups: backups.listForPoll,
     explain: async (assessment) =>
       suggestions.apply(
-        investigator.annotate(await addPlatformFindings({ ...context, monitor, isRecovering }, assessment)),
+        investigator.annotate(markIntent(await addPlatformFindings({ ...context, monitor, isRecovering }, assessment))),
       ),
     remember: context.engineMemory.note,
     announce: (assessment, startedAt) => {

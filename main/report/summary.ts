@@ -259,7 +259,8 @@ function measureOutage(
  */
 function buildPlannedRow(formatter: ReportFormatter, period: PeriodSummary, outage: Incident): ReportEventRow {
   const run = outage.runs.findLast(({ approvedAt, state }) => approvedAt <= outage.fromMs && state === "done");
-  const what = formatter.translate("report/planned-row", { act: run === undefined ? "" : formatter.act(run) });
+  const work = outage.plannedWork === undefined ? "" : formatter.translateMessage(outage.plannedWork);
+  const what = formatter.translate("report/planned-row", { act: run === undefined ? work : formatter.act(run) });
   return { level: "watch", ...measureOutage(formatter, period, outage), what, more: [] };
 }
 

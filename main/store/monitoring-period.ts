@@ -5,6 +5,7 @@ import { maxEvidencePerFinding, type Finding } from "../../contract/model/health
 import type { LogLine } from "../../contract/model/logs";
 import type { HistoryEvent } from "../../contract/model/history/event-history";
 import { judgeService } from "../../contract/logic/service";
+import { findPlannedWork } from "../../contract/logic/expected";
 
 /**
  * A period during which a cluster was polled without a gap, with the events (health level, findings and roles) that are
@@ -116,11 +117,18 @@ function addPreviousPoll(told: HistoryEvent, previousPollMs: number): HistoryEve
 function listObservedStates(assessment: Assessment, level: Assessment["level"]): ReadonlyMap<string, ObservedState> {
   const { findings, members, takenAt } = assessment;
   const service = judgeService(assessment);
+  const plannedWork = findPlannedWork(findings);
   const worst = findings.filter((one) => one.level === level).map(({ firstSeenAt }) => firstSeenAt);
   const shown = new Map<string, ObservedState>([
-    [`level ${level} ${service}`, { told: { kind: "level", level, service }, sinceMs: Math.min(takenAt, ...worst) }],
+    [
+      `level ${level} ${service}${plannedWork ? " planned" : ""}`,
+      {
+        told: { kind: "level", level, service, ...(plannedWork && { plannedWork }) },
+        sinceMs: Math.min(takenAt, ...worst),
+      },
+    ],
   ]);
-  for (const { isInvestigating: _isInvestigating, ...finding } of findings)
+  for (const { isInvestigating: _isInvestigating, expected: _expected, ...finding } of findings)
     shown.set(getFindingKey(finding), {
       told: { kind: "finding", finding: { ...finding, evidence: finding.evidence.slice(0, maxEvidencePerFinding) } },
       sinceMs: finding.firstSeenAt,

@@ -121,6 +121,13 @@ export function createSharedFacts(context: SharedFactsContext, { access, listRun
       : [{ key: watcherKey, operator: context.operator, content: { kind: "watcher" } }];
   }
 
+  /** Another process or installation can end such a window at any time, and the next poll must show that. */
+  function hasWindowOnlyOnHosts(cluster: Cluster): boolean {
+    if (!store.maintainedClusterIds.has(cluster.clusterId)) return false;
+    const own = context.maintenance.read();
+    return listSharedMaintenance(getView(cluster)).some(({ node }) => !own.some((one) => one.node === node));
+  }
+
   async function close(cluster: Cluster, keys: readonly string[]): Promise<boolean> {
     return store.publish(
       cluster,
@@ -154,14 +161,15 @@ export function createSharedFacts(context: SharedFactsContext, { access, listRun
     track,
     refresh,
     closeFacts: close,
-    /** Only a cluster's first poll waits for the hosts. Later ones report what was read before. */
+    /** A cluster's first poll waits for the hosts. Later ones mostly report what was read before. */
     readFindings: async (polled: Cluster, isHealthy: boolean): Promise<readonly Finding[]> => {
       const cluster = context.findCluster(polled.clusterId) ?? polled;
       const ageMs = clock.monotonicMs() - (readAt.get(cluster.clusterId) ?? -Infinity);
       const isConnected = cluster.nodes.some(({ node }) => access.node(node).state().state === "ready");
-      if (isConnected && ageMs >= readEveryMs[isHealthy ? "healthy" : "troubled"]) {
+      const mayHaveEnded = hasWindowOnlyOnHosts(cluster);
+      if (isConnected && (mayHaveEnded || ageMs >= readEveryMs[isHealthy ? "healthy" : "troubled"])) {
         const reading = refresh(cluster);
-        if (ageMs === Infinity || !core.watch) await reading;
+        if (ageMs === Infinity || mayHaveEnded || !core.watch) await reading;
         else track(reading);
       }
       if (isConnected) track(store.publish(cluster, draftWatcherFacts(cluster)));

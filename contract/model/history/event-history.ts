@@ -14,6 +14,8 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
     level: healthLevelSchema,
     /** Absent in the history of earlier versions. */
     service: serviceSchema.optional(),
+    /** The work that explained every critical finding, other than a run. */
+    plannedWork: messageSchema.optional(),
     previousPollMs,
   }),
   /**

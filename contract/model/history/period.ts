@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { messageSchema } from "../../i18n/message";
+import { messageSchema, type Message } from "../../i18n/message";
 import { type EndedInterval, reviewDowntime, uniteIntervals } from "../../logic/downtime";
 import {
   isProbablyDown,
@@ -46,6 +46,8 @@ export const incidentSchema = timeIntervalSchema.extend({
   criticalMs: z.number(),
   /** The time in which all or some clients were refused. Set in reports. */
   downMs: z.number().optional(),
+  /** The maintenance or handover that explained it from start to end. */
+  plannedWork: messageSchema.optional(),
   /** The finding that caused the incident; null if no critical root cause was recorded. */
   cause: findingSchema.nullable(),
   /** Set if the outage was only suspected until its leader was replaced: by a failover, or by the cluster. */
@@ -176,8 +178,10 @@ export function listIncidents(
       findings.find(({ mayBeCritical }) => mayBeCritical) ??
       failures[0] ??
       null;
+    const plannedWork = findWorkThroughout(history, interval);
     return {
       ...interval,
+      ...(plannedWork && { plannedWork }),
       criticalMs: sumOverlapMs(critical, interval),
       cause,
       ...(confirmedBy !== undefined && { confirmedBy }),
@@ -192,6 +196,19 @@ export function listIncidents(
       ),
     };
   });
+}
+
+/** An outage that outlasted its allowance, or that another fault joined, was not planned. */
+function findWorkThroughout({ episodes }: Pick<EventHistory, "episodes">, outage: TimeInterval): Message | undefined {
+  // The states just before and after touch the outage. One that has just begun has no length yet.
+  const isPart = (one: TimeInterval): boolean => intervalsOverlap(one, outage, -1) || one.fromMs === outage.fromMs;
+  const states = episodes.filter(isPart).flatMap(({ told }) => (told.kind === "level" ? told : []));
+  const troubled = states.filter(({ level, service }) => level === "critical" || service !== "all");
+  return troubled.every(({ plannedWork }) => plannedWork !== undefined) ? troubled[0]?.plannedWork : undefined;
+}
+
+export function isPlannedOutage(history: Pick<EventHistory, "episodes">, outage: Incident): boolean {
+  return outage.plannedWork !== undefined || findPlannedOperationCausingOutage(history, outage) !== undefined;
 }
 
 /** Lists the moments at which a cluster replaced a failed leader without a run. */
@@ -231,7 +248,7 @@ export function summarizePeriod(recorded: EventHistory, runs: readonly RunRecord
   const levelMs: Record<HealthLevel, number> = { ok: 0, watch: 0, degraded: 0, critical: 0, unknown: 0 };
   for (const one of episodes) if (one.told.kind === "level") levelMs[one.told.level] += getOverlapMs(one);
   const outages = listIncidents(recorded, runs).map((one) => clipIncident(history, one));
-  const planned = outages.filter((one) => findPlannedOperationCausingOutage(history, one) !== undefined);
+  const planned = outages.filter((one) => isPlannedOutage(history, one));
   const incidents = outages.filter((one) => !planned.includes(one));
   const possibleOutages = listPossibleOutages(history);
   const causes = new Set(outages.map(({ cause }) => cause));

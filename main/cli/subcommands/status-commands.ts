@@ -101,6 +101,8 @@ function describeRecovery(finding: Finding, assessment: Assessment): Message | n
 
 function buildFindingText(context: CommandContext, finding: Finding, assessment: Assessment): FindingText {
   const { translate } = context;
+  if (finding.expected !== undefined)
+    return { heading: `[${getShownLevel(finding)}] ${describeFinding(context, finding)}`, explanation: [], next: null };
   const diagnosis = formatDiagnosis(context, finding, assessment.findings);
   const ownCause = getFindingCause(finding, isKnownMessageCode);
   const next = describeFailover(context, finding, assessment) ?? describeRecovery(finding, assessment);
@@ -193,6 +195,7 @@ function toClusterData(
       ...addTranslatedText(context, getFindingMessage(finding, isKnownMessageCode)),
       ...{ code: finding.code, level: finding.level, subject: finding.subject },
       remedy: context.translate(finding.reason ?? getFindingMessage(finding, isKnownMessageCode, "remedy")),
+      expectedDuring: finding.expected?.during ?? null,
       diagnosis: toDiagnosisJson(context, finding, assessment.findings),
     })),
     openRuns: openRuns.map((run) => toRunSummaryJson(context, run)),

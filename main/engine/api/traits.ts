@@ -10,8 +10,9 @@ export type TraitDeclarations<Code extends string = MessageCode> = {
 /** For the codes that several engines share. They are written without the engine's prefix, as in the shared message files. */
 export type SharedTraits = TraitDeclarations<string>;
 
-/** The traits of the codes in `shared/messages.en.json`. */
+/** The traits of the codes in `shared/messages.en.json`, and of the findings about the client address. */
 const commonTraits: SharedTraits = {
+  interruption: ["ClientAddressOnReplica", "ClientAddressReadOnly", "ClientAddressUnreachable"],
   leads: ["role.leader", "role.primary"],
   replica: ["role.replica"],
   stopped: ["role.stopped"],

@@ -3,6 +3,14 @@ import { daemonTraits } from "../shared/daemons/traits";
 
 const own: TraitDeclarations = {
   "split-brain": ["hdfs/TwoActiveNameNodes"],
+  interruption: [
+    "hdfs/NoActiveNameNode",
+    "hdfs/NobodyTookOver",
+    "hdfs/NoDataNode",
+    "hdfs/JournalQuorumLost",
+    "hdfs/SafeModeOn",
+  ],
+  handover: ["hdfs/NoActiveNameNode"],
   "run-effect": [
     "hdfs/StillStarting",
     "hdfs/StandbyNotReady",

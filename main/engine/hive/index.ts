@@ -22,6 +22,7 @@ import { assessHiveBalance, assessHiveConsistency, listHiveMembers } from "./vie
 
 const traits = declareTraits("hive", {
   "no-data": ["hive/title"],
+  interruption: ["hive/NoHiveServer", "hive/NoMetastore"],
   "run-effect": ["hive/NotListening", "hive/NotRegistered"],
   column: ["hive/figure.responseTime"],
   peer: ["hive/role.running", "hive/role.starting", "hive/role.failing"],

@@ -1,6 +1,13 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("kafka", {
+  interruption: [
+    "kafka/NoBroker",
+    "kafka/NoQuorum",
+    "kafka/PartitionsOffline",
+    "kafka/PartitionsReadOnly",
+    "kafka/HasLastCopies",
+  ],
   "run-effect": ["kafka/PartitionsLackReplicas", "kafka/PartitionsAtMinimum", "kafka/LeadersNotPreferred"],
   leads: ["kafka/role.combined-leader"],
   throughput: [

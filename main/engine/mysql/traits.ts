@@ -2,6 +2,14 @@ import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("mysql", {
   "split-brain": ["mysql/TwoPrimaries", "mysql/ClusterSplit", "mysql/WriterOutsideCluster"],
+  interruption: [
+    "mysql/NoPrimary",
+    "mysql/NoWriter",
+    "mysql/NoQuorum",
+    "mysql/SemiSyncReplicasMissing",
+    "mysql/CommitsHang",
+  ],
+  "backup-effect": ["mysql/ApplierStopped", "mysql/ReplicaLagging"],
   "run-effect": ["mysql/ReceiverStopped", "mysql/ApplierStopped", "mysql/ReplicaDetached", "mysql/ReplicaLagging"],
   peer: ["mysql/role.synced"],
   lag: ["mysql/figure.lagTime", "mysql/figure.lagTransactions"],

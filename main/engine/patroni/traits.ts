@@ -2,6 +2,8 @@ import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("patroni", {
   "split-brain": ["patroni/TwoPrimaries"],
+  interruption: ["patroni/NoLeader", "patroni/SynchronousMissing", "patroni/CommitsWaiting"],
+  "backup-effect": ["patroni/ReplayPaused", "patroni/ReplayBehind", "patroni/ReplicaLagging"],
   "run-effect": [
     "patroni/SlotSoonLost",
     "patroni/NotStreaming",

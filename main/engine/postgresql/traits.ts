@@ -2,6 +2,8 @@ import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("postgresql", {
   "split-brain": ["postgresql/TwoPrimaries"],
+  interruption: ["postgresql/NoPrimary", "postgresql/SynchronousStandbyMissing", "postgresql/CommitsHang"],
+  "backup-effect": ["postgresql/ReplayPaused", "postgresql/ReplayBehind", "postgresql/ReplicaLagging"],
   "run-effect": [
     "postgresql/RepmgrRecordsWrong",
     "postgresql/RepmgrdNotRunning",

@@ -4,6 +4,7 @@ import { daemonTraits } from "../shared/daemons/traits";
 const own: TraitDeclarations = {
   "no-data": ["spark/title"],
   "split-brain": ["spark/TwoActiveMasters"],
+  interruption: ["spark/NoActiveMaster", "spark/NoWorker"],
   "run-effect": [
     "spark/WorkerNotRegistered",
     "spark/WorkerHeartbeatOld",

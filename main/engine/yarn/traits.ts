@@ -4,6 +4,8 @@ import { daemonTraits } from "../shared/daemons/traits";
 const own: TraitDeclarations = {
   "no-data": ["yarn/title"],
   "split-brain": ["yarn/TwoActiveResourceManagers"],
+  interruption: ["yarn/NoActiveResourceManager", "yarn/NoNodeManager"],
+  handover: ["yarn/NoActiveResourceManager"],
   "run-effect": ["yarn/StillStarting", "yarn/NodeManagerNotRegistered", "yarn/NodeManagerEmptying"],
   workload: ["yarn/figure.allocations"],
   "first-column": ["yarn/figure.containers", "yarn/figure.heap"],

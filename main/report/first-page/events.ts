@@ -30,6 +30,7 @@ export function listPeriodEvents(formatter: ReportFormatter, { period, assessmen
     ...listFindingEvents(formatter, period),
     ...listUnwatchedTakeovers(formatter, period),
     ...listRunEvents(formatter, period),
+    ...listPlannedWorkEvents(formatter, period),
     ...listStopEvents(formatter, period),
   ].map((one) => ({ ...one, clusterName: assessment.name }));
 }
@@ -173,6 +174,17 @@ function listRunEvents(formatter: ReportFormatter, period: PeriodSummary): reado
       };
     }),
   ];
+}
+
+/** Lists the interruptions by maintenance and handovers. One with a run has that run's line. */
+function listPlannedWorkEvents(formatter: ReportFormatter, period: PeriodSummary): readonly ClusterEvent[] {
+  const { translate, translateMessage, sentence } = formatter;
+  return (period.planned ?? []).flatMap(({ plannedWork, runs, fromMs, downMs = 0 }): readonly ClusterEvent[] => {
+    if (plannedWork === undefined || runs.length > 0) return [];
+    const what = sentence(translate("report/planned-row", { act: translateMessage(plannedWork) }));
+    const downtime = describePolledPause(formatter, period, fromMs, downMs);
+    return [{ kind: "planned", fromMs, lengthMs: downMs, what, outcome: "", downtime, loss: null }];
+  });
 }
 
 /** A later rewind or rebuild of a replaced leader discards the writes that its incident has counted already. */

@@ -53,7 +53,9 @@ export const ClusterFindingList = memo(function ClusterFindingList(assessment: F
   const own = Object.values(runs).filter(({ clusterId }) => clusterId === assessment.clusterId);
   const nowMs = useTimeDerivedValue((now) => (own.some(({ endedAt }) => endedAt === null) ? now : 0));
   const roots = listDistinctRootCauses(assessment.findings);
-  const expected = roots.filter((one) => findRunningCause(one, own, nowMs) !== undefined);
+  const expected = roots.filter(
+    (one) => one.expected?.during === "run" || findRunningCause(one, own, nowMs) !== undefined,
+  );
   const notice = expected.length === 0 ? null : <ExpectedFindings findings={expected} />;
   const [worst, ...rest] = roots.filter((one) => !expected.includes(one));
   if (worst === undefined) return notice;

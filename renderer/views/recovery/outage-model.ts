@@ -1,6 +1,6 @@
 import type { EventHistory } from "../../../contract/model/history/event-history";
 import {
-  findPlannedOperationCausingOutage,
+  isPlannedOutage,
   listIncidents,
   wasRecoveryRunningAt,
   type Incident,
@@ -34,7 +34,5 @@ export function findOutageForRun(
   const outage =
     findOutageAt(history, run.approvedAt, [run]) ??
     listIncidents(history, [run]).find(({ fromMs }) => wasRecoveryRunningAt(run, fromMs));
-  return outage === undefined
-    ? null
-    : { ...outage, isPlanned: findPlannedOperationCausingOutage(history, outage) !== undefined };
+  return outage === undefined ? null : { ...outage, isPlanned: isPlannedOutage(history, outage) };
 }

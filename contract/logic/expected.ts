@@ -1,0 +1,28 @@
+import type { Message } from "../i18n/message";
+import type { Assessment } from "../model/assessment";
+import type { Finding } from "../model/health";
+import { getMostSevereLevel } from "./level";
+
+export function mayBeOutage({ level, mayBeCritical }: Finding): boolean {
+  return level === "critical" || mayBeCritical === true;
+}
+
+/** Returns a poll as alerts see it. An expected finding is set aside, so it neither fires nor resolves. */
+export function setAsideExpected(assessment: Assessment): Assessment {
+  const expected = assessment.findings.filter((one) => one.expected !== undefined);
+  if (expected.length === 0) return assessment;
+  const findings = assessment.findings.filter((one) => one.expected === undefined);
+  return {
+    ...assessment,
+    findings,
+    level: getMostSevereLevel(findings),
+    setAside: [...assessment.setAside, ...expected],
+  };
+}
+
+/** Returns the work that explains every critical finding. A run is left out, because its outcome decides afterwards. */
+export function findPlannedWork(findings: readonly Finding[]): Message | undefined {
+  const outages = findings.filter(mayBeOutage);
+  const isPlanned = outages.every(({ expected }) => expected !== undefined && expected.during !== "run");
+  return isPlanned ? outages[0]?.expected?.work : undefined;
+}

@@ -1,0 +1,177 @@
+import { describe, expect, it } from "vitest";
+import { setAsideExpected } from "../../../contract/logic/expected";
+import { getFindingMessage } from "../../../contract/logic/findings";
+import { alertChannelDefaults } from "../../../contract/model/alerts";
+import { summarizePeriod } from "../../../contract/model/history/period";
+import { emptyAlertState } from "../../../main/alerts/state";
+import { updateAlertsFromPoll } from "../../../main/alerts/track";
+import { suppressMaintenanceFindings } from "../../../main/assess/maintenance";
+import { markExpected } from "../../../main/intent/expectations";
+import { markFenced } from "../../../main/intent/fences";
+import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
+
+const beganMs = 1_000_000;
+
+/** A recorded state that began at `beganMs` and has lasted for some seconds. */
+function see(id, seconds) {
+  const recorded = buildCaseAssessment(id, beganMs);
+  const findings = recorded.findings.map((one) => ({ ...one, firstSeenAt: beganMs }));
+  return { ...recorded, findings, takenAt: beganMs + seconds * 1_000, tookMs: 500, staleAfterMs: 30_000 };
+}
+
+/** Returns the events that a default channel gets from these polls. */
+function send(polls, known = {}) {
+  const state = polls.reduce((before, assessment) => {
+    const findings = markExpected({
+      leaders: ["pg-1"],
+      soundSinceMs: null,
+      backups: new Map(),
+      runs: [],
+      assessment,
+      ...known,
+    });
+    return updateAlertsFromPoll(before, {
+      assessment: setAsideExpected({ ...assessment, findings }),
+      cluster: { clusterId: "c", name: "c", engine: assessment.engine },
+      channels: [{ ...alertChannelDefaults, name: "ops" }],
+      flapping: [],
+      translator: { has: () => true, format: ({ code }) => code },
+    });
+  }, emptyAlertState);
+  return state.queues.flatMap(({ events }) => events);
+}
+const listSent = (assessment, known) => send([assessment], known).map(({ code }) => code.split("/")[1]);
+
+const stepOn = (member, startedAt = beganMs - 1_000) => ({
+  step: { changes: true, node: member, title: { facts: { member } } },
+  startedAt,
+  endedAt: null,
+});
+const switchover = {
+  action: "",
+  traits: ["switchover"],
+  risk: "R2",
+  target: "pg-2",
+  operator: "ops",
+  state: "running",
+  approvedAt: beganMs - 2_000,
+  endedAt: null,
+  steps: [stepOn("pg-1")],
+};
+
+describe("the outage of a run", () => {
+  it.each([
+    ["is quiet on course", 20, {}, []],
+    ["is quiet in a poll that began before the run succeeded", 20, { state: "done", endedAt: beganMs + 19_900 }, []],
+    ["pages when it overruns", 61, {}, ["NoPrimary"]],
+    ["pages when the run fails", 5, { state: "failed", endedAt: beganMs + 4_900 }, ["NoPrimary"]],
+    ["pages when it outlasts the run", 20, { state: "done", endedAt: beganMs + 10_000 }, ["NoPrimary"]],
+    ["pages if it began before the first step", 5, { steps: [stepOn("pg-1", beganMs + 1)] }, ["NoPrimary"]],
+    [
+      "pages if the run restarts another server",
+      5,
+      { traits: ["restarts-leader"], steps: [stepOn("pg-2")] },
+      ["NoPrimary"],
+    ],
+  ])("%s", (_what, seconds, change, sent) => {
+    expect(listSent(see("postgresql/primary-killed", seconds), { runs: [{ ...switchover, ...change }] })).toEqual(sent);
+  });
+
+  it("explains neither two primaries nor a lost host", () => {
+    expect(listSent(see("postgresql/two-primaries", 5), { runs: [switchover] })).toContain("TwoPrimaries");
+    expect(listSent(see("postgresql/primary-host-gone", 35), { runs: [switchover] })).toContain("NoPrimary");
+  });
+});
+
+describe("maintenance", () => {
+  function maintain(assessment, { isWanted = (_member) => true, sinceMs = 0 } = {}) {
+    const hosts = new Map(assessment.members.map(({ member, node }) => [member, node]));
+    const windows = new Map(
+      assessment.members.filter(isWanted).map(({ node }) => [node, { node, sinceMs, reason: "" }]),
+    );
+    return { ...assessment, ...suppressMaintenanceFindings(assessment.findings, windows, (one) => hosts.get(one)) };
+  }
+
+  it.each([
+    ["of all hosts covers an outage", 500, {}, []],
+    ["covers it for ten minutes only", 601, {}, ["NoPrimary"]],
+    ["of one host does not", 5, { isWanted: ({ member }) => member === "pg-1" }, ["NoPrimary"]],
+    ["that began later does not", 5, { sinceMs: beganMs + 1 }, ["NoPrimary"]],
+  ])("%s", (_what, seconds, window, sent) => {
+    expect(listSent(maintain(see("postgresql/primary-killed", seconds), window))).toEqual(sent);
+  });
+
+  it("does not cover two primaries", () => {
+    expect(listSent(maintain(see("postgresql/two-primaries", 5)))).toContain("TwoPrimaries");
+  });
+
+  it("covers the replicas that a stopped broker takes away, if its own host is the one", () => {
+    const assessment = see("kafka/member-killed", 60);
+    const isStopped = ({ roleTraits }) => roleTraits?.includes("stopped") === true;
+    expect(listSent(maintain(assessment, { isWanted: isStopped }))).toEqual([]);
+    expect(
+      listSent(
+        maintain(assessment, { isWanted: (one) => one === assessment.members.find((other) => !isStopped(other)) }),
+      ),
+    ).not.toEqual([]);
+  });
+
+  it("makes an outage planned, unless it overruns", () => {
+    const state = (fromMs, plannedWork) => ({
+      fromMs,
+      untilMs: fromMs + 10,
+      end: "over",
+      told: { kind: "level", level: "critical", service: "none", plannedWork },
+    });
+    const count = (...episodes) =>
+      summarizePeriod({ fromMs: 0, untilMs: 20, watched: [], episodes }, []).incidents.length;
+    const work = { code: "assess/work.maintenance", facts: {} };
+    expect([count(state(0, work)), count(state(0, work), state(10))]).toEqual([0, 1]);
+  });
+});
+
+it.each([
+  [20, beganMs - 5_000, false],
+  [31, beganMs - 5_000, true],
+  [5, beganMs, true],
+])("two Sentinel masters for %d s, with all servers up since %d, page: %s", (seconds, soundSinceMs, pages) => {
+  expect(listSent(see("redis-sentinel/split-view", seconds), { soundSinceMs }).includes("SplitView")).toBe(pages);
+});
+
+it.each([
+  [5, "no", []],
+  [31, "no", ["ApplierStopped"]],
+  [5, "yes", ["ApplierStopped"]],
+])("an applier that is stopped %d s after a backup was seen, with error: %s, sends %j", (seconds, hasError, sent) => {
+  const assessment = see("mysql/threads-stopped", 600);
+  const stopped = assessment.findings.find(({ code }) => code === "mysql/ApplierStopped");
+  const backup = { name: "mysqldump", firstSeenAtMs: beganMs, lastSeenAtMs: assessment.takenAt - seconds * 1_000 };
+  const findings = [{ ...stopped, facts: { hasError } }];
+  expect(listSent({ ...assessment, findings }, { backups: new Map([[stopped.subject.member, backup]]) })).toEqual(sent);
+});
+
+it("sends a member that stays unreadable once, as a warning", () => {
+  const polls = [60, 121, 300, 900].map((seconds) => see("postgresql/one-node-unreachable", seconds));
+  expect(send(polls)).toMatchObject([{ type: "firing", level: "degraded", at: beganMs + 121_000 }]);
+});
+
+it("does not say that a lost host is back when its outage ends", () => {
+  const lost = see("postgresql/primary-host-gone", 40);
+  const replaced = { ...lost, findings: [] };
+  expect(send([lost, replaced, replaced])).toContainEqual(
+    expect.objectContaining({ type: "resolved", title: "alerts/resolved.served" }),
+  );
+});
+
+it("advises against starting a server that has been down since its fence", () => {
+  const stopped = see("postgresql/old-primary-stopped", 20).findings.find(({ kind }) => kind === "stopped");
+  const advise = (endedAt) => {
+    const fence = { ...switchover, traits: [], state: "done", target: stopped.subject.member, endedAt };
+    return getFindingMessage(
+      markFenced(stopped, [fence], () => true),
+      () => true,
+      "remedy",
+    ).code;
+  };
+  expect([advise(beganMs), advise(beganMs - 600_000)]).toEqual(["assess/stays-fenced", `${stopped.code}.remedy`]);
+});
