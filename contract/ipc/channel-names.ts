@@ -84,6 +84,8 @@ export const requestNames = [
   "platform:approve",
   "platform:read",
   "platform:halt",
+  "windows:list",
+  "windows:change",
   "maintenance:list",
   "maintenance:begin",
   "maintenance:end",

@@ -93,6 +93,8 @@ export const requestRoles: Readonly<Record<Privilege, TeamRole | "client">> = {
   "platform:approve": "operate",
   "platform:read": "view",
   "platform:halt": "operate",
+  "windows:list": "view",
+  "windows:change": "operate",
   "maintenance:list": "view",
   "maintenance:begin": "operate",
   "maintenance:end": "operate",

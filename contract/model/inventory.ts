@@ -6,6 +6,7 @@ import { backupSourceSchema } from "./backups";
 import { findingCodeSchema } from "./health";
 import { escapeInvisibleChars } from "../logic/escape-invisible";
 import { messageSchema } from "../i18n/message";
+import { maintenanceWindowSchema } from "./windows";
 
 /**
  * Names are displayed in many places and may come from a remote host, so invisible characters are replaced with their
@@ -109,6 +110,7 @@ export const clusterSchema = z.object({
   noticeSeconds: autoRecoveryDelaySecondsSchema.optional(),
   /** How much an automatic failover may lose; absent means the default. */
   maxLagBytes: maxLagBytesSchema.optional(),
+  windows: z.array(maintenanceWindowSchema).optional(),
   /** The acceptances of all kinds. Read them with `AcceptanceStore.list`. */
   acceptedWarnings: z.array(acceptanceSchema).optional(),
 });

@@ -4,13 +4,42 @@ import { doesHarm, leadsTo } from "../../contract/logic/consequences";
 import { isServerFailure } from "../../contract/logic/findings";
 import { refusesClients } from "../../contract/logic/service";
 import { hasFindingTrait } from "../../contract/logic/traits";
+import { findOpenInterval } from "../../contract/logic/windows";
+import type { Cluster } from "../../contract/model/inventory";
+
+interface OpenWindow extends Pick<Maintenance, "node" | "sinceMs" | "untilMs" | "reason"> {
+  /** Set if the window covers the whole cluster. `node` is then the cluster's name. */
+  readonly isForCluster?: boolean;
+}
 
 /** The active maintenance windows by host. */
-export type MaintenanceByHost = ReadonlyMap<string, Maintenance>;
+export type MaintenanceByHost = ReadonlyMap<string, OpenWindow>;
 
-/** Returns the maintenance windows that have not ended at `nowMs`. */
-export function getActiveMaintenance(all: readonly Maintenance[], nowMs: number): MaintenanceByHost {
-  return new Map(all.filter(({ untilMs }) => untilMs > nowMs).map((one) => [one.node, one]));
+/** Returns the windows that are open at `nowMs`, with those of a cluster. A host in several gets the one that began first. */
+export function getActiveMaintenance(
+  all: readonly Maintenance[],
+  nowMs: number,
+  cluster: Cluster | null = null,
+): MaintenanceByHost {
+  const ofHosts = all.filter(({ untilMs }) => untilMs > nowMs).map((one) => [one.node, one] as const);
+  const open = [...ofHosts, ...(cluster === null ? [] : listSavedWindows(cluster, nowMs))];
+  return new Map(open.toSorted(([, one], [, other]) => other.sinceMs - one.sinceMs));
+}
+
+function listSavedWindows({ name, nodes, windows = [] }: Cluster, nowMs: number): (readonly [string, OpenWindow])[] {
+  return windows.flatMap((window) => {
+    const interval = findOpenInterval(window, nowMs);
+    if (interval === null) return [];
+    const { node, reason } = window;
+    const open = {
+      node: node ?? name,
+      isForCluster: node === null,
+      sinceMs: interval.fromMs,
+      untilMs: interval.untilMs,
+      reason,
+    };
+    return nodes.filter((one) => node === null || one.node === node).map((one) => [one.node, open] as const);
+  });
 }
 
 export interface MaintenanceSuppressionResult {
@@ -44,14 +73,21 @@ export function suppressMaintenanceFindings(
   const isSuppressed = (one: Finding): boolean =>
     maintained.has(getSubjectHost(one.subject) ?? "") && comesWithMaintenance(one);
   const setAside = findings.filter(isSuppressed);
-  const maintenanceFindings = [...maintained.values()].map(({ node, untilMs, sinceMs, reason }): Finding => ({
-    code: inMaintenanceCode,
-    level: "watch",
-    subject: { kind: "node", node },
-    facts: { node, untilMs, reason, count: setAside.filter(({ subject }) => getSubjectHost(subject) === node).length },
-    evidence: [],
-    firstSeenAt: sinceMs,
-    explainedBy: null,
-  }));
+  const maintenanceFindings = [...new Set(maintained.values())].map(
+    ({ node, untilMs, sinceMs, reason, isForCluster }): Finding => ({
+      code: inMaintenanceCode,
+      level: "watch",
+      subject: isForCluster ? { kind: "cluster" } : { kind: "node", node },
+      facts: {
+        node,
+        untilMs,
+        reason,
+        count: setAside.filter(({ subject }) => isForCluster === true || getSubjectHost(subject) === node).length,
+      },
+      evidence: [],
+      firstSeenAt: sinceMs,
+      explainedBy: null,
+    }),
+  );
   return { findings: [...findings.filter((one) => !isSuppressed(one)), ...maintenanceFindings], setAside };
 }

@@ -26,6 +26,7 @@ export const commandNames: readonly string[] = [
     "platform",
     "may-stop",
     "maintenance",
+    "mute",
     "accept",
     "dismiss",
     "automatic",

@@ -64,6 +64,8 @@ export const optionDefinitions = {
   reason: { value: "text" },
   for: { value: "duration" },
   end: {},
+  repeat: { value: "days" },
+  at: { value: "time" },
   every: { value: "interval" },
   account: { value: "account" },
   "tool-config": { value: "file" },

@@ -24,6 +24,7 @@ import { incidentCommands } from "./subcommands/incident-commands";
 import { serverLoadCommand } from "./subcommands/load-command";
 import { listClustersCommand } from "./subcommands/list-command";
 import { maintenanceCommand } from "./subcommands/maintenance-commands";
+import { muteCommand } from "./subcommands/mute-command";
 import { hostSafeToStopCommand } from "./subcommands/may-stop-command";
 import { actionsCommand, failoverCommand, recoverCommand, switchoverCommand } from "./subcommands/recover-commands";
 import { platformCommands } from "./subcommands/platform-commands";
@@ -61,6 +62,7 @@ export const commandRegistry: readonly CommandDefinition[] = [
   ...runsCommands,
   hostSafeToStopCommand,
   maintenanceCommand,
+  muteCommand,
   acceptCommand,
   dismissCommand,
   autoRecoveryCommand,

@@ -52,7 +52,8 @@ export function startMonitor(
     take: createProbeRunner({ clock, wire }),
     getEngineForCluster,
     host: hostMonitoringEngine,
-    inMaintenance: () => getActiveMaintenance(facts.listMaintenance(), clock.nowMs()),
+    inMaintenance: (clusterId) =>
+      getActiveMaintenance(facts.listMaintenance(), clock.nowMs(), context.findCluster(clusterId)),
     listAcceptedWarnings: context.listAcceptances,
     readSharedFindings: facts.readFindings,
     loadPastMetrics: createMetricHistoryCache(clock, history),

@@ -84,7 +84,7 @@ export interface MonitorDeps {
   /** Loads the stored history of a cluster's metrics. Never rejects. */
   readonly loadPastMetrics: (clusterId: string, shown: () => ClusterMetrics) => Promise<MetricBaselines>;
   /** Returns the hosts that are currently in maintenance. */
-  readonly inMaintenance: () => MaintenanceByHost;
+  readonly inMaintenance: (clusterId: string) => MaintenanceByHost;
   /** Returns the findings that follow from what installations have recorded on the hosts. */
   readonly readSharedFindings?: (cluster: Cluster, isHealthy: boolean) => Promise<readonly Finding[]>;
   readonly listAcceptedWarnings?: (clusterId: string) => Cluster["acceptedWarnings"];
@@ -505,7 +505,7 @@ function createPollCycle(
           snapshot,
           host,
           hosts: hostsSeen.members,
-          inMaintenance: deps.inMaintenance(),
+          inMaintenance: deps.inMaintenance(cluster.clusterId),
           sharedFindings,
           acceptedWarnings: deps.listAcceptedWarnings?.(cluster.clusterId),
           past: { ...storedHistory, last },

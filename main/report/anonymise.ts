@@ -60,7 +60,11 @@ export function anonymiseReports(reports: readonly Report[]): Report[] {
     ...(cluster.acceptedWarnings ?? []),
     ...(assessment.accepted ?? []).map(({ acceptance }) => acceptance),
   ]);
-  const readiness = [...shared.flatMap((one) => one.readiness ?? []), ...acceptances];
+  const readiness = [
+    ...shared.flatMap((one) => one.readiness ?? []),
+    ...acceptances,
+    ...clusters.flatMap(({ windows = [] }) => windows),
+  ];
   return replaceNames(shared, buildAliasMap({ reports, clusters, readiness }));
 }
 
@@ -105,7 +109,7 @@ function replaceNames<T>(data: T, replaced: ReadonlyMap<string, string>): T {
 interface NameSources {
   readonly reports: readonly Report[];
   readonly clusters: readonly Cluster[];
-  /** Readiness results and acceptances, which also name the clusters and hosts that these clusters rely on. */
+  /** Readiness results, acceptances and windows, which also name the clusters and hosts that these clusters rely on. */
   readonly readiness: readonly object[];
 }
 

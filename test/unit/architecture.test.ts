@@ -11,7 +11,16 @@ const wire = (folder, files) => Object.fromEntries(files.map((file) => [`main/${
  * only those above it in this list.
  */
 const features = {
-  inventory: ["dependencies", "edit-cluster", "find-by-address", "logins", "read-only", "request-helpers", "summary"],
+  inventory: [
+    "dependencies",
+    "edit-cluster",
+    "find-by-address",
+    "logins",
+    "read-only",
+    "request-helpers",
+    "summary",
+    "windows",
+  ],
   credentials: ["certificate-handlers", "connections", "handlers", "password-file", "saved-secrets"],
   attach: ["control-server", "open-stream", "restrict-reply", "roles", "server-session", "tickets"],
   discover: ["find-cluster", "preview-cluster", "rediscover"],

@@ -12,6 +12,7 @@ import { messageSchema } from "../../i18n/message";
 import { memberSettingsSchema, settingsChangeSchema } from "../../model/settings";
 import { clusterId, defineRequest, voidSchema } from "./define";
 import { acceptanceSchema } from "../../model/accepted-warnings";
+import { maintenanceWindowSchema, windowChangeSchema } from "../../model/windows";
 
 const verificationScope = clusterId.extend({ only: z.array(z.string().min(1).max(500)).max(1_000).optional() });
 const warningKeys = z.array(z.string().max(20_000)).min(1).max(1_000);
@@ -86,6 +87,16 @@ export const clusterRequests = {
         untilMs: z.number().nullable().optional(),
       })
       .strict(),
+    voidSchema,
+  ]),
+  /** `untilMs` is the end of the occurrence that is open now. */
+  "windows:list": defineRequest(() => [
+    voidSchema,
+    z.array(maintenanceWindowSchema.extend({ cluster: z.string(), untilMs: z.number().nullable() })),
+  ]),
+  /** Changes the windows of a cluster, or with `node` those of one of its hosts. */
+  "windows:change": defineRequest(() => [
+    clusterId.extend({ node: z.string().max(255).nullable(), change: windowChangeSchema }),
     voidSchema,
   ]),
   "acceptances:list": defineRequest(() => [clusterId, z.array(acceptanceSchema)]),

@@ -1,12 +1,24 @@
 import { formatSharedReason } from "../../../contract/logic/shared-text";
 import { formatNameList } from "../../../contract/logic/verdicts";
-import type { RequestInput } from "../../../contract/ipc/channels";
+import type { RequestInput, RequestOutput } from "../../../contract/ipc/channels";
 import { createMessage } from "../../../contract/i18n/message";
-import { sendCoreRequest, fetchFreshAssessment, UsageError, type CommandContext } from "../context";
-import type { CliCommandUsingBackend } from "../definition";
+import { recurrenceSchema, weekdays, type Recurrence, type WindowChange } from "../../../contract/model/windows";
+import {
+  failCommand,
+  rejectInvalidValue,
+  resolveClusterId,
+  sendCoreRequest,
+  fetchFreshAssessment,
+  UsageError,
+  type CommandContext,
+} from "../context";
+import type { CliCommandUsingBackend, ParsedCliOptions } from "../definition";
 import { parseDurationMs } from "../duration";
+import { parseTimeZone } from "./report-command";
 
 const maxMaintenanceDays = 30;
+/** A longer daily window would pause automatic recovery for most of the time. */
+const maxRecurringDays = 0.5;
 
 /** Polls the clusters, or those of one host, for other installations' windows. Names the clusters that did not answer. */
 async function readSharedWindows(context: CommandContext, node?: string): Promise<void> {
@@ -39,37 +51,110 @@ async function beginMaintenance(context: CommandContext, request: RequestInput<"
 export const maintenanceCommand: CliCommandUsingBackend = {
   name: "maintenance",
   arguments: "[host]",
-  options: ["for", "reason", "end"],
-  examples: ['maintenance db-1 --for 30m --reason "kernel update"', "maintenance db-1 --end", "maintenance"],
+  options: ["for", "reason", "end", "cluster", "repeat", "at", "time-zone"],
+  examples: [
+    'maintenance db-1 --for 30m --reason "kernel update"',
+    "maintenance db-1 --end",
+    "maintenance --cluster orders --repeat sun --at 02:00 --for 2h --reason patching",
+    "maintenance",
+  ],
   access: "read",
-  run: async (context, [node], options) => {
-    const { deps, translate } = context;
-    const { reason = "", end } = options;
-    if (node === undefined) {
-      if (end || reason !== "" || options.for !== undefined)
+  run: async (context, [name], options) => {
+    const { cluster: clusters = [] } = options;
+    if (name === undefined && clusters.length === 0) {
+      if (
+        options.end ||
+        options.reason ||
+        (options.for ?? options.repeat ?? options.at ?? options["time-zone"]) !== undefined
+      )
         throw new UsageError([createMessage("cli/missing-argument", { name: "HOST" })]);
       await readSharedWindows(context);
-    } else if (end) {
-      await sendCoreRequest(context, "maintenance:end", { node });
-      await readSharedWindows(context, node);
     } else {
-      const forMs = parseDurationMs("--for", options.for ?? "1h", maxMaintenanceDays, "cli/expected.duration");
-      if (reason === "") throw new UsageError([createMessage("cli/missing-option", { name: "--reason" })]);
-      await beginMaintenance(context, { node, forMs, reason });
+      if (name !== undefined && clusters.length > 0)
+        throw new UsageError([createMessage("cli/maintenance.one-target")]);
+      const change = parseChange(options);
+      if (name === undefined) await changeClusters(context, clusters, change);
+      else await changeNamed(context, name, change);
     }
-    const all = await sendCoreRequest(context, "maintenance:list", undefined);
-    context.data({
-      maintenance: all.map((one) => ({
-        host: one.node,
-        untilMs: one.untilMs,
-        reason: one.reason,
-        operator: one.operator,
-      })),
-    });
-    for (const one of all)
-      deps.out(
-        translate(createMessage("assess/InMaintenance", { node: one.node, untilMs: one.untilMs, reason: one.reason })),
-      );
+    await printMaintenance(context);
     return 0;
   },
 };
+
+function parseChange(options: ParsedCliOptions): WindowChange {
+  const { reason = "", repeat } = options;
+  if (options.end && repeat !== undefined) throw new UsageError([createMessage("cli/maintenance.end-or-repeat")]);
+  if (options.end) return { kind: "end" };
+  if (repeat === "off") return { kind: "stop-recurring" };
+  const recurrence = parseRecurrence(options);
+  const forMs =
+    recurrence === null
+      ? parseDurationMs("--for", options.for ?? "1h", maxMaintenanceDays, "cli/expected.duration")
+      : parseDurationMs("--for", options.for ?? "1h", maxRecurringDays, "cli/expected.recurring-duration");
+  if (reason === "") throw new UsageError([createMessage("cli/missing-option", { name: "--reason" })]);
+  return { kind: "add", forMs, recurrence, reason };
+}
+
+function parseRecurrence(options: ParsedCliOptions): Recurrence | null {
+  const { repeat, at } = options;
+  if ((repeat ?? at ?? options["time-zone"]) === undefined) return null;
+  if (repeat === undefined) throw new UsageError([createMessage("cli/missing-option", { name: "--repeat" })]);
+  if (at === undefined) throw new UsageError([createMessage("cli/missing-option", { name: "--at" })]);
+  const names = new Set<string>(repeat === "daily" ? weekdays : repeat.toLowerCase().split(","));
+  const days = weekdays.filter((day) => names.has(day));
+  if (days.length !== names.size) return rejectInvalidValue("--repeat", repeat, "cli/expected.weekdays");
+  const time = recurrenceSchema.shape.at.safeParse(at.replace(/^\d:/, "0$&")).data;
+  if (time === undefined) return rejectInvalidValue("--at", at, "cli/expected.time-of-day");
+  return { days, at: time, timeZone: parseTimeZone(options) };
+}
+
+async function changeClusters(context: CommandContext, names: readonly string[], change: WindowChange): Promise<void> {
+  const clusterIds: string[] = [];
+  for (const name of names) clusterIds.push(await resolveClusterId(context, name));
+  for (const clusterId of clusterIds)
+    await sendCoreRequest(context, "windows:change", { clusterId, node: null, change });
+}
+
+/** The name is a host's, or else a cluster's. */
+async function changeNamed(context: CommandContext, node: string, change: WindowChange): Promise<void> {
+  const fleet = await sendCoreRequest(context, "fleet:read", undefined);
+  let clusters = fleet.filter(({ nodes }) => nodes.includes(node));
+  if (clusters.length === 0 && fleet.some(({ name }) => name === node)) return changeClusters(context, [node], change);
+  if (change.kind === "add" && change.recurrence === null)
+    return beginMaintenance(context, { node, forMs: change.forMs, reason: change.reason });
+  if (change.kind === "end") {
+    await sendCoreRequest(context, "maintenance:end", { node });
+    await readSharedWindows(context, node);
+    const open = (await listWindows(context)).filter((one) => one.node === node && one.untilMs !== null);
+    clusters = clusters.filter(({ name }) => open.some(({ cluster }) => cluster === name));
+  } else if (clusters.length === 0) return failCommand(context, createMessage("request/node-unknown", { node }));
+  for (const { clusterId } of clusters) await sendCoreRequest(context, "windows:change", { clusterId, node, change });
+}
+
+/** A server of an earlier version lacks this request, which must not fail the maintenance of a host. */
+async function listWindows({ core, deps, translate }: CommandContext): Promise<RequestOutput<"windows:list">> {
+  const reply = await core.handle("windows:list", undefined);
+  if (reply.ok) return reply.value;
+  deps.err(translate(reply.sentence));
+  return [];
+}
+
+async function printMaintenance(context: CommandContext): Promise<void> {
+  const ofHosts = await sendCoreRequest(context, "maintenance:list", undefined);
+  const windows = await listWindows(context);
+  context.data({
+    maintenance: ofHosts.map(({ node, untilMs, reason, operator }) => ({ host: node, untilMs, reason, operator })),
+    windows: windows.map(({ node, sinceMs: _sinceMs, ...rest }) => ({ host: node, ...rest })),
+  });
+  const named = windows.map((one) => ({ ...one, node: one.node ?? one.cluster }));
+  const open = [...ofHosts, ...named].flatMap(({ node, untilMs, reason }) =>
+    untilMs === null ? [] : createMessage("assess/InMaintenance", { node, untilMs, reason }),
+  );
+  const recurring = named.flatMap(({ node, recurrence, forMs, reason }) => {
+    if (recurrence === null) return [];
+    const days = recurrence.days.length === weekdays.length ? "daily" : recurrence.days.join();
+    return createMessage("cli/maintenance.recurs", { ...recurrence, days, node, forMs, reason });
+  });
+  // A host's window is saved with each of its clusters.
+  for (const line of new Set([...open, ...recurring].map(context.translate))) context.deps.out(line);
+}

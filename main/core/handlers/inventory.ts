@@ -10,11 +10,14 @@ import { previewCluster } from "../../discover/preview-cluster";
 import type { HandlerDeps } from "./handler-deps";
 import type { SharedHandlerFunctions } from "../../inventory/request-helpers";
 import { forgetReadOnlyCluster } from "../../inventory/read-only";
+import { createWindowHandlers } from "../../inventory/windows";
 
 type RequestName =
   | "cluster:forget"
   | "cluster:set-environment"
   | "cluster:mute"
+  | "windows:list"
+  | "windows:change"
   | "discovery:start"
   | "discovery:preview"
   | "discovery:keep";
@@ -25,6 +28,7 @@ export function createInventoryHandlers(
   { getCluster, note, refuseWhileOpen }: SharedHandlerFunctions,
 ): Pick<IpcRequestHandlers, RequestName> {
   return {
+    ...createWindowHandlers(deps, { getCluster, note }),
     "cluster:forget": async ({ clusterId }) => {
       const cluster = getCluster(clusterId);
       await deps.inventory.update((now) => {

@@ -280,7 +280,7 @@ function FindingDetails({
   return (
     <>
       {remedyPlace === "shown" && remedy !== "" && <p style={{ marginTop: 4 }}>{remedy}</p>}
-      {finding.code === "assess/InMaintenance" && (
+      {finding.code === "assess/InMaintenance" && finding.subject.kind === "node" && (
         <button type="button" className="plain-button link" onClick={() => navigate({ kind: "host", node })}>
           {t("ui/platform.open", { name: node })}
         </button>
