@@ -15,15 +15,13 @@ export function createWindowHandlers(
   return {
     "windows:list": () => {
       const nowMs = clock.nowMs();
-      const all = inventory
-        .read()
-        .flatMap(({ name, windows = [] }) =>
-          dropExpiredWindows(windows, nowMs).map((one) => ({
-            ...one,
-            cluster: name,
-            untilMs: findOpenInterval(one, nowMs)?.untilMs ?? null,
-          })),
-        );
+      const all = inventory.read().flatMap(({ name, windows = [] }) =>
+        dropExpiredWindows(windows, nowMs).map((one) => ({
+          ...one,
+          cluster: name,
+          untilMs: findOpenInterval(one, nowMs)?.untilMs ?? null,
+        })),
+      );
       return Promise.resolve(all);
     },
     "windows:change": async ({ clusterId, node, change }) => {
