@@ -13,6 +13,8 @@ import discoverEn from "./discover/messages.en.json";
 import discoverZh from "./discover/messages.zh-CN.json";
 import outageEn from "./engine/shared/start/cold-start/messages.en.json";
 import outageZh from "./engine/shared/start/cold-start/messages.zh-CN.json";
+import predictionEn from "./engine/shared/prediction/messages.en.json";
+import predictionZh from "./engine/shared/prediction/messages.zh-CN.json";
 import controlEn from "./engine/shared/control/messages.en.json";
 import controlZh from "./engine/shared/control/messages.zh-CN.json";
 import safetyEn from "./engine/shared/safety/messages.en.json";
@@ -60,6 +62,7 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     alertsEn,
     sshEn,
     outageEn,
+    predictionEn,
     controlEn,
     safetyEn,
     investigateEn,
@@ -88,6 +91,7 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     alertsZh,
     sshZh,
     outageZh,
+    predictionZh,
     controlZh,
     safetyZh,
     investigateZh,

@@ -19,6 +19,7 @@ import type { ServerEngineId } from "./engine/shared/messages";
 import type shared from "./engine/shared/messages.en.json";
 import type postgresqlServer from "./engine/shared/postgresql-server/messages.en.json";
 import type redisServer from "./engine/shared/redis-server/messages.en.json";
+import type prediction from "./engine/shared/prediction/messages.en.json";
 import type outage from "./engine/shared/start/cold-start/messages.en.json";
 import type safety from "./engine/shared/safety/messages.en.json";
 import type investigate from "./engine/shared/investigate/messages.en.json";
@@ -52,6 +53,7 @@ type OfParts = typeof alerts &
   typeof imports &
   typeof logs &
   typeof outage &
+  typeof prediction &
   typeof probe &
   typeof readiness &
   typeof recovery &

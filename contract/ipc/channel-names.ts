@@ -60,6 +60,7 @@ export const requestNames = [
   "readiness:read",
   "readiness:check",
   "readiness:predict",
+  "readiness:stop-host",
   "readiness:accept",
   "readiness:label",
   "preflight:run",

@@ -69,6 +69,7 @@ export const requestRoles: Readonly<Record<Privilege, TeamRole | "client">> = {
   "readiness:read": "view",
   "readiness:check": "operate",
   "readiness:predict": "view",
+  "readiness:stop-host": "view",
   "readiness:accept": "admin",
   "readiness:label": "admin",
   "preflight:run": "operate",

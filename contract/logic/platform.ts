@@ -27,7 +27,7 @@ export interface RelatedClusterGroup<T> {
  * Compares two host names, ignoring case. A short name such as `z1` matches `z1.example.org`, but two fully qualified
  * names must be equal.
  */
-function isSameHost(one: string, other: string): boolean {
+export function isSameHost(one: string, other: string): boolean {
   const [short = "", long = ""] = [one.toLowerCase(), other.toLowerCase()].sort((a, b) => a.length - b.length);
   return short === long || (/^[a-z][^.]*$/.test(short) && long.startsWith(`${short}.`));
 }

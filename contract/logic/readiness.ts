@@ -190,8 +190,9 @@ export function describeDomain({ kind, name }: FailureDomain): Message {
 
 /** Says in a few words what a loss does, with one statement for each effect. */
 export function summarizeLosses(losses: readonly ClusterLoss[]): readonly Message[] {
-  return lossEffectSchema.options.flatMap((effect) => {
-    const names = losses.filter((one) => one.effect === effect).map(({ name }) => name);
+  const getState = (one: ClusterLoss): string => (one.effect === "none" && one.isImpaired ? "impaired" : one.effect);
+  return [...lossEffectSchema.options, "impaired" as const].flatMap((effect) => {
+    const names = losses.filter((one) => getState(one) === effect).map(({ name }) => name);
     if (names.length === 0) return [];
     return createMessage(`readiness/effect.${effect}`, { names: formatNameList(names), count: names.length });
   });

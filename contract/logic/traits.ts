@@ -72,8 +72,6 @@ export function findOffer(
 
 /** The messages that shared code raises under each engine's prefix, and that other parts act on. */
 type SharedMessageName =
-  | "gone.by-hand"
-  | "gone.refused"
   | "holds.clients-reach-leader"
   | "holds.manager-paused"
   | "needs-two-readings"

@@ -5,6 +5,9 @@ import { hostLabelKinds, readinessQuestions } from "./choices";
 import { environmentSchema } from "./inventory";
 import { evidenceIdSchema } from "./metric";
 import { guideSchema } from "./verification";
+import { failureImpactSchema } from "./tolerance";
+import { riskSchema as recoveryRiskSchema } from "./recovery";
+import { healthLevelSchema } from "./health";
 
 export const readinessQuestionSchema = z.enum(readinessQuestions);
 export type ReadinessQuestion = z.infer<typeof readinessQuestionSchema>;
@@ -82,8 +85,23 @@ export const clusterLossSchema = z.object({
   name: z.string(),
   effect: lossEffectSchema,
   reasons: z.array(messageSchema),
+  /** Set if the cluster does not serve in full even with these hosts. */
+  isImpaired: z.literal(true).optional(),
 });
 export type ClusterLoss = z.infer<typeof clusterLossSchema>;
+
+/** The predicted loss of one host, arranged for someone who wants to stop it. */
+export const hostShutdownImpactSchema = clusterLossSchema.pick({ clusterId: true, name: true, effect: true }).extend({
+  /** The cluster's servers on the host, worst first. */
+  members: z.array(failureImpactSchema.pick({ member: true, level: true, outcome: true, notes: true })),
+  /** What concerns the cluster as a whole, such as the loss of a service that it relies on. */
+  reasons: z.array(z.object({ level: healthLevelSchema, reason: messageSchema })),
+  /** The recoveries that move each leader role to another host. */
+  first: z.array(z.object({ action: z.string(), target: z.string(), risk: recoveryRiskSchema })),
+  /** True if the handovers, in this cluster and in those that it relies on, leave nothing that clients would notice. */
+  isClearedByHandover: z.boolean(),
+});
+export type HostShutdownImpact = z.infer<typeof hostShutdownImpactSchema>;
 
 export const clusterReadinessSchema = z.object({
   clusterId: z.string(),

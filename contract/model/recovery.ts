@@ -12,7 +12,7 @@ import { traitsSchema } from "./traits";
  * Risk levels: R0 is read-only, R1 makes a change without interrupting service, R2 briefly interrupts service, and R3
  * may lose data.
  */
-const riskSchema = z.enum(["R0", "R1", "R2", "R3"]);
+export const riskSchema = z.enum(["R0", "R1", "R2", "R3"]);
 export type RecoveryRiskLevel = z.infer<typeof riskSchema>;
 
 /** A whole number that the operator can choose for a recovery. Its label is the message `recovery/option.<name>`. */

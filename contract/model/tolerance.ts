@@ -40,6 +40,10 @@ export const failureImpactSchema = z.object({
   outcome: messageSchema,
   /** For a leader: the expected failover time, the data that would be lost, and any blockers. */
   notes: z.array(messageSchema).optional(),
+  /** Set for a leader that has a successor, which only an operator or Evenkeel would promote. */
+  isManualFailover: z.literal(true).optional(),
+  /** The code of another outcome whose `.fix` and `.how` apply to this one too. */
+  fixedAs: z.string().optional(),
   /** The ID of the recovery that would be needed if this server failed. */
   action: z.string().optional(),
   /**
@@ -52,5 +56,7 @@ export type FailureImpact = z.infer<typeof failureImpactSchema>;
 
 /** Lists the members that no other member could replace if they failed. */
 export function listSinglePointsOfFailure(all: readonly FailureImpact[]): readonly string[] {
-  return all.filter(({ level }) => level === "critical").map(({ member }) => member);
+  return all
+    .filter(({ level, isManualFailover }) => level === "critical" && isManualFailover !== true)
+    .map(({ member }) => member);
 }

@@ -20,7 +20,7 @@ import type { RecoveryActionAvailability } from "../../contract/model/recovery";
 import { createMessage } from "../../contract/i18n/message";
 import type { ConfirmedOrSuspectedProblem, HealthRule } from "../engine/api/rules";
 import type { Engine } from "../engine/api/engine";
-import type { EngineMember, MemberProbeResults, SettingFields } from "../engine/api/member";
+import type { MemberProbeResults, SettingFields } from "../engine/api/member";
 import { lookUpConsequences } from "../engine/api/consequences";
 import { addRoleTraits } from "../engine/api/traits";
 import type { Probes } from "../probe/probe";
@@ -37,6 +37,7 @@ import { findThroughputDrops, throughputRules } from "./throughput-drops";
 import { deriveRiskLevel } from "../../contract/logic/plan-risk";
 import { corroborateFindings, explainCutOff } from "./lost-hosts";
 import { separateAccepted } from "./acceptance";
+import { assessRedundancy } from "./redundancy";
 
 export interface AssessmentInput<
   F extends SettingFields,
@@ -195,11 +196,11 @@ export function buildAssessment<
     }),
     consistency: { ...consistency, witnesses: checks },
     ...(engine.backups && { backups: { tools: [...engine.backups.tools], sources: [...(input.backups ?? [])] } }),
-    tolerances: [...engine.tolerance(snapshot)],
-    ifGone: failureImpacts,
-    ifHostGone: groupCoLocatedMembers(entries).flatMap((own) =>
-      engine.failureImpact(snapshot, own).filter(({ member }) => own.has(member)),
-    ),
+    ...assessRedundancy(members, {
+      counts: engine.tolerance(snapshot),
+      ifGone: failureImpacts,
+      predict: (ended) => engine.failureImpact(snapshot, ended),
+    }),
     ...(engine.drawing && { drawing: engine.drawing(snapshot) }),
     evidence: [...input.evidence],
   };
@@ -227,13 +228,6 @@ function findUnhealthyHosts(
         return subject.kind === "node" ? subject.node : (nodeByMember.get(subject.member) ?? "");
       }),
   );
-}
-
-/** For each host that runs several of the cluster's servers, returns the set of those servers' names. */
-function groupCoLocatedMembers(entries: readonly EngineMember[]): readonly ReadonlySet<string>[] {
-  const byHost = new Map<string, Set<string>>();
-  for (const { node, member } of entries) byHost.set(node, (byHost.get(node) ?? new Set()).add(member));
-  return [...byHost.values()].filter(({ size }) => size > 1);
 }
 
 function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonly Finding[] {

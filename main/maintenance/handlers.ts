@@ -91,6 +91,19 @@ export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<IpcReques
     });
   };
 
+  async function planDrain(node: string): Promise<HostMaintenancePlan> {
+    const stops = await deps.predictStop(node);
+    const plan = await planHostMaintenanceActions(deps, listAffectedClusters(node), listDrainActions(stops));
+    return { ...plan, objections: [...plan.objections, ...listDrainBlockers(stops, node)] };
+  }
+
+  async function planReturn(node: string): Promise<HostMaintenancePlan> {
+    const seen = await deps.readNow(listAffectedClusters(node));
+    const windows = document.read().filter((one) => one.node === node);
+    const actions = windows.flatMap((one) => listPostMaintenanceActions(seen, one));
+    return planHostMaintenanceActions(deps, listAffectedClusters(node), actions);
+  }
+
   const planned = new Map<string, { readonly plan: HostMaintenancePlan; readonly isDrain: boolean }>();
 
   return {
@@ -98,14 +111,7 @@ export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<IpcReques
     "maintenance:begin": startMaintenance,
     "maintenance:end": ({ node }) => change(node, null),
     "maintenance:plan": async ({ node, way }) => {
-      const seen = await deps.readNow(listAffectedClusters(node));
-      const known = document.read().filter((one) => one.node === node);
-      const actions =
-        way === "away"
-          ? listDrainActions(seen, node, clock.nowMs())
-          : known.flatMap((one) => listPostMaintenanceActions(seen, one));
-      const plan = await planHostMaintenanceActions(deps, listAffectedClusters(node), actions);
-      if (way === "away") plan.objections.push(...listDrainBlockers(seen, node, clock.nowMs()));
+      const plan = await (way === "away" ? planDrain(node) : planReturn(node));
       planned.set(node, { plan, isDrain: way === "away" });
       return plan;
     },
@@ -120,8 +126,7 @@ export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<IpcReques
       if (!cached.isDrain) return runHostMaintenancePlan(deps, cached.plan, reason);
       rolesBeforeDrain.set(node, getOriginalRoles(node));
       const problem =
-        (await runHostMaintenancePlan(deps, cached.plan, reason)) ??
-        (await waitForHostDrained(deps, listAffectedClusters(node), node));
+        (await runHostMaintenancePlan(deps, cached.plan, reason)) ?? (await waitForHostDrained(deps, node));
       if (problem === null) await startMaintenance(maintenanceRequest);
       return problem;
     },

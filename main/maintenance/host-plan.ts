@@ -1,5 +1,5 @@
 import type { Assessment } from "../../contract/model/assessment";
-import { assessHostShutdownImpact, decideIfHostCanStop } from "../../contract/logic/host-stop";
+import { decideIfHostCanStop } from "../../contract/logic/host-stop";
 import type { Cluster } from "../../contract/model/inventory";
 import { listMemberRoleChanges, type HostMaintenancePlan, type Maintenance } from "../../contract/model/maintenance";
 import type { Plan, RunRecord } from "../../contract/model/recovery";
@@ -8,6 +8,7 @@ import type { Clock } from "../clock";
 import { findNewRunBlocker } from "../recovery/plan/guards";
 import type { RecoveryRunner } from "../recovery/runner";
 import { RecoveryError } from "../recovery/recovery-error";
+import type { HostShutdownImpact } from "../../contract/model/readiness";
 
 export interface HostMaintenancePlannerDeps {
   readonly clock: Clock;
@@ -16,6 +17,8 @@ export interface HostMaintenancePlannerDeps {
   readonly newId: () => string;
   /** Polls the given clusters immediately. Throws if any of them produces no assessment. */
   readonly readNow: (clusters: readonly Cluster[]) => Promise<readonly Assessment[]>;
+  /** Polls the clusters that could notice, and predicts what stopping the host would do to them. */
+  readonly predictStop: (node: string) => Promise<readonly HostShutdownImpact[]>;
 }
 
 interface HostAction {
@@ -35,12 +38,8 @@ const maxStabilizePolls = 30;
  * Lists the actions that move roles off a host. The least disruptive action comes first, so that clients are unaffected
  * if it fails.
  */
-export function listDrainActions(
-  assessments: readonly Assessment[],
-  node: string,
-  nowMs: number,
-): readonly HostAction[] {
-  return assessHostShutdownImpact(assessments, node, nowMs)
+export function listDrainActions(stops: readonly HostShutdownImpact[]): readonly HostAction[] {
+  return stops
     .flatMap(({ clusterId, first }) => first.map((operation) => ({ clusterId, ...operation })))
     .toSorted((one, other) => one.risk.localeCompare(other.risk));
 }
@@ -50,12 +49,11 @@ export function listDrainActions(
  * roles are moved for any cluster, because the host could not be stopped anyway.
  */
 export function listDrainBlockers(
-  assessments: readonly Assessment[],
+  stops: readonly HostShutdownImpact[],
   node: string,
-  nowMs: number,
 ): HostMaintenancePlan["objections"] {
-  return assessHostShutdownImpact(assessments, node, nowMs)
-    .filter(({ level, first }) => level !== "ok" && first.length === 0)
+  return stops
+    .filter(({ isClearedByHandover }) => !isClearedByHandover)
     .map(({ name }) => ({ name, reason: createMessage("recovery/host-needed", { node }) }));
 }
 
@@ -143,14 +141,9 @@ async function runToEnd({ runner }: HostMaintenancePlannerDeps, plan: Plan, reas
  * Polls the clusters until the host can be stopped safely, then returns null. Returns a message if a cluster still
  * depends on the host after the last poll.
  */
-export async function waitForHostDrained(
-  deps: HostMaintenancePlannerDeps,
-  clusters: readonly Cluster[],
-  node: string,
-): Promise<Message | null> {
+export async function waitForHostDrained(deps: HostMaintenancePlannerDeps, node: string): Promise<Message | null> {
   for (let polls = 0; polls < maxStabilizePolls; polls += 1) {
-    if (decideIfHostCanStop(assessHostShutdownImpact(await deps.readNow(clusters), node, deps.clock.nowMs())) === "ok")
-      return null;
+    if (decideIfHostCanStop(await deps.predictStop(node)) === "ok") return null;
     await deps.pause(pollIntervalMs);
   }
   return createMessage("recovery/host-still-needed", { node });

@@ -10,16 +10,17 @@ import { answerBackup } from "./answers/backup";
 import { answerOldLeader, answerReboot } from "./answers/boot";
 import { answerClients } from "./answers/clients";
 import { answerCopies, answerSettings } from "./answers/comparisons";
-import { answerHostLoss, type DomainPrediction } from "./answers/host-loss";
+import { answerHostLoss, type DomainPrediction, predictDomainLosses } from "./answers/host-loss";
 import { heedFindings, type Verdicts } from "./answers/findings";
 import type { FoundRisk } from "./answers/parts";
 import { answerRecovery, findFailoverFix } from "./answers/recovery";
 import { answerRehearsal } from "./answers/rehearsal";
 import type { ReadinessFacts } from "./facts";
-import { explainLoss, predictLoss } from "./loss";
+import { explainLoss } from "./loss";
 
 export interface AssessedReadiness {
   readonly result: ClusterReadiness;
+  /** Stored only because earlier releases require it. */
   readonly isFailoverBlocked: boolean;
 }
 
@@ -27,11 +28,7 @@ export function assessReadiness(collected: ReadinessFacts): AssessedReadiness {
   const facts = { ...collected, assessment: includeAccepted(collected.assessment) };
   const { clusterId, name, engine, environment = null } = facts.cluster;
   const failoverFix = findFailoverFix(facts);
-  const scene = { observed: facts.observed, withoutFailover: new Set(failoverFix === null ? [] : [clusterId]) };
-  const predictions = facts.domains.map((domain) => ({
-    domain,
-    loss: predictLoss(scene, facts, new Set(domain.nodes)),
-  }));
+  const predictions = predictDomainLosses(facts);
   const verdicts = mergeUnreadRisks(heedFindings(facts, answerQuestions(facts, predictions, failoverFix)), facts);
   const answers = readinessQuestions.map((question) => {
     const { answer, summary, details = [], evidence = [], atMs = facts.assessment.takenAt } = verdicts[question];

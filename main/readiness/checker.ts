@@ -1,17 +1,16 @@
 // Runs readiness checks, keeps their results, and predicts the loss of any set of hosts.
 import { createHash } from "node:crypto";
-import { compareLossEffects } from "../../contract/logic/readiness";
 import { redactAll } from "../../contract/logic/redact";
 import type { Cluster } from "../../contract/model/inventory";
-import type { ClusterLoss, Readiness } from "../../contract/model/readiness";
+import type { ClusterLoss, HostShutdownImpact, Readiness } from "../../contract/model/readiness";
 import { markAcceptedRisks } from "../assess/acceptance";
 import { createConcurrencyLimiter } from "../limiter";
 import { logStoreFailure } from "../store/store-error";
 import { assessReadiness } from "./assess";
 import { collectFacts, type ReadinessDeps } from "./collect";
-import { explainLoss, predictLoss } from "./loss";
 import { openReadinessStore, type ReadinessStore, type StoredResult } from "./store";
-import { listServerHosts, startSurvey, type Survey } from "./survey";
+import { listServerHosts, startSurvey, type Survey, type SurveyPoll } from "./survey";
+import { predictHostsLoss, predictHostStop } from "./predict";
 
 export interface ReadinessChecker {
   readonly store: ReadinessStore;
@@ -27,6 +26,8 @@ export interface ReadinessChecker {
   }): Promise<Readiness>;
   /** Polls the clusters that could notice the loss of these hosts, and predicts what it would do to each. */
   predict(nodes: readonly string[]): Promise<ClusterLoss[]>;
+  /** The same prediction for one host, with the handovers to run before stopping it. */
+  predictStop(node: string, poll: SurveyPoll): Promise<HostShutdownImpact[]>;
 }
 
 const maxConcurrentClusters = 6;
@@ -129,28 +130,7 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
           throw outcome.reason;
       return read(clusterIds);
     },
-    predict: (nodes) => {
-      deps.fleet.syncLogins();
-      const blocked = [...indexResults()].filter(([, { isFailoverBlocked }]) => isFailoverBlocked);
-      return predictForFleet(deps, new Set(nodes), new Set(blocked.map(([clusterId]) => clusterId)));
-    },
+    predict: (nodes) => predictHostsLoss(deps, nodes),
+    predictStop: (node, poll) => predictHostStop(deps, node, poll),
   };
-}
-
-async function predictForFleet(
-  deps: ReadinessDeps,
-  nodes: ReadonlySet<string>,
-  withoutFailover: ReadonlySet<string>,
-): Promise<ClusterLoss[]> {
-  const survey = startSurvey(deps);
-  const isTouched = (one: Cluster): boolean => listServerHosts(one).some((node) => nodes.has(node));
-  const affected = deps.inventory.read().filter((cluster) => survey.listWithRequired(cluster).some(isTouched));
-  const losses = await Promise.all(
-    affected.map(async (cluster): Promise<ClusterLoss> => {
-      const [seen, observed] = await Promise.all([survey.observe(cluster), survey.observeRequired(cluster)]);
-      const loss = predictLoss({ observed, withoutFailover }, seen, nodes);
-      return { clusterId: cluster.clusterId, name: cluster.name, effect: loss.effect, reasons: explainLoss(loss) };
-    }),
-  );
-  return redactAll(losses.sort((one, other) => compareLossEffects(one.effect, other.effect)));
 }

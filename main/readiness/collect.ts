@@ -17,6 +17,7 @@ import type { ComparisonStore } from "../verify/store";
 import { checkedRecoveryTraits } from "./answers/recovery";
 import type { Attempt, PlanFacts, ReadinessFacts, ServerBoot } from "./facts";
 import type { Survey } from "./survey";
+import { readFailoverBlockers } from "./predict";
 
 export interface ReadinessDeps extends BackupServices, Pick<ConnectionsAndCredentials, "prompts"> {
   readonly comparing: Comparisons;
@@ -43,8 +44,11 @@ export async function collectFacts(
     deps.comparing.requests["verify:read"]({ clusterId }),
     attempt(() => deps.comparing.readDrift(cluster)),
   ]);
+  const required = [...observed.values()].filter((one) => one.cluster.clusterId !== clusterId);
+  const hosts = new Set(domains.flatMap(({ nodes }) => nodes));
   return {
     ...seen,
+    requiredFailoverBlockers: await readFailoverBlockers(deps, required, hosts),
     ...{ observed, domains, plans, boots, backupSearch, verification, drift },
     runs: deps.runner.runs(clusterId),
     nowMs: deps.clock.nowMs(),

@@ -19,6 +19,8 @@ export type Attempt<T> = { readonly value: T; readonly problem?: never } | { rea
 export interface ObservedCluster {
   readonly cluster: Cluster;
   readonly assessment: Assessment;
+  /** True if the poll is too old for any prediction. */
+  readonly isStale?: boolean;
   /** The clusters that it relies on directly. */
   readonly dependencies: readonly ClusterDependency[];
   /** The services that its settings name, but that are no saved cluster. */
@@ -44,6 +46,8 @@ export interface PlanFacts {
 export interface ReadinessFacts extends ObservedCluster {
   /** By cluster ID: this cluster, and all that it relies on. */
   readonly observed: ReadonlyMap<string, ObservedCluster>;
+  /** By cluster ID, why no failover would work in the clusters that this one relies on. */
+  readonly requiredFailoverBlockers?: ReadonlyMap<string, readonly Message[]>;
   readonly domains: readonly FailureDomain[];
   readonly plans: Attempt<PlanFacts>;
   readonly boots: readonly ServerBoot[];

@@ -23,6 +23,7 @@ export function createReadinessHandlers(
       clusterIds?.forEach(getCluster);
       return readiness.check({ clusterIds, maxAgeMs });
     },
+    "readiness:stop-host": ({ node, poll }) => readiness.predictStop(node, poll),
     "readiness:predict": ({ nodes }) => {
       nodes.forEach(listClusterNames);
       return readiness.predict(nodes);

@@ -9,6 +9,7 @@ import { createProbeRunner } from "../probe/run-probes";
 import type { Services } from "../services";
 import { listFailureDomains } from "./domains";
 import type { ObservedCluster } from "./facts";
+import { isStale } from "../../contract/logic/level";
 
 export interface Survey {
   observe(cluster: Cluster): Promise<ObservedCluster>;
@@ -24,7 +25,10 @@ const bootIdProbe: Probe<string> = {
   parse: (text) => text.trim(),
 };
 
-export function startSurvey(deps: Services): Survey {
+/** `last` takes the last poll, `once` polls again, and `sample` also waits for what only several polls show. */
+export type SurveyPoll = "last" | "once" | "sample";
+
+export function startSurvey(deps: Services, poll: SurveyPoll = "sample"): Survey {
   const [inventory, rows] = [deps.inventory.read(), deps.fleet.listRows()];
   const dependencies = rows
     .filter((row) => (row.dependencies ?? []).length > 0)
@@ -37,7 +41,7 @@ export function startSurvey(deps: Services): Survey {
       rows.some((row) => own.some(({ on }) => on === row.clusterId) && [row.engine, row.provides].includes(engine));
     const named = rows.find(({ clusterId }) => clusterId === cluster.clusterId)?.dependencies ?? [];
     const unmonitored = named.filter(({ engine, hosts }) => hosts.length > 0 && !isMonitored(engine));
-    return { ...(await pollCluster(deps, cluster, own)), unmonitored };
+    return { ...(await pollCluster(deps, cluster, own, poll)), unmonitored };
   });
   const readBootId = memoize(async (node: string): Promise<readonly (readonly [string, string])[]> => {
     const { id } = await take(deps.access.node(node), "readiness", { id: bootIdProbe }, new Map());
@@ -87,10 +91,13 @@ async function pollCluster(
   deps: Services,
   cluster: Cluster,
   dependencies: readonly ClusterDependency[],
+  poll: SurveyPoll,
 ): Promise<Omit<ObservedCluster, "unmonitored">> {
   const { clusterId, name, nodes } = cluster;
-  deps.access.retryNow(nodes.map(({ node }) => node));
-  await deps.monitor.sample(clusterId, "status");
+  if (poll !== "last" || deps.monitor.findLastReadings(clusterId) === undefined) {
+    deps.access.retryNow(nodes.map(({ node }) => node));
+    await (poll === "sample" ? deps.monitor.sample(clusterId) : deps.monitor.refresh(clusterId));
+  }
   const [assessment, readings] = [deps.monitor.latest(clusterId), deps.monitor.findLastReadings(clusterId)];
   if (assessment === null || readings === undefined)
     throw new RequestError("unavailable", createMessage("request/nothing-read-yet", { cluster: name }));
@@ -99,6 +106,7 @@ async function pollCluster(
     return {
       cluster,
       assessment,
+      isStale: poll === "last" && isStale(assessment, deps.clock.nowMs()),
       dependencies,
       predictImpacts: (ended) => engine.failureImpact(snapshot, ended),
       survivesWithout: (service, ended) => engine.survivesWithout?.(snapshot, service, ended) ?? false,

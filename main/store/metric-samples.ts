@@ -11,6 +11,7 @@ import {
   toKeySeries,
 } from "../../contract/logic/statements/key-metrics";
 import { summarizeBackups } from "../../contract/logic/statements/last-backup";
+import { listSinglePointsOfFailure } from "../../contract/model/tolerance";
 
 /**
  * Returns every numeric metric of an assessment, keyed by series ID. Missing values are omitted, so that they appear as
@@ -26,7 +27,7 @@ export function extractMetricSamples(assessment: Assessment): ReadonlyMap<string
   if (assessment.ifGone.length > 0)
     metrics.set(
       buildSeriesId({ kind: "no-successor" }),
-      Number(assessment.ifGone.some(({ level }) => level === "critical")),
+      Number(listSinglePointsOfFailure(assessment.ifGone).length > 0),
     );
   for (const one of assessment.members)
     for (const { name, figure } of one.figures)

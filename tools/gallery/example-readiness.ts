@@ -2,19 +2,20 @@
 import { createMessage } from "../../contract/i18n/message";
 import { hasRecoveryTrait } from "../../contract/logic/traits";
 import type { Assessment } from "../../contract/model/assessment";
-import type { ClusterLoss, Readiness } from "../../contract/model/readiness";
+import type { ClusterLoss, HostShutdownImpact, Readiness } from "../../contract/model/readiness";
 import type { VerificationStatus } from "../../contract/model/verification";
 import { catalogues } from "../../main/catalogue";
 import { checkedRecoveryTraits } from "../../main/readiness/answers/recovery";
 import { assessReadiness } from "../../main/readiness/assess";
 import { listFailureDomains } from "../../main/readiness/domains";
 import type { ObservedCluster, ReadinessFacts } from "../../main/readiness/facts";
-import { explainLoss, predictLoss } from "../../main/readiness/loss";
+import { predictLoss, summarizeLoss, type LossScene } from "../../main/readiness/loss";
 import { listServerHosts } from "../../main/readiness/survey";
 import { replayCase } from "../record/case";
 import { addExampleBackups } from "./example-backups";
 import { buildExampleDrift, buildExampleVerification } from "./example-comparisons";
 import { buildCaseAssessment, buildCaseCluster, getCaseEngine, getCaseName } from "./recorded-fleet";
+import { describeHostStop } from "../../main/readiness/host-stop";
 
 export function observeCase(clusterId: string, nowMs: number): ObservedCluster {
   return getCaseEngine(clusterId).open((engine) => {
@@ -111,21 +112,25 @@ function addSoundBackup(assessment: Assessment): Assessment {
   return { ...assessment, backups: { ...backups, sources: backups.sources.slice(0, 1) } };
 }
 
+/** The recorded clusters rely on no others, and their failovers are not tried. */
+export const recordedScene: LossScene = { observed: new Map(), failoverBlockers: new Map() };
+
+function observeHosts(clusterIds: readonly string[], nodes: readonly string[], nowMs: number): ObservedCluster[] {
+  return clusterIds
+    .filter((clusterId) => listServerHosts(buildCaseCluster(clusterId)).some((node) => nodes.includes(node)))
+    .map((clusterId) => observeCase(clusterId, nowMs));
+}
+
 export function predictExampleLoss(
   clusterIds: readonly string[],
   nodes: readonly string[],
   nowMs: number,
 ): ClusterLoss[] {
-  return clusterIds
-    .map((clusterId) => observeCase(clusterId, nowMs))
-    .filter(({ cluster }) => listServerHosts(cluster).some((node) => nodes.includes(node)))
-    .map((seen) => {
-      const loss = predictLoss({ observed: new Map(), withoutFailover: new Set() }, seen, new Set(nodes));
-      return {
-        clusterId: seen.cluster.clusterId,
-        name: seen.cluster.name,
-        effect: loss.effect,
-        reasons: explainLoss(loss),
-      };
-    });
+  return observeHosts(clusterIds, nodes, nowMs).map((seen) =>
+    summarizeLoss(seen, predictLoss(recordedScene, seen, new Set(nodes))),
+  );
+}
+
+export function predictExampleStop(clusterIds: readonly string[], node: string, nowMs: number): HostShutdownImpact[] {
+  return observeHosts(clusterIds, [node], nowMs).map((seen) => describeHostStop(recordedScene, seen, node));
 }

@@ -28,7 +28,7 @@ import { buildCommandLine } from "../../main/ssh/shell/launch";
 import { extractMetricSamples } from "../../main/store/metric-samples";
 import { replayCase } from "../record/case";
 import { getGalleryTimeMs } from "./clock";
-import { buildExampleReadiness, predictExampleLoss } from "./example-readiness";
+import { buildExampleReadiness, predictExampleLoss, predictExampleStop } from "./example-readiness";
 import { addExampleBackups } from "./example-backups";
 import {
   listRecordedClusterIds,
@@ -129,6 +129,7 @@ export const recordedHandlers: RequestHandlers = {
   "drift:read": ({ clusterId }) => buildExampleDrift(buildCaseCluster(clusterId), getGalleryTimeMs()),
   "readiness:read": (_taken, { clusterIds }) => buildExampleReadiness(clusterIds, getGalleryTimeMs()),
   "readiness:check": (_taken, { clusterIds }) => buildExampleReadiness(clusterIds, getGalleryTimeMs()),
+  "readiness:stop-host": ({ node }, { clusterIds }) => predictExampleStop(clusterIds, node, getGalleryTimeMs()),
   "readiness:predict": ({ nodes }, { clusterIds }) => predictExampleLoss(clusterIds, nodes, getGalleryTimeMs()),
   "platform:read": (_taken, { isStarting, clusterIds: [hdfs = "", zookeeper = "", yarn = ""] }) => {
     const stages = (

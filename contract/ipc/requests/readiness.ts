@@ -1,6 +1,12 @@
 import { z } from "zod";
 import { escapeInvisibleChars } from "../../logic/escape-invisible";
-import { clusterLossSchema, hostLabelKindSchema, maxRiskAcceptanceDays, readinessSchema } from "../../model/readiness";
+import {
+  clusterLossSchema,
+  hostLabelKindSchema,
+  maxRiskAcceptanceDays,
+  readinessSchema,
+  hostShutdownImpactSchema,
+} from "../../model/readiness";
 import { defineRequest, voidSchema } from "./define";
 
 const listNodes = () => z.array(z.string().max(255)).min(1).max(10_000);
@@ -14,6 +20,11 @@ export const readinessRequests = {
   ]),
   /** Predicts what the loss of all these hosts would do to each cluster that uses one of them, directly or not. */
   "readiness:predict": defineRequest(() => [z.object({ nodes: listNodes() }).strict(), z.array(clusterLossSchema)]),
+  /** The same prediction for one host, with the handovers to run before stopping it. */
+  "readiness:stop-host": defineRequest(() => [
+    z.object({ node: z.string().max(255), poll: z.enum(["last", "sample"]) }).strict(),
+    z.array(hostShutdownImpactSchema),
+  ]),
   /** Accepts risks of the last check. A null decision takes their acceptance back. */
   "readiness:accept": defineRequest(() => [
     z

@@ -1,10 +1,6 @@
-import {
-  assessHostShutdownImpact,
-  decideIfHostCanStop,
-  type HostShutdownSafety,
-} from "../../../contract/logic/host-stop";
+import { decideIfHostCanStop, type HostShutdownSafety } from "../../../contract/logic/host-stop";
 import { createMessage } from "../../../contract/i18n/message";
-import { sendCoreRequest, readAssessment, sampleClusters, failCommand } from "../context";
+import { sendCoreRequest, readAssessment, failCommand } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { addTranslatedText } from "../output";
 import { nagiosStatusNames } from "./status-commands";
@@ -33,13 +29,7 @@ export const hostSafeToStopCommand: CliCommandUsingBackend = {
   run: async (context, [node = ""]) => {
     const { deps, translate } = context;
     const fleet = await sendCoreRequest(context, "fleet:read", undefined);
-    const affected = fleet.filter(({ nodes }) => nodes.includes(node));
-    await sampleClusters(
-      context,
-      affected.map(({ clusterId }) => clusterId),
-    );
-    const assessments = await Promise.all(affected.map((row) => readAssessment(context, row)));
-    if (assessments.length === 0) {
+    if (!fleet.some(({ nodes }) => nodes.includes(node))) {
       const hosts = [...new Set(fleet.flatMap(({ nodes }) => nodes))];
       return failCommand(
         context,
@@ -47,15 +37,18 @@ export const hostSafeToStopCommand: CliCommandUsingBackend = {
         ...suggestCorrections(node, hosts),
       );
     }
-    const stops = assessHostShutdownImpact(assessments, node, Math.max(...assessments.map(({ takenAt }) => takenAt)));
+    const stops = await sendCoreRequest(context, "readiness:stop-host", { node, poll: "sample" });
+    const assessments = await Promise.all(stops.map((stop) => readAssessment(context, stop)));
     const findings = new Map(assessments.map((one) => [one.clusterId, describeSafetyFindings(context, one)]));
     const verdict = decideIfHostCanStop(stops);
     const status = nagiosStatusNames[verdictExitCodes[verdict]] ?? "";
     context.data({
       status,
       host: node,
-      clusters: stops.map(({ clusterId, name, members, first }) => ({
+      clusters: stops.map(({ clusterId, name, effect, reasons, members, first }) => ({
         name,
+        effect,
+        reasons: reasons.map(({ reason }) => addTranslatedText(context, reason)),
         findings: findings.get(clusterId),
         first: first.map(({ action, target }) => ({ action, target })),
         members: members.map(({ member, level, outcome, notes = [] }) => ({
@@ -67,9 +60,10 @@ export const hostSafeToStopCommand: CliCommandUsingBackend = {
       })),
     });
     deps.out(`EVENKEEL ${status} - ${node}: ${translate(createMessage(`assess/may-stop.${verdict}`))}`);
-    for (const { clusterId, name, members, first } of stops) {
+    for (const { clusterId, name, reasons, members, first } of stops) {
       for (const { action, target } of first)
         deps.out(`${name}: ${translate(createMessage("cli/may-stop.first", { act: `${action}.on`, target }))}`);
+      for (const { level, reason } of reasons) deps.out(`[${level}] ${name}: ${translate(reason)}`);
       for (const { member, level, outcome, notes = [] } of members) {
         deps.out(`[${level}] ${name}: ${member}: ${translate(outcome)}`);
         for (const note of notes) deps.out(`  ${translate(note)}`);

@@ -4,7 +4,6 @@ import { getMostSevereLevel } from "../../../contract/logic/level";
 import {
   describeReadiness,
   getReadinessLevel,
-  levelByLossEffect,
   listDomainLosses,
   rankFixes,
   summarizeAnswer,
@@ -28,6 +27,7 @@ import { printReadiness } from "../readiness-text";
 import { suggestCorrections } from "../suggest";
 import { parseReadinessReportOptions, writeReadinessReport, type ExportContext } from "./report-command";
 import { nagiosStatusNames } from "./status-commands";
+import { rateLosses } from "../../../contract/logic/host-stop";
 
 const exitCodes: Readonly<Record<HealthLevel, number>> = { ok: 0, watch: 1, degraded: 1, critical: 2, unknown: 3 };
 
@@ -156,9 +156,7 @@ async function predictLoss(context: CommandContext, names: readonly string[]): P
   const { deps, translate } = context;
   const nodes = await resolveHosts(context, names);
   const losses = await sendCoreRequest(context, "readiness:predict", { nodes });
-  const level = getMostSevereLevel(
-    losses.map(({ effect }) => ({ level: effect === "failover" ? "watch" : levelByLossEffect[effect] })),
-  );
+  const level = rateLosses(losses);
   const status = nagiosStatusNames[exitCodes[level]] ?? "";
   context.data(addTexts(context, { status, hosts: nodes, clusters: losses }));
   const effects = summarizeLosses(losses).map(translate).join("; ");
@@ -169,10 +167,12 @@ async function predictLoss(context: CommandContext, names: readonly string[]): P
   return exitCodes[level];
 }
 
-/** Takes the names of hosts, and of the machines, racks and zones in the labels or the last check. */
+/** Takes the names of hosts, and of the machines, racks and zones in the labels. Any other name takes a check, which finds those that the hosts report. */
 async function resolveHosts(context: CommandContext, names: readonly string[]): Promise<string[]> {
   const hosts = (await sendCoreRequest(context, "fleet:read", undefined)).flatMap(({ nodes }) => nodes);
-  const { labels, clusters } = await sendCoreRequest(context, "readiness:read", undefined);
+  const { labels } = await sendCoreRequest(context, "readiness:read", undefined);
+  const areKnown = names.every((name) => hosts.includes(name) || labels.some((label) => label.name === name));
+  const clusters = areKnown ? [] : (await sendCoreRequest(context, "readiness:check", { maxAgeMs: 0 })).clusters;
   const places = [
     ...labels.map(({ name, node }) => ({ name, nodes: [node] })),
     ...listDomainLosses(clusters).map(({ domain }) => domain),

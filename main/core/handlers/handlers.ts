@@ -59,6 +59,7 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
       document: deps.maintenance,
       pause,
       newId: randomUUID,
+      predictStop: (node) => deps.readiness.predictStop(node, "once"),
       readNow: (clusters) => {
         deps.fleet.syncLogins();
         return Promise.all(

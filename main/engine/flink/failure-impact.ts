@@ -70,7 +70,12 @@ function assessTaskManagerLoss(snapshot: FlinkSnapshot, failed: ReadonlySet<stri
     const { member, registrations } = one;
     const leftSlots = remainingSlots - (failed.has(member) ? 0 : countSlots(one));
     if (leftSlots <= 0 && usedSlots === 0)
-      return { member, level: "critical", outcome: createMessage("flink/gone.last-slots") };
+      return {
+        member,
+        level: "critical",
+        outcome: createMessage("flink/gone.last-slots"),
+        fixedAs: "flink/gone.no-slots",
+      };
     if (leftSlots < usedSlots)
       return { member, level: "critical", outcome: createMessage("flink/gone.no-slots", { leftSlots, usedSlots }) };
     return registrations.every(({ slots, freeSlots }) => slots === freeSlots)

@@ -9,7 +9,6 @@ import {
   findFailoverController,
   getActiveNameNodeStatus,
   getJournalQuorumSize,
-  listInSyncJournalNodes,
   getDefaultReplication,
   type HdfsSnapshot,
   type NameNode,
@@ -17,7 +16,12 @@ import {
 } from "./snapshot";
 import { listSoleHolders } from "./single-replicas";
 import { wouldLoseZooKeeperQuorum, reliesOnSshFence } from "./takeover";
-import { estimateLowestBlockReplicaCount, isFailoverReadinessUnknown, canTakeOverAutomatically } from "./tolerance";
+import {
+  estimateLowestBlockReplicaCount,
+  isFailoverReadinessUnknown,
+  canTakeOverAutomatically,
+  findWrittenJournals,
+} from "./tolerance";
 
 export function assessHdfsFailureImpact(
   snapshot: HdfsSnapshot,
@@ -59,7 +63,7 @@ export function assessHdfsFailureImpact(
       .filter(({ memberState }) => memberState.kind === "observer")
       .map(({ member }) => ({ member, level: "ok", outcome: createMessage("hdfs/gone.others") }) as const),
     ...assessControllerLoss(snapshot, nameNodeImpacts),
-    ...assessJournalNodeLoss(snapshot, active, failedMembers),
+    ...assessJournalNodeLoss(snapshot, failedMembers),
     ...assessDataNodeLoss(snapshot, view, failedMembers),
   ];
 }
@@ -101,7 +105,12 @@ function assessDataNodeLoss(
   const soleHolders = listSoleHolders(listDataNodeStorageUsage(snapshot), view);
   return running.map((member): FailureImpact => {
     if (soleHolders.includes(member))
-      return { member, level: "critical", outcome: createMessage("hdfs/gone.only-replicas") };
+      return {
+        member,
+        level: "critical",
+        outcome: createMessage("hdfs/gone.only-replicas"),
+        fixedAs: "hdfs/gone.last-replicas",
+      };
     if (replicas <= countLostWith(member))
       return { member, level: "critical", outcome: createMessage("hdfs/gone.last-replicas") };
     const own = stores.get(member);
@@ -132,23 +141,16 @@ function assessControllerLoss(
 }
 
 /**
- * Predicts the effect of losing each in-sync JournalNode. The loss is critical if it breaks the quorum, because the
- * active NameNode then shuts down. If that NameNode is lost too, every JournalNode that responds counts, because its
- * successor starts a new segment on all of them.
+ * Predicts the effect of losing each JournalNode that responds. The active NameNode shuts down without a quorum of those
+ * that it writes to. One that it skips does not count for a successor either, since nothing shows that it could be reached.
  */
-function assessJournalNodeLoss(
-  snapshot: HdfsSnapshot,
-  active: NameNode,
-  failedMembers: ReadonlySet<string>,
-): readonly FailureImpact[] {
-  const journals = listInSyncJournalNodes(snapshot).map(({ member }) => member);
+function assessJournalNodeLoss(snapshot: HdfsSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
+  const { has, members, skipped } = findWrittenJournals(snapshot);
   const needs = getJournalQuorumSize(snapshot);
-  if (needs === null || journals.length < needs) return [];
-  const responding = snapshot.journalNodes.filter(({ answer }) => answer.kind === "value").map(({ member }) => member);
-  const usable = failedMembers.has(active.member) ? responding : journals;
-  const countLostWith = createLossCounter(usable, failedMembers);
-  return journals.map((member) => {
-    const isEnough = usable.length - countLostWith(member) >= needs;
+  if (needs === null || has < needs) return [];
+  const countLostWith = createLossCounter(members, failedMembers);
+  return [...members, ...skipped].map((member) => {
+    const isEnough = skipped.includes(member) || has - countLostWith(member) >= needs;
     const outcome = createMessage(isEnough ? "hdfs/gone.others" : "hdfs/gone.journals");
     return { member, level: isEnough ? "ok" : "critical", outcome };
   });

@@ -12,12 +12,14 @@ import {
   getDefaultReplication,
   type HdfsSnapshot,
   type NameNode,
+  type JournalNode,
 } from "./snapshot";
 import { hasTooFewReplicasForTwo, listSoleHolders } from "./single-replicas";
 import { listDataNodeStorageUsage } from "./views/utilization";
 import { listUnfenceableNameNodes } from "./takeover";
 import { listSuccessors, mayMissSuccessor } from "../shared/safety/takeover";
 import { getNameNodeGroup } from "./safety/candidates";
+import { isLoopback } from "../shared/network/loopback";
 
 /** Computes how many more daemons can fail before HDFS becomes unavailable, stops accepting writes or loses data. */
 export function assessHdfsFaultTolerance(snapshot: HdfsSnapshot): readonly FaultTolerance[] {
@@ -62,10 +64,47 @@ export function canTakeOverAutomatically(snapshot: HdfsSnapshot, nameNode: NameN
   );
 }
 
+interface WrittenJournals {
+  readonly has: number;
+  /** The JournalNodes that may be among them. There are more than `has` if a skipped address belongs to no known one. */
+  readonly members: readonly string[];
+  /** The JournalNodes that respond, and that the active NameNode is known to skip. */
+  readonly skipped: readonly string[];
+}
+
+/** Finds the JournalNodes that are in sync and receive the active NameNode's writes. */
+export function findWrittenJournals(snapshot: HdfsSnapshot): WrittenJournals {
+  const addresses = getActiveNameNodeStatus(snapshot)?.skippedJournalAddresses ?? [];
+  const skipped = snapshot.journalNodes
+    .filter(
+      (one) => one.answer.kind === "value" && addresses.some((address) => isOnlyJournalAt(snapshot, one, address)),
+    )
+    .map(({ member }) => member);
+  const members = listInSyncJournalNodes(snapshot)
+    .map(({ member }) => member)
+    .filter((member) => !skipped.includes(member));
+  return { has: Math.min(members.length, countWritableJournalNodes(snapshot) ?? Infinity), members, skipped };
+}
+
+/** The NameNode names a JournalNode by its IP address, which any daemon on the same host may show. */
+function isOnlyJournalAt(
+  { journalNodes, daemons, dataNodes }: HdfsSnapshot,
+  { node }: JournalNode,
+  address: string,
+): boolean {
+  if (isLoopback(address) || journalNodes.filter((one) => one.node === node).length > 1) return false;
+  return (
+    daemons.some((one) => one.node === node && one.memberConfig.settings.host === address) ||
+    dataNodes.some(
+      (one) => one.node === node && one.hostAddresses?.kind === "value" && one.hostAddresses.value.includes(address),
+    )
+  );
+}
+
 function assessJournalTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const needs = getJournalQuorumSize(snapshot) ?? 0;
   const written = countWritableJournalNodes(snapshot);
-  const has = Math.min(listInSyncJournalNodes(snapshot).length, written ?? Infinity);
+  const { has } = findWrittenJournals(snapshot);
   const respondingCount = snapshot.journalNodes.filter(({ answer }) => answer.kind === "value").length;
   // True if a quorum of JournalNodes responds and receives writes. If their metrics nevertheless show too few in sync,
   // as happens briefly after a failover, the fault tolerance is shown as unknown instead of as a lost quorum.

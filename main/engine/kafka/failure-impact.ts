@@ -39,7 +39,9 @@ export function assessKafkaFailureImpact(
     ({ member, level }) => level === "critical" || isSpared(member),
   );
   const reportedMembers = new Set(controllers.map(({ member }) => member));
-  return [...controllers, ...brokerImpacts.filter(({ member }) => !reportedMembers.has(member))];
+  const voters = new Set(kafkaQuorumAdapter.inSync(snapshot).map(({ member }) => member));
+  const brokers = brokerImpacts.filter(({ member }) => !reportedMembers.has(member));
+  return [...controllers, ...brokers.filter(({ member, level }) => level !== "ok" || !voters.has(member))];
 }
 
 const listBrokerIds = ({ layout }: KafkaSnapshot): readonly number[] => (layout?.brokers ?? []).map(({ id }) => id);
@@ -108,7 +110,9 @@ function assessBrokerLoss(
   const hit = [...offline, ...readOnly, ...withoutCopy];
   if (hit.length === 0) return isUnsure ? [] : [{ member, level: "ok", outcome: createMessage("kafka/gone.others") }];
   const impact = describeImpact(hit);
-  const critical = (outcome: Message): readonly FailureImpact[] => [{ member, level: "critical", outcome }];
+  const critical = (outcome: Message): readonly FailureImpact[] => [
+    { member, level: "critical", outcome, fixedAs: "kafka/gone.offline" },
+  ];
   if (withoutCopy.length > 0 || (offline.length > 0 && readOnly.length > 0)) {
     const counts = { offline: offline.length, readOnly: readOnly.length, withoutCopy: withoutCopy.length };
     return critical(createMessage("kafka/gone.several", { ...counts, ...impact }));

@@ -15,20 +15,43 @@ import {
 } from "./snapshot";
 import { clusterVoting, endlessTimeoutMs, keepsWeightedQuorum } from "./tolerance";
 import { listSuccessorServers, mysqlSafety } from "./safety/facts";
+import { applyWriteQuorum, type WriteQuorum } from "../shared/prediction/write-quorum";
+import { listActiveMasters, listWritablePair, simulateStandby, sortIdleFirst } from "./pair";
 
 /** Predicts the impact of losing each server. Asynchronous replication has no failover of its own. */
 export function assessMysqlFailureImpact(
   snapshot: MysqlSnapshot,
   failedMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
-  if (snapshot.clustering !== null)
-    return assessQuorumFailureImpact("mysql", clusterVoting, snapshot, failedMembers)
-      .filter(({ member }) => findServer(snapshot, member) !== null)
-      .map((impact): FailureImpact =>
-        keepsWeightedQuorum(snapshot, [impact.member, ...failedMembers]) === true
-          ? { member: impact.member, level: "ok", outcome: createMessage("mysql/gone.others") }
-          : impact,
-      );
+  if (snapshot.clustering !== null) return assessClusterLoss(snapshot, failedMembers);
+  const [idle, active] = sortIdleFirst(snapshot, listWritablePair(snapshot));
+  if (idle === undefined || active === undefined) return assessReplicationLoss(snapshot, failedMembers);
+  const impacts = assessReplicationLoss(simulateStandby(snapshot, idle), failedMembers);
+  if (listActiveMasters(snapshot).length === 1) return impacts;
+  // Either master may have clients, so each is judged as the one that takes the writes.
+  const reversed = assessReplicationLoss(simulateStandby(snapshot, active), failedMembers);
+  return [
+    ...reversed.filter(({ member }) => member === idle.member),
+    ...impacts.filter(({ member }) => member !== idle.member),
+  ];
+}
+
+function assessClusterLoss(snapshot: MysqlSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
+  const spare = ({ member }: { readonly member: string }): FailureImpact => ({
+    member,
+    level: "ok",
+    outcome: createMessage("mysql/gone.others"),
+  });
+  const ofVoters = assessQuorumFailureImpact("mysql", clusterVoting, snapshot, failedMembers)
+    .filter(({ member }) => findServer(snapshot, member) !== null)
+    .map((impact) =>
+      keepsWeightedQuorum(snapshot, [impact.member, ...failedMembers]) === true ? spare(impact) : impact,
+    );
+  const outside = listReplicas(snapshot).filter(({ clustering }) => clustering === null);
+  return ofVoters.length === 0 ? [] : [...ofVoters, ...outside.map(spare)];
+}
+
+function assessReplicationLoss(snapshot: MysqlSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
   const primary = findSolePrimary(snapshot);
   if (primary === null) return [];
   const candidates = listSuccessorServers(snapshot).filter(({ member }) => !failedMembers.has(member));
@@ -39,27 +62,32 @@ export function assessMysqlFailureImpact(
     mayMiss: mysqlSafety.listTakeoverGroups(snapshot).some(mayMissSuccessor),
   };
   const impacts = assessFailoverImpact("mysql", succession, predictFailoverImpact(snapshot, primary, failedMembers));
-  return impacts.map(
-    (impact) => assessLossOfAcknowledgements(snapshot, primary, impact.member, failedMembers) ?? impact,
-  );
+  const quorum = findWriteQuorum(snapshot, primary);
+  return quorum === null ? impacts : applyWriteQuorum(impacts, quorum, failedMembers);
 }
 
-/** Returns the impact of losing a replica without which too few would acknowledge commits, and otherwise null. */
-function assessLossOfAcknowledgements(
-  snapshot: MysqlSnapshot,
-  primary: RunningServer,
-  member: string,
-  failedMembers: ReadonlySet<string>,
-): FailureImpact | null {
+function findWriteQuorum(snapshot: MysqlSnapshot, primary: RunningServer): WriteQuorum | null {
   const semiSync = getSemiSync(primary);
-  const acknowledging = listDirectReplicas(snapshot, primary)
-    .filter(({ status }) => status.kind === "value" && status.value.isSemiSyncReplica === true)
-    .map((replica) => replica.member);
-  if (semiSync?.isActive !== true || !acknowledging.includes(member)) return null;
-  const lostCount = acknowledging.filter((one) => one === member || failedMembers.has(one)).length;
-  if (semiSync.replicaCount - lostCount >= semiSync.requiredReplicaCount) return null;
-  const timeoutMs = semiSync.waitsWithoutReplicas ? semiSync.timeoutMs : 0;
-  return timeoutMs >= endlessTimeoutMs
-    ? { member, level: "critical", outcome: createMessage("mysql/gone.commits-wait") }
-    : { member, level: "ok", outcome: createMessage("mysql/gone.falls-back", { timeoutMs }) };
+  if (semiSync?.isActive !== true) return null;
+  return {
+    leader: primary.member,
+    needs: semiSync.requiredReplicaCount,
+    has: semiSync.replicaCount,
+    confirmers: listDirectReplicas(snapshot, primary)
+      .filter(({ status }) => status.kind === "value" && status.value.isSemiSyncReplica === true)
+      .map(({ member }) => member),
+    shortage: describeWait(semiSync.waitsWithoutReplicas ? semiSync.timeoutMs : 0),
+  };
+}
+
+/** A pause up to this length is like that of an election. The default timeout is 10 seconds. */
+const maxHarmlessPauseMs = 30_000;
+
+function describeWait(timeoutMs: number): WriteQuorum["shortage"] {
+  if (timeoutMs >= endlessTimeoutMs) return { level: "critical", outcome: createMessage("mysql/gone.commits-wait") };
+  return {
+    level: timeoutMs > maxHarmlessPauseMs ? "watch" : "ok",
+    outcome: createMessage("mysql/gone.falls-back", { timeoutMs }),
+    fixedAs: "mysql/gone.commits-wait",
+  };
 }

@@ -29,14 +29,9 @@ export function assessPatroniFailureImpact(
   const isSurviving = (member: string): boolean => !failedMembers.has(member);
   const candidates = listFailoverCandidates(snapshot).flatMap(({ member }) => (isSurviving(member) ? [member] : []));
   const copies = listRespondingMembers(snapshot).flatMap((one) => (one === leader ? [] : [one.member]));
-  const { isSynchronous = false, isStrict = false } = snapshot.settings ?? {};
-  // In synchronous mode, Patroni promotes only a synchronous standby. If several replicas survive, Patroni could make
-  // another of them synchronous, so that replica may become a failover candidate.
-  const mayBecomeCandidate = isSynchronous && copies.filter(isSurviving).length > 1;
+  const isSynchronous = snapshot.settings?.isSynchronous === true;
   const mayMiss =
-    mayBecomeCandidate ||
-    listPossiblyWritableMembers(snapshot).length > 0 ||
-    listCandidatesWithUnknownState(snapshot).length > 0;
+    listPossiblyWritableMembers(snapshot).length > 0 || listCandidatesWithUnknownState(snapshot).length > 0;
   const paused = createMessage("patroni/gone.paused", { heir: candidates[0] ?? "" });
   const getCandidateLagBytes = (candidate: string): number | null => {
     const one = findMember(snapshot, candidate);
@@ -51,30 +46,38 @@ export function assessPatroniFailureImpact(
     return impacts.map((one) =>
       one.notes === undefined ? one : { ...one, notes: [...one.notes, describeHangRisk(leader)] },
     );
-  if (mayBecomeCandidate) return [...impacts, ...assessSynchronousStandbyLoss(snapshot, impacts, failedMembers)];
-  if (!isSynchronous || !isStrict || mayMiss) return impacts;
-  const waits = { level: "critical", outcome: createMessage("patroni/gone.commits-wait") } as const;
-  return impacts.map((one) => (one.member === leader.member ? one : { member: one.member, ...waits }));
+  return isSynchronous ? impacts.flatMap((one) => applySynchronousMode(snapshot, one, failedMembers)) : impacts;
 }
 
-/** Unless it is paused, Patroni replaces a lost synchronous standby with another replica that streams and may be one. */
-function assessSynchronousStandbyLoss(
+/**
+ * Patroni replaces a lost synchronous standby with another replica that streams and may be one. If none is left, it turns
+ * synchronous replication off, or in strict mode lets commits wait.
+ */
+function applySynchronousMode(
   snapshot: PatroniSnapshot,
-  predicted: readonly FailureImpact[],
+  impact: FailureImpact,
   failedMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
-  const members = listRespondingMembers(snapshot);
-  const hasSpare = members.some(
-    (one) =>
-      !failedMembers.has(one.member) &&
-      !isSynchronousStandby(one) &&
-      isStreaming(snapshot, one) &&
-      one.listed?.tags.includes("nosync") === false,
-  );
-  if (!hasSpare || isPaused(snapshot)) return [];
-  return members
-    .filter((one) => isSynchronousStandby(one) && !predicted.some(({ member }) => member === one.member))
-    .map(({ member }) => ({ member, level: "ok", outcome: createMessage("patroni/gone.next-synchronous") }));
+  const { member } = impact;
+  const leader = findSoleLeader(snapshot);
+  const lost = findMember(snapshot, member);
+  if (leader === null || lost === null || impact.level === "critical") return [impact];
+  const left = listRespondingMembers(snapshot)
+    .filter((one) => one !== leader && one !== lost && !failedMembers.has(one.member))
+    .filter((one) => isStreaming(snapshot, one) && one.listed?.tags.includes("nosync") === false);
+  const isStrict = snapshot.settings?.isStrict === true;
+  const waits: readonly FailureImpact[] =
+    listCandidatesWithUnknownState(snapshot).length > 0
+      ? []
+      : [{ member, level: "critical", outcome: createMessage("patroni/gone.commits-wait") }];
+  // The successor needs a standby of its own.
+  if (lost === leader) return isStrict && left.length < 2 ? waits : [impact];
+  if (!isSynchronousStandby(lost) || failedMembers.has(leader.member) || left.some(isSynchronousStandby))
+    return [impact];
+  if (isStrict && left.length === 0) return waits;
+  if (isPaused(snapshot)) return [];
+  const outcome = createMessage(left.length > 0 ? "patroni/gone.next-synchronous" : "prediction/asynchronous");
+  return [{ member, level: "ok", outcome }];
 }
 
 /**

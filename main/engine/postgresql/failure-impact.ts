@@ -4,10 +4,11 @@ import { assessFailoverImpact } from "../shared/safety/failover-impact";
 import { getSyncStandbyCommitRequirement } from "./commits";
 import { predictFailoverImpact } from "./readiness";
 import { findSolePrimary, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
-import { hasNoPrimary } from "./tolerance";
+import { hasNoPrimary, findCommitConfirmers } from "./tolerance";
 import { listSuccessorNames, postgresqlSafety } from "./safety/index";
 import { mayMissSuccessor } from "../shared/safety/takeover";
 import type { TakeoverCandidate } from "../api/safety";
+import { applyWriteQuorum } from "../shared/prediction/write-quorum";
 
 /**
  * Predicts the impact of losing each server. PostgreSQL has no built-in failover, so an operator or an external tool
@@ -38,13 +39,16 @@ export function assessPostgresqlFailureImpact(
     succession,
     predictFailoverImpact(snapshot, primary, failedMembers),
   );
-  const isEachNeeded = areAllStandbysRequired(snapshot, standbys.length - survivors.length);
-  if (isEachNeeded === false) return impacts;
-  const primaryImpacts = impacts.filter(({ member }) => member === primary.member);
-  const outcome = createMessage("postgresql/gone.commits-wait");
-  return isEachNeeded === null
-    ? primaryImpacts
-    : [...primaryImpacts, ...standbys.map(({ member }): FailureImpact => ({ member, level: "critical", outcome }))];
+  const awaited = getSyncStandbyCommitRequirement(primary.memberState.state);
+  if (awaited === null) return impacts;
+  const confirming = findCommitConfirmers(snapshot);
+  if (confirming === null) return impacts.filter(({ member }) => member === primary.member);
+  const shortage = { level: "critical", outcome: createMessage("postgresql/gone.commits-wait") } as const;
+  return applyWriteQuorum(
+    impacts,
+    { ...confirming, leader: primary.member, needs: awaited.needs, shortage },
+    failedMembers,
+  );
 }
 
 /**
@@ -59,21 +63,4 @@ function assessLossWithoutPrimary(
   return nextCandidate === undefined
     ? { member, level: "critical", outcome: createMessage("postgresql/gone.nobody-left") }
     : { member, level: "ok", outcome: createMessage("postgresql/gone.still", { heir: nextCandidate.member }) };
-}
-
-/**
- * Returns true if the loss of any further standby would block commits under synchronous replication. Returns null if
- * the answer is unknown or depends on which standby is lost.
- */
-function areAllStandbysRequired(snapshot: PostgresClusterSnapshot, failedCount: number): boolean | null {
-  const primary = findSolePrimary(snapshot);
-  const awaited = primary === null ? null : getSyncStandbyCommitRequirement(primary.memberState.state);
-  if (awaited === null) return false;
-  if (primary?.replication.kind !== "value") return null;
-  const streaming = primary.replication.value.filter(({ state }) => state === "streaming");
-  const synchronous = streaming.filter(({ syncState }) => syncState !== "async").length;
-  // Commits would not block if enough synchronous standbys remain after the other assumed failures. `failedCount`
-  // includes the standby being assessed, hence the `- 1`.
-  if (synchronous - Math.max(0, failedCount - 1) > awaited.needs) return false;
-  return synchronous === streaming.length ? true : null;
 }

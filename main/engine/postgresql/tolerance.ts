@@ -4,6 +4,8 @@ import { getSyncStandbyCommitRequirement } from "./commits";
 import { mayBePrimary } from "./recovery/role-checks";
 import { findSolePrimary, listStandbys, detectUnmonitoredPrimary, type PostgresClusterSnapshot } from "./snapshot";
 import { listSuccessorNames } from "./safety/index";
+import { mapConnectionsToServers } from "./unmonitored";
+import type { WriteQuorum } from "../shared/prediction/write-quorum";
 
 /** Computes how many failures the cluster can tolerate, counting only the standbys that could take over. */
 export function computePostgresqlTolerance(snapshot: PostgresClusterSnapshot): readonly FaultTolerance[] {
@@ -19,11 +21,7 @@ export function computePostgresqlTolerance(snapshot: PostgresClusterSnapshot): r
   const syncRequirement = primary === null ? null : getSyncStandbyCommitRequirement(primary.memberState.state);
   if (primary === null || syncRequirement === null) return [service];
   const { needs } = syncRequirement;
-  const has =
-    primary.replication.kind === "value" && primary.memberState.state.activity !== null
-      ? primary.replication.value.filter(({ state, syncState }) => state === "streaming" && syncState !== "async")
-          .length
-      : null;
+  const has = findCommitConfirmers(snapshot)?.has ?? null;
   const commits: FaultTolerance = {
     object: createMessage("postgresql/tolerance.commits"),
     needs,
@@ -33,6 +31,22 @@ export function computePostgresqlTolerance(snapshot: PostgresClusterSnapshot): r
     evidence: [primary.replication.evidence.id],
   };
   return [service, commits];
+}
+
+/**
+ * Finds the connections that can confirm the primary's commits, or returns null if they could not be read. With FIRST n, a
+ * standby in the state `potential` steps in at once. A hung one is still listed until wal_sender_timeout.
+ */
+export function findCommitConfirmers(
+  snapshot: PostgresClusterSnapshot,
+): Pick<WriteQuorum, "has" | "confirmers"> | null {
+  const primary = findSolePrimary(snapshot);
+  if (primary?.replication.kind !== "value" || primary.memberState.state.activity === null) return null;
+  const servers = [...mapConnectionsToServers(primary, snapshot.servers, primary.replication.value)]
+    .filter(([{ state, syncState }]) => state === "streaming" && syncState !== "async")
+    .map(([, server]) => server)
+    .filter((server) => server?.memberState.kind !== "hung");
+  return { has: servers.length, confirmers: servers.flatMap((server) => server?.member ?? []) };
 }
 
 /** Returns true if every server is confirmed not to be a primary and there is no sign of an unmonitored primary. */

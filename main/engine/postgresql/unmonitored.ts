@@ -24,10 +24,33 @@ function listUnmonitoredStandbys(
   if (source.replication.kind !== "value") return [];
   // Keep only physical standbys: drop logical subscribers, and also backups and WAL archivers, which report no replay
   // position. Then remove duplicates, because a reconnected standby is listed twice until wal_sender_timeout.
-  const standbys = source.replication.value.filter((one) => one.replayLagBytes !== null && !one.isLogical);
-  const unmatched = new Set(
-    new Map(standbys.map((one) => [`${one.applicationName} ${one.clientAddress}`, one])).values(),
-  );
+  const standbys = source.replication.value.filter(isPhysicalStandby);
+  const distinct = [...new Map(standbys.map((one) => [`${one.applicationName} ${one.clientAddress}`, one])).values()];
+  const matched = matchStandbys(source, servers, distinct);
+  return distinct.filter((one) => !matched.has(one));
+}
+
+/** Finds the server with whose host each connection would end. That includes other programs there, such as pg_receivewal. */
+export function mapConnectionsToServers(
+  source: PostgresServerSnapshot,
+  servers: readonly PostgresServerSnapshot[],
+  connections: readonly ConnectedReplica[],
+): ReadonlyMap<ConnectedReplica, PostgresServerSnapshot | undefined> {
+  const matched = matchStandbys(source, servers, connections.filter(isPhysicalStandby));
+  const others = servers.filter((server) => server !== source);
+  return new Map(connections.map((one) => [one, matched.get(one) ?? others.find((server) => hasAddress(server, one))]));
+}
+
+function isPhysicalStandby({ replayLagBytes, isLogical }: ConnectedReplica): boolean {
+  return replayLagBytes !== null && !isLogical;
+}
+
+function matchStandbys(
+  source: PostgresServerSnapshot,
+  servers: readonly PostgresServerSnapshot[],
+  standbys: readonly ConnectedReplica[],
+): ReadonlyMap<ConnectedReplica, PostgresServerSnapshot> {
+  const matched = new Map<ConnectedReplica, PostgresServerSnapshot>();
   const unused = new Set(servers.filter((server) => server !== source));
   const hasName = (server: PostgresServerSnapshot, { applicationName }: ConnectedReplica): boolean =>
     applicationName === server.member || applicationName === getStandbyApplicationName(server);
@@ -41,13 +64,13 @@ function listUnmonitoredStandbys(
     (server: PostgresServerSnapshot) => mayStreamFrom(server, source, servers),
   ];
   for (const matches of criteria)
-    for (const replica of unmatched) {
+    for (const replica of standbys.filter((one) => !matched.has(one))) {
       const server = [...unused].find((candidate) => matches(candidate, replica));
       if (server === undefined) continue;
       unused.delete(server);
-      unmatched.delete(replica);
+      matched.set(replica, server);
     }
-  return [...unmatched];
+  return matched;
 }
 
 function hasAddress(

@@ -14,6 +14,7 @@ import {
   type Shard,
 } from "./snapshot";
 import { countsAsRedundancy } from "./safety";
+import { applyMasterSettings } from "../shared/redis-server/failure-impact";
 
 /**
  * Predicts the impact of losing each member. A failed master is replaced by one of its own replicas, elected by the
@@ -58,9 +59,12 @@ function assessShardFailureImpact(
   } as const;
   // Predict the failover for this shard. If no replica could replace the master, only that master's slots become
   // unavailable, so use a message that lists those slots.
-  return assessFailoverImpact("redis-cluster", succession, hasVotes ? null : noMajorityImpact).map((one) =>
+  const impacts = assessFailoverImpact("redis-cluster", succession, hasVotes ? null : noMajorityImpact).map((one) =>
     one.outcome.code === "redis-cluster/gone.nobody"
       ? { ...one, outcome: createMessage("redis-cluster/gone.slots", { slots }) }
       : one,
   );
+  const server = findClusterNode(snapshot, leader);
+  const copies = succession.copies.flatMap((member) => findClusterNode(snapshot, member) ?? []);
+  return server === null ? impacts : applyMasterSettings(impacts, { master: server, replicas: copies }, downMembers);
 }

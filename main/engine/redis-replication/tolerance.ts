@@ -5,13 +5,20 @@ import { describePotentialDataLoss, assessFailoverImpact } from "../shared/safet
 import { countToleratedFailures } from "../shared/redis-server/takeover/shortfalls";
 import { mayMissSuccessor } from "../shared/safety/takeover";
 import { listSwitchoverCandidates, listTakeoverGroups } from "./candidates";
-import { findSoleMaster, listReplicas, measureReplicaLagBytes, type ReplicationSnapshot } from "./snapshot";
+import {
+  findSoleMaster,
+  listReplicas,
+  measureReplicaLagBytes,
+  type ReplicationSnapshot,
+  listDirectReplicas,
+} from "./snapshot";
+import { applyMasterSettings } from "../shared/redis-server/failure-impact";
 
 export function assessReplicationFaultTolerance(snapshot: ReplicationSnapshot): readonly FaultTolerance[] {
   const master = findSoleMaster(snapshot);
   const successors = listSwitchoverCandidates(snapshot);
   const copies = master === null ? null : [master, ...successors];
-  const spare = countToleratedFailures(successors, listReplicas(snapshot).length);
+  const spare = countToleratedFailures(master, successors, listReplicas(snapshot).length);
   const describe = (object: FaultTolerance["object"], count: number | null): FaultTolerance => ({
     object,
     needs: Math.max(1, (count ?? 0) - spare),
@@ -42,7 +49,7 @@ export function predictFailureImpact(
   const successors = listSwitchoverCandidates(snapshot).filter(({ member }) => !downMembers.has(member));
   const [best] = successors;
   const lossBytes = best === undefined ? null : getMetricNumber(measureReplicaLagBytes(snapshot, best));
-  return assessFailoverImpact(
+  const impacts = assessFailoverImpact(
     "redis-replication",
     {
       leader: master.member,
@@ -52,9 +59,12 @@ export function predictFailureImpact(
     },
     {
       level: "watch",
+      isManualFailover: true,
       outcome: createMessage("redis-replication/gone.by-hand", { heir: best?.member ?? "" }),
       notes: [describePotentialDataLoss("redis-replication", [lossBytes])],
       ...(lossBytes !== null && { lossBytes }),
     },
   );
+  const group = { master, replicas: listReplicas(snapshot), direct: listDirectReplicas(snapshot, master) };
+  return applyMasterSettings(impacts, group, downMembers);
 }

@@ -13,6 +13,7 @@ import {
 } from "./snapshot";
 import { countSentinelsAbleToVote, countRequiredSentinelVotes } from "./tolerance";
 import { listSentinelSuccessors, sentinelSafety } from "./safety/facts";
+import { applyMasterSettings } from "../shared/redis-server/failure-impact";
 
 /**
  * Predicts the impact of losing each member. The master is replaced if enough sentinels agree. A data server and a
@@ -46,12 +47,13 @@ export function assessSentinelFailureImpact(
   const noQuorumOutcome = createMessage("redis-sentinel/gone.no-votes", { heir: candidates[0] ?? "" });
   const countSpareVotesWithout = (sentinel: string): number => spareAfter - (downMembers.has(sentinel) ? 0 : 1);
   const isNeededForQuorum = (sentinel: string): boolean => spare >= 0 && countSpareVotesWithout(sentinel) < 0;
+  const ofServers = assessFailoverImpact(
+    "redis-sentinel",
+    succession,
+    spareAfter < 0 ? { level: "watch", outcome: noQuorumOutcome } : null,
+  );
   return [
-    ...assessFailoverImpact(
-      "redis-sentinel",
-      succession,
-      spareAfter < 0 ? { level: "watch", outcome: noQuorumOutcome } : null,
-    ),
+    ...applyMasterSettings(ofServers, { master, replicas }, downMembers),
     ...watching.map((member): FailureImpact => ({
       member,
       level: "ok",

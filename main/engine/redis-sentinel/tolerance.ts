@@ -22,7 +22,7 @@ export function assessSentinelTolerance(snapshot: SentinelSnapshot): readonly Fa
   const usable = isQuorumUnknown(snapshot) ? null : countSentinelsAbleToVote(snapshot);
   const master = findSoleMaster(snapshot);
   const eligible = listSentinelSuccessors(snapshot);
-  const spare = countToleratedFailures(eligible, listReplicas(snapshot).length);
+  const spare = countToleratedFailures(master, eligible, listReplicas(snapshot).length);
   const isUnknown = needs === null || usable === null || master === null;
   const fatal = isUnknown ? null : findCriticalHost(snapshot, needs);
   return [

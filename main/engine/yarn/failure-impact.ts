@@ -10,6 +10,7 @@ import {
 } from "./snapshot";
 import { getResourceManagerGroup, listReadyStandbys } from "./safety/candidates";
 import { mayMissSuccessor } from "../shared/safety/takeover";
+import type { NodeManagerReport } from "./resource-manager";
 
 export function assessYarnFailureImpact(
   snapshot: YarnSnapshot,
@@ -34,7 +35,7 @@ export function assessYarnFailureImpact(
  */
 function assessNodeManagerLoss(snapshot: YarnSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
   const running = (listKnownNodeManagers(snapshot) ?? [])
-    .filter(({ state }) => state === "RUNNING")
+    .filter((one) => one.state === "RUNNING" || isRetiring(snapshot, one))
     .map((one) => ({ ...one, member: findNodeManagerMember(snapshot, one)?.member ?? null }));
   const surviving = running.filter(
     (one) => isNodeManagerServing(snapshot, one) && (one.member === null || !failedMembers.has(one.member)),
@@ -61,4 +62,10 @@ function assessNodeManagerLoss(snapshot: YarnSnapshot, failedMembers: ReadonlySe
         : { member, level: "watch", outcome: createMessage("yarn/gone.no-room", { containers }) },
     ];
   });
+}
+
+/** Such a NodeManager runs, but gets no new containers. */
+function isRetiring(snapshot: YarnSnapshot, report: NodeManagerReport): boolean {
+  const isRunning = findNodeManagerMember(snapshot, report)?.answer.kind === "value";
+  return isRunning && ["DECOMMISSIONING", "UNHEALTHY", "LOST"].includes(report.state);
 }

@@ -8,10 +8,9 @@ import { getFindingKind } from "../../../contract/logic/traits";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { maxEvidencePerFinding, type Finding } from "../../../contract/model/health";
 import type { FailureDomain, LossEffect, ReadinessFix } from "../../../contract/model/readiness";
-import { catalogues } from "../../catalogue";
 import { findServiceFault } from "../../platform/outage";
 import type { ObservedCluster, ReadinessFacts } from "../facts";
-import { explainLoss, type LossCause, type PredictedLoss } from "../loss";
+import { explainLoss, type LossCause, type PredictedLoss, listFailoverBlockers, predictLoss } from "../loss";
 import {
   createFix,
   createPlanFix,
@@ -33,6 +32,17 @@ interface Weakness {
 }
 
 const maxReasons = 6;
+
+export function predictDomainLosses(facts: ReadinessFacts): readonly DomainPrediction[] {
+  const { cluster, assessment, observed, plans, domains } = facts;
+  const failoverBlockers = new Map(facts.requiredFailoverBlockers);
+  if (plans.problem === undefined)
+    failoverBlockers.set(cluster.clusterId, listFailoverBlockers(assessment, plans.value.preflight));
+  return domains.map((domain) => ({
+    domain,
+    loss: predictLoss({ observed, failoverBlockers }, facts, new Set(domain.nodes)),
+  }));
+}
 
 /** Does the cluster survive the loss of any one host? A rack or zone that would stop it is a risk, but no "no". */
 export function answerHostLoss(
@@ -139,7 +149,8 @@ function listHostRisks(
   const ofMachines = groupByDomain(weaknesses.filter(({ domain }) => domain.kind !== "host")).map((group) =>
     buildPlaceRisk(facts, group),
   );
-  const unknown = listWeaknesses(predictions, ["unknown"]);
+  // An unmonitored service is a risk of its own.
+  const unknown = listWeaknesses(predictions, ["unknown"]).filter(({ cause }) => cause.members.length > 0);
   if (unknown.length === 0) return [...ofHosts, ...ofMachines];
   const problem = createMessage("readiness/risk.loss-unknown", { nodes: listNames(unknown) });
   return [...ofHosts, ...ofMachines, createUnreadRisk(facts.cluster, problem, explainUnknown(facts, unknown))];
@@ -180,39 +191,35 @@ function buildHostRisk(
     Object.values(one.cause.outcome.facts).filter((fact) => typeof fact === "string"),
   );
   const count = new Set(group.map(({ domain }) => domain.name)).size;
-  const isBlocked = outcome.code === "readiness/loss.failover-blocked" && clusterId === facts.cluster.clusterId;
+  const isBlocked = outcome.code === "readiness/failover-blocked" && clusterId === facts.cluster.clusterId;
+  // Stored acceptances know a blocked failover by this code.
+  const code = isBlocked ? "readiness/loss.failover-blocked" : outcome.code;
   return {
-    identity: [effect, clusterId, outcome.code, [...new Set(names)].sort()],
+    identity: [effect, clusterId, code, [...new Set(names)].sort()],
     level: effect === "stops" ? "critical" : "watch",
     problem: createMessage(`readiness/risk.host-${effect === "stops" ? "stops" : "impairs"}`, {
       nodes: listNames(group),
       count,
     }),
     reasons: listReasons(group),
-    fix: (isBlocked ? failoverFix : null) ?? chooseFix(facts, facts.observed.get(clusterId) ?? facts, outcome),
+    fix: (isBlocked ? failoverFix : null) ?? chooseFix(facts, facts.observed.get(clusterId) ?? facts, cause),
   };
 }
 
 /** Redundancy that a failure or a bad placement has taken away has a recovery. Anything else needs a change of the set-up. */
-function chooseFix(facts: ReadinessFacts, weak: ObservedCluster, outcome: Message): ReadinessFix {
+function chooseFix(facts: ReadinessFacts, weak: ObservedCluster, cause: LossCause): ReadinessFix {
+  const { outcome, fixedAs = outcome.code } = cause;
   const { cluster } = weak;
   const repair = cluster.clusterId === facts.cluster.clusterId ? findRepair(weak) : undefined;
   if (repair !== undefined) {
     const action = { name: cluster.name, what: `${repair.action}.on`, target: repair.target };
     return createPlanFix(cluster, createMessage("readiness/fix.in", action), repair);
   }
-  const what = findRemedy(`${outcome.code}.fix`, outcome)?.code ?? "readiness/fix.redundancy";
-  const how = findRemedy(`${outcome.code}.how`, outcome);
-  const advice = how === null ? [] : [how];
+  const what = facts.hasMessage(`${fixedAs}.fix`) ? `${fixedAs}.fix` : "readiness/fix.redundancy";
+  // Advice that several outcomes share cannot use the parameters of one.
+  const how = { code: `${fixedAs}.how`, facts: cause.fixedAs === undefined ? outcome.facts : {} };
+  const advice = facts.hasMessage(how.code) ? [how] : [];
   return createFix(cluster, createMessage("readiness/fix.in", { name: cluster.name, what }), { advice });
-}
-
-/** Outcomes with the same remedy get the same message, so that they share one fix and give its advice once. */
-function findRemedy(code: string, outcome: Message): Message | null {
-  const text = catalogues.en[code];
-  if (text === undefined) return null;
-  const first = Object.keys(catalogues.en).find((one) => catalogues.en[one] === text) ?? code;
-  return { code: first, facts: text.includes("{") ? outcome.facts : {} };
 }
 
 function findRepair({ assessment }: ObservedCluster): { action: string; target: string } | undefined {

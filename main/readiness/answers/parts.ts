@@ -3,7 +3,6 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { DeclaredHarm } from "../../../contract/logic/consequences";
 import type { Harm } from "../../../contract/model/consequence";
 import { getFindingMessage } from "../../../contract/logic/findings";
-import { isSharedMessage } from "../../../contract/logic/traits";
 import type { Finding } from "../../../contract/model/health";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { ReadinessAnswer, ReadinessFix, ReadinessRisk } from "../../../contract/model/readiness";
@@ -103,8 +102,5 @@ export function describeFinding(facts: ReadinessFacts, finding: Finding, part: "
 
 /** Returns true if the cluster has a leader that only an operator, or Evenkeel, would replace. */
 export function hasManualFailover({ assessment }: ReadinessFacts): boolean {
-  return assessment.ifGone.some(
-    ({ level, outcome }) =>
-      level === "watch" && (isSharedMessage(outcome, "gone.by-hand") || isSharedMessage(outcome, "gone.refused")),
-  );
+  return assessment.ifGone.some(({ isManualFailover }) => isManualFailover);
 }

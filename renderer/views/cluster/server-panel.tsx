@@ -1,7 +1,7 @@
 import { Button, Menu, Select } from "@mantine/core";
 import { IconArrowsExchange, IconChevronDown, IconCrown } from "@tabler/icons-react";
 import { Fragment, memo, type ReactElement } from "react";
-import { hasRoleTrait, hasTrait, isSharedMessage } from "../../../contract/logic/traits";
+import { hasRoleTrait, hasTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { useAutoRecoveryLabel } from "../../components/automatic-tag";
@@ -16,6 +16,7 @@ import { useLastRunDuration } from "../recovery/last-run-duration";
 import { listServerActions, type ServerAction } from "./topology-card-model";
 import { NeedsRole } from "../../components/needs-role";
 import { useRoleRefusal } from "../../state/access";
+import { classifyImpact } from "../../../contract/logic/host-stop";
 
 /** With more servers than this, some may have no card to select. */
 const maxServersWithoutList = 6;
@@ -151,7 +152,7 @@ function Impact({ clusterId, title, impact }: ImpactProps): ReactElement {
       </div>
     );
   const { level, outcome, notes = [] } = impact;
-  const isTakenOver = isAutomatic && isSharedMessage(outcome, "gone.by-hand");
+  const isTakenOver = isAutomatic && classifyImpact(impact) === "failover";
   return (
     <div data-level={level}>
       <h3>{title}</h3>

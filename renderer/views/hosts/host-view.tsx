@@ -1,16 +1,10 @@
 import { Alert, Button } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import {
-  assessHostShutdownImpact,
-  decideIfHostCanStop,
-  type HostShutdownImpact,
-} from "../../../contract/logic/host-stop";
-import { getMostSevereLevel } from "../../../contract/logic/level";
+import { decideIfHostCanStop, rateLosses } from "../../../contract/logic/host-stop";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
-import { useNow } from "../../state/clock";
 import { EnvironmentTag } from "../../components/environment-tag";
 import { HealthLevelIcon } from "../../components/level-icon";
 import { unwrapOrShowError, navigate, loadCluster, useStore } from "../../state/store";
@@ -20,6 +14,8 @@ import { HostMaintenancePlanView, type SelectedMaintenancePlan } from "./host-pl
 import { HostCharts } from "./host-charts";
 import { RecoveryRiskLabel } from "../recovery/offers";
 import { NeedsRole } from "../../components/needs-role";
+import type { HostShutdownImpact } from "../../../contract/model/readiness";
+import { useHostStop } from "./use-host-stop";
 
 /**
  * The host page: the impact of stopping the host on each of its clusters, and the actions to take before maintenance.
@@ -52,7 +48,7 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
   return (
     <>
       {problem !== null && <Alert color="orange">{translateMessage(problem)}</Alert>}
-      <HostStopImpact node={node} renderPlanButton={renderPlanButton} />
+      <HostStopImpact key={node} node={node} renderPlanButton={renderPlanButton} />
       <HostCharts node={node} />
     </>
   );
@@ -68,8 +64,7 @@ interface HostStopImpactProps {
 }
 
 function HostStopImpact({ node, renderPlanButton }: HostStopImpactProps): ReactElement {
-  const { t } = useTranslator();
-  const now = useNow();
+  const { t, translateMessage } = useTranslator();
   const assessments = useStore((state) => state.assessments);
   const clusterIdsKey = useStore(({ fleet }) =>
     [...(fleet?.values() ?? [])]
@@ -81,12 +76,14 @@ function HostStopImpact({ node, renderPlanButton }: HostStopImpactProps): ReactE
     for (const clusterId of clusterIdsKey.split("\n")) if (clusterId !== "") void loadCluster(clusterId);
   }, [clusterIdsKey]);
   const known = clusterIdsKey.split("\n").map((clusterId) => assessments[clusterId]);
-  // Wait for all assessments, because a partial result could wrongly report that stopping the host is safe.
-  if (clusterIdsKey !== "" && known.includes(undefined)) return <p className="dim">{t("ui/loading")}</p>;
   const assessed = known.filter((one) => one !== undefined);
-  const stops = assessHostShutdownImpact(assessed, node, now);
+  const isLoaded = clusterIdsKey === "" || !known.includes(undefined);
+  const reply = useHostStop(node, isLoaded ? assessed : null);
+  if (reply === null) return <p className="dim">{t("ui/loading")}</p>;
+  if (!reply.ok) return <Alert color="orange">{translateMessage(reply.sentence)}</Alert>;
+  const stops = reply.value;
   const first = stops.flatMap((stop) => stop.first.map((action) => ({ act: action, stop })));
-  const level = stops.length === 0 ? "unknown" : getMostSevereLevel(stops);
+  const level = stops.length === 0 ? "unknown" : rateLosses(stops);
   return (
     <>
       <div>
@@ -149,7 +146,7 @@ function PreparationAction({ act, stop: { clusterId, name } }: PreparationAction
 }
 
 function ClusterStopImpact({
-  stop: { clusterId, name, members },
+  stop: { clusterId, name, members, reasons },
 }: {
   readonly stop: HostShutdownImpact;
 }): ReactElement {
@@ -167,12 +164,22 @@ function ClusterStopImpact({
         </button>{" "}
         <EnvironmentTag environment={environment} />
       </h2>
+      {reasons.map(({ level, reason }) => (
+        <p key={JSON.stringify(reason)} className="told" data-level={level}>
+          {translateMessage(reason)}
+        </p>
+      ))}
       <ul className="events named outcomes">
-        {members.map(({ member, level, outcome }) => (
+        {members.map(({ member, level, outcome, notes = [] }) => (
           <li key={member}>
             <span className="strong">{member}</span>
             <span className={level === "ok" ? undefined : "told"} data-level={level}>
               {translateMessage(outcome)}
+              {notes.map((note) => (
+                <span key={JSON.stringify(note)} className="dim small" style={{ display: "block" }}>
+                  {translateMessage(note)}
+                </span>
+              ))}
             </span>
           </li>
         ))}

@@ -1,16 +1,16 @@
 import { expect, it } from "vitest";
-import { assessHostShutdownImpact } from "../../../contract/logic/host-stop";
+import { predictStop } from "../../support/host-stop";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { assessCase } from "../../../tools/record/evaluate-case";
 
 /** Returns the impact of stopping one host of a recorded cluster that was polled recently. */
-function describeHostStop(engineId: string, name: string, node: string, nowMs = 1_000): readonly string[] {
+function describeHostStop(engineId: string, name: string, node: string, isStale = false): readonly string[] {
   const engine = engines.find(({ id }) => id === engineId);
   if (engine === undefined) throw new Error(`there is no engine ${engineId}`);
-  const assessment = { ...engine.open((opened) => assessCase(opened, name)), staleAfterMs: 10_000 };
-  return assessHostShutdownImpact([assessment], node, nowMs).flatMap(({ level, members, first }) => [
+  const assessment = engine.open((opened) => assessCase(opened, name));
+  return [predictStop(assessment, node, isStale)].flatMap(({ level, members, first }) => [
     level,
     ...members.map((one) => `${one.member}: ${one.level}: ${formatMessage(catalogues.en, "en", one.outcome)}`),
     ...first.map(({ action, target }) => `first ${action} ${target}`),
@@ -88,7 +88,7 @@ it("reports the impact of stopping a host on all its servers, and the actions th
 });
 
 it("predicts nothing from stale readings", () => {
-  expect(describeHostStop("postgresql", "healthy", "pg-1", 60_000)).toEqual([
+  expect(describeHostStop("postgresql", "healthy", "pg-1", true)).toEqual([
     "unknown",
     "pg-1: unknown: impact unknown, because the cluster's data is stale",
   ]);

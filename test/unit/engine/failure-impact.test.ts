@@ -182,8 +182,8 @@ it("reports the impact of a further loss in clusters that are already degraded",
       ],
       "patroni/healthy-synchronous": [
         "t2: ok: t1 takes over automatically",
-        "t3: ok: the other members keep serving",
         "t1: ok: commits pause until Patroni has made another replica synchronous",
+        "t3: ok: the other members keep serving",
       ],
       "patroni/no-candidate": [
         "t1: critical: no other member can take over, so writes stop until this member is running again",
@@ -197,7 +197,7 @@ it("reports the impact of a further loss in clusters that are already degraded",
       ],
       "patroni/store-lost": [],
       "postgresql/one-node-silent": [
-        "pg-1: watch: writes stop, and Evenkeel would currently refuse to fail over",
+        "pg-1: critical: writes stop, and Evenkeel would currently refuse to fail over",
       ],
       "postgresql/primary-killed": [
         "pg-2: ok: the standby pg-3 can still take over as primary",
@@ -205,6 +205,8 @@ it("reports the impact of a further loss in clusters that are already degraded",
       ],
       "postgresql/synchronous-standby-missing": [
         "pg-1: watch: writes stop until an operator fails over to pg-2",
+        "pg-2: ok: the other members keep serving",
+        "pg-3: ok: the other members keep serving",
       ],
       "redis-cluster/master-killed": [
         "r2: critical: slots 5461-10922 become unavailable",

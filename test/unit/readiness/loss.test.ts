@@ -23,7 +23,7 @@ function relyOn(requiredId, { isConfigured = true, labels = [] } = {}) {
 
 function lose(clusterId, nodes, change = (facts) => facts) {
   const seen = change(observeCase(clusterId, nowMs));
-  const loss = predictLoss({ observed: seen.observed ?? new Map(), withoutFailover: new Set() }, seen, new Set(nodes));
+  const loss = predictLoss({ observed: seen.observed ?? new Map(), failoverBlockers: new Map() }, seen, new Set(nodes));
   return [loss.effect, ...explainLoss(loss).map(say)];
 }
 

@@ -35,6 +35,8 @@ export interface NameNodeStatus extends HadoopLoadMetrics {
    * next edit log segment.
    */
   readonly writtenJournals: number;
+  /** The IP addresses of the other JournalNodes. */
+  readonly skippedJournalAddresses: readonly string[];
   /**
    * The number of `rollEdits` calls made by administrators. The standby rolls the log with a different RPC, which is
    * not counted.
@@ -154,9 +156,7 @@ export function parseNameNodeStatus(text: string): NameNodeStatus {
     uncheckpointedTransactions: readOptionalField(() => system.count("TransactionsSinceLastCheckpoint")),
     erasureCoding: listErasurePolicies(bean("ECBlockGroupsState")),
     transaction: parseNestedJson("JournalTransactionInfo").count("LastAppliedOrWrittenTxId"),
-    writtenJournals: beansLike("IPCLoggerChannel-").filter(
-      (one) => one.textOrNull("tag.IsOutOfSync") === "false" && one.countOrZero("LagTimeMillis") < maxJournalLagMs,
-    ).length,
+    ...parseJournalChannels(beansLike("IPCLoggerChannel-")),
     sinceFollowedMs: system.count("MillisSinceLastLoadedEdits"),
     manualRollCount: beansLike("RpcDetailedActivityForPort").reduce(
       (sum, one) => sum + one.countOrZero("RollEditsNumOps"),
@@ -299,4 +299,17 @@ function readListedDataNodes(
       failedVolumes: isDead ? null : node.count("volfails"),
     };
   });
+}
+
+/** Parses the beans with names such as `Hadoop:service=NameNode,name=IPCLoggerChannel-192.0.2.71-8485`. */
+function parseJournalChannels(
+  channels: readonly JsonFieldReader[],
+): Pick<NameNodeStatus, "writtenJournals" | "skippedJournalAddresses"> {
+  const skipped = channels.filter(
+    (one) => one.textOrNull("tag.IsOutOfSync") !== "false" || one.countOrZero("LagTimeMillis") >= maxJournalLagMs,
+  );
+  return {
+    writtenJournals: channels.length - skipped.length,
+    skippedJournalAddresses: skipped.flatMap((one) => /IPCLoggerChannel-([\d.]+)-/.exec(one.text("name"))?.[1] ?? []),
+  };
 }

@@ -86,12 +86,13 @@ export function predictManualFailover<S>(
   const heir = successors.find((member) => accepted.includes(member)) ?? accepted[0];
   if (heir === undefined || blockers.length > 0) {
     const notes = blockers.length > 0 ? [...blockers] : targets.flatMap((one) => one.blockers.slice(0, 1));
-    return { level: "watch", outcome: createMessage(`${engine}/gone.refused`), notes };
+    return { level: "critical", isManualFailover: true, outcome: createMessage(`${engine}/gone.refused`), notes };
   }
   const [plan, lossBytes] = [failover.plan(simulated, heir), measureLossBytes(heir)];
   const isRisky = mayLoseData(plan);
   return {
     level: "watch",
+    isManualFailover: true,
     outcome: createMessage(`${engine}/gone.by-hand`, { heir }),
     action: failover.action,
     ...(!isRisky && lossBytes !== null && { lossBytes }),

@@ -266,7 +266,7 @@ it("warns that losing a DataNode may lose blocks if the replication factor is 1"
   expect([ends(1), ends(2)]).toEqual([["critical"], ["ok"]]);
 });
 
-it("counts a JournalNode that has just returned for the successor, but not for the active NameNode", () => {
+it("counts a JournalNode that lags neither for the active NameNode nor for its successor", () => {
   const snapshot = buildHdfsSnapshot(recorded("healthy"));
   const journalNodes = snapshot.journalNodes.map((one) =>
     one.member === "h3:journalnode" && one.answer.kind === "value"
@@ -277,7 +277,7 @@ it("counts a JournalNode that has just returned for the successor, but not for t
     assessHdfsFailureImpact({ ...snapshot, journalNodes }, new Set([`${host}:namenode`, `${host}:journalnode`])).find(
       ({ member }) => member === `${host}:journalnode`,
     )?.level;
-  expect(["h1", "h2"].map(readLevelWithout)).toEqual(["ok", "critical"]);
+  expect(["h1", "h2"].map(readLevelWithout)).toEqual(["critical", "critical"]);
 });
 
 /** Runs the first step of the plan and returns the resulting exclude file. */

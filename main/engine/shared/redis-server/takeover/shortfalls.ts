@@ -109,8 +109,13 @@ function listMinReplicasShortfalls(
 }
 
 /** Counts the servers that may fail, given that the last master still needs its min-replicas-to-write. */
-export function countToleratedFailures(successors: readonly RedisServer[], replicaCount: number): number {
-  return Math.max(0, Math.min(successors.length, ...successors.map((one) => replicaCount - countNeededReplicas(one))));
+export function countToleratedFailures(
+  master: RedisServer | null,
+  successors: readonly RedisServer[],
+  replicaCount: number,
+): number {
+  const masters = master === null ? successors : [master, ...successors];
+  return Math.max(0, Math.min(successors.length, ...masters.map((one) => replicaCount - countNeededReplicas(one))));
 }
 
 export function listSetupEvidence({ info, setup }: RedisServer): readonly string[] {
