@@ -18,6 +18,7 @@ import { checkedRecoveryTraits } from "./answers/recovery";
 import type { Attempt, PlanFacts, ReadinessFacts, ServerBoot } from "./facts";
 import type { Survey } from "./survey";
 import { readFailoverBlockers } from "./predict";
+import { inspectNextBoots } from "./next-boot";
 
 export interface ReadinessDeps extends BackupServices, Pick<ConnectionsAndCredentials, "prompts"> {
   readonly comparing: Comparisons;
@@ -32,7 +33,7 @@ export async function collectFacts(
 ): Promise<ReadinessFacts> {
   const { clusterId } = cluster;
   // The dry runs come first, because they wait for the logins, which may need the operator.
-  const plans = await attempt(() => readPlanFacts(deps, cluster));
+  const plans = await attempt(() => readPlanFacts(deps, survey, cluster));
   const [seen, observed, domains] = await Promise.all([
     survey.observe(cluster),
     survey.observeRequired(cluster),
@@ -66,17 +67,20 @@ async function attempt<T>(read: () => Promise<T>): Promise<Attempt<T>> {
   }
 }
 
-async function readPlanFacts(deps: ReadinessDeps, cluster: Cluster): Promise<PlanFacts> {
+async function readPlanFacts(deps: ReadinessDeps, survey: Survey, cluster: Cluster): Promise<PlanFacts> {
   const { preflight, readings } = await dryRunRecoveries(
     deps,
     cluster,
     (recovery) =>
       recovery.automatic?.kind === "start" || checkedRecoveryTraits.some((trait) => recovery.traits?.includes(trait)),
   );
-  return deps.getEngineForCluster(cluster).open((engine) => {
+  const expected = listExpectedMembers(cluster, (await survey.observe(cluster)).assessment).map(({ member }) => member);
+  const running = readings.filter(({ memberConfig }) => expected.includes(memberConfig.member));
+  return deps.getEngineForCluster(cluster).open(async (engine) => {
     const snapshot = engine.snapshot(readings);
     return {
       preflight,
+      nextBoots: await inspectNextBoots(deps, engine, snapshot, running),
       clients: engine.describeClients?.(snapshot) ?? { kind: "by-protocol" },
       failoverTools: engine.listFailoverTools?.(snapshot) ?? [],
       startingReadOnly: engine.listStartingReadOnly?.(snapshot) ?? [],

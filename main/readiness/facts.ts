@@ -11,6 +11,7 @@ import type { FailureImpact } from "../../contract/model/tolerance";
 import type { DriftReport, VerificationStatus } from "../../contract/model/verification";
 import type { ClientPath } from "../engine/api/engine";
 import type { BootCondition } from "../engine/shared/control/boot";
+import type { RebootRemark } from "../engine/api/reboot";
 
 /** The result of one part of the check, or why it has none. */
 export type Attempt<T> = { readonly value: T; readonly problem?: never } | { readonly problem: Message };
@@ -40,6 +41,8 @@ export interface PlanFacts {
   readonly clients: ClientPath;
   /** The members that refuse writes after a restart, whatever their role was. */
   readonly startingReadOnly: readonly string[];
+  /** By member, what speaks against its return from a reboot, and what could not be checked. */
+  readonly nextBoots: ReadonlyMap<string, readonly RebootRemark[]>;
   readonly failoverTools: readonly string[];
 }
 

@@ -52,6 +52,7 @@ export function buildCaseFacts(clusterId: string, nowMs: number): ReadinessFacts
         preflight: { clusterId, name: cluster.name, takenAt: nowMs, problems: [], recoveries },
         clients: needsAddress ? { kind: "no-address", routers: "" } : { kind: "by-protocol" },
         startingReadOnly: [],
+        nextBoots: new Map(),
         failoverTools: [],
       },
     },

@@ -18,7 +18,7 @@ import type { EngineBackups } from "./backups";
 import type { ConsequenceTable } from "./consequences";
 import type { EngineLogs } from "./logs";
 import type { HealthRule } from "./rules";
-import type { Condition, RecoveryAction } from "./recovery";
+import type { Condition, PlanLookup, RecoveryAction } from "./recovery";
 import type { EngineDiscovery } from "./discovery";
 import type { EngineSafetyFacts } from "./safety";
 import { enforceSafetyRules, enforceTakeoverRule, addVerifiedTolerances } from "../shared/safety/enforce";
@@ -30,6 +30,7 @@ export {
   findConfigurationManager,
   moveToProcessDirectory,
 } from "../shared/control/configuration-manager";
+import type { RebootInspection } from "./reboot";
 export { applyCustomStopStartCommands } from "../shared/control/service-control";
 
 /**
@@ -124,6 +125,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   survivesWithout?(snapshot: S, service: string, ended: ReadonlySet<string>): boolean;
   /** Added by `withClientRouting`. Without it, clients are taken to find the leader through the protocol. */
   describeClients?(snapshot: S): ClientPath;
+  /** Compares a running server with what it would be after a reboot. It needs the readings of a recovery. */
+  inspectReboot?(snapshot: S, member: string, lookUp: PlanLookup): RebootInspection;
   /** Lists the servers whose saved settings make them refuse writes after a restart, even as the leader. */
   listStartingReadOnly?(snapshot: S): readonly string[];
   /** Lists the other tools on the hosts that may replace a failed leader, such as repmgrd. It needs the readings of a recovery. */

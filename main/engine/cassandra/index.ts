@@ -35,6 +35,7 @@ import { assessCassandraTolerance } from "./tolerance";
 import { cassandraVersions } from "./versions";
 import { cassandraSafety } from "./safety";
 import { traits } from "./traits";
+import { inspectCassandraReboot } from "./reboot";
 
 const messages = mergeWithSharedMessages("cassandra", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -62,6 +63,7 @@ export const cassandra = defineEngine(
     consistency: assessCassandraConsistency,
     comparison: () => cassandraComparison,
     tolerance: assessCassandraTolerance,
+    inspectReboot: inspectCassandraReboot,
     failureImpact: assessCassandraFailureImpact,
     logs: cassandraLogs,
     diagnostics: cassandraDiagnostics,

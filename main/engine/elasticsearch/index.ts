@@ -33,6 +33,7 @@ import { assessSearchBalance, listShardTransfers } from "./views/balance";
 import { assessSearchConsistency } from "./views/consistency";
 import { readNodeLoad } from "./views/load";
 import { listSearchMembers } from "./views/members";
+import { inspectSearchReboot } from "./reboot";
 
 /** The engine for Elasticsearch 7 to 9 and OpenSearch 1 to 3, which share the calls that it uses. */
 export const elasticsearch = defineEngine({
@@ -75,6 +76,7 @@ export const elasticsearch = defineEngine({
   consistency: assessSearchConsistency,
   comparison: () => searchComparison,
   tolerance: computeSearchTolerance,
+  inspectReboot: inspectSearchReboot,
   failureImpact: assessSearchFailureImpact,
   backups: { tools: ["snapshot-repository"], describe: describeRepositories },
   logs: searchLogs,

@@ -68,7 +68,7 @@ export function readData(node: SearchNode, lookUp: PlanLookup): MemberData {
 }
 
 /** Returns null if the file could not be read. */
-function readNodeFile(node: SearchNode, lookUp: PlanLookup): NodeFile | null {
+export function readNodeFile(node: SearchNode, lookUp: PlanLookup): NodeFile | null {
   const file = filterFile(node, lookUp, locateOnHost(node, node.memberConfig.settings.configFile), nodeFileFilter);
   return file.kind === "read" ? parseNodeFile(file.text) : null;
 }

@@ -51,6 +51,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { describeOutage } from "./lost-name-node";
 import { traits } from "./traits";
+import { inspectHdfsReboot } from "./reboot";
 
 const messages = mergeWithSharedMessages(
   "hdfs",
@@ -91,6 +92,7 @@ export const hdfs = defineEngine(
     consistency: assessHdfsConsistency,
     comparison: () => hdfsComparison,
     tolerance: assessHdfsFaultTolerance,
+    inspectReboot: inspectHdfsReboot,
     failureImpact: assessHdfsFailureImpact,
     logs: hdfsLogs,
     diagnostics: hdfsDiagnostics,

@@ -37,6 +37,7 @@ import zhCN from "./messages.zh-CN.json";
 import recoveryEn from "./recovery/messages.en.json";
 import recoveryZhCN from "./recovery/messages.zh-CN.json";
 import { traits } from "./traits";
+import { inspectMysqlReboot } from "./reboot";
 
 const messages = mergeWithSharedMessages(
   "mysql",
@@ -75,6 +76,7 @@ export const mysql = defineEngine(
         consistency: checkMysqlConsistency,
         comparison: () => mysqlComparison,
         tolerance: computeMysqlTolerance,
+        inspectReboot: inspectMysqlReboot,
         failureImpact: assessMysqlFailureImpact,
         logs: mysqlLogs,
         diagnostics: mysqlDiagnostics,

@@ -47,6 +47,7 @@ import { warnOfStaleLogins } from "../shared/postgresql-server/stale-logins";
 import { toPostgresqlServers } from "./health/servers";
 import { listPausedStandbys, patroniDiagnostics } from "./diagnostics";
 import { traits } from "./traits";
+import { inspectPatroniReboot } from "./reboot";
 
 const messages = mergeWithSharedMessages(
   "patroni",
@@ -90,6 +91,7 @@ export const patroni = defineEngine(
       consistency: checkPatroniConsistency,
       comparison: () => patroniComparison,
       tolerance: computePatroniTolerance,
+      inspectReboot: inspectPatroniReboot,
       failureImpact: assessPatroniFailureImpact,
       logs: patroniLogs,
       diagnostics: patroniDiagnostics,

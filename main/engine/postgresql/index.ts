@@ -51,6 +51,7 @@ import { cooperateWithRepmgr, repairRepmgr } from "./repmgr/recovery";
 import { createResumeReplayAction } from "../shared/postgresql-server/resume-replay";
 import { listPausedStandbys, postgresqlDiagnostics } from "./diagnostics";
 import { traits } from "./traits";
+import { inspectPostgresqlReboot } from "./reboot";
 
 const messages = mergeWithSharedMessages(
   "postgresql",
@@ -82,6 +83,7 @@ export const postgresql = defineEngine(
     consistency: checkPostgresqlConsistency,
     comparison: () => postgresqlComparison,
     tolerance: computePostgresqlTolerance,
+    inspectReboot: inspectPostgresqlReboot,
     failureImpact: assessPostgresqlFailureImpact,
     logs: postgresqlLogs,
     diagnostics: postgresqlDiagnostics,

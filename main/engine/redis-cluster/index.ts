@@ -34,7 +34,7 @@ import {
   rebalanceBySlotsAction,
 } from "./recovery/slots";
 import { redisClusterSettings } from "./settings";
-import { buildRedisClusterSnapshot, type ClusterSnapshot } from "./snapshot";
+import { buildRedisClusterSnapshot, type ClusterSnapshot, findClusterNode } from "./snapshot";
 import { assessRedisClusterFailureImpact } from "./failure-impact";
 import { assessRedisClusterTolerance } from "./tolerance";
 import { clusterSafety } from "./safety";
@@ -42,6 +42,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { clusterDiagnostics } from "./diagnostics";
 import { traits } from "./traits";
+import { inspectRedisReboot } from "../shared/redis-server/next-start/reboot";
 
 const messages = mergeWithSharedMessages(
   "redis-cluster",
@@ -77,6 +78,8 @@ export const redisClusterEngine = defineEngine(
     consistency: assessRedisClusterConsistency,
     comparison: () => clusterComparison,
     tolerance: assessRedisClusterTolerance,
+    inspectReboot: (snapshot, member, lookUp) =>
+      inspectRedisReboot("redis-cluster", findClusterNode(snapshot, member), lookUp),
     failureImpact: assessRedisClusterFailureImpact,
     logs: redisClusterLogs,
     backups: { tools: ["redis-snapshot"] },

@@ -34,6 +34,7 @@ import zhCN from "./messages.zh-CN.json";
 import { rememberMaster } from "./leadership";
 import { replicationDiagnostics } from "./diagnostics";
 import { traits } from "./traits";
+import { inspectReplicationReboot } from "./reboot";
 
 const messages = mergeWithSharedMessages(
   "redis-replication",
@@ -72,6 +73,7 @@ export const redisReplicationEngine = defineEngine(
       consistency: assessReplicationConsistency,
       comparison: () => replicationComparison,
       tolerance: assessReplicationFaultTolerance,
+      inspectReboot: inspectReplicationReboot,
       failureImpact: predictFailureImpact,
       logs: redisLogSourcesAndPatterns,
       backups: { tools: ["redis-snapshot"] },

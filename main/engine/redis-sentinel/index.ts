@@ -37,6 +37,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { sentinelDiagnostics } from "./diagnostics";
 import { traits } from "./traits";
+import { inspectSentinelReboot } from "./reboot";
 
 const messages = mergeWithSharedMessages(
   "redis-sentinel",
@@ -78,6 +79,7 @@ export const redisSentinelEngine = defineEngine(
       consistency: assessSentinelConsistency,
       comparison: () => sentinelComparison,
       tolerance: assessSentinelTolerance,
+      inspectReboot: inspectSentinelReboot,
       failureImpact: assessSentinelFailureImpact,
       logs: redisSentinelLogs,
       backups: { tools: ["redis-snapshot"] },

@@ -81,6 +81,7 @@ export const yarn = defineEngine(
     consistency: assessYarnConsistency,
     comparison: () => yarnComparison,
     tolerance: assessYarnFaultTolerance,
+    inspectReboot: yarnFileChecks.inspectReboot,
     failureImpact: assessYarnFailureImpact,
     logs: yarnLogs,
     diagnostics: yarnDiagnostics,

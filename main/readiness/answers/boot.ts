@@ -1,12 +1,11 @@
 // The two questions about a reboot: do the servers come back, and does a replaced primary stay down?
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { doesHarm } from "../../../contract/logic/consequences";
 import { removeDuplicates } from "../../../contract/logic/lists";
 import { describeLeadership } from "../../../contract/logic/statements/leadership";
 import { findOffer, hasRoleTrait } from "../../../contract/logic/traits";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import type { ReadinessFix } from "../../../contract/model/readiness";
-import type { Instruction } from "../../../contract/model/verification";
+import type { DriftReport, Instruction } from "../../../contract/model/verification";
 import type { BootCondition } from "../../engine/shared/control/boot";
 import { runInShell } from "../../engine/shared/verify/instructions";
 import type { Command } from "../../ssh/access";
@@ -22,6 +21,7 @@ import {
   type FoundRisk,
   type Verdict,
 } from "./parts";
+import { toRemarks, type RebootRemark } from "../../engine/api/reboot";
 
 function listConditions({ conditions }: ServerBoot): readonly BootCondition[] {
   return conditions.flatMap((one) => (one.problem === undefined ? one.value : []));
@@ -40,23 +40,31 @@ function toInstruction(node: string, { argv, runAs }: Command): Instruction {
   return runInShell(node, quoteShellArgs([...sudo, ...argv]));
 }
 
+/** Does every running server return from a reboot with its data and its role? */
 export function answerReboot(facts: ReadinessFacts): Verdict {
   const { cluster, boots } = facts;
+  const remarks = listRemarks(facts);
+  const select = (kind: RebootRemark["kind"]): readonly Message[] =>
+    removeDuplicates(remarks.filter((one) => one.kind === kind).map(({ message }) => message));
   const staying = boots.filter((boot) => listUnmet(boot).length > 0);
-  const unread = boots.filter((boot) => !staying.includes(boot)).flatMap(listProblems);
+  const faults = faultKinds.filter((kind) => select(kind).length > 0);
+  const unread = select("unread");
   const unknown = createMessage("readiness/risk.boot-unread");
-  const faults = [...(staying.length > 0 ? [buildBootRisk(facts, staying)] : []), ...listFailedStartRisks(facts)];
-  if (faults.length > 0) {
-    const summary =
-      staying.length > 0
-        ? createMessage("readiness/short.stay-down", { count: staying.length })
-        : createMessage("readiness/short.start-fails");
-    const risks =
-      unread.length > 0 ? [...faults, createUnreadRisk(cluster, unknown, removeDuplicates(unread))] : faults;
-    return { answer: "no", summary, risks };
-  }
-  if (unread.length > 0 || boots.length === 0) return leaveUnanswered(cluster, unknown, removeDuplicates(unread));
-  const details = [createMessage("readiness/reboot.method", { count: boots.length })];
+  const risks = [
+    ...(staying.length > 0 ? [buildBootRisk(facts, staying)] : []),
+    ...faults.map((kind) => buildFaultRisk(facts, kind, select(kind))),
+    ...(unread.length > 0 ? [createUnreadRisk(cluster, unknown, unread)] : []),
+  ];
+  if (staying.length > 0)
+    return { answer: "no", summary: createMessage("readiness/short.stay-down", { count: staying.length }), risks };
+  const [worst] = faults;
+  if (worst !== undefined) return { answer: "no", summary: createMessage(`readiness/short.${worst}`), risks };
+  if (unread.length > 0 || boots.length === 0) return leaveUnanswered(cluster, unknown, unread);
+  const details = [
+    createMessage("readiness/reboot.checked", { count: boots.length }),
+    ...select("limit"),
+    createMessage("readiness/reboot.limits"),
+  ];
   return { answer: "yes", summary: createMessage("readiness/short.yes"), details };
 }
 
@@ -80,14 +88,46 @@ function buildBootRisk(facts: ReadinessFacts, staying: readonly ServerBoot[]): F
   };
 }
 
-function listFailedStartRisks({ cluster, plans }: ReadinessFacts): readonly FoundRisk[] {
-  if (plans.problem !== undefined) return [];
-  const blockers = plans.value.preflight.recoveries.flatMap(({ checks }) => checks.flatMap((one) => one.blockers));
-  const reasons = removeDuplicates(blockers.filter((one) => doesHarm(one, "on-restart")));
-  if (reasons.length === 0) return [];
-  // The same work clears the blockers of the recoveries.
-  const fix = createFix(cluster, createMessage("readiness/fix.unblock", { name: cluster.name }));
-  return [{ identity: reasons, level: "critical", problem: createMessage("readiness/risk.start-fails"), reasons, fix }];
+const faultKinds = ["returns-empty", "start-fails", "returns-changed"] as const;
+
+function buildFaultRisk(
+  { cluster }: ReadinessFacts,
+  kind: (typeof faultKinds)[number],
+  reasons: readonly Message[],
+): FoundRisk {
+  return {
+    identity: reasons,
+    level: kind === "returns-changed" ? "watch" : "critical",
+    problem: createMessage(`readiness/risk.${kind}`),
+    reasons,
+    fix: createFix(cluster, createMessage("readiness/fix.reboot", { name: cluster.name })),
+  };
+}
+
+function listRemarks({ boots, plans, drift }: ReadinessFacts): readonly RebootRemark[] {
+  const unread = toRemarks("unread", ...boots.filter((boot) => listUnmet(boot).length === 0).flatMap(listProblems));
+  if (plans.problem !== undefined) return [...unread, ...toRemarks("unread", plans.problem)];
+  const ofServers = boots.flatMap(({ member }) => plans.value.nextBoots.get(member) ?? []);
+  const named = ofServers.flatMap(({ settings = [] }) => settings);
+  const ofDrift = drift.problem === undefined ? remarkOnDrift(drift.value, named) : toRemarks("unread", drift.problem);
+  return [...unread, ...ofServers, ...ofDrift];
+}
+
+/** A change that waits in a file is a fault if data safety or failover depends on it. Any other is only named. */
+function remarkOnDrift({ entries, gaps }: DriftReport, named: readonly string[]): readonly RebootRemark[] {
+  const pending = entries.filter(({ kind, setting }) => kind === "at-restart" && !named.includes(setting));
+  return [
+    ...pending.flatMap(({ consequence, details }) =>
+      toRemarks(
+        consequence === "data" || consequence === "failover" ? "returns-changed" : "limit",
+        ...details.map(({ code, facts }) => createMessage("prediction/boot.pending", { ...facts, detail: code })),
+      ),
+    ),
+    // Without its running values, nothing shows that a server would return with them.
+    ...gaps.flatMap(({ member, source }) =>
+      toRemarks(source === "running" ? "unread" : "limit", createMessage(`verify/drift.gap.${source}`, { member })),
+    ),
+  ];
 }
 
 export function answerOldLeader(facts: ReadinessFacts): Verdict {

@@ -49,7 +49,7 @@ describe.skipIf(why !== null)(`readiness for a reboot ${why ?? ""}`, { timeout: 
   it("live: readiness: gives the commands after which a container, a system unit and a user unit start at boot", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;
-    const options = `--protected-mode no --dir /tmp --replicaof ${first.address} 6379`;
+    const options = `--protected-mode no --dir /var/tmp --replicaof ${first.address} 6379`;
     const unit = (target) =>
       `printf '[Service]\\nExecStart=/usr/bin/redis-server ${options}\\n[Install]\\nWantedBy=${target}.target\\n'`;
     await site.startDocker();

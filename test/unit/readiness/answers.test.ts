@@ -69,17 +69,10 @@ describe("recoveries", () => {
     ]);
   });
 
-  it("says that a server with a broken configuration would not come back", () => {
-    const broken = createMessage("control/configuration-invalid", { member: "pg-2", problem: "line 3" });
-    expect(ask("reboot", postgresql, block(/start-standby/, blockEveryStart(broken))).said).toBe(
-      "no: Start would fail",
-    );
-  });
-
   it("answers what it can during a recovery", () => {
     const plans = { problem: createMessage("discover/preflight.recovering", { name: "catalog" }) };
     const open = assess(postgresql, () => ({ plans })).answers.filter(({ answer }) => answer === "unknown");
-    expect(open.map(({ question }) => question)).toEqual(["recovery", "clients", "old-leader"]);
+    expect(open.map(({ question }) => question)).toEqual(["recovery", "clients", "reboot", "old-leader"]);
   });
 });
 

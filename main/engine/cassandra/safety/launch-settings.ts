@@ -20,6 +20,7 @@ const settingsFilter = buildYamlFilter("file", {
     "partitioner",
     "endpoint_snitch",
     "data_file_directories",
+    "commitlog_directory",
     "enabled",
     "internode_encryption",
     "keystore",

@@ -60,15 +60,19 @@ export function inspectMysqlConfiguration(
 }
 
 /** One unreadable file, or an unreadable command line, may override any option. Returns null if there is nothing to read. */
-function lookUpOptions(server: MysqlServer, lookUp: PlanLookup): Options | "unread" | null {
+export function lookUpOptions(
+  server: MysqlServer,
+  lookUp: PlanLookup,
+  wanted: readonly string[] = optionNames,
+): Options | "unread" | null {
   const { settings } = server.memberConfig;
   if (settings.optionFiles === "" || server.reachability.state !== "reachable") return null;
-  const launchOptions = lookUpLaunchOptions(server, lookUp);
+  const launchOptions = lookUpLaunchOptions(server, lookUp, wanted);
   if (launchOptions === null) return "unread";
   for (const fileAccount of new Set([settings.fileAccount, settings.account])) {
     const reading = lookUp(
       server.node,
-      createBootOptionsProbe({ ...settings, fileAccount, launchOptions, optionNames }),
+      createBootOptionsProbe({ ...settings, fileAccount, launchOptions, optionNames: wanted }),
     );
     if (reading?.kind !== "value") return reading && "unread";
     if (reading.value.unreadableFiles.length === 0) return reading.value.options;
@@ -77,10 +81,10 @@ function lookUpOptions(server: MysqlServer, lookUp: PlanLookup): Options | "unre
 }
 
 /** The inventory keeps only some options of the command line, so those of a running server are read again. */
-function lookUpLaunchOptions(server: MysqlServer, lookUp: PlanLookup): string | null {
+function lookUpLaunchOptions(server: MysqlServer, lookUp: PlanLookup, wanted: readonly string[]): string | null {
   const { liveness, memberConfig } = server;
   if (liveness.kind !== "value" || liveness.value.kind !== "running") return memberConfig.settings.launchOptions;
-  const names = optionNames.map((name) => name.replaceAll("_", ".")).join("|");
+  const names = wanted.map((name) => name.replaceAll("_", ".")).join("|");
   const file = `/proc/${liveness.value.pid}/cmdline`;
   const script = String.raw`[ -r ${file} ] || echo closed; tr '\0' '\n' <${file} | grep -E '^--(loose.|skip.|disable.|enable.)?(${names})(=|$)'`;
   const text = readOnHost(server, lookUp, script);

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { blockEveryStart } from "../../../../contract/model/warning";
 import { redact } from "../../../../contract/logic/redact";
 import { dialFromPeer } from "../../../probe/dial-from-peer";
-import type { CommandLimits, DialTarget, HostSshClient } from "../../../ssh/access";
+import type { CommandLimits, CommandOutput, DialTarget, HostSshClient } from "../../../ssh/access";
 import type { HostPrerequisite, SecretLookupQuery, Step } from "../../api/recovery";
 import { warnFromHost, type HostCheckResult, type ValidatorCheck } from "../../api/start-checks";
 import { hasZeroExitCode, runIfSudoAllows } from "./host-access";
@@ -58,12 +58,16 @@ async function testLogin(
   return [{ code, facts: { ...facts, problem: redact(output.stdout).trim().slice(0, maxProblemLength) } }];
 }
 
-async function runValidator(
-  access: HostSshClient,
-  { command, complaint, message, isWarning }: ValidatorCheck,
-): Promise<readonly HostCheckResult[]> {
-  const output = await runIfSudoAllows(access, command, limits);
-  const found = output && new RegExp(complaint.source, complaint.flags).exec(`${output.stdout}\n${output.stderr}`);
+async function runValidator(access: HostSshClient, check: ValidatorCheck): Promise<readonly HostCheckResult[]> {
+  const output = await runIfSudoAllows(access, check.command, limits);
+  return output === null ? [] : findComplaints(check, output);
+}
+
+export function findComplaints(
+  { complaint, message, isWarning }: ValidatorCheck,
+  output: CommandOutput,
+): readonly HostCheckResult[] {
+  const found = new RegExp(complaint.source, complaint.flags).exec(`${output.stdout}\n${output.stderr}`);
   if (found === null) return [];
   const problem = redact(found[1] ?? found[0])
     .replace(/\s+/g, " ")

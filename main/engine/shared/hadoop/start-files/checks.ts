@@ -9,6 +9,7 @@ import type { DaemonStatus } from "../daemon-state";
 import type { HadoopEngine } from "../messages";
 import type { FileFault } from "./faults";
 import { areAllFilesRead, listSiteFilePaths, lookUpStartFiles, type StartFileSpec } from "./probes";
+import { remarkOnStart, type RebootInspection } from "../../../api/reboot";
 
 type Daemon = DaemonStatus<HadoopCliConfig>;
 
@@ -69,7 +70,13 @@ export function createStartFileChecks<D extends Daemon, S extends Daemons<D>>(
           ...listEditedFileChecks(daemon, listSiteFilePaths(engine, daemon.memberConfig)),
         ];
   };
-  return { completeFiles, addToRecovery, rule, listStartChecks };
+  /** The finding covers the files that a poll can read. */
+  const inspectReboot = ({ byMember }: S, member: string, lookUp: PlanLookup): RebootInspection => {
+    const daemon = byMember.get(member);
+    if (daemon === undefined || areAllFilesRead(daemon.startFiles)) return {};
+    return { remarks: remarkOnStart(assessFiles(daemon, lookUp)) };
+  };
+  return { completeFiles, inspectReboot, addToRecovery, rule, listStartChecks };
 }
 
 /** The daemons of a host share their files, so each file is reported once. */

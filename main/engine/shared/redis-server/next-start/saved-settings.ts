@@ -69,7 +69,7 @@ function willChange(server: RedisServer, files: NextStart, name: string, byDefau
   );
 }
 
-function listChangedDataSettings(server: RedisServer, files: NextStart): readonly string[] {
+export function listChangedDataSettings(server: RedisServer, files: NextStart): readonly string[] {
   const changed = Object.entries(dataSettingDefaults).filter(([name, byDefault]) =>
     willChange(server, files, name, byDefault),
   );

@@ -60,6 +60,7 @@ function condenseStartCommand(text: string): string {
     if (labelNamesBySetting.has(name) || ["user", "aclfile", "include"].includes(name))
       return `${labelNamesBySetting.get(name) ?? name} ${value && "option"}`;
     if (name === "slaveof" || name === "replicaof") return `replicaof ${value}`;
+    if (/^min-(replicas|slaves)-to-write$/.test(name)) return `min-replicas-to-write ${value}`;
     return comparedSettingNames.includes(name) ? `${name} ${value}` : [];
   });
   return kept.includes("include option") ? "" : [`file ${file.trim()}`, ...kept].join("\n");

@@ -12,6 +12,11 @@ export interface ServerOnHost extends MemberWithProcess {
   readonly reachability: Reachability;
 }
 
+/** What it takes to read a server's files. */
+export interface FileOwningServer extends Pick<ServerOnHost, "node" | "reachability"> {
+  readonly memberConfig: { readonly settings: { readonly control: string; readonly account: string } };
+}
+
 export interface Unread {
   readonly kind: "unread";
   readonly reason: Message;
@@ -23,7 +28,7 @@ const readDeadlineMs = 30_000;
 const scriptPrelude = `export LC_ALL=C
 is_absent() { case $1 in /*) ;; *) return 1;; esac; up=$1; until [ -e "$up" ]; do up=\${up%/*}; up=\${up:-/}; done; [ "$up" != "$1" ] && [ -x "$up" ]; }`;
 
-export function isInContainer({ memberConfig }: ServerOnHost): boolean {
+export function isInContainer({ memberConfig }: FileOwningServer): boolean {
   return findContainer(parseServiceControl(memberConfig.settings.control)) !== null;
 }
 
@@ -34,7 +39,7 @@ export function locateOnHost({ memberConfig }: ServerOnHost, path: string | null
     : null;
 }
 
-export function getFileOwner(server: ServerOnHost): string {
+export function getFileOwner(server: FileOwningServer): string {
   return isInContainer(server) ? "root" : server.memberConfig.settings.account;
 }
 
@@ -43,7 +48,7 @@ export function getFileOwner(server: ServerOnHost): string {
  * turn, and null stands for the login.
  */
 export function readOnHost(
-  server: ServerOnHost,
+  server: FileOwningServer,
   lookUp: PlanLookup,
   script: string,
   accounts: readonly (string | null)[] = [null, getFileOwner(server)],

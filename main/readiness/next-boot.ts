@@ -1,0 +1,104 @@
+// Reads what each running server would find at its next boot: its mounts, its start commands and its saved configuration.
+import { createMessage } from "../../contract/i18n/message";
+import { groupBy } from "../../contract/logic/lists";
+import { hasTrait } from "../../contract/logic/traits";
+import type { Engine } from "../engine/api/engine";
+import { resolveLookups } from "../engine/api/lookups";
+import type { MemberProbeResults, SettingFields } from "../engine/api/member";
+import { remarkOnStart, toRemarks, type RebootRemark } from "../engine/api/reboot";
+import type { PlanLookup } from "../engine/api/recovery";
+import { listHostPaths } from "../engine/shared/investigate/path-state";
+import { buildBootMountsScript, findMountProblem, parseBootMounts } from "../engine/shared/prediction/boot-mounts";
+import { inspectStartCommands, validateForBoot } from "../engine/shared/prediction/start-commands";
+import { readOnHost, type FileOwningServer } from "../engine/shared/start/server-files/read";
+import { createOnDemandReader } from "../load/server-load";
+import type { Probes } from "../probe/probe";
+import { describeProbeError } from "../probe/run-probes";
+import type { Services } from "../services";
+import { SshError } from "../ssh/ssh-error";
+
+type Deps = Pick<Services, "access" | "wire" | "clock">;
+
+/** Returns the remarks by member. The servers of one host are read in turn, to leave SSH channels for the polls. */
+export async function inspectNextBoots<F extends SettingFields, P extends Probes, S>(
+  deps: Deps,
+  engine: Engine<F, P, S>,
+  snapshot: S,
+  servers: readonly MemberProbeResults<F, P>[],
+): Promise<ReadonlyMap<string, readonly RebootRemark[]>> {
+  const remarks = new Map<string, readonly RebootRemark[]>();
+  const inspectHost = async (own: typeof servers): Promise<void> => {
+    for (const server of own) {
+      const { member, node } = server.memberConfig;
+      try {
+        remarks.set(member, await inspectServer(deps, engine, snapshot, server));
+      } catch (error) {
+        if (!(error instanceof SshError)) throw error;
+        remarks.set(member, toRemarks("unread", describeProbeError(error, node)));
+      }
+    }
+  };
+  await Promise.all(groupBy(servers, ({ memberConfig }) => memberConfig.node).map(inspectHost));
+  return remarks;
+}
+
+async function inspectServer<F extends SettingFields, P extends Probes, S>(
+  deps: Deps,
+  engine: Engine<F, P, S>,
+  snapshot: S,
+  { memberConfig, reachability }: MemberProbeResults<F, P>,
+): Promise<readonly RebootRemark[]> {
+  if (reachability.state === "unreachable") return toRemarks("unread", reachability.reason);
+  const { member, node, settings } = memberConfig;
+  const server = { member, control: String(settings["control"] ?? ""), account: String(settings["account"] ?? "") };
+  const read = createOnDemandReader(deps);
+  const { own, configuration } = await resolveLookups(read, (lookUp) => ({
+    own: engine.inspectReboot?.(snapshot, member, lookUp) ?? {},
+    configuration: engine.safety?.inspectConfiguration?.(snapshot, member, lookUp) ?? {},
+  }));
+
+  const listed = engine.diagnostics?.listFiles(memberConfig, snapshot).directories ?? [];
+  const keepsData = own.keepsNoData !== true && !hasTrait(engine.traits, `${engine.id}/title`, "no-data");
+  const withData = listed.filter(({ content }) => keepsData && content !== "investigate/content.logs");
+  const locate = (all: typeof listed) =>
+    listHostPaths(
+      server,
+      all.map(({ path }) => path),
+    );
+  const directories = { data: [...locate(withData), ...(own.directories ?? [])], all: locate(listed) };
+  const owner = { member, node, reachability, memberConfig: { settings: server } };
+  const remarks = [
+    ...(await resolveLookups(read, (lookUp) => inspectMounts(owner, directories, lookUp))),
+    ...(own.remarks ?? []),
+    ...remarkOnStart(configuration),
+  ];
+  if (withData.length > 0 && withData.every(({ path }) => path === ""))
+    remarks.push(...toRemarks("unread", createMessage("prediction/boot.no-directory", { member })));
+
+  const access = deps.access.node(node);
+  for (const check of engine.safety?.listStartChecks(snapshot, member) ?? [])
+    if (check.kind === "validates") remarks.push(...(await validateForBoot(access, server, check)));
+  return [...remarks, ...(await inspectStartCommands(access, server, own.role))];
+}
+
+function inspectMounts(
+  server: FileOwningServer & { readonly member: string },
+  { data, all }: Readonly<Record<"data" | "all", readonly string[]>>,
+  lookUp: PlanLookup,
+): readonly RebootRemark[] {
+  const directories = [...new Set([...data, ...all])].filter((path) => path.startsWith("/"));
+  if (directories.length === 0) return [];
+  const text = readOnHost(server, lookUp, buildBootMountsScript(directories));
+  if (typeof text !== "string") return toRemarks("unread", text.reason);
+  const host = parseBootMounts(text);
+  const problems = directories.flatMap((directory) => {
+    const holdsData = data.includes(directory);
+    const problem = findMountProblem(host, directory, holdsData);
+    return problem === undefined ? [] : { ...problem, holdsData };
+  });
+  return groupBy(problems, ({ point }) => point).flatMap(([{ kind, point, holdsData }]) => {
+    const message = createMessage(`prediction/mount.${kind}`, { member: server.member, node: server.node, point });
+    if (kind === "scripted") return toRemarks("unread", message);
+    return toRemarks(holdsData ? "returns-empty" : "returns-changed", message);
+  });
+}
