@@ -31,6 +31,7 @@ export {
   moveToProcessDirectory,
 } from "../shared/control/configuration-manager";
 import type { RebootInspection } from "./reboot";
+import { heedRefusedClients } from "../shared/prediction/refused-clients";
 export { applyCustomStopStartCommands } from "../shared/control/service-control";
 
 /**
@@ -216,7 +217,8 @@ function addSafetyRules<F extends SettingFields, P extends Probes, S>(engine: En
     failureImpact: (snapshot, ended) =>
       engine
         .failureImpact(snapshot, ended)
-        .map((impact) => enforceTakeoverRule(facts.listTakeoverGroups(snapshot), impact)),
+        .map((impact) => enforceTakeoverRule(facts.listTakeoverGroups(snapshot), impact))
+        .map((impact) => heedRefusedClients(facts.listTakeoverGroups(snapshot), impact, ended)),
     recoveries: engine.recoveries.map((recovery) => enforceSafetyRules(facts, heedDataDifferences(facts, recovery))),
   };
 }

@@ -23,6 +23,8 @@ import {
   managedIndexSettings,
   parseIndicesWithSetting,
   parseLayout,
+  parseWriteWaits,
+  writeWaitSetting,
 } from "./readings/layout";
 import {
   type ClusterView,
@@ -41,6 +43,8 @@ import { type SearchMemberConfig, buildLogin, buildProcessMatcher } from "./sett
 export interface ManagedLayout extends Layout {
   /** The indices that are read-only by design. It is read only if an index has a write block. */
   readonly managedIndices: Detail<ReadonlySet<string>> | null;
+  /** By index, how many copies of a shard a write waits for. */
+  readonly writeWaits: Detail<ReadonlyMap<string, string>> | null;
 }
 
 export interface ClusterActivity extends ClusterHealth {
@@ -120,6 +124,7 @@ function requireValue<T>(detail: Detail<T>): T {
 }
 
 const readLayout = createDetailReader("elasticsearch", parseLayout);
+const readWriteWaits = createDetailReader("elasticsearch", parseWriteWaits);
 const readManagedIndices = createDetailReader("elasticsearch", parseIndicesWithSetting);
 
 function createLayoutProbe(login: HttpLogin): Probe<ManagedLayout> {
@@ -129,16 +134,18 @@ function createLayoutProbe(login: HttpLogin): Probe<ManagedLayout> {
     isEssential: true,
     deadlineMs: 10_000,
   } as const;
+  const waits = { name: "waits", call: buildGetCall(login, buildIndexSettingsPath([writeWaitSetting])) };
   const managed = { name: "managed", call: buildGetCall(login, buildIndexSettingsPath(managedIndexSettings)) };
   return {
     ...createSeriesProbe(state.call, {
       listRequests: (responses) => {
         const blocks = [...(getDetailValue(readLayout(responses.get("state")))?.blocks.values() ?? [])].flat();
         const hasWriteBlock = blocks.includes(blockIds.indexWrite) || blocks.includes(blockIds.indexReadOnly);
-        return hasWriteBlock ? [state, managed] : [state];
+        return hasWriteBlock ? [state, managed, waits] : [state, waits];
       },
       combine: (responses) => ({
         ...requireValue(readLayout(responses.get("state"))),
+        writeWaits: responses.has("waits") ? readWriteWaits(responses.get("waits")) : null,
         managedIndices: responses.has("managed") ? readManagedIndices(responses.get("managed")) : null,
       }),
     }),

@@ -114,6 +114,16 @@ export function parseIndicesWithSetting(text: string): ReadonlySet<string> {
   );
 }
 
+export const writeWaitSetting = "index.write.wait_for_active_shards";
+
+/** Returns `all` or a number for each index that has the setting: `{"orders":{"settings":{"index.write.wait_for_active_shards":"all"}}}` */
+export function parseWriteWaits(text: string): ReadonlyMap<string, string> {
+  const indices = listEntries(parseBody("the settings of the indices", text));
+  return new Map(
+    indices.map(([index, one]) => [index, readFlatSettings(one.objectOrNull("settings")).get(writeWaitSetting) ?? "1"]),
+  );
+}
+
 export function isActive({ state }: ShardCopy): boolean {
   return state === "STARTED" || state === "RELOCATING";
 }

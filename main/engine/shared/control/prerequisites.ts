@@ -48,14 +48,18 @@ async function testLogin(
   if (needed.secretInput !== undefined) {
     const stdin =
       (await fetchSecret?.(needed.secretInput)) ?? createMessage("probe/secret-missing", { node: access.node });
+    // A test that would only warn must not refuse the plan because it cannot be made.
+    if (typeof stdin !== "string" && "isWarning" in needed.blocker) return [];
     if (typeof stdin !== "string")
       return [needed.withoutSecret, ...(stdin.code === "probe/secret-missing" ? [] : [stdin])];
     command = { ...command, stdin };
   }
   const output = await runIfSudoAllows(access, command, limits);
   if (output === null || !hasZeroExitCode(output)) return [];
-  const { code, facts } = needed.blocker;
-  return [{ code, facts: { ...facts, problem: redact(output.stdout).trim().slice(0, maxProblemLength) } }];
+  const { blocker } = needed;
+  return [
+    { ...blocker, facts: { ...blocker.facts, problem: redact(output.stdout).trim().slice(0, maxProblemLength) } },
+  ];
 }
 
 async function runValidator(access: HostSshClient, check: ValidatorCheck): Promise<readonly HostCheckResult[]> {
