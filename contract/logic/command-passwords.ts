@@ -74,12 +74,22 @@ function findPassword(line: string): Pick<PasswordOptions, "alternative"> | null
     if (isLiteral(findValue(anyProgram, word, next), line)) return current ?? {};
     const nested = /\s/.test(word) && word.length < line.length ? findPassword(word) : null;
     if (nested !== null) return nested;
-    const name = word.replace(/^.*[/;|&(]/, "");
-    // In `sudo -u mysql cp -pr`, mysql is an account.
-    const named = words[at - 1] === "-u" ? undefined : programs.find(({ program }) => program.test(name));
-    current = /[;|&]$/.test(word) ? undefined : (named ?? current);
+    current = followProgram(current, words[at - 1] ?? "", word);
   }
   return null;
+}
+
+/** Returns the program whose options follow this word. */
+function followProgram(
+  current: PasswordOptions | undefined,
+  previous: string,
+  word: string,
+): PasswordOptions | undefined {
+  if (/[;|&]$/.test(word)) return undefined;
+  // In `sudo -u mysql cp -pr` and `find /var/lib/mysql -prune`, mysql is no program.
+  if (previous === "-u" || previous === "find") return current;
+  const name = word.replace(/^.*[/;|&(=]/, "");
+  return programs.find(({ program }) => program.test(name)) ?? current;
 }
 
 /** Returns why a new custom command is refused, or null if it has no password in one of the usual forms. */
@@ -90,4 +100,36 @@ export function findCommandPassword(command: string): Message | null {
   return alternative === undefined
     ? createMessage("control/command-has-password")
     : createMessage("control/command-has-password.option", { alternative });
+}
+
+const wordPattern = /(?:\\.|'[^']*'|"(?:\\.|[^"\\])*"|\S)+/g;
+
+/**
+ * Removes the passwords from the commands in a text.
+ * ```
+ * DETAIL:  The failed archive command was: curl -sf -u backup:s3cret -T pg_wal/000000010000000000000003 https://store/
+ * ```
+ */
+export function removeCommandPasswords(text: string): string {
+  return text.replace(/(?:\\\n|[^\n])+/g, (line) => (/\s-|[A-Z]=/.test(line) ? removeFromLine(line) : line));
+}
+
+function removeFromLine(line: string): string {
+  let current: PasswordOptions | undefined;
+  let previous = "";
+  return line.replace(wordPattern, (word) => {
+    const password = findPasswordInWord(current, previous, word);
+    current = followProgram(current, previous, word);
+    previous = word;
+    const isSecret = isLiteral(password.replace(/^"/, ""), "") && !password.startsWith("[removed]");
+    return isSecret ? `${word.slice(0, -password.length)}[removed]` : word;
+  });
+}
+
+/** Returns the end of the word from its password on, or an empty string. */
+function findPasswordInWord(current: PasswordOptions | undefined, previous: string, word: string): string {
+  const values = [current ?? {}, anyProgram].map((options: Omit<PasswordOptions, "program">) =>
+    options.separate?.test(previous) === true ? findValue(options, previous, word) : findValue(options, word, ""),
+  );
+  return values.find((value) => value !== "") ?? "";
 }

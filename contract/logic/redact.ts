@@ -1,3 +1,6 @@
+import { removeCommandPasswords } from "./command-passwords";
+import { removeRowValues } from "./row-values";
+
 /**
  * Matches names that end in a secret word, such as `PGPASSWORD`, `db_password` and `AWS_SECRET_ACCESS_KEY`, but not
  * `password_encryption`.
@@ -37,9 +40,18 @@ const secretPatterns: readonly RegExp[] = [
 /** A cheap pre-check: text that does not match this pattern is not searched for secrets. */
 const secretHintPattern = /pass|redis-cli|secret|token|key|auth|cookie|:\/\/|\s>\S/i;
 
-/** Replaces every secret in a text with a marker, so that the reader can see that something was removed. */
+const commandHintPattern = /\s-|[A-Z]=|identified by|IDENTIFIED BY/;
+
+/** The one filter for the text of servers and users. It leaves a marker in place of each secret and row value. */
 export function redact(text: string): string {
-  return secretHintPattern.test(text) ? redactWithin(text, maxLiteralDepth) : text;
+  const withoutRows = removeRowValues(text);
+  if (!commandHintPattern.test(withoutRows)) return redactNamedSecrets(withoutRows);
+  return redactWithin(withoutRows, maxLiteralDepth, (part) => removeCommandPasswords(removeNamedSecrets(part)));
+}
+
+/** Only for a command that Evenkeel is to run. A saved command must keep running although `redact` learns new forms. */
+export function redactNamedSecrets(text: string): string {
+  return secretHintPattern.test(text) ? redactWithin(text, maxLiteralDepth, removeNamedSecrets) : text;
 }
 
 /**
@@ -48,11 +60,16 @@ export function redact(text: string): string {
  */
 const maxLiteralDepth = 4;
 
-function redactWithin(text: string, depth: number): string {
-  const opened = depth === 0 ? text : redactLiterals(text, depth - 1);
+type Filter = (text: string) => string;
+
+function redactWithin(text: string, depth: number, filter: Filter): string {
+  return filter(depth === 0 ? text : redactLiterals(text, depth - 1, filter));
+}
+
+function removeNamedSecrets(text: string): string {
   return secretPatterns.reduce(
     (rest, form) => rest.replace(form, (_match, name: unknown) => `${typeof name === "string" ? name : ""}[removed]`),
-    opened,
+    text,
   );
 }
 
@@ -61,18 +78,18 @@ function redactWithin(text: string, depth: number): string {
  * escaped differently at each nesting level. A literal without secrets is unchanged, and an unterminated literal is
  * treated as truncated.
  */
-function redactLiterals(text: string, depth: number): string {
+function redactLiterals(text: string, depth: number, filter: Filter): string {
   return text
     .replace(/"(?:\\.|[^"\\])*(?:"|$)/gs, (literal) => {
       const inner = parseQuotedLiteral(literal);
       if (inner === null || !/[\s:='"]/.test(inner)) return literal;
-      const clean = redactWithin(inner, depth);
+      const clean = redactWithin(inner, depth, filter);
       return clean === inner ? literal : JSON.stringify(clean);
     })
     .replace(/(?<!\w)'(?:\\.|''|'(?=\w)|[^'\\])*(?:'|$)/gs, (literal) => {
       const inner = literal.slice(1, -1).replace(/''|\\(.)/gs, (_pair, escaped: string | undefined) => escaped ?? "'");
       if (!/[\s:='"]/.test(inner)) return literal;
-      const clean = redactWithin(inner, depth);
+      const clean = redactWithin(inner, depth, filter);
       return clean === inner ? literal : `'${clean.replaceAll("'", "''")}'`;
     });
 }

@@ -1,5 +1,3 @@
-import { redact } from "./redact";
-
 /** The places where servers print a user's data in an error. The first group is kept. */
 const rowValuePatterns: readonly RegExp[] = [
   // MySQL: Duplicate entry '7-ann' for key 'orders.PRIMARY'
@@ -11,7 +9,7 @@ const rowValuePatterns: readonly RegExp[] = [
   /(\bKey \(.{0,300}?\)=)\(.*\)/gs,
   /(Failing row contains |(?:[Ee]xisting local|[Rr]emote) (?:tuple|row) )\(.*\)/gs,
   /(invalid input (?:syntax|value) for [^:]{1,100}: )".*"/gs,
-  /(\b(?:STATEMENT|QUERY|statement|Failed process was running): +).*/gs,
+  /(\b(?:STATEMENT|QUERY|(?:LOG:|ms) +statement|Failed process was running): +).*/gs,
   // Java: NumberFormatException: For input string: "ann"
   /(For input string: )".*"/gs,
   // Cassandra: Scanned over 100001 tombstones during query 'SELECT … WHERE id = 7'
@@ -20,7 +18,28 @@ const rowValuePatterns: readonly RegExp[] = [
   /(with args beginning with: ).*/gs,
 ];
 
-/** Removes secrets and row values from a server's error, so that it can be shown in alerts and kept in the history. */
-export function removeSensitiveText(text: string): string {
-  return redact(rowValuePatterns.reduce((rest, pattern) => rest.replace(pattern, "$1[removed]"), text));
+const anyPattern = new RegExp(rowValuePatterns.map(({ source }) => source).join("|"), "s");
+
+/** A response of rows, an HTTP response, or the transcript of several. */
+const structuredPattern = /^(?:\[?\s*\{\s*"|\[\s*["[]|HTTP\/|# \S+ \d+ )/;
+/** The start of a log entry, as in `2026-11-23 22:27:27.297 UTC`, `[2026-11-23T22:27:27,297]` or `Nov 23 22:27:27`. */
+const entryStartPattern = /(?<=\n)(?=\[?\d{4}-\d\d-\d\d[ T]+\d|[A-Z][a-z]{2} +\d+ \d\d:)/;
+
+/** A value can hold any character, so it is taken to last to the end of its JSON string or its log entry. */
+export function removeRowValues(text: string): string {
+  if (structuredPattern.test(text)) return text.replace(/"(?:\\.|[^"\\\n])*"?|[^"]+/g, removeFromJsonPart);
+  return anyPattern.test(text) ? text.split(entryStartPattern).map(removeFromEntry).join("") : text;
+}
+
+function removeFromJsonPart(part: string): string {
+  if (!part.startsWith('"')) return removeFromEntry(part);
+  const content = part.replace(/^"|"$/g, "").replaceAll(String.raw`\"`, '"');
+  const clean = removeFromEntry(content);
+  return clean === content ? part : `"${clean.replaceAll('"', String.raw`\"`)}"`;
+}
+
+function removeFromEntry(entry: string): string {
+  if (!anyPattern.test(entry)) return entry;
+  const clean = rowValuePatterns.reduce((rest, pattern) => rest.replace(pattern, "$1[removed]"), entry.trimEnd());
+  return entry.endsWith("\n") ? `${clean}\n` : clean;
 }

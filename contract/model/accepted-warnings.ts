@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeTextSchema } from "./free-text";
 import { messageSchema } from "../i18n/message";
 
 /** The keys of an acceptance that every version stores, and that views show beside its subject. */
@@ -8,7 +9,7 @@ export const acceptedWarningSchema = z.object({
   /** The subject's name on the command line. */
   code: z.string(),
   /** Empty if a command that needs no reason gave none. */
-  reason: z.string(),
+  reason: freeTextSchema,
   /** Empty for the dismissals of earlier versions, which recorded no operator and no time. */
   operator: z.string(),
   at: z.number(),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeTextSchema } from "./free-text";
 import { messageSchema } from "../i18n/message";
 
 /** The certificate that a service presents in the TLS handshake. */
@@ -47,6 +48,6 @@ export const certificateAuditEntrySchema = serviceEndpointSchema.extend({
   /** The fingerprint of the replaced certificate; null if this is the first certificate seen for the service. */
   oldFingerprint: z.string().nullable(),
   newFingerprint: z.string(),
-  reason: z.string(),
+  reason: freeTextSchema,
 });
 export type CertificateAuditEntry = z.infer<typeof certificateAuditEntrySchema>;

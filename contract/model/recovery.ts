@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeTextSchema } from "./free-text";
 import { autoRecoveryTriggerSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
 import { messageSchema } from "../i18n/message";
@@ -348,7 +349,7 @@ const operatorEventSchema = z.object({
   monotonicMs: z.number(),
   /** The fingerprint of the approved plan; null if the event is not an approval. */
   fingerprint: z.string().nullable(),
-  note: z.string(),
+  note: freeTextSchema,
 });
 export type OperatorActionOnRun = z.infer<typeof operatorEventSchema>;
 
@@ -372,7 +373,7 @@ export const runRecordSchema = z.object({
   fingerprint: z.string(),
   /** The local account that approved the run, and the reason that the operator entered. */
   operator: z.string(),
-  reason: z.string(),
+  reason: freeTextSchema,
   /** Set if the run started automatically; absent if a person approved it. */
   isAutomatic: z.literal(true).optional(),
   approvedAt: z.number(),

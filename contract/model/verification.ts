@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeTextSchema } from "./free-text";
 import { messageSchema } from "../i18n/message";
 
 /** A command, statement or line of a file for the operator to copy. Evenkeel does not run it. */
@@ -129,7 +130,12 @@ const driftEntrySchema = z.object({
   /** The findings that report the same difference, as `AcceptanceSubject` names them. */
   restsOn: z.array(z.array(z.string())).optional(),
   acceptance: z
-    .object({ at: z.number(), operator: z.string(), reason: z.string(), untilMs: z.number().nullable().default(null) })
+    .object({
+      at: z.number(),
+      operator: z.string(),
+      reason: freeTextSchema,
+      untilMs: z.number().nullable().default(null),
+    })
     .nullable(),
 });
 export type DriftEntry = z.infer<typeof driftEntrySchema>;

@@ -21,6 +21,7 @@ import { createMessage } from "../../contract/i18n/message";
 import type { ConfirmedOrSuspectedProblem, HealthRule } from "../engine/api/rules";
 import type { Engine } from "../engine/api/engine";
 import type { MemberProbeResults, SettingFields } from "../engine/api/member";
+import { redactAll } from "../../contract/logic/redact";
 import { lookUpConsequences } from "../engine/api/consequences";
 import { addRoleTraits } from "../engine/api/traits";
 import type { Probes } from "../probe/probe";
@@ -233,7 +234,7 @@ function findUnhealthyHosts(
 function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonly Finding[] {
   return rules.flatMap((rule) =>
     rule.find(snapshot).map((seen: ConfirmedOrSuspectedProblem): Finding => {
-      const params = { ...seen.facts };
+      const params = redactAll({ ...seen.facts });
       const level = seen.level ?? rule.level;
       return {
         code: rule.code,
@@ -242,7 +243,7 @@ function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonl
         subject: seen.subject,
         facts: params,
         ...(seen.consequences !== undefined && { consequences: [...seen.consequences] }),
-        ...(seen.unconfirmedReason !== undefined && { reason: seen.unconfirmedReason }),
+        ...(seen.unconfirmedReason !== undefined && { reason: redactAll(seen.unconfirmedReason) }),
         ...(seen.unconfirmedReason !== undefined && level === "critical" && { mayBeCritical: true }),
         evidence: [...seen.evidence],
         firstSeenAt: 0,

@@ -1,4 +1,4 @@
-import { redact } from "../../contract/logic/redact";
+import { redactNamedSecrets } from "../../contract/logic/redact";
 import { parseProcessTable, processTableScript, type ProcessRow } from "../engine/shared/control/process-table";
 
 /** Environment variables to ignore, because they describe a login session or a service manager and not the server. */
@@ -137,7 +137,7 @@ function parseProcess(lines: readonly string[], ownCgroups: string): ListedProce
   const [program, ...words] = all("arg");
   if (head === null || program === undefined) return null;
   const variables = all("variable").map((line) => ({ line, name: line.slice(0, line.indexOf("=")) }));
-  const isSecret = ({ line }: { readonly line: string }): boolean => redact(line) !== line;
+  const isSecret = ({ line }: { readonly line: string }): boolean => redactNamedSecrets(line) !== line;
   const required = [...all("required"), ...variables.filter(isSecret).map(({ name }) => name)];
   const pids = one("NSpid:").trim().split(/\s+/);
   // Find the container ID in the process's cgroup path. Ignore the host's own ID, in case the host is itself a

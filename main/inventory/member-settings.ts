@@ -1,7 +1,7 @@
 import type { Cluster, Member, SettingValue } from "../../contract/model/inventory";
 import { findCommandPassword } from "../../contract/logic/command-passwords";
 import { customCommandFields } from "../../contract/logic/custom-commands";
-import { redact } from "../../contract/logic/redact";
+import { redactNamedSecrets } from "../../contract/logic/redact";
 import { createMessage } from "../../contract/i18n/message";
 import type { ClusterChangeAuditEntry, MemberSettings, SettingsChange } from "../../contract/model/settings";
 import type { SettingField, SettingFields } from "../engine/api/member";
@@ -109,7 +109,7 @@ function validateSetting(fields: SettingFields, name: string, value: SettingValu
 
 function refusePassword(setting: string, command: string): void {
   const refusal =
-    redact(command) === command
+    redactNamedSecrets(command) === command
       ? findCommandPassword(command)
       : createMessage("control/command-has-secret", { setting });
   if (refusal !== null) throw new RequestError("refused", refusal);

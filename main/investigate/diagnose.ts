@@ -1,6 +1,6 @@
 // Runs the checks of one finding, and turns their results into its diagnosis.
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { removeSensitiveText } from "../../contract/logic/row-values";
+import { redact } from "../../contract/logic/redact";
 import type { Cause, Diagnosis, Quote } from "../../contract/model/diagnosis";
 import type { Check, CheckResult, Inquiry } from "../engine/api/investigation";
 import { hasCause, mergeResults } from "../engine/shared/investigate/causes";
@@ -69,7 +69,7 @@ function cleanQuote(quote: Quote): Quote {
 
 /** Times and class names come first in a line and the reason often last, so a long one loses its middle. */
 function cleanText(text: string): string {
-  const clean = removeSensitiveText(text)
+  const clean = redact(text)
     .replace(/\s*\n\s*/g, " ")
     .trim();
   if (clean.length <= maxQuoteLength) return clean;

@@ -163,12 +163,7 @@ function buildAliasMap({ reports, clusters, readiness }: NameSources): ReadonlyM
     "former-cluster",
     runs.map(({ clusterName }) => clusterName),
   );
-  add("operator", [
-    ...[...reports, ...runs, ...runs.flatMap(({ acts }) => acts), ...reports.flatMap(({ mutes }) => mutes)].map(
-      (one) => one.operator,
-    ),
-    ...listValues(readiness, ["operator"]),
-  ]);
+  add("operator", [...reports.map(({ operator }) => operator), ...listValues([reports, readiness], ["operator"])]);
   add("account", [...logins.map(({ user }) => user), ...backups.map(({ account }) => account)]);
   add("other-host", listValues(readiness, ["node", "nodes", "lostMember"]));
   add("name", listValues(readiness, ["name", "place"]));

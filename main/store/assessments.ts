@@ -1,6 +1,7 @@
 import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
+import { redactAll } from "../../contract/logic/redact";
 import { assessmentSchema, type Assessment } from "../../contract/model/assessment";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { stringifyRecord } from "../files/storable-json";
@@ -117,7 +118,7 @@ export function createClusterStatusHistoryStore(deps: ClusterStatusHistoryDeps):
         // Validate the stored assessment against the schema, because another version of Evenkeel may have saved it with
         // different fields.
         const read = assessmentSchema.safeParse(JSON.parse((await unpack(row.told)).toString()));
-        return { assessment: read.success ? read.data : null, problem };
+        return { assessment: read.success ? redactAll(read.data) : null, problem };
       } catch (error) {
         return { assessment: null, problem: describeError(error) };
       }

@@ -108,5 +108,5 @@ export function readHistoricalEvidence(
     .get(clusterId, id, atMs) as { told: string; raw: Uint8Array | null } | undefined;
   if (row === undefined) return null;
   const raw = Buffer.from(row.raw ?? []).toString();
-  return evidenceDetailSchema.safeParse({ ...(JSON.parse(row.told) as object), raw }).data ?? null;
+  return redactAll(evidenceDetailSchema.safeParse({ ...(JSON.parse(row.told) as object), raw }).data ?? null);
 }

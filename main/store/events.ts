@@ -1,4 +1,5 @@
 import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
+import { redactAll } from "../../contract/logic/redact";
 import type { Assessment } from "../../contract/model/assessment";
 import type { EvidenceDetail, EvidenceId } from "../../contract/model/metric";
 import type { LogLine } from "../../contract/model/logs";
@@ -348,7 +349,9 @@ function readEpisodes(
   return rows.flatMap(({ began, key, watch, ended, told }) => {
     // Skip rows that do not match the event schema, such as those written by a newer version of Evenkeel.
     const read = historyEventSchema.safeParse(JSON.parse(told));
-    return read.success ? [{ clusterId, watchMs: watch, key, fromMs: began, overMs: ended, told: read.data }] : [];
+    return read.success
+      ? [{ clusterId, watchMs: watch, key, fromMs: began, overMs: ended, told: redactAll(read.data) }]
+      : [];
   });
 }
 

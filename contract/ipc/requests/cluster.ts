@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeTextSchema } from "../../model/free-text";
 import { serverLoadSchema } from "../../model/balance";
 import { backupDiscoverySchema, backupSourceSettingsSchema } from "../../model/backups";
 import { assessmentSchema, clusterSummarySchema } from "../../model/assessment";
@@ -37,7 +38,7 @@ export const clusterRequests = {
     clusterId.extend({
       codes: z.array(z.string().max(64)).min(1).max(1_000),
       isAccepted: z.boolean(),
-      reason: z.string().max(2_000),
+      reason: freeTextSchema.max(2_000),
     }),
     driftReportSchema,
   ]),
@@ -83,7 +84,7 @@ export const clusterRequests = {
           .array(z.string().regex(/^[\w@-]{1,64}$/))
           .min(1)
           .max(1_000),
-        reason: z.string().trim().max(2_000).optional(),
+        reason: freeTextSchema.trim().max(2_000).optional(),
         untilMs: z.number().nullable().optional(),
       })
       .strict(),
@@ -104,7 +105,7 @@ export const clusterRequests = {
   "warning:accept": defineRequest(() => [
     clusterId.extend({
       keys: warningKeys,
-      reason: z.string().trim().min(1).max(2_000),
+      reason: freeTextSchema.trim().min(1).max(2_000),
       untilMs: z.number().nullable(),
     }),
     voidSchema,
@@ -120,7 +121,7 @@ export const clusterRequests = {
       .object({
         clusterId: z.string().max(64),
         typed: z.string().max(400),
-        reason: z.string().min(1).max(2000),
+        reason: freeTextSchema.min(1).max(2000),
         accepted: z
           .array(
             serviceEndpointSchema
@@ -139,7 +140,9 @@ export const clusterRequests = {
   ]),
   /** Mutes a cluster's alerts until `untilMs`. Null unmutes the cluster. */
   "cluster:mute": defineRequest(() => [
-    z.object({ clusterId: z.string().max(64), untilMs: z.number().nullable(), reason: z.string().max(2000) }).strict(),
+    z
+      .object({ clusterId: z.string().max(64), untilMs: z.number().nullable(), reason: freeTextSchema.max(2000) })
+      .strict(),
     voidSchema,
   ]),
   /**

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeTextSchema } from "../../model/free-text";
 import { assessmentSchema } from "../../model/assessment";
 import { hostKeysSchema, suspendedPasswordLoginSchema } from "../../model/ssh/host-keys";
 import {
@@ -106,7 +107,7 @@ export const hostRequests = {
         typed: z.string().max(400),
         oldFingerprint: z.string().max(128),
         newFingerprint: z.string().max(128),
-        reason: z.string().min(1).max(2000),
+        reason: freeTextSchema.min(1).max(2000),
       })
       .strict(),
     hostKeysSchema,

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeTextSchema } from "../../model/free-text";
 import { escapeInvisibleChars } from "../../logic/escape-invisible";
 import {
   clusterLossSchema,
@@ -33,7 +34,7 @@ export const readinessRequests = {
         codes: z.array(z.string().max(64)).min(1).max(1_000),
         decision: z
           .object({
-            reason: z.string().trim().min(1).max(2_000),
+            reason: freeTextSchema.trim().min(1).max(2_000),
             forMs: z
               .number()
               .min(60_000)

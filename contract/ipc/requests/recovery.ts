@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeTextSchema } from "../../model/free-text";
 import { platformDirectionSchema, platformPlanSchema, platformRunSchema } from "../../model/platform";
 import {
   autoRecoveryKindSchema,
@@ -27,7 +28,7 @@ const maintenanceRequestSchema = z
       .number()
       .min(60_000)
       .max(30 * 86_400_000),
-    reason: z.string().min(1).max(2_000),
+    reason: freeTextSchema.min(1).max(2_000),
   })
   .strict();
 const runId = z.object({ runId: z.string().max(64) }).strict();
@@ -38,7 +39,7 @@ const createApprovalSchema = () =>
       planId: z.string().max(64),
       fingerprint: z.string().max(128),
       typed: z.string().max(400),
-      reason: z.string().max(2000),
+      reason: freeTextSchema.max(2000),
     })
     .strict();
 
@@ -77,7 +78,7 @@ export const recoveryRequests = {
   "recovery:stop": defineRequest(() => [runId, runRecordSchema]),
   "recovery:resolve": defineRequest(() => [runId, runRecordSchema]),
   "recovery:acknowledge": defineRequest(() => [
-    z.object({ runId: z.string().max(64), note: z.string().min(1).max(2000) }).strict(),
+    z.object({ runId: z.string().max(64), note: freeTextSchema.min(1).max(2000) }).strict(),
     runRecordSchema,
   ]),
   "recovery:runs": defineRequest(() => [clusterId, z.array(runRecordSchema)]),
@@ -107,7 +108,7 @@ export const recoveryRequests = {
         planId: z.string().max(64),
         fingerprint: z.string().max(64),
         typed: z.string().max(2_000),
-        reason: z.string().max(2_000),
+        reason: freeTextSchema.max(2_000),
       })
       .strict(),
     platformRunSchema,

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeTextSchema } from "../free-text";
 
 const hostKeySchema = z.object({
   keyType: z.string(),
@@ -28,7 +29,7 @@ export const hostKeyAuditEntrySchema = z.object({
   file: z.string(),
   oldFingerprint: z.string(),
   newFingerprint: z.string(),
-  reason: z.string(),
+  reason: freeTextSchema,
 });
 export type HostKeyAuditEntry = z.infer<typeof hostKeyAuditEntrySchema>;
 

@@ -1,5 +1,5 @@
 import type { Cluster } from "../../../contract/model/inventory";
-import { redact } from "../../../contract/logic/redact";
+import { redactNamedSecrets } from "../../../contract/logic/redact";
 import { listRecoveryOptionErrors } from "../../../contract/logic/recovery-options";
 import type {
   PlanConfirmationMethod,
@@ -353,7 +353,7 @@ export async function buildPlanDraft(
   const shown = await showSteps(deps, cluster, steps);
   const secret = shown
     .flatMap((step) => (step.wrongRole === undefined ? [step] : [step, step.wrongRole.stop]))
-    .find((step) => redact(step.shown) !== step.shown);
+    .find((step) => redactNamedSecrets(step.shown) !== step.shown);
   if (secret !== undefined) return { objections: [createMessage("recovery/shows-secret", { node: secret.node })] };
   const createdAt = deps.clock.nowMs();
   const promotes = steps.findLast((step) => step.promotes !== undefined)?.promotes;

@@ -1,4 +1,6 @@
 import { expect, it } from "vitest";
+import { ipcRequests } from "../../../contract/ipc/channels";
+import { runRecordSchema } from "../../../contract/model/recovery";
 import { redact } from "../../../contract/logic/redact";
 
 /** The samples use the formats of real configuration files, commands and responses, with a made-up secret. */
@@ -55,6 +57,9 @@ it.each([
   'FATAL: password authentication failed for user "rep"',
   "the tokens of the ring: 256",
   "bypass=on",
+  "find /var/lib/mysql -prune -printf %s",
+  'curl -u "backup:$PW" -T x',
+  "Problem statement: the disk filled up",
   "admin ALL=(root) NOPASSWD: /usr/bin/systemctl stop postgresql@15-main.service",
   "secretary: none",
   "https://example.org:8008/patroni",
@@ -72,4 +77,30 @@ it("finishes quickly on pathological input", () => {
 it("keeps MySQL's note that a password was sent, but no password that looks like it", () => {
   const refusal = "Access denied for user 'repl'@'%' (using password: YES) (Errno: 1045)";
   expect([redact(refusal), redact("a password: YES)")]).toEqual([refusal, "a password: [removed]"]);
+});
+
+it("removes a row value, and keeps the other fields of a response and the other entries of a log", () => {
+  const row = { error: 'For input string: "ann"', query: "Query: 'insert ann'", errno: 1062 };
+  expect(JSON.parse(redact(JSON.stringify([row])))).toEqual([
+    { error: "For input string: [removed]", query: "Query: [removed]", errno: 1062 },
+  ]);
+  const log = (statement) => `2026-11-23 22:27:27 UTC STATEMENT:  ${statement}\n2026-11-23 22:27:28 UTC LOG:  ready`;
+  expect(redact(log("insert\n\t'ann'"))).toBe(log("[removed]"));
+});
+
+it("cleans the reason or note of every request, and those that the journal already holds", () => {
+  const listFields = (schema, path) => {
+    if (/\.(reason|note)$/.test(path)) return [[path, schema]];
+    const inner = [schema.def.innerType, schema.def.element, schema.def.options].flat().filter(Boolean);
+    return [
+      ...inner.flatMap((one) => listFields(one, path)),
+      ...Object.entries(schema.def.shape ?? {}).flatMap(([name, one]) => listFields(one, `${path}.${name}`)),
+    ];
+  };
+  const fields = Object.entries(ipcRequests).flatMap(([name, { takes }]) => listFields(takes, name));
+  expect(fields.length).toBeGreaterThan(8);
+  for (const [path, schema] of [...fields, ["journal", runRecordSchema.shape.reason]])
+    expect(schema.parse("ran mysql -phunter2 with password=hunter2"), path).toBe(
+      "ran mysql -p[removed] with password=[removed]",
+    );
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { getDiagnosis } from "../../../contract/logic/diagnoses";
-import { removeSensitiveText } from "../../../contract/logic/row-values";
+import { redact } from "../../../contract/logic/redact";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { formatCauseAndRepair } from "../../../main/alerts/text";
@@ -161,7 +161,7 @@ it.each([
   "DETAIL:  Failed process was running: select 'MARKER'",
   "could not connect: host=a password=MARKER",
 ])("a quote loses the value in: %s", (text) => {
-  expect(removeSensitiveText(text)).toMatch(/^(?!.*MARKER).{9,}\[removed\]/);
+  expect(redact(text)).toMatch(/^(?!.*MARKER).{9,}\[removed\]/);
 });
 
 describe("a proved cause", () => {

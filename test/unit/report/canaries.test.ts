@@ -6,6 +6,7 @@ import { postgresql } from "../../../main/engine/postgresql";
 import { renderHtmlReport } from "../../../main/report/html";
 import { formatJsonReport } from "../../../main/report/json";
 import { buildReport } from "../../../main/report/build-report";
+import { quoteShellArgs } from "../../../main/ssh/quote";
 import { assessCase } from "../../../tools/record/evaluate-case";
 import { createRunnerHarness } from "../recovery/runner-harness";
 
@@ -30,6 +31,10 @@ const secretFormats: Readonly<Record<string, (secret: string) => string>> = {
   "an HTTP header": (secret) =>
     `Authorization: Basic ${Buffer.from(`rep:${secret}`).toString("base64")}\r\nAccept: */*`,
   "a command": (secret) => `PGPASSWORD='${secret.replaceAll("'", String.raw`'\''`)}' psql -h p1`,
+  "a failed archive command": (secret) =>
+    `DETAIL:  The failed archive command was: curl -sf -u ${quoteShellArgs([`backup:${secret}`])} -T x`,
+  "a command in a setting": (secret) => JSON.stringify([{ setting: `mysqldump -p${quoteShellArgs([secret])} shop` }]),
+  "a row in a response": (secret) => JSON.stringify([{ error: `Duplicate entry '${secret}' for key 'email'` }]),
   "a logged statement": (secret) => `[7] STATEMENT:  ALTER ROLE rep PASSWORD '${doubled(secret)}'`,
 };
 const texts = Object.entries(secretFormats).flatMap(([where, write]) =>
@@ -70,7 +75,7 @@ it("detects a canary in every checked encoding, and in unredacted text", () => {
   for (const { text, canary } of texts) expect(findCanaries(text)).toContain(canary);
 });
 
-it("none of 50 passwords, written in nine formats, appears in the evidence", () => {
+it("none of 50 passwords, written in every format, appears in the evidence", () => {
   const leaks = texts.filter(
     ({ text }) => findCanaries(JSON.stringify(redactAll({ raw: text, rows: [{ text }] }))).length > 0,
   );

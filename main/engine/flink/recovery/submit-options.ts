@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Warning } from "../../../../contract/model/warning";
 import { getTextOptionValue } from "../../../../contract/logic/recovery-options";
-import { redact } from "../../../../contract/logic/redact";
+import { redactNamedSecrets } from "../../../../contract/logic/redact";
 import { splitShellWords } from "../../../../contract/logic/shell-words";
 import type { RecoveryOption } from "../../../../contract/model/recovery";
 import { uniqueIdPlaceholder, type RecoveryStepCommand, type Step } from "../../api/recovery";
@@ -55,7 +55,8 @@ export function requireWords({ options }: PlanContext, name: "arguments" | "subm
     const next = words[at + 1] ?? "$";
     return /^-[^=]+$/.test(word) && !/^[$-]/.test(next) ? `${word}=${next}` : word;
   });
-  if (pairs.some((pair) => redact(pair) !== pair)) refuse(createMessage("flink/secret-in-option", { option }));
+  if (pairs.some((pair) => redactNamedSecrets(pair) !== pair))
+    refuse(createMessage("flink/secret-in-option", { option }));
   return words;
 }
 

@@ -1,4 +1,4 @@
-import { removeSensitiveText } from "../../../../contract/logic/row-values";
+import { redact } from "../../../../contract/logic/redact";
 import { parseSqlRows, type SqlRow } from "../../../probe/parse/rows";
 import { ParseError } from "../../../probe/probe";
 import { hasReachedGtids, normalizeGtids, type Gtids } from "../gtid";
@@ -16,7 +16,7 @@ export interface ReplicationError {
 /** An applier's error can quote a whole statement or a key's value, which are the users' data. */
 export function removeStatement({ text }: ReplicationError): string {
   const error = text.replace(/\.? Query: [^]*| See error log and\/or [^]*/, "");
-  return removeSensitiveText(error).slice(0, 400);
+  return redact(error).slice(0, 400);
 }
 
 /** Returns true for the error of MySQL's parallel applier, which only points to that of a worker. */

@@ -1,4 +1,4 @@
-import { redact } from "../../../../contract/logic/redact";
+import { redactNamedSecrets } from "../../../../contract/logic/redact";
 import type { Command } from "../../../ssh/access";
 import type { HostProcess } from "../../api/discovery";
 import type { ProcessLaunchContext, ServiceControl } from "./service-control";
@@ -91,7 +91,7 @@ export function redactArguments(argv: Command["argv"]): {
 } {
   const [program, ...words] = argv;
   const cleaned = words.map((arg, at) =>
-    secretOption.test(argv[at] ?? "") && !arg.startsWith("--") ? redactedMarker : redact(arg),
+    secretOption.test(argv[at] ?? "") && !arg.startsWith("--") ? redactedMarker : redactNamedSecrets(arg),
   );
   return { argv: [program, ...cleaned], isRedacted: cleaned.some((arg, at) => arg !== words[at]) };
 }

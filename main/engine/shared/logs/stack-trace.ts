@@ -1,4 +1,4 @@
-import { removeSensitiveText } from "../../../../contract/logic/row-values";
+import { redact } from "../../../../contract/logic/redact";
 
 const maxCauseLength = 300;
 const maxScannedLength = 2_000;
@@ -21,7 +21,7 @@ const dataErrorPattern =
 export function removeRecordValues(line: string): string {
   const text = recordPatterns.reduce(
     (rest, pattern) => rest.replace(pattern, "$1[removed]"),
-    removeSensitiveText(line.slice(0, maxScannedLength)),
+    redact(line.slice(0, maxScannedLength)),
   );
   const isAboutData = dataErrorPattern.test(text) && !text.includes("Configuration");
   return isAboutData ? text.replace(/(?<!\w)(["'`]).*(?:\1|$)/, "[removed]") : text;
