@@ -17,6 +17,7 @@ import { createSqlProbe } from "../readings/sql-probe";
 import { hasSource } from "../recovery/history";
 import { isMysqlFrom } from "../recovery/sql";
 import { type MysqlServer, type MysqlSnapshot, type RunningServer, findServer, isRunning } from "../snapshot";
+import { warnOfMemoryTables } from "./memory-tables";
 import { findLocalOnlySetting } from "./differences";
 import { warnOfFailedCheck } from "../../shared/safety/failed-check";
 
@@ -35,8 +36,15 @@ export function inspectMysqlConfiguration(
   lookUp: PlanLookup,
 ): PartialRecoveryPlan {
   const server = findServer(snapshot, member);
-  const options = server === null ? null : lookUpOptions(server, lookUp);
-  if (server === null || options === null) return {};
+  if (server === null) return {};
+  const warnings = isRunning(server) ? warnOfMemoryTables(server, lookUp) : [];
+  return mergePartialRecoveryPlans(inspectOptions(snapshot, server, lookUp), { warnings });
+}
+
+function inspectOptions(snapshot: MysqlSnapshot, server: MysqlServer, lookUp: PlanLookup): PartialRecoveryPlan {
+  const { member } = server;
+  const options = lookUpOptions(server, lookUp);
+  if (options === null) return {};
   if (options === "unread")
     return { warnings: [createWarning("mysql/warning.options-unread", ["start-fails unchecked"], { member })] };
   const data = checkDataDirectory(server, options, lookUp);
