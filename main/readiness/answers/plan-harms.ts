@@ -2,7 +2,7 @@
 import type { Message } from "../../../contract/i18n/message";
 import { doesHarm, leadsTo } from "../../../contract/logic/consequences";
 import { groupBy, removeDuplicates } from "../../../contract/logic/lists";
-import { hasRecoveryTrait } from "../../../contract/logic/traits";
+import { hasRecoveryTrait, isSharedMessage } from "../../../contract/logic/traits";
 import { harms, type Harm } from "../../../contract/model/consequence";
 import type { RecoveryActionPreflightResult } from "../../../contract/model/preflight";
 import type { ReadinessFacts } from "../facts";
@@ -59,9 +59,11 @@ export function listHarmRisks(
   }));
 }
 
-/** Names what the plans for the cluster as it is could not check. */
+/** Names what the plans for the cluster as it is could not check. Whether clients would follow is a question of its own. */
 export function listUncheckedParts(recoveries: readonly RecoveryActionPreflightResult[]): readonly Message[] {
   const checks = recoveries.flatMap((one) => one.checks).filter(({ scenario }) => scenario === null);
   const unchecked = checks.flatMap(({ warnings }) => warnings.filter((one) => doesHarm(one, "unchecked")));
-  return removeDuplicates(unchecked).slice(0, maxQuotedWarnings);
+  const isAboutClients = (one: Message): boolean =>
+    isSharedMessage(one, "warning.clients-not-moved") || isSharedMessage(one, "warning.address-not-moved");
+  return removeDuplicates(unchecked.filter((one) => !isAboutClients(one))).slice(0, maxQuotedWarnings);
 }
