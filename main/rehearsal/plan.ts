@@ -9,8 +9,8 @@ import { removeDuplicates } from "../engine/api/plan-parts";
 import { findClientAddress } from "../engine/shared/client-routing/client-address";
 import { createSnapshotConditionChecker } from "../recovery/execute/observe";
 import type { RehearsalDeps } from "./deps";
-import { listHarmObjections } from "./harm";
-import { chooseRoute, type Route } from "./route";
+import { listEndedWork, listHarmObjections } from "./harm";
+import { chooseRoute, type Route, type TrialRestart } from "./route";
 import { findCriticalFinding } from "./sample";
 
 export interface RehearsalDraft {
@@ -58,15 +58,21 @@ export async function draftRehearsal(
 async function listRestartObstacles(
   { runner }: RehearsalDeps,
   cluster: Cluster,
-  { restarts }: Route,
+  { restarts, disconnections }: Route,
   snapshot: unknown,
 ): Promise<readonly Message[]> {
-  const trials = await Promise.all(
-    restarts.flatMap(({ action, member }) =>
-      action === null ? [] : runner.rehearse(cluster, action, member, snapshot),
-    ),
-  );
-  return trials.flatMap((one) => (one.state === "refused" ? one.objections : []));
+  const planAll = (trials: readonly TrialRestart[]) =>
+    Promise.all(
+      trials.flatMap(({ action, member }) =>
+        action === null ? [] : runner.rehearse(cluster, action, member, snapshot),
+      ),
+    );
+  const restarted = await planAll(restarts);
+  const interrupted = [...restarted, ...(await planAll(disconnections))];
+  return [
+    ...restarted.flatMap((one) => (one.state === "refused" ? one.objections : [])),
+    ...interrupted.flatMap((one) => (one.state === "refused" ? [] : listEndedWork(one.plan))),
+  ];
 }
 
 function buildPlan(cluster: Cluster, route: Route, out: Plan, clientAddress: string | null): RehearsalPlan {

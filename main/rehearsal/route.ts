@@ -8,6 +8,11 @@ import { listPromotionBlockers } from "../engine/shared/safety/takeover";
 
 export type RehearsedEngine<S> = Pick<Engine<never, never, S>, "recoveries" | "safety">;
 
+export interface TrialRestart {
+  readonly action: string | null;
+  readonly member: string;
+}
+
 export interface Route {
   readonly action: string;
   readonly target: string;
@@ -20,7 +25,9 @@ export interface Route {
   readonly group: readonly string[];
   readonly wayBack: WayBack;
   /** If the first half stops the leader, the way back stops its successor. These restarts are planned on trial. */
-  readonly restarts: readonly { readonly action: string | null; readonly member: string }[];
+  readonly restarts: readonly TrialRestart[];
+  /** If it only disconnects the leader's clients, the same trials show what work the way back would end. */
+  readonly disconnections: readonly TrialRestart[];
 }
 
 type Refusal = { readonly objections: readonly Message[] };
@@ -35,7 +42,8 @@ export function chooseRoute<S>(engine: RehearsedEngine<S>, snapshot: S, wanted?:
   const to = target === from ? null : target;
   const { candidates, eligible } = listCandidates(engine, snapshot, from);
   const successors = to === null ? eligible : [to];
-  const stopsLeader = recovery.plan(snapshot, target).steps.some(({ starts }) => starts === from);
+  const { steps } = recovery.plan(snapshot, target);
+  const trials = successors.map((member) => ({ action: findRestart(engine, snapshot, member), member }));
   return {
     action: recovery.action,
     target,
@@ -44,9 +52,8 @@ export function chooseRoute<S>(engine: RehearsedEngine<S>, snapshot: S, wanted?:
     successors,
     group: [...new Set([from, ...successors, ...candidates])],
     wayBack: recovery.assessWayBack?.(snapshot, from, successors) ?? { blockers: [] },
-    restarts: stopsLeader
-      ? successors.map((member) => ({ action: findRestart(engine, snapshot, member), member }))
-      : [],
+    restarts: steps.some(({ starts }) => starts === from) ? trials : [],
+    disconnections: steps.some(({ disconnects }) => disconnects === from) ? trials : [],
   };
 }
 
