@@ -7,6 +7,7 @@ export const requestNames = [
   "catalogue:read",
   "preferences:read",
   "preferences:write",
+  "thresholds:write",
   "read-only:set-cluster",
   "read-only:set-environment",
   "server:read",

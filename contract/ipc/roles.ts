@@ -15,6 +15,7 @@ export const requestRoles: Readonly<Record<Privilege, TeamRole | "client">> = {
   "catalogue:read": "view",
   "preferences:read": "view",
   "preferences:write": "admin",
+  "thresholds:write": "admin",
   "read-only:set-cluster": "admin",
   "read-only:set-environment": "admin",
   "server:read": "client",

@@ -57,6 +57,8 @@ export const findingSchema = z.object({
    * A real outage is then more likely than a network problem on this computer.
    */
   isCorroborated: z.literal(true).optional(),
+  /** Says which limit gave the finding its level, if users can change that limit. */
+  threshold: messageSchema.optional(),
   evidence: z.array(evidenceIdSchema),
   /** When the current, uninterrupted occurrence of this finding started, by this computer's clock. */
   firstSeenAt: z.number(),

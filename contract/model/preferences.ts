@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { languageSchema } from "../i18n/message";
+import { thresholdSettingSchema } from "./thresholds";
 
 export const preferencesSchema = z.object({
   language: languageSchema,
@@ -9,6 +10,7 @@ export const preferencesSchema = z.object({
   /** The same for the clusters of these environments, and for those with these IDs. */
   readOnlyEnvironments: z.array(z.string()).optional(),
   readOnlyClusters: z.array(z.string()).optional(),
+  thresholds: z.array(thresholdSettingSchema).optional(),
   cycleSeconds: z.number().int().min(2).max(600),
   /** If true, no recovery starts automatically, regardless of each cluster's policy. The default is false. */
   automaticOff: z.boolean().optional(),

@@ -36,9 +36,11 @@ import { trackDataTransferProgress } from "./move-progress";
 import { lostRedundancyRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 import { deriveRiskLevel } from "../../contract/logic/plan-risk";
+import type { ThresholdSetting } from "../../contract/model/thresholds";
 import { corroborateFindings, explainCutOff } from "./lost-hosts";
 import { separateAccepted } from "./acceptance";
 import { assessRedundancy } from "./redundancy";
+import { gradeProblem, type ClusterThresholds } from "./thresholds";
 
 export interface AssessmentInput<
   F extends SettingFields,
@@ -59,6 +61,7 @@ export interface AssessmentInput<
   readonly inMaintenance?: MaintenanceByHost;
   /** The acceptances that are in force. */
   readonly acceptedWarnings?: readonly Acceptance[] | undefined;
+  readonly thresholds?: readonly ThresholdSetting[] | undefined;
   readonly sharedFindings?: readonly Finding[] | undefined;
   /** Metric history. If it is absent, no forecasts are made and no anomalies are detected. */
   readonly past?: AnomalyHistory & { readonly days: DailyMeansBySeries };
@@ -109,10 +112,11 @@ export function buildAssessment<
   const traits = { ...host.traits, ...engine.traits };
   const metrics = { traits, members: entries, nodes: hostEntries, evidence: input.evidence };
   const { past } = input;
+  const thresholds = { settings: input.thresholds ?? [], clusterId: cluster.clusterId };
   const ruleFindings = [
-    ...evaluateRules(engine.health, snapshot),
+    ...evaluateRules(engine.health, snapshot, thresholds),
     ...evaluateRules(certificateRules, input.members),
-    ...evaluateRules(host.health, hosts),
+    ...evaluateRules(host.health, hosts, thresholds),
     ...(past === undefined ? [] : evaluateRules(capacityRules, { shown: metrics, days: past.days })),
   ];
   const unhealthyHosts = findUnhealthyHosts(ruleFindings, nodeByMember);
@@ -231,9 +235,15 @@ function findUnhealthyHosts(
   );
 }
 
-function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonly Finding[] {
+function evaluateRules<S>(
+  rules: readonly HealthRule<S>[],
+  snapshot: S,
+  thresholds: ClusterThresholds = { settings: [], clusterId: null },
+): readonly Finding[] {
   return rules.flatMap((rule) =>
-    rule.find(snapshot).map((seen: ConfirmedOrSuspectedProblem): Finding => {
+    rule.find(snapshot).flatMap((problem: ConfirmedOrSuspectedProblem): Finding | [] => {
+      const seen = gradeProblem(problem, thresholds);
+      if (seen === null) return [];
       const params = redactAll({ ...seen.facts });
       const level = seen.level ?? rule.level;
       return {
@@ -242,6 +252,7 @@ function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonl
         level: seen.unconfirmedReason !== undefined ? "unknown" : level,
         subject: seen.subject,
         facts: params,
+        ...(seen.threshold !== undefined && { threshold: seen.threshold }),
         ...(seen.consequences !== undefined && { consequences: [...seen.consequences] }),
         ...(seen.unconfirmedReason !== undefined && { reason: redactAll(seen.unconfirmedReason) }),
         ...(seen.unconfirmedReason !== undefined && level === "critical" && { mayBeCritical: true }),

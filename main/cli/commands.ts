@@ -41,7 +41,17 @@ export const commandNames: readonly string[] = [
     "settings",
     "certificates",
   ],
-  ...["rename", "remove", "preferences", "read-only", "environment", "verify-audit", "completion", "help"],
+  ...[
+    "rename",
+    "remove",
+    "thresholds",
+    "preferences",
+    "read-only",
+    "environment",
+    "verify-audit",
+    "completion",
+    "help",
+  ],
 ];
 
 const globalFlags = [

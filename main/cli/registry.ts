@@ -36,6 +36,7 @@ import { verifyAuditCommand } from "./verify-audit";
 import { watchCommand } from "./subcommands/watch-command";
 import { rehearseCommand } from "./subcommands/rehearse-command";
 import { readOnlyCommands } from "./subcommands/read-only-commands";
+import { thresholdCommands } from "./subcommands/threshold-commands";
 
 /**
  * All commands, in the order shown by help. A new command also needs its name in commands.ts, help messages, and a row
@@ -78,6 +79,7 @@ export const commandRegistry: readonly CommandDefinition[] = [
   certificatesCommand,
   renameCommand,
   removeCommand,
+  ...thresholdCommands,
   preferencesCommand,
   ...readOnlyCommands,
   verifyAuditCommand,

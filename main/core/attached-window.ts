@@ -15,9 +15,26 @@ const alarmAfterMs = 30_000;
 
 /** These belong to the server. Quiet hours are among them because they also hold its channels' alerts. */
 export function pickSharedPreferences(preferences: Preferences) {
-  const { readOnly, readOnlyEnvironments, readOnlyClusters, cycleSeconds, automaticOff, debugLog, quietHours } =
-    preferences;
-  return { readOnly, readOnlyEnvironments, readOnlyClusters, cycleSeconds, automaticOff, debugLog, quietHours };
+  const {
+    readOnly,
+    readOnlyEnvironments,
+    readOnlyClusters,
+    cycleSeconds,
+    automaticOff,
+    debugLog,
+    quietHours,
+    thresholds,
+  } = preferences;
+  return {
+    readOnly,
+    readOnlyEnvironments,
+    readOnlyClusters,
+    cycleSeconds,
+    automaticOff,
+    debugLog,
+    quietHours,
+    thresholds,
+  };
 }
 
 /** Keeps a window attached: it reconnects, reports the link's state, and keeps the user's own preferences local. */

@@ -55,6 +55,7 @@ export function startMonitor(
     inMaintenance: (clusterId) =>
       getActiveMaintenance(facts.listMaintenance(), clock.nowMs(), context.findCluster(clusterId)),
     listAcceptedWarnings: context.listAcceptances,
+    listThresholds: () => preferences.read().thresholds,
     readSharedFindings: facts.readFindings,
     loadPastMetrics: createMetricHistoryCache(clock, history),
     pauseMs: () => preferences.read().cycleSeconds * 1000,

@@ -4,6 +4,7 @@ import type { BackupStatus } from "../../contract/model/backups";
 import { shouldRepollToConfirmFindings } from "../../contract/logic/findings";
 import type { HealthLevel, Finding } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
+import type { ThresholdSetting } from "../../contract/model/thresholds";
 import { buildAssessment } from "../assess/assess";
 import type { MaintenanceByHost } from "../assess/maintenance";
 import { appendMetricSamples, type RecentMetricSamples, type ClusterMetrics } from "../assess/watched-metrics";
@@ -87,6 +88,7 @@ export interface MonitorDeps {
   readonly inMaintenance: (clusterId: string) => MaintenanceByHost;
   /** Returns the findings that follow from what installations have recorded on the hosts. */
   readonly readSharedFindings?: (cluster: Cluster, isHealthy: boolean) => Promise<readonly Finding[]>;
+  readonly listThresholds?: () => readonly ThresholdSetting[] | undefined;
   readonly listAcceptedWarnings?: (clusterId: string) => Cluster["acceptedWarnings"];
   readonly pauseMs: () => number;
   /** Returns the longest interval between polls of a cluster. It overrides both `pauseMs` and the CPU budget. */
@@ -507,6 +509,7 @@ function createPollCycle(
           hosts: hostsSeen.members,
           inMaintenance: deps.inMaintenance(cluster.clusterId),
           sharedFindings,
+          thresholds: deps.listThresholds?.(),
           acceptedWarnings: deps.listAcceptedWarnings?.(cluster.clusterId),
           past: { ...storedHistory, last },
           transports: new Map(cluster.nodes.map(({ node }) => [node, deps.access.node(node).transport()])),

@@ -17,6 +17,7 @@ const features = {
     "find-by-address",
     "logins",
     "read-only",
+    "thresholds",
     "request-helpers",
     "summary",
     "windows",

@@ -8,6 +8,7 @@ import { catalogueSchema, languageSchema, messageSchema } from "../../i18n/messa
 import { serverAddressSchema, serverLinkSchema } from "../../model/ssh/server";
 import { clusterId, defineRequest, voidSchema } from "./define";
 import { environments } from "../../model/choices";
+import { thresholdNames } from "../../model/thresholds";
 
 const channelName = z.object({ name: z.string().max(255) }).strict();
 
@@ -24,6 +25,17 @@ export const applicationRequests = {
   "preferences:read": defineRequest(() => [voidSchema, preferencesSchema]),
   /** Leaves the read-only environments and clusters alone, which an older client would not send. */
   "preferences:write": defineRequest(() => [preferencesSchema.strict(), preferencesSchema]),
+  /** Without a cluster, for all clusters. Null limits remove the setting. */
+  "thresholds:write": defineRequest(() => [
+    z
+      .object({
+        name: z.enum(thresholdNames),
+        clusterId: z.string().max(64).nullable(),
+        limits: z.string().max(100).nullable(),
+      })
+      .strict(),
+    preferencesSchema,
+  ]),
   "read-only:set-cluster": defineRequest(() => [clusterId.extend({ isOn: z.boolean() }), preferencesSchema]),
   "read-only:set-environment": defineRequest(() => [
     z.object({ environment: z.enum(environments), isOn: z.boolean() }).strict(),

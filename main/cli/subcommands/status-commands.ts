@@ -111,7 +111,7 @@ function buildFindingText(context: CommandContext, finding: Finding, assessment:
       ? translate(getFindingMessage(finding, isKnownMessageCode))
       : describeFinding(context, finding);
   return {
-    heading: `[${getShownLevel(finding)}] ${title}`,
+    heading: `[${getShownLevel(finding)}] ${title}${finding.threshold === undefined ? "" : ` ${translate(finding.threshold)}`}`,
     explanation: [...(ownCause === null ? [] : [translate(ownCause)]), ...diagnosis],
     next: next && translate(next),
   };

@@ -27,9 +27,10 @@ export function createApplicationHandlers(deps: HandlerDeps): Pick<IpcRequestHan
       }),
     "catalogue:read": ({ language, prefixes }) => Promise.resolve(selectMessages(language, prefixes)),
     "preferences:read": () => Promise.resolve(deps.preferences.read()),
-    "preferences:write": ({ readOnlyClusters: _ids, readOnlyEnvironments: _names, ...written }) =>
-      updatePreferences(deps, ({ readOnlyClusters, readOnlyEnvironments }) => ({
+    "preferences:write": ({ readOnlyClusters: _ids, readOnlyEnvironments: _names, thresholds: _limits, ...written }) =>
+      updatePreferences(deps, ({ readOnlyClusters, readOnlyEnvironments, thresholds }) => ({
         ...written,
+        ...(thresholds && { thresholds }),
         ...(readOnlyClusters && { readOnlyClusters }),
         ...(readOnlyEnvironments && { readOnlyEnvironments }),
       })),

@@ -23,6 +23,7 @@ import { createSharedHandlerFunctions } from "../../inventory/request-helpers";
 import { createAutomaticRecoveryHandlers } from "../../automatic/handlers";
 import { createCertificateHandlers } from "../../credentials/certificate-handlers";
 import { createReadOnlyHandlers } from "../../inventory/read-only";
+import { createThresholdHandlers } from "../../inventory/thresholds";
 
 /** Creates the handler for each request that the core accepts. */
 export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
@@ -45,6 +46,7 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
     "load:read": ({ clusterId, member }) => readServerLoad(deps, helpers.getCluster(clusterId), member),
     ...createPlatformHandlers(deps, helpers),
     ...createClusterHandlers({ ...deps, ...helpers }),
+    ...createThresholdHandlers(deps, helpers),
     ...createReadOnlyHandlers(deps, helpers),
     ...createAcceptanceHandlers(deps, helpers),
     ...createCertificateHandlers(deps, helpers),

@@ -2,6 +2,7 @@ import type { Consequence } from "../../../contract/model/consequence";
 import type { EvidenceId } from "../../../contract/model/metric";
 import type { FindingCode, FindingKind, HealthLevel, AffectedResource } from "../../../contract/model/health";
 import type { MessageCode, MessageParam, Message } from "../../../contract/i18n/message";
+import type { Measurements } from "../../../contract/model/thresholds";
 
 type ConfirmedLevel = Exclude<HealthLevel, "ok" | "unknown">;
 
@@ -64,6 +65,8 @@ export interface DetectedProblem {
    * threshold was exceeded.
    */
   readonly level?: ConfirmedLevel;
+  /** Leaves it to the thresholds whether this is a problem, and how grave. `level` is then the lowest level, if it has one anyway. */
+  readonly measured?: Measurements;
   /** What this occurrence leads to, if that differs from the declaration of its code, as it may with the server's role. */
   readonly consequences?: readonly Consequence[];
   /** Set if clients cannot write now, but the level is below critical because that normally ends within seconds. */

@@ -12,9 +12,7 @@ import {
 
 const memoryWatchRatio = 0.1;
 const memoryCriticalRatio = 0.05;
-const diskWatchRatio = 0.85;
-const diskDegradedRatio = 0.9;
-const diskCriticalRatio = 0.97;
+const bootWatchRatio = 0.85;
 const maxLoadPerCpu = 2;
 const clockDegradedMs = 2_000;
 const certificateWatchMs = 3_600_000;
@@ -54,13 +52,13 @@ function createUsageRule(code: FindingCode, usedRatio: (system: FileSystem) => n
       (host.facts.kind === "value" ? host.facts.value.fileSystems : []).flatMap(
         (system): readonly DetectedProblem[] => {
           const ratio = usedRatio(system);
-          if (ratio < diskWatchRatio) return [];
           const { mountedOn, availableBytes } = system;
-          const full = ratio >= diskCriticalRatio ? "critical" : ratio >= diskDegradedRatio ? "degraded" : "watch";
-          const level = isBootPartition(mountedOn) ? "watch" : full;
+
           const params = { node: host.node, mountedOn, ratio, availableBytes };
           const subject = { kind: "object", object: mountedOn, member: host.node } as const;
-          return [{ subject, facts: params, evidence: [host.facts.evidence.id], level }];
+          const problem = { subject, facts: params, evidence: [host.facts.evidence.id] };
+          if (isBootPartition(mountedOn)) return ratio < bootWatchRatio ? [] : [problem];
+          return [{ ...problem, measured: { "disk-use": ratio } }];
         },
       ),
     ),

@@ -288,6 +288,7 @@ function FindingDetails({
       <details style={{ marginTop: 4 }}>
         <summary className="small dim">{t("ui/what-it-means")}</summary>
         <p style={{ marginTop: 4 }}>{getFindingText("meaning")}</p>
+        {finding.threshold !== undefined && <p>{translateMessage(finding.threshold)}</p>}
         {remedyPlace === "folded" && <p>{remedy}</p>}
         {finding.evidence.length > 0 && (
           <p className="small row wraps" style={{ marginTop: 4 }}>

@@ -10,6 +10,7 @@ import { HostKeysSettings } from "./host-keys-settings";
 import { SavedSecretsSettings } from "./saved-secrets-settings";
 import { ServerSettings } from "./server-settings";
 import { NeedsRole } from "../../components/needs-role";
+import { ThresholdSettings } from "./threshold-settings";
 import { ReadOnlySettings } from "./read-only-settings";
 
 export function SettingsView(): ReactElement {
@@ -66,6 +67,9 @@ export function SettingsView(): ReactElement {
       </NeedsRole>
       <DesktopSettings preferences={preferences} change={change} />
 
+      <NeedsRole request="thresholds:write">
+        <ThresholdSettings />
+      </NeedsRole>
       <ServerSettings />
       <HostKeysSettings />
       <SavedSecretsSettings />

@@ -1,5 +1,6 @@
 import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
+import type { Measurements } from "../../../../contract/model/thresholds";
 import type { DetectedProblem, HealthRule } from "../../api/rules";
 import {
   estimateConsumerLagMs,
@@ -16,7 +17,6 @@ import { groupHangingTransactions, listPossiblyHangingTransactions, type OpenTra
 type Rule = HealthRule<KafkaSnapshot>;
 type FindingParams = Readonly<Record<string, MessageParam>>;
 
-const lagWatchMs = 300_000;
 /**
  * The minimum time without commits before a group counts as stalled. Consumers commit every five seconds by default.
  */
@@ -58,13 +58,17 @@ export const consumerGroupRules: readonly Rule[] = [
       forMs: Math.round(group.since.seconds * 1000),
     };
   }),
-  defineGroupRule("kafka/GroupFallsBehind", (group) => {
-    const progress = computeConsumerGroupProgress(group);
-    const behind = estimateConsumerLagMs(group);
-    if (progress === null || behind === null || behind < lagWatchMs) return null;
-    const { read, waiting, waitingBefore } = progress;
-    return read > 0 && waiting > waitingBefore ? { waiting, behindMs: Math.round(behind) } : null;
-  }),
+  defineGroupRule(
+    "kafka/GroupFallsBehind",
+    (group) => {
+      const progress = computeConsumerGroupProgress(group);
+      const behind = estimateConsumerLagMs(group);
+      if (progress === null || behind === null) return null;
+      const { read, waiting, waitingBefore } = progress;
+      return read > 0 && waiting > waitingBefore ? { waiting, behindMs: Math.round(behind) } : null;
+    },
+    ({ behindMs }) => ({ "consumer-lag": Number(behindMs) }),
+  ),
 ];
 
 function buildTransactionDetection(
@@ -81,6 +85,7 @@ function buildTransactionDetection(
 function defineGroupRule(
   code: FindingCode,
   evaluate: (group: ConsumerGroup, snapshot: KafkaSnapshot) => FindingParams | null,
+  measure?: (params: FindingParams) => Measurements,
 ): Rule {
   return {
     code,
@@ -92,7 +97,14 @@ function defineGroupRule(
         const subject: AffectedResource = { kind: "object", object: group.name, member: "" };
         return params === null
           ? []
-          : [{ subject, facts: { group: group.name, ...params }, evidence: [group.evidence] }];
+          : [
+              {
+                subject,
+                facts: { group: group.name, ...params },
+                evidence: [group.evidence],
+                ...(measure && { measured: measure(params) }),
+              },
+            ];
       }),
   };
 }

@@ -33,13 +33,11 @@ import {
 import { createRunningServerRule, joinNames, type Rule } from "./rules";
 import { listActiveMasters } from "../pair";
 
-const lagWatchMs = 30_000;
-const lagDegradedMs = 300_000;
 const unreceivedWatchBytes = 64 << 20;
 const slowReceiverMs = 5_000;
 
 type Level = NonNullable<DetectedProblem["level"]>;
-type Detection = { readonly facts?: Readonly<Record<string, MessageParam>>; readonly level?: Level } | null;
+type Detection = Partial<Pick<DetectedProblem, "facts" | "level" | "measured">> | null;
 
 /** Creates a rule that checks each channel. With `ofPrimary`, it checks only those of a primary that nothing depends on. */
 function createLinkRule(
@@ -205,9 +203,7 @@ export const replicationRules: readonly Rule[] = [
       const unappliedMs = measureUnreceivedMs(link) > 0 ? 0 : measureProvenLagMs(link, "applied");
       const lagMs = Math.max((channel.secondsBehind ?? 0) * 1_000, unappliedMs);
       const excessMs = lagMs - channel.delaySeconds * 1_000;
-      return excessMs < lagWatchMs
-        ? null
-        : { facts: { lagMs }, level: excessMs < lagDegradedMs ? "watch" : "degraded" };
+      return { facts: { lagMs }, measured: { "apply-lag": excessMs } };
     }),
   ),
   withKind(

@@ -20,8 +20,6 @@ import {
 import { createRunningServerRule, createServerRule, joinNames, listStateEvidence, type Rule } from "./rules";
 import { listActiveMasters } from "../pair";
 
-const connectionsWatchRatio = 0.8;
-const connectionsDegradedRatio = 0.95;
 const longUndoHistoryLength = 1_000_000;
 
 /** Lists the addresses of the sources that are not monitored, if a replica has no other. One of them may be the primary. */
@@ -190,10 +188,13 @@ export const serverRules: readonly Rule[] = [
     const { connectionCount } = status.value;
     const { maxConnections } = state;
     const ratio = connectionCount / maxConnections;
-    if (ratio < connectionsWatchRatio) return null;
-    const level =
-      ratio >= 1 && kind === "primary" ? "critical" : ratio >= connectionsDegradedRatio ? "degraded" : "watch";
-    return { facts: { connectionCount, maxConnections }, level, of: "status" };
+    const isRefusing = ratio >= 1 && kind === "primary";
+    return {
+      facts: { connectionCount, maxConnections },
+      measured: { connections: ratio },
+      ...(isRefusing && { level: "critical" }),
+      of: "status",
+    };
   }),
   createRunningServerRule("mysql/PreparedStatementsUsedUp", "degraded", ({ status, memberState }) => {
     const limit = Number(memberState.state.compared.max_prepared_stmt_count ?? 0);

@@ -21,8 +21,6 @@ import {
   type PatroniMemberState,
 } from "../snapshot";
 
-const lagDegradedBytes = 1 << 30;
-
 function buildPartialReadFinding(member: string, evidence: EvidenceId, reason: Message): SuspectedProblem {
   return {
     subject: { kind: "object", object: evidence, member },
@@ -165,7 +163,7 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
       const bytes = getLagBytes(snapshot, member);
       const allowedBytes = snapshot.settings?.allowedLagBytes;
       if (bytes === null || allowedBytes === undefined || bytes <= allowedBytes) return null;
-      return { facts: { lagBytes: bytes, allowedBytes }, level: bytes >= lagDegradedBytes ? "degraded" : "watch" };
+      return { facts: { lagBytes: bytes, allowedBytes }, level: "watch", measured: { "wal-lag": bytes } };
     }),
   ),
   withKind(
@@ -185,7 +183,7 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
     createMemberRule("patroni/ReplayBehind", "watch", ({ memberState }, { settings }) => {
       const bytes = isReplayingWal(memberState) ? getReplayLagBytes(memberState.status) : null;
       if (bytes === null || settings === null || bytes <= settings.allowedLagBytes) return null;
-      return { facts: { notReplayedBytes: bytes }, level: bytes >= lagDegradedBytes ? "degraded" : "watch" };
+      return { facts: { notReplayedBytes: bytes }, level: "watch", measured: { "wal-lag": bytes } };
     }),
   ),
 ];

@@ -17,12 +17,6 @@ import {
 } from "../snapshot";
 import { toAffectedMember } from "./subjects";
 
-const mebibyte = 1 << 20;
-const lagWatchBytes = 64 * mebibyte;
-const lagDegradedBytes = 1024 * mebibyte;
-const replayLagWatchMs = 60_000;
-const replayLagDegradedMs = 10 * 60_000;
-
 /** Health rules that check whether the standbys are keeping up with the primary. */
 export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
   {
@@ -101,14 +95,14 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
       const { writeBytes } = primary.memberState.state;
       return listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const received = getReceivedWalPosition(server);
-        if (received === null || writeBytes - received < lagWatchBytes) return [];
+        if (received === null) return [];
         const lagBytes = writeBytes - received;
         return [
           {
             subject: toAffectedMember(server),
             facts: { member: server.member, lagBytes },
             evidence: [server.state.evidence.id, primary.state.evidence.id],
-            level: lagBytes >= lagDegradedBytes ? "degraded" : "watch",
+            measured: { "wal-lag": lagBytes },
           },
         ];
       });
@@ -137,14 +131,13 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
         const bytes = getReplayLagBytes(server);
         const lateMs = getExcessReplayLagMs(server);
         // A delayed standby always has a replay backlog, so it is reported only if it lags beyond its configured delay.
-        if (isDelayedStandby(server) && lateMs < replayLagWatchMs) return [];
-        if (bytes < lagWatchBytes && lateMs < replayLagWatchMs) return [];
+        const measured = { "replay-lag": lateMs, ...(!isDelayedStandby(server) && { "wal-lag": bytes }) };
         return [
           {
             subject: toAffectedMember(server),
             facts: { member: server.member, bytes },
             evidence: [server.replay.evidence.id, server.state.evidence.id],
-            level: bytes >= lagDegradedBytes || lateMs >= replayLagDegradedMs ? "degraded" : "watch",
+            measured,
           },
         ];
       }),

@@ -1,6 +1,7 @@
 import type { Evidence } from "../../../../contract/model/metric";
 import type { FindingCode } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
+import type { Measurements } from "../../../../contract/model/thresholds";
 import type { Reading } from "../../../probe/probe";
 import type { DetectedProblem, SuspectedProblem, HealthRule } from "../../api/rules";
 import { findMajorityValue } from "../majority";
@@ -14,6 +15,7 @@ type RuleLevel = NonNullable<DetectedProblem["level"]>;
 interface MemberDetection<ReadingName extends string> {
   readonly facts?: Readonly<Record<string, MessageParam>>;
   readonly level?: RuleLevel;
+  readonly measured?: Measurements;
   readonly of?: ReadingName;
 }
 
@@ -48,6 +50,7 @@ export function createMemberHealthRuleFactory<
             facts: { member: member.member, ...seen.facts },
             evidence: [member[seen.of ?? defaultReading].evidence.id],
             ...(seen.level !== undefined && { level: seen.level }),
+            ...(seen.measured !== undefined && { measured: seen.measured }),
           },
         ];
       }),

@@ -18,8 +18,6 @@ import type { ServerSetup } from "./successor";
 import type { PostgresqlEngineId } from "./messages";
 
 const mebibyte = 1 << 20;
-const slotWatchBytes = 1024 * mebibyte;
-const slotDegradedBytes = 10 * 1024 * mebibyte;
 const slotTimeLeftWatchMs = 24 * 60 * 60_000;
 const slotTimeLeftDegradedMs = 60 * 60_000;
 const diskTimeLeftDegradedMs = 24 * 60 * 60_000;
@@ -33,8 +31,6 @@ const preparedDegradedMs = 60 * 60_000;
 const idleInTransactionMs = 10 * 60_000;
 const lockQueueDegradedMs = 60_000;
 const lockQueueDegradedCount = 3;
-const connectionsWatchRatio = 0.8;
-const connectionsDegradedRatio = 0.95;
 const wraparoundWatchAge = 1_000_000_000;
 const wraparoundCriticalAge = 1_600_000_000;
 
@@ -107,10 +103,10 @@ export function createSlotHealthRules<S>(
       level: "watch",
       find: createReplicationSlotProblemDetector(getServers, (_, { walStatus, retainedBytes }) => {
         if (walStatus === "lost" || retainedBytes === null) return null;
-        if (walStatus !== "unreserved" && retainedBytes < slotWatchBytes) return null;
         return {
           facts: {},
-          level: retainedBytes >= slotDegradedBytes || walStatus === "unreserved" ? "degraded" : "watch",
+          measured: { "slot-size": retainedBytes },
+          ...(walStatus === "unreserved" && { level: "degraded" }),
         };
       }),
     },
@@ -267,9 +263,8 @@ export function createWorkloadHealthRules<S>(
       const { maxConnections } = work.value;
       const { connectionCount } = work.value.activity;
       const ratio = connectionCount / maxConnections;
-      if (ratio < connectionsWatchRatio) return null;
-      const level = ratio >= connectionsDegradedRatio ? "degraded" : "watch";
-      return { facts: { connectionCount, maxConnections }, level, by: work.evidence };
+
+      return { facts: { connectionCount, maxConnections }, measured: { connections: ratio }, by: work.evidence };
     }),
     createServerRule("IdleInTransaction", "watch", ({ work }) => {
       const ageMs = work.kind === "value" ? (work.value.activity?.oldestIdleInTransactionMs ?? null) : null;

@@ -16,12 +16,9 @@ import {
 import { explainUnknownState } from "../health/failed-readings";
 import { findRemoteAccessObstacle } from "./takeover/access";
 
-const memoryWatchRatio = 0.8;
-const memoryDegradedRatio = 0.95;
+const nearlyFullRatio = 0.95;
 const fragmentationWatchRatio = 1.5;
 const minFragmentationCheckBytes = 1 << 30;
-const clientsWatchRatio = 0.8;
-const clientsDegradedRatio = 0.95;
 const slowForkMicroseconds = 1_000_000;
 /** Longer than any failover's pause: at most 10 seconds in Redis Cluster, and 25 in a planned Sentinel failover. */
 const longWritePauseMs = 30_000;
@@ -274,14 +271,13 @@ function detectMemoryNearLimit(server: RedisServer): ServerDetection | null {
   // rule reports evictions.
   const evictsNothing =
     memory.policy === "noeviction" || (memory.policy.startsWith("volatile-") && info.expiringKeyCount === 0);
-  if (ratio < memoryWatchRatio || !evictsNothing) return null;
+  if (!evictsNothing) return null;
   const params = { member: server.member, usedBytes: memory.usedBytes, mostBytes: memory.mostBytes, ratio };
   // Only a master rejects writes at its memory limit. A replica applies its master's writes regardless.
   // A command's own buffers count against the limit, so a full master can reject writes while INFO shows it just below.
   const hasRejected = (getCounterIncrease(server, ({ statistics }) => statistics.outOfMemoryErrors) ?? 0) > 0;
-  const isRefusing =
-    (ratio >= 1 || (ratio >= memoryDegradedRatio && hasRejected)) && info.replication?.role === "master";
-  return { facts: params, level: isRefusing ? "critical" : ratio >= memoryDegradedRatio ? "degraded" : "watch" };
+  const isRefusing = (ratio >= 1 || (ratio >= nearlyFullRatio && hasRejected)) && info.replication?.role === "master";
+  return { facts: params, measured: { maxmemory: ratio }, ...(isRefusing && { level: "critical" }) };
 }
 
 function detectEvictions(server: RedisServer): ServerDetection | null {
@@ -303,9 +299,8 @@ function detectClientsNearLimit(server: RedisServer): ServerDetection | null {
   if (clients?.most == null) return null;
   const connected = clients.connected + clients.busConnections;
   const ratio = connected / clients.most;
-  if (ratio < clientsWatchRatio) return null;
   const params = { member: server.member, connected, most: clients.most };
-  return { facts: params, level: ratio >= clientsDegradedRatio ? "degraded" : "watch" };
+  return { facts: params, measured: { connections: ratio } };
 }
 
 function detectRejectedConnections(server: RedisServer): ServerDetection | null {
