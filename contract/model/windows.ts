@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { freeTextSchema } from "./free-text";
 import { isTimeZone } from "../i18n/time-zone";
 
 export const weekdays = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const;
@@ -19,7 +20,7 @@ export const maintenanceWindowSchema = z.object({
   sinceMs: z.number(),
   forMs: z.number(),
   recurrence: recurrenceSchema.nullable(),
-  reason: z.string(),
+  reason: freeTextSchema,
   operator: z.string(),
 });
 export type MaintenanceWindow = z.infer<typeof maintenanceWindowSchema>;
@@ -32,7 +33,7 @@ export const windowChangeSchema = z.discriminatedUnion("kind", [
       .min(60_000)
       .max(30 * 86_400_000),
     recurrence: recurrenceSchema.refine(({ timeZone }) => isTimeZone(timeZone)).nullable(),
-    reason: z.string().trim().min(1).max(2_000),
+    reason: freeTextSchema.trim().min(1).max(2_000),
   }),
   /** Ends the window that is open now. One that recurs opens again. */
   z.object({ kind: z.literal("end") }),
