@@ -16,7 +16,7 @@ export function chooseFailover({
 }: Pick<Assessment, "findings" | "recoveries">): RecoveryActionAvailability | undefined {
   const failovers = listFailovers(recoveries);
   const [ordinary] = failovers;
-  if (ordinary === undefined || findOpenTarget(ordinary) !== undefined) return ordinary;
+  if (ordinary === undefined || findings.length === 0 || findOpenTarget(ordinary) !== undefined) return ordinary;
   const suggestions = listRootCauseFindings(findings).flatMap((one) => listSuggestedActions(one, findings, failovers));
   const suggested = suggestions.find(({ objections }) => objections.length === 0) ?? suggestions[0];
   return failovers.find(({ action }) => action === suggested?.action) ?? ordinary;

@@ -56,9 +56,9 @@ export function startAutomaticRecovery(
       if (command === null) return "untold";
       return parseExitReason((await access.node(member.node).run(command, exitStatusQueryLimits)).stdout);
     },
-    isMaintained: ({ nodes }) => {
-      const maintained = getActiveMaintenance(facts.listMaintenance(), clock.nowMs());
-      return nodes.some(({ node }) => maintained.has(node));
+    isMaintained: (cluster) => {
+      const maintained = getActiveMaintenance(facts.listMaintenance(), clock.nowMs(), cluster);
+      return cluster.nodes.some(({ node }) => maintained.has(node));
     },
     findSharedHold: (cluster, { kind, target }) => findFactHold(facts.getView(cluster), target, kind === "fence"),
     describeError: (error) => getUserFacingMessage(error) ?? describeProbeError(error, operator),

@@ -59,6 +59,7 @@ async function planAndRun(context: CommandContext, cluster: string, options: Par
   await requireWritableJournal(context);
   context.deps.err("");
   context.deps.err(context.translate(createMessage("recovery/start-check.included")));
+  if (!options.yes) context.deps.err(context.translate(createMessage("recovery/start-check.decline")));
   const request = findStartCheckOffer(assessment);
   if (request === null) return printPlanRefusalReasons(context, offer.objections);
   const reply = await context.core.handle("recovery:plan", { clusterId: assessment.clusterId, ...request });

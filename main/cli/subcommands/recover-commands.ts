@@ -23,13 +23,12 @@ type Shortcut = "failover" | "switchover";
 
 /** Goes by traits, because Redis, HDFS and YARN call a planned switchover "failover". */
 export function findFailoverOrSwitchover(
-  assessment: Pick<Assessment, "findings" | "recoveries">,
+  recoveries: Assessment["recoveries"],
   shortcut: Shortcut,
+  findings: Assessment["findings"] = [],
 ): RecoveryActionAvailability | undefined {
-  if (shortcut === "failover") return chooseFailover(assessment);
-  return assessment.recoveries.find(
-    (offer) => hasRecoveryTrait(offer, "switchover", "demotion") && offer.risk !== "R3",
-  );
+  if (shortcut === "failover") return chooseFailover({ findings, recoveries });
+  return recoveries.find((offer) => hasRecoveryTrait(offer, "switchover", "demotion") && offer.risk !== "R3");
 }
 
 /** After the refusal of a failover, names another that could run, as when the peers have not confirmed a host's loss. */
@@ -148,7 +147,7 @@ function defineShortcutCommand(name: Shortcut, examples: readonly string[]): Cli
     promptsForSecrets: true,
     run: (context, args, options) => {
       const findOffer = (assessment: Assessment): RecoveryActionAvailability =>
-        findFailoverOrSwitchover(assessment, name) ??
+        findFailoverOrSwitchover(assessment.recoveries, name, assessment.findings) ??
         failCommand(context, createMessage("cli/no-shortcut", { shortcut: name, cluster: assessment.name }));
       return recover(context, args, options, findOffer, true);
     },

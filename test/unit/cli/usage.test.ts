@@ -299,10 +299,9 @@ describe("the shortcut commands", () => {
     ["kafka", undefined, "demote-broker"],
     ["cassandra", undefined, undefined],
   ])("of %s are %s and %s", (id, ...expected) => {
-    const actions = engines.find((one) => one.id === id)!.open((engine) => engine.recoveries);
-    const recoveries = actions.map((one) => ({ ...one, objections: [], targets: [] }));
+    const offers = engines.find((one) => one.id === id)!.open((engine) => engine.recoveries) as never;
     const names = (["failover", "switchover"] as const).map(
-      (one) => findFailoverOrSwitchover({ recoveries, findings: [] }, one)?.action.split("/")[1],
+      (one) => findFailoverOrSwitchover(offers, one)?.action.split("/")[1],
     );
     expect(names).toEqual(expected);
   });

@@ -10,11 +10,11 @@ export const startCheckActions = defineStartCheckActions<ReplicationSnapshot, Re
   engine: "redis-replication",
   // Debian's unit has NoExecPaths=/, under which the check could not run and the server would never start.
   leavesSandbox: true,
-  listMembers: ({ servers }) => servers,
+  listMembers: ({ servers }) => (servers.length > 1 ? servers : []),
   describe: (snapshot, server) => {
     const master = findSoleMaster(snapshot);
     const peers = snapshot.servers.filter((peer) => peer !== server);
-    if (master === null || peers.length === 0 || server.memberState.kind !== "serving") return null;
+    if (master === null || server.memberState.kind !== "serving") return null;
     const { configFile, programDirectory } = server.memberConfig.settings;
     return {
       isLeader: server === master,

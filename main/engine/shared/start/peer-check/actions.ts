@@ -98,7 +98,8 @@ export function defineStartCheckActions<S, M extends StartCheckMember>(
       action: `${adapter.engine}/install-start-check`,
       traits: ["start-check"],
       blockers: (snapshot) => adapter.listMembers(snapshot).flatMap(listUnitBlockers).slice(0, 1),
-      targets: () => [{ target: allMembersTarget, blockers: [] }],
+      targets: (snapshot) =>
+        adapter.listMembers(snapshot).length > 1 ? [{ target: allMembersTarget, blockers: [] }] : [],
       plan: (snapshot) =>
         mergePartialRecoveryPlans(...adapter.listMembers(snapshot).map((one) => planInstall(snapshot, one)), {
           warnings: [
