@@ -125,13 +125,15 @@ function printUnfinishedRun(context: CommandContext, run: RunRecord): void {
 /** Prints a line for each change that the core reports. Also updates `names`, which maps cluster IDs to names. */
 function printChanges(context: CommandContext, names: Map<string, string>): void {
   const { core, translate } = context;
-  const levels = new Map<string, HealthLevel>();
+  const levels = new Map<string, `${HealthLevel} ${boolean}`>();
   const printLevel = ({ clusterId, name, level, worstFinding, memberCount }: ClusterSummary): void => {
-    if (levels.get(clusterId) === level) return;
-    levels.set(clusterId, level);
+    const isExpected = worstFinding?.expected !== undefined;
+    if (levels.get(clusterId) === `${level} ${isExpected}`) return;
+    levels.set(clusterId, `${level} ${isExpected}`);
     const allWell = level === "ok" ? translate(createMessage("cli/all-well", { count: memberCount })) : "";
     const why = worstFinding === null ? allWell : translate(getFindingMessage(worstFinding, isKnownMessageCode));
-    printEvent(context, "level", `[${level}] ${name}: ${why}`, {
+    const note = isExpected ? ` ${translate(getFindingMessage(worstFinding, isKnownMessageCode, "remedy"))}` : "";
+    printEvent(context, "level", `[${level}] ${name}: ${why}${note}`, {
       cluster: name,
       level,
       finding: worstFinding?.code ?? null,
