@@ -87,7 +87,7 @@ export const requestNames = [
   "platform:read",
   "platform:halt",
   "windows:list",
-  "windows:change",
+  "windows:schedule",
   "maintenance:list",
   "maintenance:begin",
   "maintenance:end",

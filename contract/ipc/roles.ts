@@ -96,7 +96,7 @@ export const requestRoles: Readonly<Record<Privilege, TeamRole | "client">> = {
   "platform:read": "view",
   "platform:halt": "operate",
   "windows:list": "view",
-  "windows:change": "operate",
+  "windows:schedule": "operate",
   "maintenance:list": "view",
   "maintenance:begin": "operate",
   "maintenance:end": "operate",

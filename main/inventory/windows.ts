@@ -10,7 +10,7 @@ import type { SharedHandlerFunctions } from "./request-helpers";
 export function createWindowHandlers(
   deps: Pick<Services, "inventory" | "clock" | "operator" | "core" | "monitor">,
   { getCluster, note }: Pick<SharedHandlerFunctions, "getCluster" | "note">,
-): Pick<IpcRequestHandlers, "windows:list" | "windows:change"> {
+): Pick<IpcRequestHandlers, "windows:list" | "windows:schedule"> {
   const { inventory, clock } = deps;
   return {
     "windows:list": () => {
@@ -24,7 +24,7 @@ export function createWindowHandlers(
       );
       return Promise.resolve(all);
     },
-    "windows:change": async ({ clusterId, node, change }) => {
+    "windows:schedule": async ({ clusterId, node, change }) => {
       const { name, nodes } = getCluster(clusterId);
       if (node !== null && !nodes.some((one) => one.node === node))
         throw new RequestError("not-found", createMessage("request/node-unknown", { node }));

@@ -96,7 +96,7 @@ export const clusterRequests = {
     z.array(maintenanceWindowSchema.extend({ cluster: z.string(), untilMs: z.number().nullable() })),
   ]),
   /** Changes the windows of a cluster, or with `node` those of one of its hosts. */
-  "windows:change": defineRequest(() => [
+  "windows:schedule": defineRequest(() => [
     clusterId.extend({ node: z.string().max(255).nullable(), change: windowChangeSchema }),
     voidSchema,
   ]),

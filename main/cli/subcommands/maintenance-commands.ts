@@ -112,7 +112,7 @@ async function changeClusters(context: CommandContext, names: readonly string[],
   const clusterIds: string[] = [];
   for (const name of names) clusterIds.push(await resolveClusterId(context, name));
   for (const clusterId of clusterIds)
-    await sendCoreRequest(context, "windows:change", { clusterId, node: null, change });
+    await sendCoreRequest(context, "windows:schedule", { clusterId, node: null, change });
 }
 
 /** The name is a host's, or else a cluster's. */
@@ -128,7 +128,7 @@ async function changeNamed(context: CommandContext, node: string, change: Window
     const open = (await listWindows(context)).filter((one) => one.node === node && one.untilMs !== null);
     clusters = clusters.filter(({ name }) => open.some(({ cluster }) => cluster === name));
   } else if (clusters.length === 0) return failCommand(context, createMessage("request/node-unknown", { node }));
-  for (const { clusterId } of clusters) await sendCoreRequest(context, "windows:change", { clusterId, node, change });
+  for (const { clusterId } of clusters) await sendCoreRequest(context, "windows:schedule", { clusterId, node, change });
 }
 
 /** A server of an earlier version lacks this request, which must not fail the maintenance of a host. */

@@ -17,7 +17,7 @@ type RequestName =
   | "cluster:set-environment"
   | "cluster:mute"
   | "windows:list"
-  | "windows:change"
+  | "windows:schedule"
   | "discovery:start"
   | "discovery:preview"
   | "discovery:keep";
