@@ -1,6 +1,7 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("mysql", {
+  "cannot-follow": ["mysql/warning.newer-version"],
   "split-brain": ["mysql/TwoPrimaries", "mysql/ClusterSplit", "mysql/WriterOutsideCluster"],
   interruption: [
     "mysql/NoPrimary",

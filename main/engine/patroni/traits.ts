@@ -1,6 +1,11 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("patroni", {
+  "cannot-follow": [
+    "patroni/successor.refuses-standbys",
+    "patroni/warning.cannot-follow",
+    "patroni/warning.limit-higher",
+  ],
   "split-brain": ["patroni/TwoPrimaries"],
   interruption: ["patroni/NoLeader", "patroni/SynchronousMissing", "patroni/CommitsWaiting"],
   "backup-effect": ["patroni/ReplayPaused", "patroni/ReplayBehind", "patroni/ReplicaLagging"],

@@ -1,6 +1,11 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("postgresql", {
+  "cannot-follow": [
+    "postgresql/successor.refuses-standbys",
+    "postgresql/warning.cannot-follow",
+    "postgresql/warning.limit-higher",
+  ],
   "split-brain": ["postgresql/TwoPrimaries"],
   interruption: ["postgresql/NoPrimary", "postgresql/SynchronousStandbyMissing", "postgresql/CommitsHang"],
   "backup-effect": ["postgresql/ReplayPaused", "postgresql/ReplayBehind", "postgresql/ReplicaLagging"],
