@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { boundDowntimeMs, boundNeedForPage, listPausesMs } from "../../../tools/drill/referee/downtime";
 import { drawRefereeRound, listEvents } from "../../../tools/drill/referee/draw";
 import { harms } from "../../../tools/drill/referee/harms";
 import { judge, noHarm, someHarm } from "../../../tools/drill/referee/judge";
@@ -57,4 +58,14 @@ it.each(Object.entries(refereeTargets))("the seeds of %s reach every event and w
   expect(new Set(rounds.map(({ event }) => event))).toEqual(new Set(listEvents(target)));
   expect(new Set(rounds.flatMap(({ weaknesses }) => weaknesses))).toEqual(new Set(Object.keys(target.weaknesses)));
   expect(new Set(rounds.map(({ weaknesses }) => weaknesses.length))).toEqual(new Set([0, 1, 2, 3]));
+});
+
+it("measures downtime between acknowledged writes, including an outage that lasts", () => {
+  const pausesMs = listPausesMs([0, 1_200, 1_400, 21_400, 22_000], 1_000, 82_000);
+  expect(pausesMs).toEqual([20_000, 60_000]);
+  expect(boundDowntimeMs(pausesMs)).toEqual({ min: 50_000, max: 110_000 });
+  expect(boundNeedForPage(pausesMs, true, false)).toEqual(someHarm);
+  expect(boundNeedForPage([20_000], true, true)).toEqual(noHarm);
+  expect(boundNeedForPage([20_000], false, true)).toEqual({ min: 0 });
+  expect(boundNeedForPage([], false, true)).toEqual(noHarm);
 });

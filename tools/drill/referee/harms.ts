@@ -13,4 +13,6 @@ export const harms = {
   workEnded: "work in flight was ended",
   notBackAfterReboot: "a server, its data or the service is not back after the reboot",
   oldLeaderWrites: "the replaced leader acknowledges writes",
+  downtimeMs: "time without a successful write",
+  personNeeded: "an outage needs a person",
 } as const;

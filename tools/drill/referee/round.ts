@@ -4,6 +4,7 @@ import { describeWrites, formatTime, readLogs } from "../evidence";
 import { addCluster, installStartCheck, listProblems } from "../operator";
 import { password } from "../targets";
 import { readUntil, startClient, type Client } from "./client";
+import { compareDowntime } from "./downtime";
 import type { RefereeRound } from "./draw";
 import { events } from "./events";
 import { isFalse, judge, noHarm, someHarm, type Observation, type Statement } from "./judge";
@@ -11,7 +12,7 @@ import { compareHealth } from "./observe";
 import type { RefereeOutcome } from "./results";
 import type { Scene } from "./scene";
 import { quotePrediction, quoteReadiness } from "./statements";
-import type { RefereeTarget, Site } from "./target";
+import { plannedEvents, type RefereeTarget, type Site } from "./target";
 
 const bootWithinMs = 240_000;
 
@@ -44,8 +45,10 @@ export async function runRefereeRound(lab: Lab, target: RefereeTarget, round: Re
     await compareHealth(scene, "before the event", isSound);
     await recordPredictions(scene);
     recorder.note(round.event);
+    const eventAtMs = performance.now();
     await events[round.event](scene);
     await compareHealth(scene, "at the end");
+    if (isServed) await compareDowntime(scene, eventAtMs, plannedEvents.includes(round.event));
     const judgements = judge(statements, observations);
     return { state: "judged", judgements, log, ...(judgements.some(isFalse) && { evidence: await collectEvidence() }) };
   } catch (error) {

@@ -15,6 +15,8 @@ export const eventNames = [
 ] as const;
 export type EventName = (typeof eventNames)[number];
 
+export const plannedEvents: readonly EventName[] = ["rehearse", "switch-over", "restart-second"];
+
 /** The hosts by the roles that they have when a round begins. */
 export interface Site {
   readonly lab: Lab;
