@@ -1,12 +1,12 @@
 import type { BackupPositionVerdict, EngineBackups } from "../api/backups";
-import { filterGtidsByServer, subtractGtids, uniteGtids } from "./gtid";
+import { filterGtidsByServer, hasReachedGtids, subtractGtids, uniteGtids } from "./gtid";
 import type { GtidState } from "./readings/server-state";
-import { findSolePrimary, listRunningServers, type MysqlSnapshot } from "./snapshot";
+import { findSolePrimary, listRunningServers, type MysqlSnapshot, type RunningServer } from "./snapshot";
 
 export const mysqlBackups: EngineBackups<MysqlSnapshot> = {
   tools: ["mariadb-backup", "xtrabackup", "dump"],
   describe: (snapshot) => {
-    const states = listRunningServers(snapshot).map(({ memberState }) => memberState.state.gtids);
+    const states = listRunningServers(snapshot).map(describeLog);
     const primary = findSolePrimary(snapshot);
     // Without the writer, a sound backup can be ahead of every server that responds.
     const isHistoryKnown =
@@ -18,12 +18,20 @@ export const mysqlBackups: EngineBackups<MysqlSnapshot> = {
   },
 };
 
+/** A MariaDB replica that does not log what it applies cannot supply any of it. */
+function describeLog({ memberState: { kind, state }, purgedGtids }: RunningServer): GtidState {
+  const { gtids, hasBinaryLog, logsReplicaUpdates } = state;
+  if (gtids.purged !== null) return gtids;
+  if (kind === "replica" && !(hasBinaryLog && logsReplicaUpdates)) return { ...gtids, purged: gtids.history };
+  return { ...gtids, purged: purgedGtids.kind === "value" ? purgedGtids.value : null };
+}
+
 function judgeGtids(states: readonly GtidState[], position: string): BackupPositionVerdict {
   const history = uniteGtids(...states.map((one) => one.history));
   const isKnownServer = (server: string): boolean => filterGtidsByServer(history, (own) => own === server) !== "";
   if (subtractGtids(position, history) !== "")
     return filterGtidsByServer(position, isKnownServer) === "" ? "foreign" : "diverged";
-  return states.every(({ purged }) => purged !== null && subtractGtids(purged, position) !== "")
+  return states.every(({ purged }) => purged !== null && !hasReachedGtids(position, purged))
     ? "log-purged"
     : "in-history";
 }

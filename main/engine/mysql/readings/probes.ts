@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseSqlRows } from "../../../probe/parse/rows";
-import { ValueUnavailableError, type Probe, type Probes, type Readings } from "../../../probe/probe";
+import { ParseError, ValueUnavailableError, type Probe, type Probes, type Readings } from "../../../probe/probe";
 import { createActivityProbe, type ProcessActivityStats } from "../../shared/process/process-activity";
 import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../../shared/process/process-liveness";
 import { createServiceManagerProbe, type ServiceManagerState } from "../../shared/control/service-manager";
@@ -31,6 +31,7 @@ import { type CatalogProbes, createCatalogProbes } from "./catalog";
 import { type LockProbes, createLockProbes } from "./locks";
 import { reuseProcess, reuseVariables } from "./change-signs";
 import { createSqlProbe, getSessions, getVariables } from "./sql-probe";
+import { normalizeGtids, type Gtids } from "../gtid";
 
 export interface BinaryLogStatus extends BinlogPosition {
   /** The filters that keep changes out of the binary log, such as `Binlog_Do_DB=shop`. */
@@ -69,6 +70,8 @@ interface OwnProbes extends RecoveryProbes, LockProbes, CatalogProbes {
   readonly status: Probe<ServerStatus>;
   readonly binaryLog: Probe<BinaryLogStatus>;
   readonly binaryLogFiles: Probe<readonly BinaryLogFile[]>;
+  /** What precedes the oldest binary log. It stands in for `gtid_purged`, which MariaDB lacks. */
+  readonly purgedGtids: Probe<Gtids>;
   readonly registeredReplicas: Probe<readonly RegisteredReplica[]>;
   readonly staleReaders: Probe<readonly StaleReader[]>;
   /** The number of transactions whose undo records have not been purged. */
@@ -146,6 +149,17 @@ export function createMysqlProbes({ settings }: MysqlMemberConfig): MysqlProbes 
       everyMs: 30_000,
       isChangedByRecoveries: true,
     },
+    purgedGtids: {
+      // Without a file's name, this reads the oldest. The list is its second event, or its third if it is encrypted.
+      ...createSqlProbe(settings, ["SHOW BINLOG EVENTS LIMIT 1, 2"], parsePurgedGtids),
+      isNeeded: (others) =>
+        canReadBinaryLog(others) &&
+        getVariables(others)?.flavor === "mariadb" &&
+        !getVariables(others)?.hasInnodbBinaryLog,
+      everyMs: 60_000,
+      cachesFailure: true,
+      isChangedByRecoveries: true,
+    },
     account: {
       ...createSqlProbe(settings, ["SELECT CURRENT_USER() AS account"], (text) =>
         parseOnlyRow("the account", text).text("account"),
@@ -173,6 +187,14 @@ export function createMysqlProbes({ settings }: MysqlMemberConfig): MysqlProbes 
  */
 function canReadBinaryLog(others: Readings<Probes>): boolean {
   return getVariables(others)?.hasBinaryLog === true && getSessions(others)?.commitWaitCount === 0;
+}
+
+/** `[{"Log_name":"binlog.000003","Pos":"256","Event_type":"Gtid_list","Info":"[0-171-10]"},…]` */
+function parsePurgedGtids(text: string): Gtids {
+  const what = "the start of the binary log";
+  const list = parseSqlRows(what, text).find((row) => row.text("Event_type") === "Gtid_list");
+  if (list === undefined) throw new ParseError(what, text);
+  return normalizeGtids(list.text("Info").slice(1, -1));
 }
 
 function parseBinaryLogStatus(text: string): BinaryLogStatus {

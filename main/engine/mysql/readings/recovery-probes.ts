@@ -12,7 +12,6 @@ import { quoteShellArgs } from "../../../ssh/quote";
 import { type HaManager, createHaManagersProbe } from "../../shared/safety/other-managers";
 import type { MemberData } from "../../api/safety";
 import { buildMountCheckScript, parseUnmountedData } from "../../shared/start/next-start/mounts";
-import { normalizeGtids, type Gtids } from "../gtid";
 import {
   buildDataDirectoryCommand,
   fileNames,
@@ -87,8 +86,6 @@ export interface RecoveryProbes {
   readonly channelOptions: Probe<readonly ChannelOptions[]>;
   /** The channels whose login is in `mysql.slave_master_info`. The others have a `master.info` file. */
   readonly tableChannels: Probe<readonly string[]>;
-  /** The transactions that precede MariaDB's oldest binary log. */
-  readonly purgedGtids: Probe<Gtids>;
   readonly managers: Probe<readonly string[]>;
   /** Whether the host's MaxScale leaves the roles alone, as the SSH account and as root can read it. */
   readonly maxscaleOnlyRoutes: Probe<boolean>;
@@ -203,13 +200,6 @@ export function createRecoveryProbes(settings: MysqlSettings): RecoveryProbes {
       (text) => parseSqlRows("the stored channels", text).map((row) => row.text("name")),
       "mysql",
     ),
-    purgedGtids: {
-      ...createSqlProbe("SHOW BINLOG EVENTS LIMIT 3", parsePurgedGtids),
-      // The statement needs the binary log's lock, which a stalled commit holds.
-      isNeeded: (others) =>
-        getFlavor(others) === "mariadb" &&
-        getValue<{ readonly commitWaitCount: number }>(others, "sessions")?.commitWaitCount === 0,
-    },
     managers: createHaManagersProbe(haManagers),
     maxscaleOnlyRoutes: createMaxscaleProbe(),
     maxscaleOnlyRoutesAsRoot: createMaxscaleProbe("root"),
@@ -316,13 +306,6 @@ function parseChannelOptions(text: string): readonly ChannelOptions[] {
       others: { ...Object.fromEntries(others), RETRY_COUNT: row.number("CONNECTION_RETRY_COUNT") },
     };
   });
-}
-
-/** Parses rows such as `{"Event_type":"Gtid_list","Info":"[0-1-57]"}`. */
-function parsePurgedGtids(text: string): Gtids {
-  const row = parseSqlRows("the oldest binary log", text).find((one) => one.text("Event_type") === "Gtid_list");
-  if (row === undefined) throw new ValueUnavailableError(createMessage("mysql/no-binary-log"));
-  return normalizeGtids(row.text("Info").replaceAll(/[[\]]/g, ""));
 }
 
 /** Parses rows such as `{"grantee":"'repl'@'10.0.%'","privilege":"REPLICATION SLAVE"}`. */

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { attachBackups } from "../../../../main/engine/api/known-backups";
 import { parseStoredFiles } from "../../../../main/engine/mysql/binary-logs/stored-files";
 import { open, read, running, stopped } from "./model-cluster";
+import { mysqlBackups } from "../../../../main/engine/mysql/backups";
 
 const hourMs = 3_600_000;
 const primary = (readings = {}, binaryLogExpiryMs = hourMs) =>
@@ -110,4 +111,13 @@ describe("purging binary logs", () => {
     const sessions = read({ binlogReaderHosts: ["10.0.0.2", "10.0.0.77"] });
     expect(planPurge([primary({ sessions }), behind], { freeKib: 0 }).refusal).toBe("mysql/purge.full-with-readers");
   });
+});
+
+it.each([
+  ["0-1-40", "in-history"],
+  ["0-1-41", "log-purged"],
+])("judges a MariaDB backup at 0-1-40 by the longest log, which begins after %s", (start, verdict) => {
+  const longest = running(2, "0-1-90", { source: 1, readings: { purgedGtids: read(start) } });
+  const { snapshot } = open([primary({ purgedGtids: read("0-1-80") }), longest]);
+  expect(mysqlBackups.describe(snapshot).judgePosition("0-1-40")).toBe(verdict);
 });
