@@ -175,8 +175,9 @@ export function isNeedless(response: PlanResponse): boolean {
  */
 export function findUnapprovedChange(approved: Plan, fresh: Plan): Message | null {
   if (approved.fingerprint === fresh.fingerprint) return null;
+  // An age, such as that of a running backup, grows without changing the effect.
   const summarizeEffect = ({ kind, message, lostBytes }: NonNullable<Plan["effects"]>[number]): string =>
-    JSON.stringify([kind, message, lostBytes]);
+    JSON.stringify([kind, message.code, { ...message.facts, ageMs: null }, lostBytes]);
   const shown = new Set(approved.effects?.map(summarizeEffect));
   const effect = fresh.effects?.find((one) => !shown.has(summarizeEffect(one)));
   if (effect !== undefined) return effect.message;
