@@ -1,6 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { quoteMysqlString } from "../../../probe/parse/mysql-quote";
+import { loadScript } from "../../../ssh/script";
 import type { HostPrerequisite, SecretLookupQuery, Step } from "../../api/recovery";
+import { warnFromHost } from "../../api/start-checks";
+import { addPrerequisites } from "../../shared/control/prerequisites";
 import { buildMysqlLogin } from "../settings";
 import {
   isRunning,
@@ -154,13 +157,7 @@ export function listClientArguments(
   return [...address, `--ssl-mode=${mode}`, ...files, ...pass("TLS_VERSION")];
 }
 
-/**
- * Exits with 0 if the login fails. Error 2013 proves nothing, because a slow reverse DNS lookup delays the server's
- * greeting. The environment of a process is visible only to its own account and to root.
- */
-const loginTestScript = `IFS= read -r MYSQL_PWD; export MYSQL_PWD; client=$(pick mariadb mysql) || exit 1
-said=$("$client" --no-defaults --connect-timeout=10 "$@" --execute='DO 0' 2>&1) && exit 1
-case $said in *ERROR\\ 2013*) exit 1;; *ERROR\\ [0-9]*) printf '%s\\n' "$said";; *) exit 1;; esac`;
+const loginTestScript = loadScript(new URL("./login-test.sh", import.meta.url));
 
 /** Tests that `server` can connect to the primary with this login. It needs the client program. */
 export function listLoginPrerequisites(
@@ -183,4 +180,27 @@ export function listLoginPrerequisites(
       withoutSecret: createMessage("mysql/login-not-read", { user, holder }),
     },
   ];
+}
+
+/**
+ * If the step connects one of the replicas to `target`, adds a test of its login there. A
+ * failover only warns, because writes matter more than one replica.
+ */
+export function addLoginTest(
+  step: Step,
+  moved: readonly RunningServer[],
+  target: RunningServer,
+  ifRejected: "refuse" | "warn",
+): Step {
+  const replica = moved.find(({ member }) => member === step.title.facts["member"]);
+  const login = replica === undefined ? null : findOwnLogin(replica);
+  if (replica === undefined || login === null) return step;
+  // Without access to its files, Evenkeel cannot read the password that the replica goes on using.
+  if (login.secret.call.kind === "run" && replica.dataFiles.kind !== "value") return step;
+  const tests = listLoginPrerequisites(replica, target, login);
+  return addPrerequisites(step, ifRejected === "refuse" ? tests : tests.map(onlyWarn));
+}
+
+function onlyWarn(test: HostPrerequisite): HostPrerequisite {
+  return test.kind === "logs-in" ? { ...test, blocker: warnFromHost(test.blocker, "replication-stops now") } : test;
 }
