@@ -32,8 +32,8 @@ export interface PollResultForAlerting {
  * second poll has already confirmed them. The other delays let an election or a reconnect finish first.
  */
 const confirmAfterMs = { critical: 0, degraded: 15_000, unknown: 30_000, watch: 60_000 } as const;
-/** A member that is unreadable for longer than a reboot takes is as much of a problem as one that has stopped. */
-const lostMemberAfterMs = 2 * 60_000;
+/** A member that is unreadable for longer than a quick reboot takes is as much of a problem as one that has stopped. */
+const lostMemberAfterMs = 90_000;
 const clearPollsToResolve = 2;
 /** An episode of a flapping finding gets an alert of its own once it has lasted this long. */
 const lastingEpisodeMs = 60_000;
@@ -187,14 +187,19 @@ function listConfirmedAlerts({ cluster, assessment, translator, flapping }: Poll
 /** Selects one finding for each host whose servers have been unreadable for long. A suspected outage has its own alert. */
 function listLostMemberFindings(roots: readonly Finding[], assessment: Assessment): readonly Finding[] {
   if (roots.some(({ mayBeCritical }) => mayBeCritical)) return [];
-  const lasting = roots.filter(
-    (one) => one.level === "unknown" && assessment.takenAt - one.firstSeenAt >= lostMemberAfterMs,
-  );
   const unread = assessment.members.filter(({ role }) => role.state === "missing").map(({ node }) => node);
   const hosts = new Set([...unread, ...listUnreachableHosts(assessment)]);
-  return [...hosts].flatMap(
-    (host) => lasting.find(({ subject }) => findSubjectHost(subject, assessment) === host) ?? [],
-  );
+  return [...hosts].flatMap((host) => {
+    // During a new attempt to connect, the host has no finding, and that of its server would become a second alert.
+    if (assessment.nodes.some(({ node, reachability }) => node === host && reachability.state === "connecting"))
+      return [];
+    // A server times out before its host counts as unreachable, so the oldest finding tells for how long it has been lost.
+    const own = assessment.findings.filter(
+      ({ level, subject }) => level === "unknown" && findSubjectHost(subject, assessment) === host,
+    );
+    const isLost = own.some(({ firstSeenAt }) => assessment.takenAt - firstSeenAt >= lostMemberAfterMs);
+    return isLost ? (roots.find((one) => own.includes(one)) ?? []) : [];
+  });
 }
 
 function isAbout(alert: Alert, { code, subject }: Finding): boolean {
