@@ -12,6 +12,7 @@ import { redactAll } from "../../contract/logic/redact";
 import { listSavedCommands } from "../../contract/logic/custom-commands";
 import { restrictRun } from "../../contract/logic/restrict-runs";
 import { getCurrentClusterStatus } from "../../contract/logic/verdicts";
+import { addDiagnoses } from "../../contract/logic/diagnoses";
 
 export interface ReportInput extends Pick<Report, "trends" | "lastBackup" | "readiness"> {
   readonly cluster: Cluster;
@@ -44,7 +45,7 @@ export function buildReport(input: ReportInput): Report {
     appVersion: input.appVersion,
     language: input.language,
     cluster: input.cluster,
-    assessment: redactAll(input.assessment),
+    assessment: redactAll(addStoredDiagnoses(input.assessment, input.past)),
     levelNow: downgradeStaleHealthLevel(input.assessment, input.generatedAt),
     status: getCurrentClusterStatus(input.assessment, input.generatedAt),
     isStale: isStale(input.assessment, input.generatedAt),
@@ -70,6 +71,13 @@ export function buildReport(input: ReportInput): Report {
       notObserved: unreachableHosts,
     },
   };
+}
+
+/** A command that polls once investigates nothing, but the running app or `watch` has stored what it found. */
+function addStoredDiagnoses(assessment: Assessment, { episodes }: EventHistory): Assessment {
+  const lasting = episodes.flatMap(({ told, end }) => (end === "lasts" && told.kind === "finding" ? told.finding : []));
+  const investigated = [...lasting, ...assessment.findings].filter(({ diagnosis }) => diagnosis !== undefined);
+  return { ...assessment, findings: addDiagnoses(assessment.findings, investigated) };
 }
 
 /**

@@ -12,6 +12,7 @@ import {
   type Language,
   type Message,
 } from "../../contract/i18n/message";
+import { getDiagnosis, listRepairs } from "../../contract/logic/diagnoses";
 
 export interface ReportFormatter {
   readonly language: Language;
@@ -20,7 +21,7 @@ export interface ReportFormatter {
   readonly translate: (code: MessageCode, params?: Readonly<Record<string, MessageParam>>) => string;
   readonly finding: (finding: Finding) => string;
   /** Returns the advice on how to fix a detected problem, or an empty string if there is none. */
-  readonly remedy: (finding: Finding) => string;
+  readonly remedy: (finding: Finding, all: readonly Finding[]) => string;
   readonly act: (run: Pick<RunRecord, "action" | "target">) => string;
   readonly at: (atMs: number) => string;
   readonly length: (lengthMs: number) => string;
@@ -49,10 +50,7 @@ export function createReportFormatter(
     translateMessage,
     translate: (code, params) => translateMessage(createMessage(code, params)),
     finding: (finding) => translateMessage(getFindingMessage(finding, hasText)),
-    remedy: (finding) => {
-      const one = getFindingMessage(finding, hasText, "remedy");
-      return hasText(one.code) ? translateMessage(one) : "";
-    },
+    remedy: (finding, all) => listRepairs(finding, getDiagnosis(finding, all), hasText).map(translateMessage).join(" "),
     act: ({ action, target }) =>
       hasText(`${action}.on`)
         ? translateMessage({ code: `${action}.on`, facts: { target } })

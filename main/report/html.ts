@@ -15,6 +15,7 @@ import type { RunRecord } from "../../contract/model/recovery";
 import type { Report } from "../../contract/model/history/report";
 import { createMessage, type Catalogue } from "../../contract/i18n/message";
 import { hasTrait } from "../../contract/logic/traits";
+import { getDiagnosis } from "../../contract/logic/diagnoses";
 import { buildClusterPage } from "./first-page/cluster-page";
 import { renderFirstPage } from "./first-page/html";
 import { drawIcon } from "./first-page/icons";
@@ -205,8 +206,23 @@ function renderFinding(page: ReportHtmlContext, one: Finding): string {
       ? ""
       : `<p class="small">${page.buildMessage("report/explained")}</p><ul>${explained.join("")}</ul>`;
   return `<article class="${one.level}"><h3>${healthLevelSymbols[one.level]} ${page.finding(one)}</h3>${reason}${cause === "" ? "" : `<p>${cause}</p>`}
-<p>${page.finding(one, "meaning")} ${page.finding(one, "remedy")}</p>
+${renderAdvice(page, one)}
 ${folded}<p class="small">${escapeHtml(one.code)} · ${page.translateMessage(createMessage("report/since", { since }))}</p></article>`;
+}
+
+/** Gives the proved causes with their repairs, as Health does, or else the finding's general remedy. */
+function renderAdvice(page: ReportHtmlContext, finding: Finding): string {
+  const causes = getDiagnosis(finding, page.report.assessment.findings)?.causes ?? [];
+  const repairs = causes.flatMap(({ repair }) => repair ?? []).map(page.translateMessage);
+  const sentences = [
+    page.finding(finding, "meaning"),
+    ...causes.map(({ message }) => page.translateMessage(message)),
+    ...(repairs.length > 0 ? new Set(repairs) : [page.finding(finding, "remedy")]),
+  ];
+  const commands = causes
+    .flatMap((one) => one.commands)
+    .map(({ node, text }) => page.translateMessage(createMessage("investigate/on-host", { node, command: text })));
+  return [sentences.join(" "), ...commands].map((text) => `<p>${text}</p>`).join("");
 }
 
 function renderLimits(page: ReportHtmlContext): string {

@@ -110,7 +110,7 @@ function advise({ act, remedy, translate }: ReportFormatter, { assessment }: Rep
   );
   if (acts.length > 0) return acts.reduce((first, second) => translate("report/risk.either", { first, second }));
   // The whole advice is among the findings, on a later page.
-  const [first = ""] = remedy(finding).split(/(?<=\.) (?=[A-Z])|(?<=。)/);
+  const [first = ""] = remedy(finding, assessment.findings).split(/(?<=\.) (?=[A-Z])|(?<=。)/);
   return removeFullStop(first);
 }
 
