@@ -20,9 +20,9 @@ export function setAsideExpected(assessment: Assessment): Assessment {
   };
 }
 
-/** Returns the work that explains every critical finding. A run is left out, because its outcome decides afterwards. */
+/** Returns the work that explains every critical finding. */
 export function findPlannedWork(findings: readonly Finding[]): Message | undefined {
   const outages = findings.filter(mayBeOutage);
-  const isPlanned = outages.every(({ expected }) => expected !== undefined && expected.during !== "run");
+  const isPlanned = outages.every(({ expected }) => expected !== undefined);
   return isPlanned ? outages[0]?.expected?.work : undefined;
 }

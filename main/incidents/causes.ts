@@ -20,8 +20,11 @@ const maxCauses = 6;
 /** Lists the servers and hosts that had failed when an outage was detected. Those that failed last come first. */
 export function listFailures({ history, outage }: IncidentPart): readonly Finding[] {
   const start = { fromMs: outage.firstSignMs, untilMs: outage.fromMs + noticeDelayMs };
+  // A lost host can be noticed after a short outage has ended, but the first poll shows a stopped process.
+  const isLaterStop = ({ finding, fromMs }: { finding: Finding; fromMs: number }): boolean =>
+    finding.kind === "stopped" && outage.severity !== "takeover" && outage.end === "over" && fromMs >= outage.untilMs;
   return listFindingSpans({ episodes: history.episodes.filter((one) => intervalsOverlap(one, start)) })
-    .filter((span) => isServerFailure(span.finding) && !isRunSideEffect(span, outage.runs))
+    .filter((span) => isServerFailure(span.finding) && !isRunSideEffect(span, outage.runs) && !isLaterStop(span))
     .map(({ finding, fromMs }) => ({ ...finding, firstSeenAt: fromMs }))
     .toSorted((one, other) => Number(isOldFailure(outage, one)) - Number(isOldFailure(outage, other)));
 }

@@ -7,6 +7,7 @@ import { getFindingKind, hasRoleTrait } from "../../contract/logic/traits";
 import { formatNameList } from "../../contract/logic/verdicts";
 import type { Finding } from "../../contract/model/health";
 import type { RoleTrait } from "../../contract/model/traits";
+import { getIncidentLengthMs } from "../../contract/model/history/period";
 import { isOldFailure, listFailures } from "./causes";
 import type { IncidentContext, IncidentPart } from "./group";
 import { listIncidentLosses } from "./losses";
@@ -45,16 +46,19 @@ function describeFailure({ record, has }: IncidentContext, part: IncidentPart): 
 }
 
 function describeService(part: IncidentPart): Message {
-  const { severity, takeovers, fromMs, untilMs, criticalMs, end } = part.outage;
+  const { severity, takeovers, criticalMs, end } = part.outage;
   if (severity === "takeover")
     return createMessage("incident/service.takeover", { names: formatNameList(takeovers.map(({ member }) => member)) });
   const form = end === "over" ? "over" : "open";
-  if (severity === "probable")
-    return createMessage(`incident/service.unconfirmed.${form}`, { ms: toWholeSeconds(untilMs - fromMs) });
+  const lengthMs = getIncidentLengthMs(part.outage);
+  const ms = toWholeSeconds(lengthMs);
+  if (severity === "probable") return createMessage(`incident/service.unconfirmed.${form}`, { ms });
   const leaderlessMs = measureLeaderlessMs(part);
-  return leaderlessMs === null
-    ? createMessage(`incident/service.critical.${form}`, { ms: toWholeSeconds(criticalMs) })
-    : createMessage(`incident/service.no-writes.${form}`, { ms: toWholeSeconds(leaderlessMs) });
+  if (leaderlessMs !== null && leaderlessMs >= lengthMs)
+    return createMessage(`incident/service.no-writes.${form}`, { ms });
+  return createMessage(lengthMs === criticalMs ? `incident/service.critical.${form}` : `service/refused.${form}`, {
+    ms,
+  });
 }
 
 function toWholeSeconds(ms: number): number {

@@ -2,6 +2,7 @@ import { type Message, createMessage } from "../../contract/i18n/message";
 import { nameOutage } from "../../contract/logic/statements/incident";
 import type { IncidentDetails, IncidentSummary } from "../../contract/model/history/incident";
 import type { RunRecord } from "../../contract/model/recovery";
+import { getIncidentLengthMs } from "../../contract/model/history/period";
 import type { IncidentContext } from "./group";
 import { listSummaryClauses } from "./sentence";
 
@@ -30,6 +31,7 @@ export function summarizeIncident(context: IncidentContext): IncidentSummary {
     detectedMs: fromMs,
     actedMs: Number.isFinite(actedMs) ? actedMs : null,
     untilMs,
+    lengthMs: getIncidentLengthMs(parts[0].outage),
     runIds: runs.map(({ runId }) => runId),
   };
 }

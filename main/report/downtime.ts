@@ -1,6 +1,11 @@
 import type { Interruption } from "../../contract/model/leader-change";
 import { type TimeInterval, intervalsOverlap } from "../../contract/model/history/event-history";
-import { type Incident, type PeriodSummary, sumOverlapMs } from "../../contract/model/history/period";
+import {
+  type Incident,
+  type PeriodSummary,
+  sumOverlapMs,
+  wasRecoveryRunningAt,
+} from "../../contract/model/history/period";
 import type { RunRecord } from "../../contract/model/recovery";
 import { isDowntime } from "../../contract/logic/service-history";
 
@@ -20,7 +25,7 @@ function getMeasuredMs(interruption: Interruption | undefined): number | null {
 
 /** Returns the planned outages that the polls saw during these runs. */
 export function listPolledPauses({ planned = [] }: PeriodSummary, runs: readonly RunRecord[]): readonly Incident[] {
-  return planned.filter((outage) => outage.runs.some((one) => runs.some(({ runId }) => runId === one.runId)));
+  return planned.filter((outage) => runs.some((run) => wasRecoveryRunningAt(run, outage.fromMs)));
 }
 
 /** A rehearsal measures its interruptions more exactly than the polls, which may miss them, so its figures replace theirs. */

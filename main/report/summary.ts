@@ -3,7 +3,13 @@ import { formatShare, getCurrentStateCode } from "./first-page/cluster-page";
 import { getRunStateKey, listRunNotes } from "../../contract/logic/run-caveat";
 import { getMostSevereLevel } from "../../contract/logic/level";
 import { joinClauses, nameOutage } from "../../contract/logic/statements/incident";
-import { type Incident, type PeriodSummary, getStoppedMs, sumOverlapMs } from "../../contract/model/history/period";
+import {
+  getIncidentLengthMs,
+  type Incident,
+  type PeriodSummary,
+  getStoppedMs,
+  sumOverlapMs,
+} from "../../contract/model/history/period";
 import type { Report } from "../../contract/model/history/report";
 import type { Catalogue } from "../../contract/i18n/message";
 import { evaluateBalance, evaluateConsistency, type HealthLevelWithHeadline } from "../../contract/logic/verdicts";
@@ -237,15 +243,15 @@ function listOperations(
 }
 
 /**
- * Returns an outage's start time and duration. Normally the duration counts only the time when the cluster's health was
- * critical. For an outage that began before the report period, it is the whole time from start to end.
+ * Returns an outage's start time and duration. For an outage that began before the report period, the duration is
+ * the whole time from start to end.
  */
 function measureOutage(
   formatter: ReportFormatter,
   period: PeriodSummary,
   outage: Incident,
 ): Pick<ReportEventRow, "fromMs" | "since" | "lengthMs" | "length"> {
-  const lengthMs = outage.fromMs < period.fromMs ? outage.untilMs - outage.fromMs : outage.criticalMs;
+  const lengthMs = outage.fromMs < period.fromMs ? outage.untilMs - outage.fromMs : getIncidentLengthMs(outage);
   const length =
     lengthMs === 0 && outage.end === "over"
       ? formatter.translate("report/length.between-polls")

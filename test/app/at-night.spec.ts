@@ -58,7 +58,7 @@ test("the page shows that the outage is over and how long it lasted, and exports
   const { app, page, directory } = world();
   const receipt = page.getByRole("region", { name: "done and verified" });
   await expect(receipt).toContainText("keel-2 is the only primary");
-  await expect(receipt).toContainText(/The cluster was critical for about \d+/);
+  await expect(receipt).toContainText(/Clients were refused for about \d+/);
   await saveScreenshot(page, "32-over");
   const path = join(directory, "night.html");
   await app.evaluate(({ dialog }, chosen) => {

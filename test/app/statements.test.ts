@@ -160,7 +160,9 @@ function checkTense({ pages }: RenderedCase): void {
   if (!/Critical now|Probably down now/.test(firstPage)) return;
   expect
     .soft(firstPage)
-    .not.toMatch(/was critical|would cause an outage|without an outage|No outages|Resolved|None was found/);
+    .not.toMatch(
+      /was critical|Clients were refused|would cause an outage|without an outage|No outages|Resolved|None was found/,
+    );
   expect.soft(toText(pages.incident)).toContain("Ongoing.");
   expect.soft(toText(pages.incident)).not.toMatch(/Nothing (?:was lost|is left)/);
   const [, offers = ""] = /class="below card acts"(.*?)<\/section>/s.exec(pages.overview) ?? [];

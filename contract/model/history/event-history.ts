@@ -14,7 +14,7 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
     level: healthLevelSchema,
     /** Absent in the history of earlier versions. */
     service: serviceSchema.optional(),
-    /** The work that explained every critical finding, other than a run. */
+    /** The work that explained every critical finding. */
     plannedWork: messageSchema.optional(),
     previousPollMs,
   }),

@@ -29,6 +29,8 @@ export const incidentSummarySchema = z.object({
   actedMs: z.number().nullable(),
   /** The end of the incident or, if it has none, the last poll that showed it. */
   untilMs: z.number(),
+  /** From `getIncidentLengthMs`, for the first cluster. Absent in the replies of earlier versions. */
+  lengthMs: z.number().optional(),
   runIds: z.array(z.string()),
 });
 export type IncidentSummary = z.infer<typeof incidentSummarySchema>;

@@ -5,6 +5,7 @@ import {
   isProbablyDown,
   isServerFailure,
   listConsequentFindingsChronologically,
+  listDownMembers,
   listRootCauseFindings,
 } from "../../logic/findings";
 import { isPlatformChanging } from "../../logic/platform";
@@ -44,9 +45,9 @@ export const incidentSchema = timeIntervalSchema.extend({
   end: endSchema,
   /** The time spent at the critical level, excluding brief improvements during the incident. */
   criticalMs: z.number(),
-  /** The time in which all or some clients were refused. Set in reports. */
+  /** The time in which all or some clients were refused. */
   downMs: z.number().optional(),
-  /** The maintenance or handover that explained it from start to end. */
+  /** The run, maintenance or handover that explained it from start to end. */
   plannedWork: messageSchema.optional(),
   /** The finding that caused the incident; null if no critical root cause was recorded. */
   cause: findingSchema.nullable(),
@@ -163,7 +164,14 @@ export function listIncidents(
   const takeovers = listQuickTakeovers(leads, findingSpans, runs).filter(
     (one) => ![...critical, ...alsoDown].some((other) => intervalsOverlap(one, other, incidentGraceMs)),
   );
-  return uniteIntervals([...critical, ...alsoDown, ...takeovers], incidentMergeGapMs).map((interval) => {
+  const downtimes = listServiceIntervals({ episodes }).filter(isDowntime);
+  const build = (interval: EndedInterval, nextFromMs = Infinity): Incident => {
+    const isOwn = (atMs: number): boolean => isWithinIncident(interval, atMs) && atMs < nextFromMs;
+    // A switchover soon afterwards replaces no failed leader, and must not be charged with this incident's loss.
+    const isLaterSwitchover = (atMs: number): boolean =>
+      runs.some(
+        (run) => run.approvedAt > interval.untilMs && run.approvedAt <= atMs && hasRecoveryTrait(run, "switchover"),
+      );
     const findings = findingSpans.filter((one) => intervalsOverlap(one, interval)).map(({ finding }) => finding);
     const failures = failureEpisodes
       .filter(({ fromMs }) => Math.abs(fromMs - interval.fromMs) <= hostDelayMs)
@@ -183,6 +191,7 @@ export function listIncidents(
       ...interval,
       ...(plannedWork && { plannedWork }),
       criticalMs: sumOverlapMs(critical, interval),
+      downMs: sumOverlapMs(downtimes, interval),
       cause,
       ...(confirmedBy !== undefined && { confirmedBy }),
       lostHosts: [...new Set(failures.flatMap(({ subject }) => (subject.kind === "node" ? [subject.node] : [])))],
@@ -190,12 +199,39 @@ export function listIncidents(
         cause === null
           ? []
           : listConsequentFindingsChronologically(cause, findings).filter(({ level }) => level !== "unknown"),
-      takeovers: leads.filter(({ fromMs }) => isWithinIncident(interval, fromMs)).map(({ kind: _kind, ...one }) => one),
-      runs: runs.filter(
-        (run) => isWithinIncident(interval, run.approvedAt) || wasRecoveryRunningAt(run, interval.fromMs),
-      ),
+      takeovers: leads
+        .filter(({ fromMs }) => isOwn(fromMs) && !isLaterSwitchover(fromMs))
+        .map(({ kind: _kind, ...one }) => one),
+      runs: runs.filter((run) => isOwn(run.approvedAt) || wasRecoveryRunningAt(run, interval.fromMs)),
     };
-  });
+  };
+
+  const intervals: EndedInterval[] = [];
+  for (const next of uniteIntervals([...critical, ...alsoDown, ...takeovers])) {
+    const last = intervals.at(-1);
+    const isClose = last !== undefined && next.fromMs - last.untilMs <= incidentMergeGapMs;
+    if (isClose && isContinuedBy(build(last, next.fromMs), build(next), history))
+      intervals.splice(-1, 1, { ...next, fromMs: last.fromMs });
+    else intervals.push(next);
+  }
+  return intervals.map((interval, at) => build(interval, intervals[at + 1]?.fromMs));
+}
+
+/** Planned work separates two outages that are close in time, and so does a new cause after the cluster was sound again. */
+function isContinuedBy(earlier: Incident, later: Incident, history: Pick<EventHistory, "episodes">): boolean {
+  if (isPlannedOutage(history, earlier) || isPlannedOutage(history, later)) return false;
+  const wasSoundBetween = listServiceIntervals(history).some(
+    ({ level, fromMs }) => (level === "ok" || level === "watch") && fromMs >= earlier.untilMs && fromMs < later.fromMs,
+  );
+  const identifyCause = ({ cause, consequences }: Incident): string =>
+    JSON.stringify([cause?.code, listDownMembers(consequences).toSorted()]);
+  return !wasSoundBetween || identifyCause(earlier) === identifyCause(later);
+}
+
+/** The one length that lists, receipts and reports give: the downtime, or else the time that it was critical or suspected. */
+export function getIncidentLengthMs({ downMs = 0, criticalMs, fromMs, untilMs }: Incident): number {
+  if (downMs > 0) return downMs;
+  return criticalMs > 0 ? criticalMs : untilMs - fromMs;
 }
 
 /** An outage that outlasted its allowance, or that another fault joined, was not planned. */
@@ -358,7 +394,7 @@ export function findPlannedOperationCausingOutage(
   });
 }
 
-/** The two interruptions of a rehearsal are close enough to count as one. An outage that outlasts it is an incident. */
+/** An outage that outlasts a rehearsal is an incident. */
 function isPartOfRehearsal(outage: Incident, { rehearsal, approvedAt }: RunRecord): boolean {
   const last = outage.runs.findLast((one) => one.rehearsal?.rehearsalId === rehearsal?.rehearsalId);
   if (last === undefined || approvedAt > outage.fromMs) return false;

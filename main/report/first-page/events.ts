@@ -8,7 +8,12 @@ import { isWayBack } from "../../../contract/logic/suggested-actions";
 import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { intervalsOverlap } from "../../../contract/model/history/event-history";
-import { type Incident, type PeriodSummary, sumOverlapMs } from "../../../contract/model/history/period";
+import {
+  type Incident,
+  type PeriodSummary,
+  sumOverlapMs,
+  wasRecoveryRunningAt,
+} from "../../../contract/model/history/period";
 import type { Report } from "../../../contract/model/history/report";
 import type { LeaderChange } from "../../../contract/model/leader-change";
 import type { RunRecord } from "../../../contract/model/recovery";
@@ -180,7 +185,7 @@ function listRunEvents(formatter: ReportFormatter, period: PeriodSummary): reado
 function listPlannedWorkEvents(formatter: ReportFormatter, period: PeriodSummary): readonly ClusterEvent[] {
   const { translate, translateMessage, sentence } = formatter;
   return (period.planned ?? []).flatMap(({ plannedWork, runs, fromMs, downMs = 0 }): readonly ClusterEvent[] => {
-    if (plannedWork === undefined || runs.length > 0) return [];
+    if (plannedWork === undefined || runs.some((run) => wasRecoveryRunningAt(run, fromMs))) return [];
     const what = sentence(translate("report/planned-row", { act: translateMessage(plannedWork) }));
     const downtime = describePolledPause(formatter, period, fromMs, downMs);
     return [{ kind: "planned", fromMs, lengthMs: downMs, what, outcome: "", downtime, loss: null }];

@@ -20,6 +20,7 @@ import type { EventHistory, TimeInterval } from "../../../contract/model/history
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { findSuccessCaveat, getRunStateKey, hasLostData, listRunNotes } from "../../../contract/logic/run-caveat";
 import { buildEventTimeline } from "../../../contract/logic/timeline";
+import { getIncidentLengthMs } from "../../../contract/model/history/period";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useEventText } from "../../i18n/event-text";
 import { useTranslator } from "../../i18n/translator";
@@ -173,8 +174,10 @@ function useRunTimeline(
   const history = useEventHistory(clusterId, isRecent ? hourMs : dayMs);
   const outage = history === null ? null : findOutageForRun(history, run);
   const cause = useOutageCause(history, outage);
-  const length = outage === null ? null : formatValueWithUnit(Math.max(1_000, outage.criticalMs), "duration", language);
-  const unplanned = outage?.end === "over" ? "ui/critical-for" : "ui/critical-at-least";
+  const length =
+    outage === null ? null : formatValueWithUnit(Math.max(1_000, getIncidentLengthMs(outage)), "duration", language);
+  const measure = outage?.downMs ? "refused" : "critical";
+  const unplanned = outage?.end === "over" ? `ui/${measure}-for` : `ui/${measure}-at-least`;
   const lines: readonly (TimelineEntry | null)[] = [
     outage === null || outage.isPlanned
       ? null

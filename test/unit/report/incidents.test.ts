@@ -109,6 +109,36 @@ describe("an incident", () => {
     ).toContain("2026-04-11 23:30:05 UTC-2:30");
   });
 
+  it("does not take in a planned run just before it", () => {
+    const switchover = { ...buildRun("switchover", "pg-2", 3, 12), traits: ["switchover", "pauses-writes"] };
+    const past = replay({ 0: healthy, 5: killed, 10: healthy, 26: killed, 68: healthy }, {}, [switchover]);
+    expect(describeAll([past])).toMatchObject([{ detectedMs: at(26), lengthMs: 42_000, runIds: [] }]);
+  });
+
+  it("continues if its cause returns within a minute, but not with a new cause", () => {
+    const count = (second) =>
+      describeAll([replay({ 0: healthy, 5: killed, 10: healthy, 20: second, 30: healthy })]).length;
+    expect([count(killed), count("postgresql/two-primaries")]).toEqual([1, 2]);
+  });
+
+  it("is not blamed on a server that stopped after its end", () => {
+    const past = replay({ 0: healthy, 5: "postgresql/two-primaries", 11: healthy, 13: "postgresql/standby-stopped" });
+    expect(JSON.stringify(describeAll([past])[0].summary)).not.toContain("incident/what.stopped");
+  });
+
+  it("has one length in its sentence, the list and the report", () => {
+    const past = replay({
+      0: healthy,
+      5: killed,
+      24: "postgresql/old-primary-stopped",
+      39: "postgresql/two-primaries",
+      47: healthy,
+    });
+    const [{ summary, lengthMs }] = describeAll([past]);
+    const { downMs } = measureAvailability(summarizePeriod(past.history, []), 99);
+    expect([summary[1].facts.ms, lengthMs, downMs]).toEqual([19_000, 19_000, 19_000]);
+  });
+
   it("raises no doubt about the writes of a leader that stores no data", () => {
     const before = buildCaseAssessment("yarn/healthy", startMs - 1);
     const [one, other] = before.members.filter(({ member }) => member.endsWith(":resourcemanager"));
