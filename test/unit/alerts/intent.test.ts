@@ -79,7 +79,9 @@ describe("the outage of a run", () => {
 
   it("explains neither two primaries nor a lost host", () => {
     expect(listSent(see("postgresql/two-primaries", 5), { runs: [switchover] })).toContain("TwoPrimaries");
-    expect(listSent(see("postgresql/primary-host-gone", 35), { runs: [switchover] })).toContain("NoPrimary");
+    const lost = see("postgresql/primary-host-gone", 35);
+    const leaders = lost.members.filter(({ role }) => role.state === "missing").map(({ member }) => member);
+    expect(listSent(lost, { runs: [switchover], leaders })).toContain("NoPrimary");
   });
 });
 
