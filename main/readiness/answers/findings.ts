@@ -55,13 +55,20 @@ function heedGroup(facts: ReadinessFacts, verdicts: Verdicts, group: FindingGrou
   const main = harms.find((one) => findContradictedQuestion(one) !== null) ?? harms[0];
   if (main === undefined) return verdicts;
   const risk = buildRisk(facts, group, main);
-  const home = findContradictedQuestion(main) ?? "host-loss";
-  const heeded = { ...verdicts, [home]: { ...verdicts[home], risks: [...(verdicts[home].risks ?? []), risk] } };
+  const home = isQuotedByPredictor(verdicts, group) ? null : (findContradictedQuestion(main) ?? "host-loss");
+  const heeded = { ...verdicts };
+  if (home !== null) heeded[home] = { ...verdicts[home], risks: [...(verdicts[home].risks ?? []), risk] };
   for (const one of harms) {
     const question = findContradictedQuestion(one);
     if (question !== null) heeded[question] = contradict(heeded[question], one, question === home ? [] : risk.reasons);
   }
   return heeded;
+}
+
+/** The shortfalls of successors are the predictor's reasons if they leave none that could take over. */
+function isQuotedByPredictor(verdicts: Verdicts, group: FindingGroup): boolean {
+  const reasons = verdicts["host-loss"].risks?.flatMap((risk) => risk.reasons ?? []) ?? [];
+  return group.every(({ facts }) => reasons.some(({ code }) => code === facts["shortfall"]));
 }
 
 /** The predictor's "no" already names the servers that are down or missing, and a symptom is named by its cause. */
