@@ -1,3 +1,4 @@
+import { decideIfHostCanStop } from "../../../contract/logic/host-stop";
 import { openLabConsole, type LabConsole } from "../../lab/console";
 import type { Lab } from "../../lab/start-lab";
 import { describeWrites, formatTime, readLogs } from "../evidence";
@@ -11,7 +12,7 @@ import { isFalse, judge, noHarm, someHarm, type Observation, type Statement } fr
 import { compareHealth } from "./observe";
 import type { RefereeOutcome } from "./results";
 import type { Scene } from "./scene";
-import { quotePrediction, quoteReadiness } from "./statements";
+import { quoteMayStop, quotePrediction, quoteReadiness } from "./statements";
 import { plannedEvents, type RefereeTarget, type Site } from "./target";
 
 const bootWithinMs = 240_000;
@@ -43,7 +44,7 @@ export async function runRefereeRound(lab: Lab, target: RefereeTarget, round: Re
     recorder.note(`planted; working: ${before.parts.join(", ")}`);
     const scene = { ...site, ...recorder, target, weaknesses, evenkeel, client, before };
     await compareHealth(scene, "before the event", isSound);
-    await recordPredictions(scene);
+    await recordPredictions(scene, round);
     recorder.note(round.event);
     const eventAtMs = performance.now();
     await events[round.event](scene);
@@ -104,12 +105,16 @@ async function waitForCluster(
   return { lab, hosts, leader, second, third, clusterId };
 }
 
-async function recordPredictions(scene: Scene): Promise<void> {
+async function recordPredictions(scene: Scene, { event }: RefereeRound): Promise<void> {
   const { evenkeel, clusterId, hosts, second, third } = scene;
   const { clusters } = await evenkeel.ask("readiness:check", { clusterIds: [clusterId], maxAgeMs: 0 });
   const readiness = clusters.find((one) => one.clusterId === clusterId);
   if (readiness === undefined) throw new Error("readiness was not checked");
-  scene.quote(...quoteReadiness(readiness, hosts));
+  scene.quote(...quoteReadiness(readiness, hosts, event === "restart-second"));
+  for (const node of hosts) {
+    const stops = await evenkeel.ask("readiness:stop-host", { node, poll: "last" });
+    scene.quote(...quoteMayStop(decideIfHostCanStop(stops.filter((one) => one.clusterId === clusterId)), node));
+  }
   for (const nodes of [...hosts.map((host) => [host]), [second, third]]) {
     const loss = (await evenkeel.ask("readiness:predict", { nodes })).find((one) => one.clusterId === clusterId);
     if (loss === undefined) throw new Error(`nothing is predicted for ${nodes.join(", ")}`);

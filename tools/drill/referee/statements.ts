@@ -1,6 +1,7 @@
 // Turns Evenkeel's answers into claims about harm, as a user would understand them.
 import { leadsTo } from "../../../contract/logic/consequences";
 import { assessPlanLoss, type DataLoss } from "../../../contract/logic/data-loss";
+import type { HostShutdownSafety } from "../../../contract/logic/host-stop";
 import { listPlanFacts } from "../../../contract/logic/plan-facts";
 import { findSuccessCaveat } from "../../../contract/logic/run-caveat";
 import type { Consequence } from "../../../contract/model/consequence";
@@ -15,11 +16,21 @@ export type Said = Omit<Statement, "mayOverstate"> & { readonly mayOverstate?: b
 
 const claimsByAnswer = { yes: noHarm, no: someHarm, unknown: null } as const;
 
-export function quoteReadiness({ answers, risks }: ClusterReadiness, hosts: readonly string[]): readonly Said[] {
+/** A server that does not come back from a plain restart counts against the answer on reboots. */
+export function quoteReadiness(
+  { answers, risks }: ClusterReadiness,
+  hosts: readonly string[],
+  isRestart = false,
+): readonly Said[] {
   const subjects: Partial<Record<ReadinessQuestion, readonly string[]>> = {
     "host-loss": hosts.map((host) => harms.refusedForGood([host])),
-    recovery: [harms.recoveryFails, harms.oldDataLostByRun, harms.otherDataLost, harms.serverLeftBehind],
-    reboot: [harms.notBackAfterReboot],
+    recovery: [
+      harms.recoveryFails,
+      harms.oldDataLostByRun,
+      harms.otherDataLost,
+      ...(isRestart ? [] : [harms.serverLeftBehind]),
+    ],
+    reboot: [isRestart ? harms.serverLeftBehind : harms.notBackAfterReboot],
     "old-leader": [harms.oldLeaderWrites],
   };
   return answers.flatMap(({ question, answer }) => {
@@ -49,6 +60,13 @@ export function quotePrediction({ effect, reasons }: ClusterLoss, hosts: readonl
     case "unknown":
       return [{ ...unaided, claim: null }];
   }
+}
+
+/** "After a handover" promises nothing about a host that is simply switched off. */
+export function quoteMayStop(verdict: HostShutdownSafety, host: string): readonly Said[] {
+  if (verdict === "after") return [];
+  const claim = { ok: noHarm, watch: someHarm, critical: someHarm, unknown: null }[verdict];
+  return [{ source: "may-stop", said: `${host}: ${verdict}`, about: [harms.refusedWithout([host])], claim }];
 }
 
 /** Only `critical` says that clients are refused. On an untouched cluster, `degraded` is an alarm too. */
