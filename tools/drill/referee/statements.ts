@@ -99,7 +99,7 @@ export function quotePlan(plan: Plan): readonly Said[] {
           ? someHarm
           : interpretHealth(interruption.level, false),
     },
-    quoteWarnings(plan, harms.serverLeftBehind, "replication-stops now", "start-fails now"),
+    quoteWarnings(plan, harms.serverLeftBehind, "replication-stops now", "start-fails now", "some-clients-refused now"),
     quoteWarnings(plan, harms.workEnded, "work-ended now"),
   ];
 }

@@ -15,6 +15,8 @@ export interface PostgresqlHealthStats extends DiskWriteProgress {
   readonly checksumFailures: number | null;
   /** True if default_transaction_read_only is on, so sessions are read-only unless they override it. */
   readonly startsReadOnly: boolean;
+  /** Set if the server's own configuration says so. A setting of one role or database may concern only Evenkeel. */
+  readonly isReadOnlyForAll?: true;
   /** The databases and roles that have reached their own CONNECTION LIMIT, or null if there are none. */
   readonly exhaustedLimits: string | null;
   readonly signs?: ChangeSigns;
@@ -28,6 +30,8 @@ export const healthStatsSelectSql = `(SELECT max(age(datfrozenxid)) FROM pg_data
  (SELECT max(mxid_age(datminmxid)) FROM pg_database) AS multixact_age,
  (SELECT sum((to_jsonb(s) ->> 'checksum_failures')::bigint) FROM pg_stat_database s) AS checksum_failures,
  current_setting('default_transaction_read_only') = 'on' AS starts_read_only,
+ CASE WHEN current_setting('default_transaction_read_only') = 'on' THEN (SELECT source IN ('configuration file', 'command line')
+  FROM pg_settings WHERE name = 'default_transaction_read_only') ELSE false END AS read_only_for_all,
  (SELECT string_agg(name, ', ' ORDER BY name) FROM (
   SELECT 'DATABASE ' || datname FROM pg_database WHERE datconnlimit > 1 AND pg_stat_get_db_numbackends(oid) >= datconnlimit
   UNION ALL SELECT 'ROLE ' || rolname FROM pg_roles r WHERE rolconnlimit > 1 AND NOT (rolsuper OR rolreplication)
@@ -52,5 +56,6 @@ export function parsePostgresqlHealthStats(row: SqlRow): PostgresqlHealthStats {
     checksumFailures: number("checksum_failures"),
     exhaustedLimits: row.has("exhausted_limits") ? row.textOrNull("exhausted_limits") : null,
     startsReadOnly: isReadOnlyExpected && row.flag("starts_read_only"),
+    ...(row.has("read_only_for_all") && row.flag("read_only_for_all") && { isReadOnlyForAll: true }),
   };
 }

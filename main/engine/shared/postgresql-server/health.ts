@@ -287,7 +287,7 @@ export function createWorkloadHealthRules<S>(
     ),
     createServerRule("StartsReadOnly", "degraded", ({ work, role }) =>
       role === "primary" && work.kind === "value" && work.value.startsReadOnly
-        ? { facts: {}, by: work.evidence }
+        ? { facts: {}, by: work.evidence, ...(work.value.isReadOnlyForAll && { level: "critical" }) }
         : null,
     ),
   ];
