@@ -1,6 +1,7 @@
 import { createConditionEvaluator } from "../api/recovery";
 import { defineEngine } from "../api/engine";
 import { mergeWithSharedMessages } from "../shared/messages";
+import { listKafkaPeerLinks } from "./peer-links";
 import { consequences } from "./consequences";
 import { assessKafkaBalance, listRunningKafkaReassignments } from "./views/balance";
 import { assessKafkaConsistency } from "./views/consistency";
@@ -57,6 +58,7 @@ export const kafka = defineEngine(
     probes: createKafkaProbes,
     snapshot: buildKafkaSnapshot,
     members: listKafkaMembers,
+    peerLinks: listKafkaPeerLinks,
     drawing: buildKafkaDiagram,
     dependencies: ({ settings }) => (settings.usesZooKeeper ? { zookeeper: settings.zooKeepers } : {}),
     // Without ZooKeeper the brokers keep their partitions, but nothing replaces one that fails.

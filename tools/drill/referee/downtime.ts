@@ -5,7 +5,7 @@ import { noHarm, someHarm, type Range } from "./judge";
 import type { Scene } from "./scene";
 
 /** A shorter pause is the client's own rhythm. */
-const shortestPauseMs = 3_000;
+const shortestPauseMs = 5_000;
 /** One poll: its interval, and the time that it waits for a silent host. */
 const pollMs = 15_000;
 /** A longer pause must have paged. */
