@@ -359,10 +359,19 @@ export function detectUnmonitoredPrimary(snapshot: PostgresClusterSnapshot): Mes
     const upstream = formatUpstreamName(streamingStandby.memberState.state, servers);
     return createMessage("postgresql/fed-from-elsewhere", { member: streamingStandby.member, upstream });
   }
-  if (downServers[0] !== undefined) return createMessage("postgresql/was-standby", { member: downServers[0].member });
+  if (downServers[0] !== undefined && !followsUnreachablePrimary(snapshot))
+    return createMessage("postgresql/was-standby", { member: downServers[0].member });
   const standbys = listStandbys(snapshot);
   const isReceiverHidden = standbys.some(({ memberState }) => memberState.state.activity === null);
   return isReceiverHidden && standbys.length === servers.length ? createMessage("postgresql/sessions-not-seen") : null;
+}
+
+/** If a running standby names a monitored primary whose host is lost, a stopped standby is no sign of another primary. */
+function followsUnreachablePrimary(snapshot: PostgresClusterSnapshot): boolean {
+  return listStandbys(snapshot).some(({ memberState }) => {
+    const upstream = findUpstreamServer(memberState.state, snapshot.servers);
+    return upstream?.memberState.kind === "unseen" && upstream.lastState?.isInRecovery !== true;
+  });
 }
 
 /**
