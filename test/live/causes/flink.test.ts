@@ -51,7 +51,7 @@ describe.skipIf(why !== null)(`Causes in Flink ${why ?? ""}`, { timeout: 300_000
   it("live: flink / failed-for-good: gives the repair together with the way to submit the job again", async () => {
     await lab.run("f1", buildSwitchScript("fail-for-good", true));
     await app.until(({ findings }) => findings.some(({ code }) => code === "flink/JobFailed"));
-    expect((await awaitCause(app, "flink/cause.job-code-ended")).repair).toMatch(/Correct that code.*evenkeel dismiss/);
+    expect((await awaitCause(app, "flink/cause.job-code-ended")).repair).toMatch(/Correct that code.*evenkeel accept/);
   });
 
   it("live: flink / name-unresolved: names the host that a TaskManager cannot resolve", async () => {
