@@ -2,7 +2,6 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { quoteMysqlIdentifier, quoteMysqlString } from "../../../probe/parse/mysql-quote";
 import type { PlannedSteps, RollbackConditions, Step, Condition, PlanLookup } from "../../api/recovery";
-import { addPrerequisites } from "../../shared/control/prerequisites";
 import { isLoopback } from "../../shared/network/loopback";
 import { emptyRecoveryPlan } from "../../shared/process/member-process";
 import { defineMemberAction } from "../../shared/plans/member-action";
@@ -29,7 +28,7 @@ import {
   getUnavailableGtids,
   listRoleAssumptions,
 } from "./conditions";
-import { asSavedLogin, findOwnLogin, listLoginPrerequisites } from "./logins";
+import { addLoginTest, asSavedLogin, findOwnLogin } from "./logins";
 import { getSchedulerValues, listFollowers, planPromotion, canRepoint } from "./promotion";
 import { buildSaveRoleOperation, planSaveRole, willStartReadOnly } from "./saved-role";
 import { getCurrentValues, getReplicaValues } from "./semi-sync";
@@ -253,7 +252,7 @@ function planSwitchover(
     ...(typeof position === "object" || byPosition.length > 0
       ? [buildNewLogStep(target, isQuiet, [target, ...byPosition].map(isLevel))]
       : []),
-    ...promotion.promote.map((step) => addLoginTest(step, moved, target)),
+    ...promotion.promote.map((step) => addLoginTest(step, moved, target, "refuse")),
     { ...addRoleCheck(attach, old, { role: "follower", occasion: "switchover" }), independentPart: old.member },
     ...promotion.saveRole,
     ...markIndependent("events", planEventHandover(old, target)),
@@ -283,19 +282,6 @@ function planSwitchover(
       blockers: longWrite === null ? [] : [longWrite, ...nameLongSessions(old, lookUp)],
     },
   );
-}
-
-function addLoginTest(step: Step, moved: readonly RunningServer[], target: RunningServer): Step {
-  const replica = moved.find(({ member }) => member === step.title.facts["member"]);
-  const login = replica === undefined ? null : findOwnLogin(replica);
-  // Without access to its files, Evenkeel cannot read the password that the replica goes on using.
-  if (
-    replica === undefined ||
-    login === null ||
-    (login.secret.call.kind === "run" && replica.dataFiles.kind !== "value")
-  )
-    return step;
-  return addPrerequisites(step, listLoginPrerequisites(replica, target, login));
 }
 
 function getRollbackConditions(
