@@ -29,7 +29,7 @@ export function readWorkInFlight(
 }
 
 /** `{"snapshots":[{"snapshot":"night","repository":"nas","stats":{"time_in_millis":8120},"indices":{"orders":{"shards":{"0":{"stage":"STARTED","node":"kWx…"}}}}}]}` */
-function parseSnapshots(text: string, nodeId: string): readonly WorkInFlight[] {
+export function parseSnapshots(text: string, nodeId: string): readonly WorkInFlight[] {
   // A shard that is queued behind another snapshot has no node yet.
   const needsNode = (shard: JsonFieldReader): boolean =>
     !["DONE", "FAILURE"].includes(shard.text("stage")) && (shard.textOrNull("node") ?? nodeId) === nodeId;

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
 import { warnOfEndedWork } from "../../../main/engine/shared/safety/work-in-flight";
 import { computePlanFingerprint, describePlanChange } from "../../../main/recovery/plan/fingerprint";
+import { parseSnapshots } from "../../../main/engine/elasticsearch/work-in-flight";
 
 const backup = (ageMs: number) => ({ kind: "backup", name: "pg_dump, backup@10.0.0.9", ageMs });
 const transaction = (ageMs: number) => ({ kind: "transaction", name: "PID 812 (month_end, app)", ageMs });
@@ -43,4 +44,11 @@ it.each([
     readWorkInFlight: (_snapshot, { kind }) => [{ kind: "value", value: [{ ...backup(1), name: kind }] }],
   };
   expect(warnOfEndedWork(facts, null, [change], () => null).map((one) => one.facts.name)).toEqual(parts);
+});
+
+it("counts an Elasticsearch snapshot only on the nodes that still copy a shard", () => {
+  const response = `HTTP/1.1 200 OK\n\n{"snapshots":[{"snapshot":"night","repository":"nas","stats":{"time_in_millis":30277},"indices":{"my.index":{"shards":{"0":{"stage":"STARTED","node":"8npY"}}}}}]}`;
+  expect(parseSnapshots(response, "8npY")).toEqual([{ kind: "backup", name: "_snapshot/nas/night", ageMs: 30_277 }]);
+  expect(parseSnapshots(response, "other")).toEqual([]);
+  expect(parseSnapshots(response.replace("STARTED", "DONE"), "8npY")).toEqual([]);
 });
