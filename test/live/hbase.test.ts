@@ -101,7 +101,7 @@ describe.skipIf(why !== null)(`HBase on the lab ${why ?? ""}`, { timeout: 600_00
     expect((await waitFor("RegionsClosed", "BalancerOff")).facts).toMatchObject({ table: "orders", count: 1 });
     await record("regions-closed", "One region was unassigned, a table disabled and the balancer turned off.");
     await recover("assign-regions", "orders", "R1");
-    await recover("run-balancer", "all", "R1");
+    await recover("run-balancer", "all", "R2");
     await waitUntilHealthy();
   });
 
@@ -114,7 +114,7 @@ describe.skipIf(why !== null)(`HBase on the lab ${why ?? ""}`, { timeout: 600_00
     expect((await awaitCause(app, "hbase/cause.pause")).quotes[0]).toContain("pause of approximately");
     await record("server-stopped", "A RegionServer aborted after a pause.");
     await recover("restart-daemon", "hb2:regionserver", "R2");
-    await recover("run-balancer", "all", "R1");
+    await recover("run-balancer", "all", "R2");
     await expect.poll(() => listRegions("hb2"), { timeout: 30_000 }).not.toEqual([]);
     await waitUntilHealthy();
   });
