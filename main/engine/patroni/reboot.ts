@@ -10,7 +10,7 @@ export function inspectPatroniReboot(snapshot: PatroniSnapshot, member: string):
   return {
     directories: listTablespaceDirectories(server),
     remarks: [
-      ...remarkOnConfiguration("patroni", server),
+      ...remarkOnConfiguration(server),
       ...toRemarks("returns-changed", isPaused(snapshot) ? createMessage("prediction/boot.paused") : null),
     ],
   };

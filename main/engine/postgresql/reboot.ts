@@ -23,7 +23,7 @@ export function inspectPostgresqlReboot(
     role: { role: isStandby ? "follower" : "leader", dataDirectory },
     directories: listTablespaceDirectories(server),
     remarks: [
-      ...remarkOnConfiguration("postgresql", server),
+      ...remarkOnConfiguration(server),
       ...inspectSignalFiles(server, lookUp),
       ...inspectStartConf(server, lookUp),
       ...(isStandby ? inspectUpstream(server, lookUp) : []),

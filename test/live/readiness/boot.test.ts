@@ -46,6 +46,33 @@ describe.skipIf(why !== null)(`readiness for a reboot ${why ?? ""}`, { timeout: 
     expect(await reboot(lab, ["x1", "x2", "x3"], 1)).toEqual(["x3"]);
   });
 
+  it("live: readiness: foresees a lost mount, role and setting, and says yes once each is saved", async () => {
+    const lab = await startLab("redis-replication");
+    const app = openLabConsole(lab.sshConfigPath);
+    onTestFinished(() => app.close().then(() => lab.stop()));
+    await app.findAndKeep("g1", "redis-replication");
+    await lab.run("g1", "redis-cli config set maxmemory 100mb");
+    await lab.run("g2", "sed -i /^replicaof/d /etc/redis/*.conf");
+    await lab.run(
+      "g3",
+      "mkdir /data /srv/disk; mount --bind /srv/disk /data; ln -s /data /var/lib/redis/appendonlydir",
+    );
+    const { answer, reasons } = await askAboutReboot(app);
+    expect([answer, ...reasons]).toEqual([
+      "no",
+      "prediction/mount.unlisted",
+      "prediction/boot.unsaved",
+      "prediction/boot.as-master",
+    ]);
+
+    for (const host of ["g1", "g2"]) await lab.run(host, "redis-cli config rewrite");
+    await lab.run("g3", "echo '/srv/disk /data none bind 0 0' >>/etc/fstab");
+    expect(await askAboutReboot(app)).toMatchObject({ answer: "yes" });
+    expect(await reboot(lab, ["g2", "g3"], 2)).toEqual(["g2", "g3"]);
+    await lab.run("g2", "redis-cli role | grep -x slave");
+    await lab.run("g3", "mountpoint /data");
+  });
+
   it("live: readiness: gives the commands after which a container, a system unit and a user unit start at boot", async () => {
     const site = await openSite();
     const [first, second, third] = site.hosts;

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { toRemarks, type RebootRemark } from "../../api/reboot";
 import { listHostPaths } from "../investigate/path-state";
-import { listKnownConfigurationErrors } from "./configuration";
+import type { Reading } from "../../../probe/probe";
 
 /** Each tablespace is a link in pg_tblspc, and the check of mounts follows a directory's links. */
 export function listTablespaceDirectories({
@@ -12,15 +12,14 @@ export function listTablespaceDirectories({
   return settings.dataDirectory === "" ? [] : listHostPaths(settings, [`${settings.dataDirectory}/pg_tblspc`]);
 }
 
-/** Only the running server can parse pg_hba.conf. */
-export function remarkOnConfiguration(
-  ...[engine, server]: Parameters<typeof listKnownConfigurationErrors>
-): readonly RebootRemark[] {
-  return server.configurationErrors.kind === "value"
-    ? toRemarks("start-fails", ...listKnownConfigurationErrors(engine, server))
-    : toRemarks(
-        "unread",
-        createMessage("safety/start.configuration-unread", { member: server.member }),
-        server.configurationErrors.reason,
-      );
+/** Only the running server can parse pg_hba.conf. The errors that it reports are a finding. */
+export function remarkOnConfiguration({
+  member,
+  configurationErrors,
+}: {
+  readonly member: string;
+  readonly configurationErrors: Reading<unknown>;
+}): readonly RebootRemark[] {
+  if (configurationErrors.kind === "value") return [];
+  return toRemarks("unread", createMessage("prediction/boot.views-unread", { member }));
 }
