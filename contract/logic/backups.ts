@@ -1,5 +1,9 @@
 import { createMessage, type Message } from "../i18n/message";
 import type { Backup, BackupReading, BackupSourceSettings, BackupStatus } from "../model/backups";
+import { formatNameList } from "./verdicts";
+
+/** A backup is overdue after this many intervals, which allows for runs of different lengths. */
+export const overdueIntervals = 1.25;
 
 export function isSuccessfulBackup({ state }: Pick<Backup, "state">): boolean {
   return state === "usable" || state === "unverified";
@@ -13,6 +17,27 @@ export function findLastUsable(reading: BackupReading | null): Backup | undefine
   return reading?.backups.find(({ state }) => state === "usable");
 }
 
+/** Returns the facts about the parts that none of these sources holds, if there certainly are some. */
+export function findCoverageGap(coverages: readonly BackupReading["coverage"][]): Message["facts"] | undefined {
+  const known = coverages.flatMap((one) => one ?? []);
+  const [first, ...others] = known;
+  if (first === undefined || known.length < coverages.length) return undefined;
+  const missing = first.missing.filter((name) => others.every((one) => one.missing.includes(name)));
+  const unnamedCount = known.reduce((sum, one) => sum + one.unnamedCount, 0);
+  return missing.length > unnamedCount ? { parts: formatNameList(missing), unnamedCount } : undefined;
+}
+
+/** Says what a source's recent backups leave out, or may leave out. */
+function describeCoverage({ source: { name, tool }, reading }: BackupStatus): readonly Message[] {
+  if (findLastSuccess(reading) === undefined) return [];
+  if (tool === "hdfs-image") return [createMessage("backup/covers.metadata", { name })];
+  const coverage = reading?.coverage;
+  if (coverage === undefined) return [];
+  const gap = findCoverageGap([coverage]);
+  if (gap !== undefined) return [createMessage("backup/covers.part", { ...gap, name })];
+  return coverage === null || coverage.missing.length > 1 ? [createMessage("backup/covers.unknown", { name })] : [];
+}
+
 export function isSameBackupSource(one: BackupSourceSettings, other: BackupSourceSettings): boolean {
   return one.tool === other.tool && one.node === other.node && one.location === other.location;
 }
@@ -22,7 +47,8 @@ export function describeBackupSource({ tool, node, location }: BackupSourceSetti
 }
 
 /** Returns the labelled facts about a source that the window, the CLI and reports show. */
-export function listBackupFacts({ source, reading, problem }: BackupStatus): readonly (readonly [Message, Message])[] {
+export function listBackupFacts(status: BackupStatus): readonly (readonly [Message, Message])[] {
+  const { source, reading, problem } = status;
   const failure = problem === null ? [] : [[createMessage("backup/fact.problem"), problem] as const];
   if (reading === null)
     return problem === null ? [[createMessage("backup/fact.read"), createMessage("backup/not-read")]] : failure;
@@ -35,6 +61,7 @@ export function listBackupFacts({ source, reading, problem }: BackupStatus): rea
   return [
     ...failure,
     [createMessage("backup/fact.success"), describe(findLastSuccess(reading))],
+    ...describeCoverage(status).map((one) => [createMessage("backup/fact.coverage"), one] as const),
     [createMessage("backup/fact.attempt"), describe(backups[0])],
     [
       createMessage("backup/fact.point"),
@@ -57,7 +84,7 @@ export function listBackupFacts({ source, reading, problem }: BackupStatus): rea
 /** Says what there is to fall back on, for a plan that may lose data. */
 export function describeLastUsableBackup(statuses: readonly BackupStatus[]): readonly Message[] {
   if (statuses.length === 0) return [createMessage("backup/none-known")];
-  return statuses.map(({ source: { name, node }, reading, problem }) => {
+  const newest = statuses.map(({ source: { name, node }, reading, problem }) => {
     if (reading === null) return createMessage("backup/plan.unread", { name, node });
     const backup = findLastUsable(reading) ?? findLastSuccess(reading);
     const place = { name, node, readAt: reading.readAt };
@@ -68,4 +95,5 @@ export function describeLastUsableBackup(statuses: readonly BackupStatus[]): rea
       ? createMessage("backup/plan.unverified", facts)
       : createMessage("backup/plan.usable", { ...facts, pointAt: reading.recoveryPointAt });
   });
+  return [...newest, ...statuses.flatMap(describeCoverage)];
 }

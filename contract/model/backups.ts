@@ -91,6 +91,15 @@ export const backupReadingSchema = z.object({
   scheduledOn: z.array(z.string()),
   /** The primary's host, if it has no job and no backup has succeeded since it took over. */
   unscheduledLeader: z.string().nullable(),
+  /** Absent if the recent backups hold the whole cluster by their nature. Null if their content is not known. */
+  coverage: z
+    .object({
+      /** The databases, indices or shards that no recent backup is known to hold. */
+      missing: z.array(z.string()),
+      /** How many backups of the last run hold one of them, without saying which. */
+      unnamedCount: z.number(),
+    })
+    .nullish(),
 });
 export type BackupReading = z.infer<typeof backupReadingSchema>;
 

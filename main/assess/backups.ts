@@ -1,13 +1,11 @@
 import type { MessageParam } from "../../contract/i18n/message";
-import { findLastSuccess, isSuccessfulBackup } from "../../contract/logic/backups";
+import { findLastSuccess, isSuccessfulBackup, findCoverageGap, overdueIntervals } from "../../contract/logic/backups";
 import type { Backup, BackupReading, BackupSource, BackupStatus } from "../../contract/model/backups";
-import type { HealthRule } from "../engine/api/rules";
+import type { DetectedProblem, HealthRule } from "../engine/api/rules";
 
 type Facts = Readonly<Record<string, MessageParam>>;
 type BackupRule = HealthRule<readonly BackupStatus[]>;
 
-/** A backup is overdue after this many intervals, which allows for runs of different lengths. */
-const overdueIntervals = 1.25;
 /** Below this size, halving is ordinary. */
 const minComparedBytes = 2 ** 20;
 
@@ -16,17 +14,20 @@ function createRule(name: string, find: (status: BackupStatus) => Facts | undefi
   return {
     code: `backup/${name}`,
     level: "watch",
-    find: (statuses: readonly BackupStatus[]) =>
-      statuses.flatMap((status) => {
-        const [facts, { source, evidence }] = [find(status), status];
-        if (facts === undefined) return [];
-        return {
-          subject: { kind: "object", object: source.name, member: "" } as const,
-          facts: { name: source.name, node: source.node, ...facts },
-          evidence: evidence === null ? [] : [evidence],
-        };
-      }),
+    find: (statuses: readonly BackupStatus[]) => statuses.flatMap((status) => describeProblem(status, find(status))),
   };
+}
+
+function describeProblem({ source, evidence }: BackupStatus, facts: Facts | undefined): readonly DetectedProblem[] {
+  if (facts === undefined) return [];
+  const subject = { kind: "object", object: source.name, member: "" } as const;
+  return [
+    {
+      subject,
+      facts: { name: source.name, node: source.node, ...facts },
+      evidence: evidence === null ? [] : [evidence],
+    },
+  ];
 }
 
 function createReadingRule(
@@ -61,7 +62,19 @@ function createStateRule(name: string, state: Backup["state"]): BackupRule {
   });
 }
 
+/** Sources may share the work, so a gap is one of all sources together. It is reported once, for the first. */
+const gapRule: BackupRule = {
+  code: "backup/PartsMissing",
+  level: "watch",
+  find: (statuses: readonly BackupStatus[]) => {
+    const filled = statuses.filter(({ reading }) => findLastSuccess(reading) !== undefined);
+    const gap = findCoverageGap(filled.map(({ reading }) => reading?.coverage));
+    return filled.slice(0, 1).flatMap((status) => describeProblem(status, gap));
+  },
+};
+
 export const backupRules: readonly BackupRule[] = [
+  gapRule,
   createRule("Unreadable", ({ problem }) => (problem === null ? undefined : {})),
   createReadingRule("NoneUsable", (reading) => (findLastSuccess(reading) === undefined ? {} : undefined)),
   createReadingRule("Overdue", (reading, { everyMs }) => {

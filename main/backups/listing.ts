@@ -12,6 +12,8 @@ export interface ListedBackup extends Backup {
   readonly dataAt?: number | undefined;
   /** The labels of the backups that a restore also reads. */
   readonly needs?: readonly string[];
+  /** The names of the parts that it holds, or `one` for a single part without a name. Absent if it holds everything. */
+  readonly holds?: readonly string[] | "one" | "unknown" | undefined;
   readonly systemId?: string | undefined;
   readonly position?: string | undefined;
   /** The WAL that makes the backup consistent. `isIncluded` is set if the backup has its own copy. */

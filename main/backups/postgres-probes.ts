@@ -2,6 +2,7 @@ import { defaultBackupIntervalMs, type BackupSourceSettings } from "../../contra
 import { parseSqlRows } from "../probe/parse/rows";
 import { ParseError, type PostgresLogin, type Probe } from "../probe/probe";
 import { parseLsn, type TimelineEnd, type WalPosition } from "./wal-chain";
+import type { BackupPart } from "../engine/api/backups";
 
 type SqlRow = ReturnType<typeof parseSqlRows>[number];
 
@@ -82,4 +83,17 @@ export function createArchiveCommandProbe(
       ...(host !== undefined && { node: host, account: "" }),
     };
   });
+}
+
+/** The maintenance databases count only if there is no other, since the data must then be in them. */
+export function createDatabasesProbe(login: PostgresLogin): Probe<readonly BackupPart[]> {
+  const statement = "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate ORDER BY 1";
+  return {
+    ask: { kind: "postgres", login, statement },
+    parse: (text) => {
+      const all = parseSqlRows("the databases", text).map((row) => ({ name: row.text("datname") }));
+      const own = all.filter(({ name }) => name !== "postgres" && name !== "repmgr");
+      return own.length > 0 ? own : all.filter(({ name }) => name === "postgres");
+    },
+  };
 }

@@ -1,19 +1,20 @@
 import { z } from "zod";
 import { createMessage } from "../../contract/i18n/message";
 import { redactAll } from "../../contract/logic/redact";
-import { backupStatusSchema, type BackupSource } from "../../contract/model/backups";
+import { backupStatusSchema, type BackupSource, type BackupReading } from "../../contract/model/backups";
 import type { Cluster } from "../../contract/model/inventory";
 import { evidenceDetailSchema } from "../../contract/model/metric";
 import type { Clock } from "../clock";
-import type { BackupReference } from "../engine/api/backups";
+import type { BackupPart, BackupReference } from "../engine/api/backups";
 import type { Probe, Reading } from "../probe/probe";
 import { createJobsProbe, type BackupJob } from "./jobs";
 import { judgeBackups } from "./judge";
 import { buildListingCommand, parseListing } from "./listing";
-import { createTimelineHistoryProbe, createWalPositionProbe } from "./postgres-probes";
+import { createTimelineHistoryProbe, createWalPositionProbe, createDatabasesProbe } from "./postgres-probes";
 import { listInspectedFiles } from "./tools/files";
 import { backupReaders, catalogueTool } from "./tools/readers";
 import type { WalPosition } from "./wal-chain";
+import { addCoverage, type BackupContents } from "./coverage";
 
 /** What is stored about a source between readings. */
 export const sourceRecordSchema = z.object({
@@ -57,9 +58,10 @@ export async function readBackupSource(deps: BackupReadDeps, request: SourceRequ
   const reader = backupReaders[source.tool];
   const clusterNodes = cluster.nodes.map(({ node }) => node);
   // The server is asked first, so that whatever it calls archived is in the listing.
-  const [server, jobs] = await Promise.all([
+  const [server, jobs, parts] = await Promise.all([
     reader.hasWalArchive ? readWalPosition(deps, reference) : null,
     readJobs(deps, source, reference.leaderNode === undefined ? [] : clusterNodes),
+    reader.hasWalArchive ? null : readParts(deps, reference),
   ]);
   const readAt = deps.clock.nowMs();
   const lastLeader = previous?.leaderNode ?? null;
@@ -83,8 +85,13 @@ export async function readBackupSource(deps: BackupReadDeps, request: SourceRequ
     parse: (text) => {
       const listing = parseListing(text);
       const context = { source, reference, server, jobs, clusterNodes, formerLeaders, readAt, previous: lastReading };
+      const whole = judgeBackups({ ...context, listing, referenceAgeMs: readAt - request.polledAt });
       return {
-        judged: judgeBackups({ ...context, listing, referenceAgeMs: readAt - request.polledAt }),
+        judged: cover(
+          whole,
+          { source, parts, listed: reader.parse(listing, source), nowMs: listing.nowMs },
+          lastReading,
+        ),
         inspected: listInspectedFiles(listing, known, isHurried),
       };
     },
@@ -121,7 +128,11 @@ async function readCatalogue(deps: BackupReadDeps, request: SourceRequest): Prom
   const context = { source, reference, listing, readAt, previous: lastReading, referenceAgeMs: 0, server: null };
   const judged =
     reading.kind === "value"
-      ? judgeBackups({ ...context, catalogued: reading.value, jobs: new Map(), clusterNodes: [], formerLeaders: {} })
+      ? cover(
+          judgeBackups({ ...context, catalogued: reading.value, jobs: new Map(), clusterNodes: [], formerLeaders: {} }),
+          { source, parts: await readParts(deps, reference), listed: reading.value, nowMs: readAt },
+          lastReading,
+        )
       : lastReading;
   const problem = reading.kind === "value" ? null : reading.reason;
   return {
@@ -129,6 +140,25 @@ async function readCatalogue(deps: BackupReadDeps, request: SourceRequest): Prom
     status: { source, reading: judged, problem, evidence: reading.evidence.id },
     evidence: redactAll({ ...reading.evidence, raw: raw.slice(0, maxEvidenceLength), problem }),
   };
+}
+
+/** An outage must not end the finding about a backup that lacks some parts. */
+function cover(reading: BackupReading, contents: BackupContents, previous: BackupReading | null): BackupReading {
+  const covered = addCoverage(reading, contents);
+  return contents.parts === null && covered.coverage === null
+    ? { ...covered, coverage: previous?.coverage ?? null }
+    : covered;
+}
+
+async function readParts(
+  { ask }: BackupReadDeps,
+  { parts, postgres }: BackupReference,
+): Promise<readonly BackupPart[] | null> {
+  const query = parts ?? (postgres && { node: postgres.node, probe: createDatabasesProbe(postgres.login) });
+  if (query === undefined) return null;
+  if (!("probe" in query)) return query;
+  const { reading } = await ask(query.node, "parts", query.probe);
+  return reading.kind === "value" ? reading.value : null;
 }
 
 async function readWalPosition({ ask }: BackupReadDeps, { postgres }: BackupReference): Promise<WalPosition | null> {

@@ -30,6 +30,7 @@ async function expectSnapshotListed(site: Site, clusterId: string): Promise<void
   await site.console.ask("backups:refresh", { clusterId });
   const { backups } = await site.console.read();
   expect(backups.sources[0].reading.backups).toMatchObject([{ label: "first", state: "usable" }]);
+  expect(backups.sources[0].reading.coverage.missing).toEqual([]);
 }
 
 const whyNotOpen = checkLabRequirements("opensearch");

@@ -10,10 +10,11 @@ import {
   type ListedBackup,
   type Listing,
 } from "../listing";
+import { loadScript } from "../../ssh/script";
 
-/** An inspection has the file in `$f`, and prints `whole`, `cut` or `unknown`, then the position and the data's time. */
-const inspectionPrologue = String.raw`f=$1
-say() { printf '%s\t%s\t%s' "$1" "$2" "$3"; exit; }
+/** An inspection has the file in `$f`, and prints `whole`, `cut` or `unknown`, then the position, the data's time and `$holds`. */
+const inspectionPrologue = String.raw`f=$1 holds=
+say() { printf '%s\t%s\t%s\t%s' "$1" "$2" "$3" "$holds"; exit; }
 case $f in *.gz|*.tgz) z='gzip -dc';; *.bz2) z='bzip2 -dc';; *.xz) z='xz -dc';; *.zst) z='zstd -dc';; *.lz4) z='lz4 -dc';; *.gpg|*.age|*.enc|*.zip) z=;; *) z=cat;; esac
 [ -s "$f" ] || say cut
 set -- $z; [ -n "$z" ] && command -v "$1" >/dev/null || say unknown
@@ -23,14 +24,17 @@ hex() { od -An -v -tx1 | tr -d ' \n'; }
 other() { [ "$z" = cat ] || $z <"$f" >/dev/null || say cut; say unknown; }
 [ -d "$f" ] || [ -n "$(first 4096)" ] || say cut`;
 
+const dumpContentsScript = loadScript(new URL("./dump-contents.sh", import.meta.url));
+
 /** `pg_restore -l` accepts a truncated file, so the whole dump is converted. A plain dump's marker is not its last line. */
-const inspectDump = String.raw`restore() { said=$(pg_restore -f /dev/null "$@" 2>&1) && say whole
+const inspectDump = String.raw`${dumpContentsScript}
+restore() { said=$(pg_restore -f /dev/null "$@" 2>&1) && say whole
  case $said in *'end of file'*|*'too short'*|*'could not uncompress'*|*'could not read'*|*'could not open input'*) say cut;; esac; say unknown; }
-if [ -d "$f" ]; then [ ! -e "$f/toc.dat" ] || restore "$f"; say unknown; fi
+if [ -d "$f" ]; then [ ! -e "$f/toc.dat" ] || { holds=$(list_archive "$f"); restore "$f"; }; say unknown; fi
 [ "$($z <"$f" | head -c 262 | tail -c 5)" != ustar ] || { $z <"$f" | tar -t >/dev/null || say cut
- [ "$(first 7)" = toc.dat ] || say unknown; $z <"$f" | restore -Ft; exit; }
+ [ "$(first 7)" = toc.dat ] || say unknown; holds=$($z <"$f" | list_archive -Ft); $z <"$f" | restore -Ft; exit; }
 case $(first 300) in
- PGDMP*) $z <"$f" | restore; exit;;
+ PGDMP*) holds=$($z <"$f" | list_archive); $z <"$f" | restore; exit;;
  *'PostgreSQL database cluster dump'*) mark='PostgreSQL database cluster dump complete';;
  *'PostgreSQL database dump'*) mark='PostgreSQL database dump complete';;
  *'-- MySQL dump'*|*'-- MariaDB dump'*) mark='Dump completed';;
@@ -39,6 +43,7 @@ case $(first 300) in
 esac
 ending=$(last 4096 | tr -d '\000')
 printf '%s\n' "$ending" | tail -n 8 | grep -aq "^-- $mark" || say cut
+holds=$(list_script)
 say whole "$({ first 65536; printf '\n%s\n' "$ending"; } | awk '/^(-- |.. )?SET (GLOBAL gtid_slave_pos|@@GLOBAL.GTID_PURGED)=/ { on = 1 } on { printf "%s", $0; if (/;/) exit }' | sed -n "s/.*'\([0-9a-z_:,-]*\)';.*/\1/p")"`;
 
 /** An RDB file ends with the byte FF and a checksum. Its `ctime` gives away a fresh copy of an old snapshot. */
@@ -73,7 +78,15 @@ const isLiveFunction = String.raw`is_live() { case $1 in
  */dump.rdb) for pid in $(pgrep -x 'redis-server|valkey-server'); do [ ! "$1" -ef "/proc/$pid/cwd/dump.rdb" ] || return 0; done; false;;
  *) false;; esac; } 2>/dev/null`;
 
-function createFileReader(inspection: string): BackupReader {
+type ContentsParser = (text: string) => ListedBackup["holds"];
+
+/** Parses `=shop/billing/` or `one`. */
+function parseDumpContents(text: string): ListedBackup["holds"] {
+  if (text.startsWith("=")) return text.slice(1).split("/").slice(0, -1);
+  return text === "one" ? "one" : "unknown";
+}
+
+function createFileReader(inspection: string, parseContents?: ContentsParser): BackupReader {
   const script = String.raw`${isLiveFunction}
 inspection=${quoteShellArgs([`${inspectionPrologue}\n${inspection}`])}
 [ ! -d "$location" ] || [ -e "$location/toc.dat" ] || location="$location/*"
@@ -89,21 +102,22 @@ newest "$location" ${maxListedBackups} | while read -r time size path; do
  fi
  put inspected "$key" "$result"
 done`;
-  return { locationPattern: /^\/.+$/, script, parse: parseFiles };
+  return { locationPattern: /^\/.+$/, script, parse: (listing) => parseFiles(listing, parseContents) };
 }
 
 /** A file that was written to this recently may still be growing. */
 const growingMs = 60_000;
 
-function parseFiles(listing: Listing): readonly ListedBackup[] {
+function parseFiles(listing: Listing, parseContents?: ContentsParser): readonly ListedBackup[] {
   const files = listing.all("inspected");
   if (files.length === 0 && listing.all("live").length > 0) rejectListing("backup/live-files");
-  return files.map(([path = "", time, size, verdict, position, saved]) => {
+  return files.map(([path = "", time, size, verdict, position, saved, contents = ""]) => {
     const at = parseTimeMs(time);
     const settled = verdict === "cut" ? "truncated" : "unverified";
     return {
       ...createBackup(path, at, verdict === "whole" ? "usable" : listing.nowMs - at < growingMs ? "running" : settled),
       sizeBytes: Number(size),
+      holds: parseContents?.(contents),
       position: position || undefined,
       dataAt: saved ? parseTimeMs(saved) : undefined,
     };
@@ -118,7 +132,7 @@ export function listInspectedFiles(listing: Listing, known: readonly string[], i
     .map((fields) => fields.join("\t"));
 }
 
-export const dumpReader = createFileReader(inspectDump);
-export const redisSnapshotReader = createFileReader(inspectRedis);
+export const dumpReader = createFileReader(inspectDump, parseDumpContents);
+export const redisSnapshotReader = createFileReader(inspectRedis, () => "one");
 export const etcdSnapshotReader = createFileReader(inspectEtcd);
 export const hdfsImageReader = createFileReader(inspectImage);

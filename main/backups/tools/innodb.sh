@@ -28,5 +28,6 @@ newest "$location" 200 | while read -r time size path; do
   [ -z "$ended" ] || ended=$(parse_local_time "$ended")
   gtids=$(cat "$path"/*backup_binlog_info | tr -d '\n' | cut -s -f 3)
   facts=$(grep -hE '^(backup_type|from_lsn|to_lsn|partial) ' "$path"/*backup_checkpoints "$path"/*backup_info | tr '\n' '\t')
-  put backup "$path" "ended=$ended" "gtids=$gtids" "$facts" "$(describe_files "$path")"
+  databases=$(cd "$path" && printf %s -- */)
+  put backup "$path" "databases=${databases#--}" "ended=$ended" "gtids=$gtids" "$facts" "$(describe_files "$path")"
 done 2>/dev/null

@@ -55,10 +55,16 @@ function parseDirectory(listing: Listing, path: string, facts: ReturnType<typeof
     if (info === undefined) return createBackup(path, at, "unverified", "backup/packed");
     return partial === "Y" ? createBackup(path, at, "unverified", "backup/partial") : createBackup(path, at, "usable");
   };
+  const holds = partial === "Y" ? (facts["databases"] ?? "").split("/").map(decodeDirectoryName) : undefined;
   return {
-    backup: { ...judge(), sizeBytes: Number(bytes), isIncremental: type === "incremental", position: gtids },
+    backup: { ...judge(), sizeBytes: Number(bytes), isIncremental: type === "incremental", position: gtids, holds },
     fromLsn: Number(facts["from_lsn"]),
     toLsn: Number(facts["to_lsn"]),
     isPrepared,
   };
+}
+
+/** The directory of the database `my-shop` is `my@002dshop`. */
+function decodeDirectoryName(name: string): string {
+  return name.replace(/@([0-9a-f]{4})/g, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
 }

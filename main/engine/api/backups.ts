@@ -13,6 +13,17 @@ export interface BackupReference {
   /** Judges a GTID set, revision or transaction ID. */
   readonly judgePosition?: ((position: string) => BackupPositionVerdict) | undefined;
   readonly catalogue?: BackupCatalogue | undefined;
+  /** The parts that a backup may leave out, or how to ask for them. */
+  readonly parts?:
+    | readonly BackupPart[]
+    | { readonly node: string; readonly probe: Probe<readonly BackupPart[]> }
+    | undefined;
+}
+
+/** A database, index or shard with users' data. */
+export interface BackupPart {
+  readonly name: string;
+  readonly createdAt?: number;
 }
 
 /** How to ask a cluster that keeps the list of its own backups. */
@@ -21,7 +32,9 @@ export interface BackupCatalogue {
   readonly node: string;
   readonly listLocations: Probe<readonly string[]>;
   /** `dataAt` is the time of a backup's data. */
-  listBackups(location: string): Probe<readonly (Backup & { readonly dataAt: number })[]>;
+  listBackups(
+    location: string,
+  ): Probe<readonly (Backup & { readonly dataAt: number; readonly holds: readonly string[] })[]>;
 }
 
 export interface EngineBackups<S> {

@@ -50,6 +50,7 @@ export const commonConsequences: ConsequenceTable = {
   "backup/OtherCluster": ["data-lost on-restore"],
   "backup/OtherTimeline": ["data-lost on-restore"],
   "backup/Overdue": ["data-lost on-restore"],
+  "backup/PartsMissing": ["data-lost on-restore"],
   "backup/Shrunk": ["data-lost on-restore"],
   "backup/StrayTimeline": ["data-lost on-restore"],
   "backup/Truncated": ["data-lost on-restore"],

@@ -1,7 +1,17 @@
-import type { BackupPositionVerdict, EngineBackups } from "../api/backups";
+import type { BackupPart, BackupPositionVerdict, EngineBackups } from "../api/backups";
 import { filterGtidsByServer, hasReachedGtids, subtractGtids, uniteGtids } from "./gtid";
 import type { GtidState } from "./readings/server-state";
 import { findSolePrimary, listRunningServers, type MysqlSnapshot, type RunningServer } from "./snapshot";
+import { parseSqlRows } from "../../probe/parse/rows";
+import { createSqlProbe } from "./readings/sql-probe";
+
+/** Asking only for names opens no table. */
+const databasesSql = `SELECT DISTINCT table_schema AS name FROM information_schema.tables
+WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', 'mysql_innodb_cluster_metadata') ORDER BY 1`;
+
+function parseDatabases(text: string): readonly BackupPart[] {
+  return parseSqlRows("the databases", text).map((row) => ({ name: row.text("name") }));
+}
 
 export const mysqlBackups: EngineBackups<MysqlSnapshot> = {
   tools: ["mariadb-backup", "xtrabackup", "dump"],
@@ -11,7 +21,12 @@ export const mysqlBackups: EngineBackups<MysqlSnapshot> = {
     // Without the writer, a sound backup can be ahead of every server that responds.
     const isHistoryKnown =
       (primary !== null || states.length === snapshot.servers.length) && states.some(({ history }) => history !== "");
+    const asked = primary ?? listRunningServers(snapshot)[0];
     return {
+      parts: asked && {
+        node: asked.node,
+        probe: createSqlProbe(asked.memberConfig.settings, [databasesSql], parseDatabases),
+      },
       leaderNode: primary?.node,
       judgePosition: isHistoryKnown ? (position) => judgeGtids(states, position) : undefined,
     };

@@ -34,7 +34,7 @@ import {
   rebalanceBySlotsAction,
 } from "./recovery/slots";
 import { redisClusterSettings } from "./settings";
-import { buildRedisClusterSnapshot, type ClusterSnapshot, findClusterNode } from "./snapshot";
+import { buildRedisClusterSnapshot, type ClusterSnapshot, findClusterNode, getNodeName } from "./snapshot";
 import { assessRedisClusterFailureImpact } from "./failure-impact";
 import { assessRedisClusterTolerance } from "./tolerance";
 import { clusterSafety } from "./safety";
@@ -82,7 +82,12 @@ export const redisClusterEngine = defineEngine(
       inspectRedisReboot("redis-cluster", findClusterNode(snapshot, member), lookUp),
     failureImpact: assessRedisClusterFailureImpact,
     logs: redisClusterLogs,
-    backups: { tools: ["redis-snapshot"] },
+    backups: {
+      tools: ["redis-snapshot"],
+      describe: (snapshot) => ({
+        parts: snapshot.shards.map(({ master }) => ({ name: getNodeName(snapshot, master) })),
+      }),
+    },
     safety: clusterSafety,
     preflight: redisClusterPreflight,
     evaluateCondition: createConditionEvaluator(redisClusterEvaluators),

@@ -76,7 +76,7 @@ export const redisReplicationEngine = defineEngine(
       inspectReboot: inspectReplicationReboot,
       failureImpact: predictFailureImpact,
       logs: redisLogSourcesAndPatterns,
-      backups: { tools: ["redis-snapshot"] },
+      backups: { tools: ["redis-snapshot"], describe: () => ({ parts: [] }) },
       safety: replicationSafety,
       preflight: redisReplicationPreflightChecks,
       evaluateCondition: createConditionEvaluator(judges),

@@ -82,7 +82,7 @@ export const redisSentinelEngine = defineEngine(
       inspectReboot: inspectSentinelReboot,
       failureImpact: assessSentinelFailureImpact,
       logs: redisSentinelLogs,
-      backups: { tools: ["redis-snapshot"] },
+      backups: { tools: ["redis-snapshot"], describe: () => ({ parts: [] }) },
       safety: sentinelSafety,
       preflight: redisSentinelPreflightChecks,
       evaluateCondition: createConditionEvaluator(redisSentinelEvaluators),

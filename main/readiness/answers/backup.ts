@@ -37,6 +37,8 @@ export function answerBackup(facts: ReadinessFacts): Verdict {
   const found = { details, evidence: sources.flatMap(({ evidence }) => evidence ?? []), risks: [...faults, ...shared] };
   if (!("atMs" in last)) return { ...found, answer: "no", summary: createMessage("readiness/short.none-usable") };
   const atMs = Math.max(last.atMs, ...sources.flatMap(({ reading }) => reading?.recoveryPointAt ?? []));
+  if (listBackupFindings(facts).some(({ code }) => code === "backup/PartsMissing"))
+    return { ...found, atMs, answer: "no", summary: createMessage("readiness/short.in-part") };
   if (shared.length > 0) return { ...found, atMs, answer: "no", summary: createMessage("readiness/short.same-disk") };
   if (!hasSoundSource(facts, sources))
     return { ...found, atMs, answer: "no", summary: summarizeFault(facts, last.atMs) };
