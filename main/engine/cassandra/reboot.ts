@@ -3,6 +3,7 @@ import type { PlanLookup } from "../api/recovery";
 import { locateOnHost } from "../shared/start/server-files/read";
 import { readLaunchSettings } from "./safety/launch-settings";
 import type { CassandraSnapshot } from "./snapshot";
+import { inspectListeners } from "../shared/prediction/listeners";
 
 /** The inventory has only the first data directory, and the commit log often has a disk of its own. */
 export function inspectCassandraReboot(
@@ -14,5 +15,13 @@ export function inspectCassandraReboot(
   if (node === undefined) return {};
   const { yaml, dataDirectories } = readLaunchSettings(node, lookUp);
   const commitLog = locateOnHost(node, yaml.text("commitlog_directory"));
-  return { directories: commitLog === null ? dataDirectories : [...dataDirectories, commitLog] };
+  const saved = {
+    setting: "rpc_address",
+    host: yaml.text("rpc_address") ?? "",
+    port: Number(yaml.text("native_transport_port")),
+  };
+  return {
+    remarks: inspectListeners(node, [saved], lookUp),
+    directories: commitLog === null ? dataDirectories : [...dataDirectories, commitLog],
+  };
 }

@@ -36,7 +36,7 @@ export function assessCassandraTolerance(snapshot: CassandraSnapshot): readonly 
       tolerates: isKnown ? spare.tolerates : null,
       limitingDomain: null,
       evidence,
-      ...(level.name === "ALL" && { isAside: true }),
+      ...((level.name === "ALL" || domain === "rack") && { isAside: true }),
     };
   };
   return groupByReplication(listKeyspacesUsedByClients(snapshot)).flatMap(([names, keyspace]) => [

@@ -12,6 +12,9 @@ const wantedSettings = [
   "path.data",
   "path.logs",
   "http.port",
+  "http.host",
+  "network.host",
+  "network.bind_host",
   "discovery.seed_hosts",
   "discovery.zen.ping.unicast.hosts",
 ] as const;

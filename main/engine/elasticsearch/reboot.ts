@@ -1,16 +1,13 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { remarkOnStart, toRemarks, type RebootInspection, type RebootRemark } from "../api/reboot";
 import type { PlanLookup } from "../api/recovery";
-import {
-  refuseDisruptiveSettings,
-  requireDataInPlace,
-  requireSameSetting,
-} from "../shared/start/server-files/configuration";
+import { requireDataInPlace, requireSameSetting } from "../shared/start/server-files/configuration";
 import { hasEntry, isInContainer, listDirectory } from "../shared/start/server-files/read";
-import type { NodeFileSetting } from "./node-file";
+import type { NodeFile, NodeFileSetting } from "./node-file";
 import { allocationSetting, rebalanceSetting } from "./readings/cluster-settings";
 import { readNodeFile } from "./safety";
 import { findNode, type SearchSnapshot } from "./snapshot";
+import { inspectListeners, type SavedListener } from "../shared/prediction/listeners";
 
 export function inspectSearchReboot(snapshot: SearchSnapshot, member: string, lookUp: PlanLookup): RebootInspection {
   const node = findNode(snapshot, member);
@@ -27,17 +24,27 @@ export function inspectSearchReboot(snapshot: SearchSnapshot, member: string, lo
   const directories = getLiterals("path.data").filter((path) => path.startsWith("/"));
   const { dataDirectory, port } = node.memberConfig.settings;
   const clusterName = node.view.kind === "value" ? node.view.value.clusterName : null;
-  const otherPorts = getLiterals("http.port").filter((value) => /^\d+$/.test(value) && Number(value) !== port);
   const hasData = (path: string) => hasEntry(listDirectory(node, lookUp, path), /^(nodes|_state)$/);
   const checks = [
     requireSameSetting(node, "cluster.name", getLiterals("cluster.name")[0], clusterName),
     requireDataInPlace(node, "path.data", { configured: directories, saved: [dataDirectory] }, hasData),
-    refuseDisruptiveSettings(
-      node,
-      otherPorts.map((value) => `http.port: ${value}`),
-    ),
   ];
-  return { directories, remarks: [...transient, ...checks.flatMap(remarkOnStart)] };
+  return {
+    directories,
+    remarks: [
+      ...transient,
+      ...inspectListeners(node, listListeners(file, port), lookUp),
+      ...checks.flatMap(remarkOnStart),
+    ],
+  };
+}
+
+/** The most specific setting decides. With a range of ports, the node is taken to keep its own. */
+function listListeners(file: NodeFile, runningPort: number): readonly SavedListener[] {
+  const setting = (["http.host", "network.bind_host"] as const).find((name) => file.has(name)) ?? "network.host";
+  const port = Number(file.list("http.port")[0]) || runningPort;
+  const hosts = file.has(setting) ? file.list(setting) : [""];
+  return hosts.map((host) => ({ setting, host: host === "_local_" ? "localhost" : host, port }));
 }
 
 function inspectTransientSettings({ settings }: SearchSnapshot): readonly RebootRemark[] {

@@ -36,6 +36,7 @@ import { computeEtcdTolerance } from "./tolerance";
 import { etcdVersions } from "./versions";
 import { etcdSafety } from "./safety";
 import { traits } from "./traits";
+import { inspectEtcdReboot } from "./reboot";
 
 const messages = mergeWithSharedMessages("etcd", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -61,6 +62,7 @@ export const etcd = defineEngine(
     consistency: assessEtcdConsistency,
     comparison: () => etcdComparison,
     tolerance: computeEtcdTolerance,
+    inspectReboot: inspectEtcdReboot,
     failureImpact: assessEtcdFailureImpact,
     logs: etcdLogs,
     diagnostics: etcdDiagnostics,

@@ -40,6 +40,7 @@ import { kafkaVersions } from "./supported-versions";
 import { assessKafkaTolerance } from "./tolerance";
 import { kafkaSafety } from "./safety";
 import { traits } from "./traits";
+import { inspectKafkaReboot } from "./reboot";
 
 const messages = mergeWithSharedMessages("kafka", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -70,6 +71,7 @@ export const kafka = defineEngine(
     consistency: assessKafkaConsistency,
     comparison: () => kafkaComparison,
     tolerance: assessKafkaTolerance,
+    inspectReboot: inspectKafkaReboot,
     failureImpact: assessKafkaFailureImpact,
     logs: kafkaLogs,
     diagnostics: kafkaDiagnostics,

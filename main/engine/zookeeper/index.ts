@@ -31,6 +31,7 @@ import { assessZookeeperFaultTolerance } from "./tolerance";
 import { zookeeperSupportedVersions } from "./versions";
 import { zookeeperSafety } from "./safety";
 import { traits } from "./traits";
+import { inspectZookeeperReboot } from "./reboot";
 
 const messages = mergeWithSharedMessages("zookeeper", { en, "zh-CN": zhCN }, addressCheckMessages);
 
@@ -56,6 +57,7 @@ export const zookeeper = defineEngine(
     consistency: assessZookeeperConsistency,
     comparison: () => zookeeperComparison,
     tolerance: assessZookeeperFaultTolerance,
+    inspectReboot: inspectZookeeperReboot,
     failureImpact: assessZookeeperFailureImpact,
     logs: zookeeperLogs,
     diagnostics: zookeeperDiagnostics,

@@ -104,8 +104,13 @@ function buildFaultRisk(
   };
 }
 
-function listRemarks({ boots, plans, drift }: ReadinessFacts): readonly RebootRemark[] {
-  const unread = toRemarks("unread", ...boots.filter((boot) => listUnmet(boot).length === 0).flatMap(listProblems));
+function listRemarks({ assessment, boots, plans, drift }: ReadinessFacts): readonly RebootRemark[] {
+  const ofRoles = assessment.members.flatMap(({ role }) => (role.state === "missing" ? role.reason : []));
+  const unread = toRemarks(
+    "unread",
+    ...ofRoles,
+    ...boots.filter((boot) => listUnmet(boot).length === 0).flatMap(listProblems),
+  );
   if (plans.problem !== undefined) return [...unread, ...toRemarks("unread", plans.problem)];
   const ofServers = boots.flatMap(({ member }) => plans.value.nextBoots.get(member) ?? []);
   const named = ofServers.flatMap(({ settings = [] }) => settings);
@@ -123,10 +128,7 @@ function remarkOnDrift({ entries, gaps }: DriftReport, named: readonly string[])
         ...details.map(({ code, facts }) => createMessage("prediction/boot.pending", { ...facts, detail: code })),
       ),
     ),
-    // Without its running values, nothing shows that a server would return with them.
-    ...gaps.flatMap(({ member, source }) =>
-      toRemarks(source === "running" ? "unread" : "limit", createMessage(`verify/drift.gap.${source}`, { member })),
-    ),
+    ...toRemarks("limit", ...gaps.map(({ member, source }) => createMessage(`verify/drift.gap.${source}`, { member }))),
   ];
 }
 

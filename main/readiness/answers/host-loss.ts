@@ -67,6 +67,14 @@ export function answerHostLoss(
     return { ...found, answer: "no", summary: createMessage("readiness/short.needs-operator") };
   if (worst === "unknown" || unmonitored.length > 0)
     return { ...found, answer: "unknown", summary: createMessage("readiness/short.unknown") };
+  const unplaced = listUnplacedRisks(facts);
+  if (unplaced.length > 0)
+    return {
+      ...found,
+      risks: [...unplaced, ...risks],
+      answer: "no",
+      summary: createMessage("readiness/short.no-spare"),
+    };
   const manual = ofHosts.filter(({ loss }) => loss.effect === "failover");
   const tools =
     manual.length > 0 && facts.plans.problem === undefined ? facts.plans.value.failoverTools.join(", ") : "";
@@ -78,6 +86,19 @@ export function answerHostLoss(
     }),
   ];
   return { ...found, answer: "yes", summary: summarizeSurvival(manual.length > 0, tools, ofPlaces), details };
+}
+
+/** A count can be used up although every monitored host may fail, as when the only synchronous standby is not monitored. */
+function listUnplacedRisks({ cluster, assessment }: ReadinessFacts): readonly FoundRisk[] {
+  const title = createMessage("readiness/fix.in", { name: cluster.name, what: "readiness/fix.redundancy" });
+  return assessment.tolerances
+    .filter(({ isAside, tolerates }) => isAside !== true && tolerates === 0)
+    .map(({ object }) => ({
+      identity: object,
+      level: "critical",
+      problem: createMessage("readiness/risk.no-spare", { ...object.facts, what: object.code }),
+      fix: createFix(cluster, title),
+    }));
 }
 
 function isSingleMachine({ kind }: FailureDomain): boolean {

@@ -91,6 +91,14 @@ describe("the loss of one host", () => {
     expect([say(answers[0].summary), risks.filter(({ level }) => level !== "watch")]).toEqual(["Stopped", []]);
   });
 
+  it("is not survived while a count is used up by a server that is not monitored", () => {
+    const commits = { object: { code: "postgresql/tolerance.commits", facts: {} }, tolerates: 0, evidence: [] };
+    const { said } = ask("host-loss", "postgresql/healthy", ({ assessment }) => ({
+      assessment: { ...assessment, tolerances: [...assessment.tolerances, commits] },
+    }));
+    expect(said).toBe("no: No spare");
+  });
+
   it("stays open while a service that the cluster names is not monitored", () => {
     const unmonitored = [{ engine: "etcd", hosts: ["e1", "e2"] }];
     expect(ask("host-loss", "patroni/healthy", () => ({ unmonitored }))).toMatchObject({

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { findMountProblem, parseBootMounts } from "../../../main/engine/shared/prediction/boot-mounts";
 import { ask } from "./facts";
+import { inspectListeners, parseListenerUrls } from "../../../main/engine/shared/prediction/listeners";
 
 describe("the answer", () => {
   const message = { code: "control/configuration-invalid", facts: { member: "e1", problem: "line 3" } };
@@ -52,4 +53,21 @@ describe("a data directory that leads to /data/db", () => {
     );
     expect(problem && `${problem.kind} ${problem.point}`).toBe(expected);
   });
+});
+
+it.each([
+  ["A://:9092,B://localhost:9093", []],
+  ["A://127.0.0.1:9092,B://192.0.2.1:9092", []],
+  ["A://localhost:9092", ["start-fails"]],
+  ["A://:9094", ["returns-changed"]],
+])("compares the saved listeners %s with an open port 9092 and a local port 9093", (urls, kinds) => {
+  const server = {
+    member: "k1",
+    node: "k1",
+    reachability: { state: "reachable" },
+    memberConfig: { settings: { control: "" } },
+  };
+  const value = "listens 00000000:2384\nlistens 0000000000000000FFFF00000100007F:2385\ncomplete\n";
+  const remarks = inspectListeners(server, parseListenerUrls("listeners", urls), () => ({ kind: "value", value }));
+  expect(remarks.map(({ kind }) => kind)).toEqual(kinds);
 });

@@ -21,6 +21,7 @@ const settingsFilter = buildYamlFilter("file", {
     "endpoint_snitch",
     "data_file_directories",
     "commitlog_directory",
+    "rpc_address",
     "enabled",
     "internode_encryption",
     "keystore",

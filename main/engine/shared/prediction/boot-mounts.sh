@@ -46,6 +46,9 @@ if [ -e /run/systemd/container ] || [ -e /.dockerenv ] || [ -e /run/.containeren
   echo container
 fi
 echo
-[ ! -d /run/systemd/system ] ||
-  systemctl show -p Id,Where,FragmentPath,SourcePath,WantedBy,RequiredBy,ActiveEnterTimestampMonotonic -- basic.target '*.mount' ||
-  echo closed
+# systemd 219 fails on a property that a unit lacks, so each kind of unit has its own call.
+if [ -d /run/systemd/system ]; then
+  systemctl show -p Id,ActiveEnterTimestampMonotonic basic.target || echo closed
+  echo
+  systemctl show -p Where,FragmentPath,SourcePath,WantedBy,RequiredBy,ActiveEnterTimestampMonotonic '*.mount' || echo closed
+fi

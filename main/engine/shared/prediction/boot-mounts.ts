@@ -34,7 +34,7 @@ export interface MountProblem {
  * fstab  /data           noauto
  *
  * Where=/data
- * Id=data.mount
+ * RequiredBy=local-fs.target
  * ```
  */
 export function parseBootMounts(text: string): BootMounts {

@@ -38,6 +38,7 @@ const integerSettings = [
 ];
 const settingsFilter = buildPropertyAllowlistCommand("line", [
   ...integerSettings,
+  "clientPortAddress",
   "dataDir",
   "dataLogDir",
   "dynamicConfigFile",

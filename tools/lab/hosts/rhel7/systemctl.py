@@ -15,9 +15,9 @@ PROPERTIES = """ActiveEnterTimestamp ActiveEnterTimestampMonotonic ActiveState A
 ConflictedBy Conflicts ConsistsOf ControlGroup ControlPID Description DropInPaths Environment EnvironmentFiles ExecMainCode
 ExecMainExitTimestamp ExecMainPID ExecMainStartTimestamp ExecMainStatus ExecReload ExecStart ExecStartPost ExecStartPre ExecStop
 ExecStopPost FragmentPath Group Id KillMode LoadState MainPID Names NeedDaemonReload PartOf PIDFile RefuseManualStart
-RefuseManualStop RemainAfterExit RequiredBy Requires Requisite Restart RestartUSec Result RootDirectory StopWhenUnneeded SubState
+RefuseManualStop RemainAfterExit RequiredBy Requires Requisite Restart RestartUSec Result RootDirectory SourcePath StopWhenUnneeded SubState
 TasksCurrent TimeoutStartUSec TimeoutStopUSec TimersCalendar Transient Type Unit UnitFileState User WantedBy Wants
-WorkingDirectory""".split()
+Where WorkingDirectory""".split()
 
 
 def convert(line):

@@ -11,6 +11,8 @@ import { createSettingReader } from "../takeover/differences";
 import { getSavedMasterAddress } from "./saved-role";
 import { assessSavedSettings, listChangedDataSettings } from "./saved-settings";
 import { readServerFiles, type NextStart } from "./server-files";
+import { readStartCommand } from "./start-command";
+import { normalizeSettingValue } from "../../verify/setting-values";
 
 interface RebootRules {
   /** Tells whether an address is that of the server's present source. Absent if replicaof does not decide the role. */
@@ -45,6 +47,7 @@ export function inspectRedisReboot(
     settings,
   }));
   if (files !== null) remarks.push(...inspectUnsaved(server, files), ...inspectRole(server, files, rules));
+  remarks.push(...nameStartOptions(server, lookUp));
   if (isMaster && savesNothing(server)) {
     if (!rules.hasPersistenceFinding || replication.replicas.length === 0)
       remarks.push(...toRemarks("returns-changed", createMessage("prediction/boot.saves-nothing", { member })));
@@ -92,4 +95,20 @@ function inspectRole(server: RedisServer, files: NextStart, { isSource }: Reboot
   if (state === null) return toRemarks("returns-empty", message);
   const isSame = source === formatAddress({ host: state.masterHost, port: state.masterPort }) || isSource(source);
   return isSame ? [] : toRemarks("returns-changed", message);
+}
+
+/** Drift sees only the file, and would report a value that a start option keeps as about to change. */
+function nameStartOptions(server: RedisServer, lookUp: PlanLookup): readonly RebootRemark[] {
+  const command = readStartCommand(server, lookUp);
+  if (command === null || command === "pending" || command.configFile === "") return [];
+  const readSetting = createSettingReader(server);
+  const settings = [...command.options]
+    .filter(([name, value]) => normalizeSettingValue(value) === normalizeSettingValue(readSetting(name) ?? ""))
+    .map(([name]) => name);
+  if (settings.length === 0) return [];
+  const message = createMessage("prediction/boot.start-options", {
+    member: server.member,
+    settings: settings.join(", "),
+  });
+  return [{ kind: "limit", message, settings }];
 }
