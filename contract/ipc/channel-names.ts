@@ -61,7 +61,7 @@ export const requestNames = [
   "readiness:read",
   "readiness:check",
   "readiness:predict",
-  "readiness:stop-host",
+  "host:predict",
   "readiness:accept",
   "readiness:label",
   "preflight:run",

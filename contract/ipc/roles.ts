@@ -70,7 +70,7 @@ export const requestRoles: Readonly<Record<Privilege, TeamRole | "client">> = {
   "readiness:read": "view",
   "readiness:check": "operate",
   "readiness:predict": "view",
-  "readiness:stop-host": "view",
+  "host:predict": "view",
   "readiness:accept": "admin",
   "readiness:label": "admin",
   "preflight:run": "operate",

@@ -23,10 +23,11 @@ export function addCoverage(reading: BackupReading, contents: BackupContents): B
   const savedAt = new Map<string, number>();
   for (const { holds, at, dataAt = at } of recent.toReversed())
     for (const name of typeof holds === "object" ? holds : []) savedAt.set(name, dataAt);
-  const times = parts.flatMap(({ name }) => savedAt.get(name) ?? []);
+  const filled = parts.filter(({ isEmpty }) => isEmpty !== true);
+  const times = filled.flatMap(({ name }) => savedAt.get(name) ?? []);
   // A part that was created after the last backup of any other, such as today's index, is not due yet.
   const lastSavedAt = times.length === 0 ? Infinity : Math.max(...times);
-  const missing = parts.filter(({ name, createdAt = 0 }) => !savedAt.has(name) && createdAt < lastSavedAt);
+  const missing = filled.filter(({ name, createdAt = 0 }) => !savedAt.has(name) && createdAt < lastSavedAt);
   // A listing that ends within the recent backups may have left out the one that is sought.
   const isCut = recent.length === maxListedBackups;
   if (missing.length > 0 && (isCut || recent.some(({ holds }) => holds === "unknown")))

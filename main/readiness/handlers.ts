@@ -5,7 +5,10 @@ import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
 import type { Services } from "../services";
 import type { ReadinessChecker } from "./checker";
 
-type RequestName = Exclude<Extract<keyof IpcRequestHandlers, `readiness:${string}`>, "readiness:accept">;
+type RequestName = Exclude<
+  Extract<keyof IpcRequestHandlers, `readiness:${string}` | "host:predict">,
+  "readiness:accept"
+>;
 
 export function createReadinessHandlers(
   deps: Pick<Services, "inventory"> & { readonly readiness: ReadinessChecker },
@@ -23,7 +26,7 @@ export function createReadinessHandlers(
       clusterIds?.forEach(getCluster);
       return readiness.check({ clusterIds, maxAgeMs });
     },
-    "readiness:stop-host": ({ node, poll }) => readiness.predictStop(node, poll),
+    "host:predict": ({ node, poll }) => readiness.predictStop(node, poll),
     "readiness:predict": ({ nodes }) => {
       nodes.forEach(listClusterNames);
       return readiness.predict(nodes);

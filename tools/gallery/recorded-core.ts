@@ -129,7 +129,7 @@ export const recordedHandlers: RequestHandlers = {
   "drift:read": ({ clusterId }) => buildExampleDrift(buildCaseCluster(clusterId), getGalleryTimeMs()),
   "readiness:read": (_taken, { clusterIds }) => buildExampleReadiness(clusterIds, getGalleryTimeMs()),
   "readiness:check": (_taken, { clusterIds }) => buildExampleReadiness(clusterIds, getGalleryTimeMs()),
-  "readiness:stop-host": ({ node }, { clusterIds }) => predictExampleStop(clusterIds, node, getGalleryTimeMs()),
+  "host:predict": ({ node }, { clusterIds }) => predictExampleStop(clusterIds, node, getGalleryTimeMs()),
   "readiness:predict": ({ nodes }, { clusterIds }) => predictExampleLoss(clusterIds, nodes, getGalleryTimeMs()),
   "platform:read": (_taken, { isStarting, clusterIds: [hdfs = "", zookeeper = "", yarn = ""] }) => {
     const stages = (

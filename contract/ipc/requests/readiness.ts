@@ -22,7 +22,7 @@ export const readinessRequests = {
   /** Predicts what the loss of all these hosts would do to each cluster that uses one of them, directly or not. */
   "readiness:predict": defineRequest(() => [z.object({ nodes: listNodes() }).strict(), z.array(clusterLossSchema)]),
   /** The same prediction for one host, with the handovers to run before stopping it. */
-  "readiness:stop-host": defineRequest(() => [
+  "host:predict": defineRequest(() => [
     z.object({ node: z.string().max(255), poll: z.enum(["last", "sample"]) }).strict(),
     z.array(hostShutdownImpactSchema),
   ]),

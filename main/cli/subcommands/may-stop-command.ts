@@ -37,7 +37,7 @@ export const hostSafeToStopCommand: CliCommandUsingBackend = {
         ...suggestCorrections(node, hosts),
       );
     }
-    const stops = await sendCoreRequest(context, "readiness:stop-host", { node, poll: "sample" });
+    const stops = await sendCoreRequest(context, "host:predict", { node, poll: "sample" });
     const assessments = await Promise.all(stops.map((stop) => readAssessment(context, stop)));
     const findings = new Map(assessments.map((one) => [one.clusterId, describeSafetyFindings(context, one)]));
     const verdict = decideIfHostCanStop(stops);

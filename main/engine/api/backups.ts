@@ -24,6 +24,8 @@ export interface BackupReference {
 export interface BackupPart {
   readonly name: string;
   readonly createdAt?: number;
+  /** True if nothing has ever been written to it. */
+  readonly isEmpty?: boolean;
 }
 
 /** How to ask a cluster that keeps the list of its own backups. */

@@ -34,7 +34,13 @@ export interface RebootInspection {
 
 /** Classifies the results of checks, of which null means that the check passed. */
 export function toRemarks(kind: RebootRemarkKind, ...messages: readonly (Message | null)[]): readonly RebootRemark[] {
-  return messages.flatMap((one) => (one === null ? [] : { kind, message: { code: one.code, facts: one.facts } }));
+  return messages
+    .filter((one) => one !== null)
+    .map(({ code, facts }) => ({
+      kind,
+      message: { code, facts },
+      settings: "setting" in facts ? [String(facts["setting"])] : [],
+    }));
 }
 
 /** Converts what a plan would say about starting the server. */

@@ -7,6 +7,7 @@ import { compareVersionToBound } from "../shared/versions";
 import { getValue, maxResponseBytes, parseBody, listEntries } from "./readings/response";
 import { buildLogin, getProduct } from "./settings";
 import { type SearchSnapshot, isInCluster } from "./snapshot";
+import type { CopyProgress } from "./readings/activity";
 
 const states: Readonly<Record<string, Backup["state"]>> = {
   SUCCESS: "usable",
@@ -41,10 +42,16 @@ const indicesPath = "/_all/_settings/index.creation_date?expand_wildcards=all&fl
 const internalIndexPattern = /^\.(?!ds-[^.])|^(\.ds-)?(ilm-history|security-auditlog|top_queries)-/;
 
 /** `{"orders":{"settings":{"index.creation_date":"1798615928334"}}}` */
-function parseIndices(text: string): readonly BackupPart[] {
+function parseIndices(text: string, copies: readonly CopyProgress[]): readonly BackupPart[] {
+  const empty = new Set(copies.map(({ index }) => index));
+  for (const { index, maxSequence } of copies) if (maxSequence >= 0) empty.delete(index);
   return listEntries(parseBody("the indices", text))
     .filter(([name]) => !internalIndexPattern.test(name))
-    .map(([name, index]) => ({ name, createdAt: Number(index.object("settings").text("index.creation_date")) }));
+    .map(([name, index]) => ({
+      name,
+      isEmpty: empty.has(name),
+      createdAt: Number(index.object("settings").text("index.creation_date")),
+    }));
 }
 
 export function describeRepositories({ master, nodes }: SearchSnapshot): BackupReference {
@@ -60,7 +67,11 @@ export function describeRepositories({ master, nodes }: SearchSnapshot): BackupR
   return {
     parts: {
       node: via.node,
-      probe: { ask: buildGetCall(login, indicesPath), parse: parseIndices, maxBytes: maxResponseBytes },
+      probe: {
+        ask: buildGetCall(login, indicesPath),
+        parse: (text) => parseIndices(text, getValue(via.readings.copies) ?? []),
+        maxBytes: maxResponseBytes,
+      },
     },
     catalogue: {
       node: via.node,

@@ -6,7 +6,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { request } from "../../api";
 import { useNow } from "../../state/clock";
 
-type Reply = RequestReply<"readiness:stop-host">;
+type Reply = RequestReply<"host:predict">;
 
 /** A change in a dependent cluster, or in the login's rights, shows after this long. */
 const refreshIntervalMs = 60_000;
@@ -24,7 +24,7 @@ export function useHostStop(node: string, assessments: readonly Assessment[] | n
   useEffect(() => {
     let isCurrent = true;
     if (basis !== null)
-      void request("readiness:stop-host", { node, poll: "last" }).then((answer) => {
+      void request("host:predict", { node, poll: "last" }).then((answer) => {
         if (isCurrent) setReply(answer);
       });
     return () => {

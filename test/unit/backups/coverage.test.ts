@@ -37,7 +37,7 @@ it("adds up jobs and sources, and recovers only as far as the oldest part", () =
 it("waits for the next backup of a new index, unless nothing has been saved", () => {
   const today = { name: "today", createdAt: ago(1) };
   expect(findGap(cover([...shop, today], [5, ["orders", "users"]]))).toBeUndefined();
-  expect(findGap(cover([today], [5, []])).parts).toBe("today");
+  expect(findGap(cover([{ name: "empty", isEmpty: true }, today], [5, ["empty"]])).parts).toBe("today");
 });
 
 it("counts the files of one run if they name no database", () => {

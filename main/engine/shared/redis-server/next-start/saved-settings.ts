@@ -29,6 +29,13 @@ const identitySettings = ["port", "cluster-enabled", "cluster-config-file"];
 const fileOnlyDirectives =
   /^(include|rename-command|user|loadmodule|list-max-ziplist-.*|lua-replicate-commands|io-threads-do-reads)$/;
 
+/** A replica that loads other data files gets its data from its master again. */
+const consequencesByChange = {
+  data: [],
+  access: ["some-clients-refused now"],
+  unknown: ["start-fails unchecked"],
+} as const;
+
 /**
  * Compares a running server with what it would start with. `isOnlyCopy` is true if no master could restore its data. A
  * difference is only a warning if unknown start options may remove it.
@@ -45,7 +52,14 @@ export function assessSavedSettings(
   if (files === null)
     return { warnings: [createWarning(`${engine}/warning.files-not-compared`, ["start-fails unchecked"], { member })] };
   const describe = (kind: "data" | "access" | "unknown", names: readonly string[]): readonly Warning[] =>
-    names.length === 0 ? [] : [createWarning(`${engine}/next-start.${kind}`, [], { member, names: names.join(", ") })];
+    names.length === 0
+      ? []
+      : [
+          createWarning(`${engine}/next-start.${kind}`, consequencesByChange[kind], {
+            member,
+            names: names.join(", "),
+          }),
+        ];
   const data = describe("data", listChangedDataSettings(server, files));
   const lost = describe("access", listLostAccess(server, files));
   const unknown = describe("unknown", listUnknownDirectives(server, files, lookUp));
