@@ -42,6 +42,8 @@ export const failureImpactSchema = z.object({
   notes: z.array(messageSchema).optional(),
   /** Set for a leader that has a successor, which only an operator or Evenkeel would promote. */
   isManualFailover: z.literal(true).optional(),
+  /** Set if a planned change of leader would do the same harm. */
+  outlastsHandover: z.literal(true).optional(),
   /** The code of another outcome whose `.fix` and `.how` apply to this one too. */
   fixedAs: z.string().optional(),
   /** The ID of the recovery that would be needed if this server failed. */

@@ -1,5 +1,5 @@
 // Arranges the predicted loss of a host for someone who wants to stop it. It adds the handovers and predicts nothing.
-import { rateLosses } from "../../contract/logic/host-stop";
+import { listHostImpacts, rateLosses } from "../../contract/logic/host-stop";
 import { compareSeverity } from "../../contract/logic/level";
 import type { HostShutdownImpact } from "../../contract/model/readiness";
 import type { ObservedCluster } from "./facts";
@@ -36,7 +36,8 @@ function listHandover(
   node: string,
   member: string,
 ): HostShutdownImpact["first"] {
-  if (isStale) return [];
+  const impact = listHostImpacts(assessment, node).find((one) => one.member === member);
+  if (isStale || impact?.outlastsHandover) return [];
   const neighbours = assessment.members.filter((one) => one.node === node && one.member !== member);
   const handovers = assessment.recoveries.flatMap(({ action, risk, targets, objections }) =>
     targets

@@ -68,7 +68,9 @@ export const hostSafeToStopCommand: CliCommandUsingBackend = {
         deps.out(`[${level}] ${name}: ${member}: ${translate(outcome)}`);
         for (const note of notes) deps.out(`  ${translate(note)}`);
       }
-      for (const { level, text } of findings.get(clusterId) ?? []) deps.out(`[${level}] ${name}: ${text}`);
+      const printed = members.flatMap(({ notes = [] }) => notes.map((note) => translate(note)));
+      const others = findings.get(clusterId)?.filter(({ text }) => !printed.some((note) => text.includes(note)));
+      for (const { level, text } of others ?? []) deps.out(`[${level}] ${name}: ${text}`);
     }
     deps.out(translate(createMessage("assess/may-stop.by-name")));
     return verdictExitCodes[verdict];

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { findLimitingTolerance } from "../../../renderer/views/cluster/health-facts-model";
 import { assessAltered } from "../../support/altered";
 import { predictStop } from "../../support/host-stop";
+import { heedRefusedClients } from "../../../main/engine/shared/prediction/refused-clients";
 
 /** Returns the effect of losing each host, and then the redundancy. */
 function predict(engine: string, name: string, alter = (raw, _probe, _member) => raw): string {
@@ -56,4 +57,19 @@ it("counts a failover that would be refused as an outage", () => {
 
 it("judges a pair of writable MySQL masters by the one that takes the writes", () => {
   expect(predict("mysql", "writable-ring")).toBe("failover none none 2");
+});
+
+it.each([
+  [["pg-3"], "failover", 1],
+  [["pg-2", "pg-3"], "stops", 0],
+])("offers a handover only if it helps, while %s would refuse clients", (refusing, effect, handoverCount) => {
+  const assessment = assessAltered("postgresql", "healthy", (raw) => raw);
+  const shortfall = { kind: "refuses-clients", message: { code: "postgresql/successor.refuses-clients", facts: {} } };
+  const candidates = ["pg-2", "pg-3"].map((member) => ({
+    member,
+    shortfalls: refusing.includes(member) ? [shortfall] : [],
+  }));
+  const ifGone = assessment.ifGone.map((one) => heedRefusedClients([{ leader: "pg-1", candidates }], one, new Set()));
+  const stop = predictStop({ ...assessment, ifGone }, "pg-1");
+  expect([stop.effect, stop.first.length]).toEqual([effect, handoverCount]);
 });

@@ -16,5 +16,11 @@ export function heedRefusedClients(
     .map((member) => listShortfalls(group, member).filter(({ kind }) => kind === "refuses-clients"));
   if (refusals.length === 0 || refusals.some(({ length }) => length === 0)) return impact;
   const notes = refusals.flat().map(({ message }) => message);
-  return { ...impact, level: "critical", outcome: createMessage("prediction/clients-refused"), notes };
+  return {
+    ...impact,
+    level: "critical",
+    outcome: createMessage("prediction/clients-refused"),
+    outlastsHandover: true,
+    notes,
+  };
 }
