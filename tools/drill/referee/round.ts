@@ -112,7 +112,7 @@ async function recordPredictions(scene: Scene, { event }: RefereeRound): Promise
   if (readiness === undefined) throw new Error("readiness was not checked");
   scene.quote(...quoteReadiness(readiness, hosts, event === "restart-second"));
   for (const node of hosts) {
-    const stops = await evenkeel.ask("readiness:stop-host", { node, poll: "last" });
+    const stops = await evenkeel.ask("host:predict", { node, poll: "last" });
     scene.quote(...quoteMayStop(decideIfHostCanStop(stops.filter((one) => one.clusterId === clusterId)), node));
   }
   for (const nodes of [...hosts.map((host) => [host]), [second, third]]) {
