@@ -10,7 +10,7 @@ import type { PlanLookup } from "../engine/api/recovery";
 import { listHostPaths } from "../engine/shared/investigate/path-state";
 import { buildBootMountsScript, findMountProblem, parseBootMounts } from "../engine/shared/prediction/boot-mounts";
 import { inspectStartCommands, validateForBoot } from "../engine/shared/prediction/start-commands";
-import { readOnHost, type FileOwningServer } from "../engine/shared/start/server-files/read";
+import { readOnHost, type FileOwningServer, isInContainer } from "../engine/shared/start/server-files/read";
 import { createOnDemandReader } from "../load/server-load";
 import type { Probes } from "../probe/probe";
 import { describeProbeError } from "../probe/run-probes";
@@ -72,8 +72,11 @@ async function inspectServer<F extends SettingFields, P extends Probes, S>(
     ...(own.remarks ?? []),
     ...remarkOnStart(configuration),
   ];
-  if (withData.length > 0 && withData.every(({ path }) => path === ""))
-    remarks.push(...toRemarks("unread", createMessage("prediction/boot.no-directory", { member })));
+  if (withData.length > 0 && directories.data.length === 0) {
+    // A container without a volume keeps its data in its own layer, which outlasts a reboot.
+    const kind = isInContainer(owner) ? "limit" : "unread";
+    remarks.push(...toRemarks(kind, createMessage("prediction/boot.no-directory", { member })));
+  }
 
   const access = deps.access.node(node);
   for (const check of engine.safety?.listStartChecks(snapshot, member) ?? [])

@@ -6,6 +6,7 @@ import { buildContainerRuntimeCommand } from "../../control/container";
 import type { RedisServer } from "../server";
 import { comparedSettingNames, labelNamesBySetting } from "../takeover/probes";
 import { getRedisServiceControl } from "../settings";
+import { buildSystemctlCommand } from "../../control/systemd";
 
 export interface RedisStartCommand {
   readonly configFile: string;
@@ -34,6 +35,7 @@ export function readStartCommand(
 function buildShowCommand(control: ServiceControl | null): Command | null {
   if (control?.kind === "systemd" && control.user === undefined)
     return { argv: ["systemctl", "show", "-p", "ExecStart", "--", control.unit] };
+  if (control?.kind === "systemd") return buildSystemctlCommand(control, "show", "-p", "ExecStart", "--", control.unit);
   if (control?.kind !== "container" || control.container.runtime === "other") return null;
   return buildContainerRuntimeCommand(
     control.container,
