@@ -1,7 +1,7 @@
 // Compares whom two servers admit, so the order, grouping and notation of their rules do not matter.
 import { removeDuplicates } from "../../api/plan-parts";
 import { isLoopback } from "../network/loopback";
-import { type HbaRule, toAddressBits } from "./hba-rules";
+import { type HbaRule, formatHbaRule, toAddressBits } from "./hba-rules";
 import { memoizeByObject } from "../memoize";
 
 export interface ServerAccess {
@@ -45,7 +45,7 @@ export function mayAdmitReplication(rules: readonly HbaRule[], addresses: readon
 const compareRules = memoizeByObject((before: readonly HbaRule[]) =>
   memoizeByObject((after: readonly HbaRule[]): readonly HbaRule[] =>
     // The rules of `after` are tried too, because a narrow one may shadow a wide one.
-    removeDuplicates([...before, ...after]).flatMap((clients) => {
+    removeDuplicates([...before, ...after, ...listOverlaps(before, after)]).flatMap((clients) => {
       const method = findMethod(before, clients);
       return method === "reject" || acceptsSameLogin(findMethod(after, clients), method)
         ? []
@@ -54,16 +54,43 @@ const compareRules = memoizeByObject((before: readonly HbaRule[]) =>
   ),
 );
 
+/**
+ * Lists the clients that a new rule shares with an old one if neither contains the other, as when one user is rejected
+ * from everywhere and all users were admitted from one network.
+ */
+function listOverlaps(before: readonly HbaRule[], after: readonly HbaRule[]): readonly HbaRule[] {
+  const known = new Set(before.map(formatHbaRule));
+  return after
+    .filter((added) => !known.has(formatHbaRule(added)))
+    .flatMap((added) =>
+      before
+        .filter((old) => !acceptsSameLogin(added.method, old.method) && !matches(old, added) && !matches(added, old))
+        .flatMap((old) => findOverlap(old, added) ?? []),
+    );
+}
+
+function findOverlap(old: HbaRule, added: HbaRule): HbaRule | null {
+  const overlap = {
+    ...(coversAddress(old, added) ? added : old),
+    type: old.type === "host" ? added.type : old.type,
+    database: old.database === "all" ? added.database : old.database,
+    user: old.user === "all" ? added.user : old.user,
+  };
+  return matches(old, overlap) && matches(added, overlap) ? overlap : null;
+}
+
 /** As in PostgreSQL, the first matching rule decides. */
 function findMethod(rules: readonly HbaRule[], clients: HbaRule): string {
-  const match = rules.find(
-    (rule) =>
-      (rule.type === clients.type || (rule.type === "host" && clients.type !== "local")) &&
-      (rule.database === clients.database || (rule.database === "all" && clients.database !== "replication")) &&
-      (rule.user === clients.user || rule.user === "all") &&
-      coversAddress(rule, clients),
+  return rules.find((rule) => matches(rule, clients))?.method ?? "reject";
+}
+
+function matches(rule: HbaRule, clients: HbaRule): boolean {
+  return (
+    (rule.type === clients.type || (rule.type === "host" && clients.type !== "local")) &&
+    (rule.database === clients.database || (rule.database === "all" && clients.database !== "replication")) &&
+    (rule.user === clients.user || rule.user === "all") &&
+    coversAddress(rule, clients)
   );
-  return match?.method ?? "reject";
 }
 
 function coversAddress({ address, prefix }: HbaRule, clients: HbaRule): boolean {
