@@ -2,6 +2,7 @@ import { Alert } from "@mantine/core";
 import { useCallback, useEffect, useState, type ReactElement } from "react";
 import { findChecklistRun } from "../../../contract/logic/checklist";
 import { getRunStateKey } from "../../../contract/logic/run-caveat";
+import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RequestReply } from "../../../contract/ipc/channels";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
@@ -111,7 +112,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
   const isFirst =
     rehearsal === null &&
     newest !== undefined &&
-    (isRunUnresolved(newest) || (newest.needsAcknowledgement && refusal.length === 0));
+    (isRunUnresolved(newest) || (isReceiptDue(newest, now) && refusal.length === 0));
   const pastRuns = own.filter((run) => !isFirst || run !== newest);
   const hasOwnNextSteps = isFirst && (isRunUnresolved(newest) || ["done", "undone"].includes(newest.state));
   const isBusy = rehearsal?.outcome === "running" || (newest !== undefined && isRunUnresolved(newest));
@@ -227,6 +228,14 @@ function PastRun(props: {
 function findRunToShowFirst([newest, ...older]: readonly RunRecord[]): RunRecord | undefined {
   if (newest?.state !== "done") return newest;
   return older.find(({ runId, needsAcknowledgement }) => runId === newest.fencesFor && needsAcknowledgement) ?? newest;
+}
+
+/** The installation of the start check needs no acknowledgement, so its receipt stays for this long. */
+const startCheckReceiptMs = 60_000;
+
+function isReceiptDue(run: RunRecord, nowMs: number): boolean {
+  if (run.needsAcknowledgement) return true;
+  return hasRecoveryTrait(run, "start-check") && nowMs - (run.endedAt ?? nowMs) < startCheckReceiptMs;
 }
 
 function isRunUnresolved({ endedAt, state, acknowledgement }: RunRecord): boolean {
