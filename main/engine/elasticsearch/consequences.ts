@@ -35,6 +35,7 @@ const own: FindingConsequences<keyof typeof messages> = {
   "elasticsearch/TwoMasters": ["data-lost eventually"],
   "elasticsearch/VotersExcluded": [],
   "elasticsearch/WorkRejected": ["some-clients-refused now"],
+  "elasticsearch/WritesAwaitCopies": ["some-clients-refused now"],
 };
 
 export const consequences = declareConsequences("elasticsearch", own);

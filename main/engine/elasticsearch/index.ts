@@ -12,6 +12,7 @@ import { searchComparison } from "./drift";
 import { assessSearchFailureImpact } from "./failure-impact";
 import { availabilityRules } from "./health/availability";
 import { loadRules } from "./health/load";
+import { writeWaitRule } from "./health/write-waits";
 import { shardRules } from "./health/shards";
 import { searchLogs } from "./logs";
 import { createSearchProbes } from "./probes";
@@ -67,7 +68,7 @@ export const elasticsearch = defineEngine({
       const followers = nodes.filter((node) => node.node !== leader.node && isMasterEligible(node));
       return address === null ? [] : listLinksToLeader(followers, leader, address);
     }),
-  health: [...availabilityRules, ...shardRules, ...loadRules],
+  health: [...availabilityRules, ...shardRules, writeWaitRule, ...loadRules],
   diagnostics: searchDiagnostics,
   dismissalSetting: "dismissedFindings",
   balance: assessSearchBalance,

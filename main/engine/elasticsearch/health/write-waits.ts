@@ -1,0 +1,15 @@
+import { describeShards, isServing } from "../shards";
+import { createClusterRule } from "./common";
+
+export const writeWaitRule = createClusterRule("elasticsearch/WritesAwaitCopies", "critical", (layout, snapshot) => {
+  if (layout.writeWaits?.kind !== "value") return null;
+  const waits = layout.writeWaits.value;
+  const waiting = layout.shards.filter(({ index, copies }) => {
+    const wanted = waits.get(index);
+    if (wanted === undefined) return false;
+    const activeCount = copies.filter((copy) => isServing(snapshot, copy)).length;
+    // A shard without any copy has a finding of its own.
+    return activeCount > 0 && activeCount < (wanted === "all" ? copies.length : Number(wanted));
+  });
+  return waiting.length === 0 ? null : { facts: describeShards(waiting) };
+});
