@@ -1,6 +1,6 @@
 import { harms, occasions, type Consequence, type Harm, type Occasion } from "../model/consequence";
 
-/** A finding, warning, blocker or plan. Those that earlier versions stored have no consequences. */
+/** A finding, warning or plan. Those that earlier versions stored have no consequences. */
 interface Declared {
   readonly consequences?: readonly string[] | undefined;
 }

@@ -10,7 +10,7 @@ const preflightCheckSchema = z.object({
   target: z.string(),
   /** The simulated outage; null if the plan was made for the cluster as it is. */
   scenario: messageSchema.nullable(),
-  blockers: z.array(warningSchema),
+  blockers: z.array(messageSchema),
   /** The plan's warnings, which may mention conditions that cannot be checked during planning. */
   warnings: z.array(warningSchema),
 });

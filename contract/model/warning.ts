@@ -15,14 +15,6 @@ export function createWarning(
   return { ...createMessage(code, params), consequences: [...consequences] };
 }
 
-/**
- * A blocker means that its recovery does not run, and always counts against that recovery. Use this for one that is a fault of
- * the server itself, and so would also stop a start by the service manager.
- */
-export function blockEveryStart(blocker: Message): Warning {
-  return { ...blocker, consequences: ["start-fails on-restart"] };
-}
-
 /** Turns the results of checks into warnings. Null means that a check passed. */
 export function toWarnings(consequences: readonly Consequence[], ...messages: readonly (Message | null)[]): Warning[] {
   return messages.filter((one) => one !== null).map((one) => ({ ...one, consequences: [...consequences] }));

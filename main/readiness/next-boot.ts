@@ -52,8 +52,9 @@ async function inspectServer<F extends SettingFields, P extends Probes, S>(
   const { member, node, settings } = memberConfig;
   const server = { member, control: String(settings["control"] ?? ""), account: String(settings["account"] ?? "") };
   const read = createOnDemandReader(deps);
-  const { own, configuration } = await resolveLookups(read, (lookUp) => ({
+  const { own, configuration, damage } = await resolveLookups(read, (lookUp) => ({
     own: engine.inspectReboot?.(snapshot, member, lookUp) ?? {},
+    damage: engine.safety?.describeStart(snapshot, member, lookUp)?.damage,
     configuration: engine.safety?.inspectConfiguration?.(snapshot, member, lookUp) ?? {},
   }));
 
@@ -71,6 +72,7 @@ async function inspectServer<F extends SettingFields, P extends Probes, S>(
     ...(await resolveLookups(read, (lookUp) => inspectMounts(owner, directories, lookUp))),
     ...(own.remarks ?? []),
     ...remarkOnStart(configuration),
+    ...toRemarks("start-fails", ...(damage?.faults ?? [])),
   ];
   if (withData.length > 0 && directories.data.length === 0) {
     // A container without a volume keeps its data in its own layer, which outlasts a reboot.

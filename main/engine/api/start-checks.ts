@@ -5,9 +5,7 @@ import type { Consequence } from "../../../contract/model/consequence";
 import type { Command } from "../../ssh/access";
 
 /** A result of checking a plan on a host. It blocks the plan unless it is a warning. */
-export type HostCheckResult =
-  | (Message & { readonly isWarning?: never; readonly consequences?: Consequence[] })
-  | (Warning & { readonly isWarning: true });
+export type HostCheckResult = (Message & { readonly isWarning?: never }) | (Warning & { readonly isWarning: true });
 
 /** Marks the result of a check as one that lets the plan run. */
 export function warnFromHost(message: Message, ...consequences: readonly Consequence[]): HostCheckResult {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
-import { blockEveryStart, createWarning } from "../../../contract/model/warning";
+import { createWarning } from "../../../contract/model/warning";
 import { addExampleBackups } from "../../../tools/gallery/example-backups";
 import { ask, assess, dayMs, nowMs } from "./facts";
 

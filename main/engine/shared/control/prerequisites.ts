@@ -1,5 +1,4 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { blockEveryStart } from "../../../../contract/model/warning";
 import { redact } from "../../../../contract/logic/redact";
 import { dialFromPeer } from "../../../probe/dial-from-peer";
 import type { CommandLimits, CommandOutput, DialTarget, HostSshClient } from "../../../ssh/access";
@@ -78,7 +77,7 @@ export function findComplaints(
     .trim()
     .slice(0, maxProblemLength);
   const result = { code: message.code, facts: { ...message.facts, problem } };
-  return [isWarning ? warnFromHost(result, "start-fails unchecked") : blockEveryStart(result)];
+  return [isWarning ? warnFromHost(result, "start-fails unchecked") : result];
 }
 
 async function reachesNone(access: HostSshClient, targets: readonly DialTarget[]): Promise<boolean> {

@@ -1,5 +1,4 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { blockEveryStart } from "../../../../contract/model/warning";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command } from "../../../ssh/access";
 import type { SystemdUnit } from "./service-control";
@@ -56,7 +55,7 @@ export function parseMissingStartPrerequisites(text: string, node: string): read
     );
     return part === undefined
       ? []
-      : [blockEveryStart(createMessage(`control/start-needs.${part}`, { node, name: line.slice(part.length + 1) }))];
+      : [createMessage(`control/start-needs.${part}`, { node, name: line.slice(part.length + 1) })];
   });
 }
 

@@ -1,7 +1,6 @@
 // Checks that each way of stopping and starting a server can work on its host.
 import { redact } from "../../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { blockEveryStart } from "../../../../contract/model/warning";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, CommandLimits, HostSshClient, CommandOutput } from "../../../ssh/access";
 import { buildContainerDefinitionCommand } from "../start/next-start/definitions";
@@ -165,7 +164,7 @@ async function findMissingPaths(
   paths: readonly string[],
 ): Promise<readonly Message[]> {
   const absent = needsStart ? await listAbsentPaths(access, paths) : [];
-  return absent.map((name) => blockEveryStart(createMessage(`control/start-needs.${part}`, { node, name })));
+  return absent.map((name) => createMessage(`control/start-needs.${part}`, { node, name }));
 }
 
 async function verifyContainer(

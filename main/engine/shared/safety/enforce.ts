@@ -1,6 +1,5 @@
 // `defineEngine` passes every recovery through these functions, so no engine can leave a rule out.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { blockEveryStart } from "../../../../contract/model/warning";
 import { mayLoseData } from "../../../../contract/logic/plan-risk";
 import type { FailureImpact, FaultTolerance } from "../../../../contract/model/tolerance";
 import { mergePartialRecoveryPlans, removeDuplicates, type PartialRecoveryPlan } from "../../api/plan-parts";
@@ -28,11 +27,10 @@ export function enforceSafetyRules<S>(facts: EngineSafetyFacts<S>, recovery: Rec
     if (starts === undefined) return assessLeaderChange(facts, snapshot, change);
     const start =
       recovery.preparesMembers || recovery.ordersStarts ? null : facts.describeStart(snapshot, starts, lookUp);
-    const inspected = (lookUp && facts.inspectConfiguration?.(snapshot, starts, lookUp)) ?? {};
     return [
       ...assessLeaderChange(facts, snapshot, change),
       start === null ? {} : assessStart(start),
-      { ...inspected, blockers: (inspected.blockers ?? []).map(blockEveryStart) },
+      (lookUp && facts.inspectConfiguration?.(snapshot, starts, lookUp)) ?? {},
     ];
   };
   const planDeferredFence = recovery.planDeferredFence?.bind(recovery);

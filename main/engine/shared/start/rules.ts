@@ -1,6 +1,6 @@
 // No start is assumed harmless: an empty or stale member must not lead, form a majority or overwrite a member that has the data.
 import { createMessage } from "../../../../contract/i18n/message";
-import { blockEveryStart, createWarning, toWarnings } from "../../../../contract/model/warning";
+import { createWarning, toWarnings } from "../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, stateEffect, type PartialRecoveryPlan } from "../../api/plan-parts";
 import type { LogPosition, MemberData, StartFacts, StartObstacle, StartPeer } from "../../api/safety";
 
@@ -20,7 +20,7 @@ export function assessStart(facts: StartFacts): PartialRecoveryPlan {
   if (damage === undefined || damage.faults.length === 0) return assessUncertainty(facts);
   // A member that is down loses nothing by trying, and some versions repair some faults.
   return damage.isServing
-    ? { blockers: damage.faults.map(blockEveryStart) }
+    ? { blockers: damage.faults }
     : mergePartialRecoveryPlans(
         { warnings: toWarnings(["start-fails now"], ...damage.faults) },
         assessUncertainty(facts),

@@ -23,9 +23,7 @@ export function assessStartTrace(trace: StartTrace, situation: StartSituation): 
   const results: HostCheckResult[] = [];
   const add = (consequence: Consequence, message: Message, doesHarm: boolean): void =>
     void results.push(
-      doesHarm && occasion !== "failover" && !isOverridden
-        ? { ...message, consequences: [consequence] }
-        : warnFromHost(message, consequence),
+      doesHarm && occasion !== "failover" && !isOverridden ? message : warnFromHost(message, consequence),
     );
   const source = findOtherSource(forcedRole, situation);
   if (wipe !== undefined) {
