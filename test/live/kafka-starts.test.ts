@@ -12,7 +12,7 @@ it("live: kafka / safe-starts: a cold start works, and emptied servers never dis
   const admin = createKafkaAdmin(() => lab, "m3");
   const [file, data] = ["/opt/kafka/config/server.properties", "/var/lib/kafka"];
   const kill = "systemctl kill -s KILL kafka; systemctl stop kafka";
-  expect.soft(await judge("m1")).toBe("R2");
+  expect.soft(await judge("m1")).toBe("R2 safety/limit.unawaited-writes");
   await expectRefusedEdits("m1", file, {
     "s/^node.id=.*/node.id=9/": "setting-changed",
     "s,^log.dirs=.*,log.dirs=/srv/new,": "setting-changed",
@@ -41,5 +41,5 @@ it("live: kafka / safe-starts: a cold start works, and emptied servers never dis
   await console.until(hasFindings("critical kafka/PartitionsOffline"));
   expect(await judge("m1")).toBe("refused kafka/last-copy-emptied");
   expect((await console.recover("kafka/elect-unclean", "pair")).state).toBe("done");
-  expect(await judge("m1")).toBe("R2");
+  expect(await judge("m1")).toBe("R2 safety/limit.unawaited-writes");
 });

@@ -23,7 +23,7 @@ export const awkwardText = fc
   .tuple(fc.array(fc.constantFrom(...awkwardPieces), { maxLength: 6 }), fc.constantFrom(1, 1, 1, 12, 50, 300))
   .map(([pieces, count]) => pieces.join("").repeat(count));
 
-const plainTexts = ["a", "db-1", "/srv/backups", "linux/DiskFull", "AAAA", "0".repeat(64)];
+const plainTexts = ["a", "db-1", "/srv/backups", "linux/DiskFull", "AAAA", "0".repeat(64), "02:30"];
 const numbers = [0, 1, 2, 10, 60, 99.9, 1_024, 3_600_000, 86_400_000, 1_800_000_000_000];
 
 /** Generates values of a schema. A leaf that the schema refuses is replaced by a plain one that it accepts. */

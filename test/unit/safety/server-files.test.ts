@@ -78,7 +78,7 @@ it.each([
   expect([
     blockers,
     risk,
-    plan?.warnings.filter(({ code }) => code.startsWith("safety/") && code !== "safety/warning.work-unread"),
+    plan?.warnings.filter(({ code }) => code.startsWith("safety/") && !/work-unread|unawaited-writes/.test(code)),
   ]).toEqual([[], "R2", []]);
 });
 
