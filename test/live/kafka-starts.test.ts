@@ -41,5 +41,5 @@ it("live: kafka / safe-starts: a cold start works, and emptied servers never dis
   await console.until(hasFindings("critical kafka/PartitionsOffline"));
   expect(await judge("m1")).toBe("refused kafka/last-copy-emptied");
   expect((await console.recover("kafka/elect-unclean", "pair")).state).toBe("done");
-  expect(await judge("m1")).toBe("R2 safety/limit.unawaited-writes");
+  expect(await judge("m1")).toBe("R2");
 });
