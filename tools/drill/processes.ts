@@ -19,7 +19,7 @@ export interface BrokenOffRound {
   readonly log: readonly string[];
 }
 
-/** A worker breaks off a slow round by itself, so this limit is reached only if the worker hangs. */
+/** A worker has its own timeout for a slow round, so this limit is reached only if the worker hangs. */
 const workerTimeoutMs = 600_000;
 
 /**

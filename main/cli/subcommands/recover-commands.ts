@@ -75,7 +75,7 @@ async function recover(
   checkApprovalOptions(options);
   await requireWritableJournal(context);
   const polled = await fetchFreshAssessment(context, cluster);
-  // `status` passes over a candidate whose trial plan is refused, and so must a failover that chooses by itself.
+  // `status` passes over a candidate whose trial plan is refused, and so must a failover that is given no target.
   const choosesSuccessor = isShortcut && target === undefined && hasRecoveryTrait(findOffer(polled), "failover");
   const assessment = choosesSuccessor ? await checkSuggestions(context, polled) : polled;
   const offer = findOffer(assessment);

@@ -67,6 +67,7 @@ export const searchDiagnostics: EngineDiagnostics<typeof searchSettings, SearchS
     ShardsRecovering: "states-its-cause",
     CheckpointStuck: "states-its-cause",
     ClusterReadOnly: "states-its-cause",
+    WritesAwaitCopies: "states-its-cause",
     IndicesWriteBlocked: "states-its-cause",
     AllocationDisabled: "states-its-cause",
     ShardLimitNear: "states-its-cause",

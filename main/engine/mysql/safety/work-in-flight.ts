@@ -35,7 +35,7 @@ const physicalBackupsProbe: Probe<readonly WorkInFlight[]> = {
   parse: (text) => (text.match(/\S+/g) ?? []).map((name) => ({ kind: "backup", name, ageMs: null })),
 };
 
-/** A change of role ends no session by itself. A step that does so declares it. */
+/** A change of role alone ends no session. A step that does so declares it. */
 export function readWorkInFlight(
   snapshot: MysqlSnapshot,
   { member, kind }: Interruption,
