@@ -79,10 +79,7 @@ test("Readiness answers for a new cluster, and its fixes, labels and acceptances
     if (await page.getByLabel("Confirmation").isVisible())
       await page.getByLabel("Confirmation").pressSequentially("orders");
     await page.locator(".approval").getByRole("button").last().click();
-    await page
-      .getByRole("button", { name: /^Acknowledge/ })
-      .first()
-      .click(patient);
+    await expect(page.getByRole("region", { name: /^done/ })).toBeVisible(patient);
     await page.getByRole("navigation").getByRole("button", { name: "Readiness" }).click();
     await expect(answer(/^Old primary stays down\? Yes/)).toBeVisible(patient);
 
