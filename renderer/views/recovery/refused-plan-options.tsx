@@ -14,14 +14,14 @@ interface RefusedPlanOptionsProps {
   readonly plan: (requested: RecoveryActionAndTarget) => Promise<void>;
 }
 
-/** Asks for the options of a recovery whose plan was refused, because a missing text option may be the reason. */
+/** Asks for the options of a recovery whose plan was refused, because an option may be the reason. */
 export function RefusedPlanOptions({ requested, assessment, plan }: RefusedPlanOptionsProps): ReactElement | null {
   const { t } = useTranslator();
   const { title } = useActionLabels();
   const [values, setValues] = useState<RecoveryOptionValues>(requested.options ?? {});
   const [isPlanning, setPlanning] = useState(false);
-  const { options = [], textOptions } = assessment.recoveries.find((one) => one.action === requested.action) ?? {};
-  if (textOptions === undefined) return null;
+  const { options = [], textOptions = [] } = assessment.recoveries.find((one) => one.action === requested.action) ?? {};
+  if (options.length + textOptions.length === 0) return null;
   const planAgain = (): void => {
     setPlanning(true);
     void plan({ ...requested, options: values }).finally(() => setPlanning(false));

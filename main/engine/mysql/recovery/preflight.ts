@@ -4,6 +4,8 @@ import { simulateLostPrimary } from "../readiness";
 import { findSolePrimary, listReplicas, type MysqlSnapshot } from "../snapshot";
 
 export const mysqlPreflight: EnginePreflightConfig<MysqlSnapshot> = {
+  // A disk with room needs no purge, and that refusal is no fault.
+  needOptions: ["mysql/purge-binary-logs"],
   routine: ["mysql/switchover", "mysql/restart-server", "mysql/rolling-restart"],
   outages: (simulator) => {
     const { now } = simulator;
