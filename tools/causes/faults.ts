@@ -117,6 +117,7 @@ function listDiskFaults({ dataDirectories }: Target): Fault[] {
       inject: forEach("mount --bind $path $path; mount -o remount,bind,ro $path"),
       undo: forEach("umount $path"),
       truth: [/read-only|\bro\b/i],
+      effect: /cannot write/i,
     },
     {
       name: "disk-replaced",

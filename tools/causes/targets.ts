@@ -166,8 +166,8 @@ export const targets: readonly Target[] = [
     port: 9092,
     numericSetting: "num.io.threads",
     loopbackSetting: ["listeners", "PLAINTEXT://127.0.0.1:9092,CLIENTS://127.0.0.1:9094,CONTROLLER://127.0.0.1:9093"],
-    // The bytes are an ApiVersions request.
-    serves: String.raw`for host in m1 m2 m3; do printf '\0\0\0\12\0\22\0\0\0\0\0\1\0\0' | nc -w 1 $host 9092 | grep -qa . || exit 1; done`,
+    // The bytes are an ApiVersions request. A broker repeats its correlation ID, and another program on the port does not.
+    serves: String.raw`for host in m1 m2 m3; do printf '\0\0\0\12\0\22\0\0\0\0\0\1\0\0' | nc -w 1 $host 9092 | od -An -j4 -N4 -tx1 | grep -q '00 00 00 01' || exit 1; done`,
   },
   {
     recipe: "cassandra",
