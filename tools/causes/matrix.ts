@@ -151,12 +151,15 @@ function shuffle<T extends { readonly name: string }>(all: readonly T[], salt: s
 function drawCells(target: Target): readonly Cell[] {
   const kinds = shuffle(listFaults(target, { name: "", address: "" }), target.recipe);
   const earlier = values.new && existsSync(values.results) ? readFileSync(values.results, "utf8") : "";
+  const wasRun = (start: string): boolean => earlier.includes(`"${target.recipe} ${start}`);
   return kinds
     .filter(({ name }) => values.fault.length === 0 || values.fault.includes(name))
-    .filter(({ name }) => !earlier.includes(`"${target.recipe} ${name} `))
+    .toSorted((one, other) => Number(wasRun(`${one.name} `)) - Number(wasRun(`${other.name} `)))
     .slice(0, Number(values.cells))
     .flatMap(({ name }) => {
-      const [victim, peer] = shuffle(listHosts(target), `${target.recipe} ${name}`);
+      const hosts = shuffle(listHosts(target), `${target.recipe} ${name}`);
+      const victim = hosts.find((host) => !wasRun(`${name} ${host.name}"`));
+      const peer = hosts.find((host) => host !== victim);
       const fault = peer && listFaults(target, peer).find((one) => one.name === name);
       return victim === undefined || fault === undefined ? [] : [{ target, host: victim.name, fault }];
     });
