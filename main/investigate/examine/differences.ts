@@ -195,7 +195,13 @@ function compareLines(
     return all.filter((one) => !known.has(identifyLine(one)) && !/^\[.*\]$/.test(one.text));
   };
   const added = subtract(now, before);
-  const removed = subtract(before, now);
+  const malformed = added.find(({ isMalformed }) => isMalformed);
+  // The settings that seem to have changed after such a line were only misread.
+  if (malformed !== undefined) {
+    const facts = { path, line: String(malformed.line) };
+    return [{ code: "investigate/differs.line-malformed", facts, words: listPathWords(path) }];
+  }
+  const removed = subtract(before, now).filter(({ isMalformed }) => !isMalformed);
   const changes = added.flatMap((one): readonly Difference[] => {
     const former = removed.find(({ name }) => name === one.name);
     if (isPeer && former !== undefined) return [];

@@ -28,6 +28,7 @@ import { checkLogs } from "../../engine/shared/investigate/check-logs";
 import { checkNewLogErrors } from "../../engine/shared/investigate/check-new-errors";
 import { checkDirectories } from "../../engine/shared/investigate/check-paths";
 import { checkServerProcess } from "../../engine/shared/investigate/check-process";
+import { isInside } from "../../engine/shared/investigate/disk-usage";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { Baseline } from "./baselines";
 import type { ServerComparison } from "./compare";
@@ -326,6 +327,7 @@ function isRepeated({ code, facts }: Suspect, causes: readonly Cause[]): boolean
 /**
  * Returns null if the suspect adds nothing to the causes.
  * 1. Another disk replaces what was concluded from the files that are now in its place: their repair would start an empty server.
+ *    For the same reason, a lost setting takes the repair from a cause about the default path.
  * 2. A loss on the host replaces a cause that was only read from an error. If the loss is not proved, both are likely.
  * 3. Any other suspect follows the causes, unless it is only likely and adds no loss to an exact cause.
  */
@@ -334,6 +336,8 @@ function combine(causes: readonly Cause[], suspect: Suspect): readonly Cause[] |
   const quotes = causes.flatMap((one) => one.quotes);
   if (suspect.code === "investigate/differs.mount" && causes.every(({ message }) => !("port" in message.facts)))
     return [{ ...cause, quotes }];
+  if (causes.some((one) => isAboutDefaultPath(one, suspect)))
+    return [cause, ...causes.map((one): Cause => ({ ...one, certainty: "likely", repair: null, commands: [] }))];
   if (isProved(cause) && suspect.breaks === undefined)
     return [...causes.map((one) => yieldRepair(one, suspect)), cause];
   const mayFollow = (one: Cause): boolean =>
@@ -346,10 +350,27 @@ function combine(causes: readonly Cause[], suspect: Suspect): readonly Cause[] |
     : [cause, ...causes.map((one): Cause => ({ ...one, certainty: "likely" }))];
 }
 
-/** A server that lacks one of its configuration files uses default addresses, or takes an alias for a host name. */
-function followsFromLostFile({ message }: Cause, { breaks, facts, server }: Suspect): boolean {
-  const isLost = breaks === "server" && server.files.configuration.includes(String(facts["path"]));
-  return isLost && wrongAddressCodes.includes(message.code) && message.facts["member"] === server.member;
+/** A server that lacks a configuration file uses default addresses and directories, or takes an alias for a host name. */
+function followsFromLostFile(cause: Cause, suspect: Suspect): boolean {
+  const { code, facts } = cause.message;
+  const isLost = suspect.breaks === "server" && isInConfiguration(suspect);
+  if (!isLost || facts["member"] !== suspect.server.member) return false;
+  return wrongAddressCodes.includes(code) || isAboutDefaultPath(cause, suspect);
+}
+
+function isInConfiguration({ facts, server }: Suspect): boolean {
+  return server.files.configuration.includes(String(facts["path"]));
+}
+
+/** Returns true if the server has lost a setting that names a path, and now fails at a path that it did not use before. */
+function isAboutDefaultPath({ message: { facts } }: Cause, suspect: Suspect): boolean {
+  const { code, breaks, server } = suspect;
+  const lacksPathLine = code === "investigate/differs.line-removed" && String(suspect.facts["text"]).includes("/");
+  if (!isInConfiguration(suspect) || (breaks !== "server" && !lacksPathLine)) return false;
+  const { path, member } = facts;
+  if (typeof path !== "string" || member !== server.member) return false;
+  const known = [...server.files.directories.map((one) => one.path), ...server.files.configuration];
+  return !known.some((one) => one !== "" && (isInside(path, one) || isInside(one, path)));
 }
 
 /** One command often changes several paths, and a cause about one of them stands for all. */

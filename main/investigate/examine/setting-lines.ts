@@ -1,5 +1,6 @@
 // Reduces a configuration file of any format to its settings, without their secrets.
 import { createHash } from "node:crypto";
+import { XMLValidator } from "fast-xml-parser";
 import { z } from "zod";
 import { redact } from "../../../contract/logic/redact";
 
@@ -10,6 +11,8 @@ export const settingLineSchema = z.object({
   text: z.string(),
   /** Twelve bits of a hash of a line that is not kept whole. They show nearly every change, and cannot confirm a guess. */
   mark: z.string().optional(),
+  /** Set for the line at which a file breaks its syntax. It has no text, because that may be part of a secret. */
+  isMalformed: z.literal(true).optional(),
 });
 export type SettingLine = z.infer<typeof settingLineSchema>;
 
@@ -19,6 +22,8 @@ const secretHint =
 /** A long run of letters and digits may be a key, whatever its name. */
 const randomWord = /[A-Za-z0-9+_]{20,}/g;
 const maxTextLength = 200;
+/** Where fingerprint.sh cuts a file, whose syntax can then not be judged. */
+const readLimits = { lines: 1_500, bytes: 262_144, lineBytes: 2_000 };
 
 /**
  * Parses numbered lines. A property of Hadoop's XML becomes one setting:
@@ -29,14 +34,26 @@ const maxTextLength = 200;
  * ```
  */
 export function parseSettingLines(numbered: string): SettingLine[] {
-  const lines = /^\d+:\s*</.test(numbered) ? listXmlProperties(numbered) : listPlainLines(numbered);
-  return lines.map(({ line, text }) => {
-    const name = /^[^\s=:]{0,80}/.exec(text)?.[0] ?? "";
-    const shown = secretHint.test(text) ? `${redact(name)} …` : hideRandomWords(redact(text)).slice(0, maxTextLength);
-    if (shown === text) return { line, name, text };
-    const mark = createHash("sha256").update(text).digest("hex").slice(0, 3);
-    return { line, name: shown.startsWith(name) ? name : "", text: shown, mark };
-  });
+  if (!/^\d+:\s*<[?!a-z]/i.test(numbered)) return listPlainLines(numbered).map(toSettingLine);
+  return [...listXmlErrors(numbered), ...listXmlProperties(numbered).map(toSettingLine)];
+}
+
+function toSettingLine({ line, text }: { readonly line: number; readonly text: string }): SettingLine {
+  const name = /^[^\s=:]{0,80}/.exec(text)?.[0] ?? "";
+  const shown = secretHint.test(text) ? `${redact(name)} …` : hideRandomWords(redact(text)).slice(0, maxTextLength);
+  if (shown === text) return { line, name, text };
+  const mark = createHash("sha256").update(text).digest("hex").slice(0, 3);
+  return { line, name: shown.startsWith(name) ? name : "", text: shown, mark };
+}
+
+function listXmlErrors(numbered: string): SettingLine[] {
+  const lines = numbered.split("\n");
+  const isCut = lines.length >= readLimits.lines || Buffer.byteLength(numbered) >= readLimits.bytes;
+  if (isCut || lines.some((one) => Buffer.byteLength(one) >= readLimits.lineBytes)) return [];
+  const verdict = XMLValidator.validate(numbered.replace(/^\d+:/gm, ""));
+  if (verdict === true) return [];
+  const line = Number.parseInt(lines[verdict.err.line - 1] ?? "1", 10);
+  return [{ line, name: "", text: "", isMalformed: true }];
 }
 
 function hideRandomWords(text: string): string {

@@ -117,6 +117,34 @@ describe.runIf(process.platform === "linux")("the examination", () => {
     },
   );
 
+  it.each([
+    ["missing", () => rmSync(at("main.conf"))],
+    ["line-removed", () => writeFileSync(at("main.conf"), readFileSync(at("main.conf"), "utf8").replace(/acl.*/, ""))],
+  ])("advises no new directory to a server whose configuration is %s", async (kind, lose) => {
+    lose();
+    const quotes = [{ member: "a", at: null, text: "access denied" }];
+    const examineDenial = async (path) => {
+      const compare = createComparer({ readBaselines: () => baselines, healthy: [] });
+      const found = { causes: [createCause("investigate/cannot-create", { member: "a", path }, { quotes })] };
+      return (await createExamination({ links: [], compare })(open({ kind: "stopped" }), found)).causes;
+    };
+    expect(await examineDenial("/opt/server/data")).toMatchObject([
+      { message: { code: `investigate/differs.${kind}` } },
+      { certainty: "likely", repair: null },
+    ]);
+    expect((await examineDenial(at("data/1")))[0].message.code).toBe("investigate/cannot-create");
+  });
+
+  it.each(["<<<<<<< HEAD", "<property><name>a</name><value>x&y=1</value></property>", "<property></propery>"])(
+    "gives the line of an XML file that has %s",
+    async (line) => {
+      writeFileSync(at("main.conf"), `<configuration>\n\n${line}\n</configuration>\n`);
+      expect((await examine("error parsing conf main.conf")).causes.at(-1)).toBe(
+        "proved: Line 3 of /main.conf on localhost is not valid XML.",
+      );
+    },
+  );
+
   it("blames another account's file beside the data only if access was denied", async () => {
     server = { ...server, account: "nobody" };
     writeFileSync(at("data/dump.rdb"), "", { mode: 0o600 });
@@ -220,7 +248,7 @@ it.each([
   "Environment=URL=https://a:swordfish@host/",
   "salt = swordfish0123456789abcdef",
   "blob: -----BEGIN X-----\nswordfish\n-----END X-----",
-  "<configuration>\n<property><name>ssl.keystore.password</name>\n<value>swordfish</value></property>",
+  "<configuration>\n<property><name>ssl.keystore.password</name>\n<value>swordfish</value></property></configuration>",
 ])("a fingerprint keeps no secret of %j", (text) => {
   const lines = parseSettingLines(number(text));
   expect(lines).toHaveLength(1);
@@ -230,7 +258,7 @@ it.each([
 it("a property of XML is one setting with its line, and a comment is none", () => {
   const xml =
     "<a>\n<!-- <property><name>x</name>\n</property> -->\n<property>\n<name>b</name><value>3</value></property>";
-  expect(parseSettingLines(number(xml))).toEqual([{ line: 4, name: "b", text: "b=3" }]);
+  expect(parseSettingLines(number(`${xml}</a>`))).toEqual([{ line: 4, name: "b", text: "b=3" }]);
 });
 
 const values = { mount: {}, limit: {}, listener: { 5432: "0.0.0.0" }, name: {}, package: {} };
