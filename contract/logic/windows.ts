@@ -30,6 +30,17 @@ export function dropExpiredWindows(windows: readonly MaintenanceWindow[], nowMs:
   return windows.filter((one) => one.recurrence !== null || findOpenInterval(one, nowMs) !== null);
 }
 
+/** The order of the days does not matter. */
+export function identifySchedule({ days, at, timeZone }: Recurrence): string {
+  return `${weekdays.filter((day) => days.includes(day)).join()} ${at} ${timeZone}`;
+}
+
+function dropSchedule(windows: readonly MaintenanceWindow[], dropped: Recurrence): MaintenanceWindow[] {
+  return windows.filter(
+    ({ recurrence }) => recurrence === null || identifySchedule(recurrence) !== identifySchedule(dropped),
+  );
+}
+
 /** Applies a change to the unexpired windows of one host or cluster. */
 export function changeWindows(
   windows: readonly MaintenanceWindow[],
@@ -38,15 +49,16 @@ export function changeWindows(
 ): MaintenanceWindow[] {
   const single = windows.filter(({ recurrence }) => recurrence === null);
   const recurring = windows.filter(({ recurrence }) => recurrence !== null);
-  if (change.kind === "stop-recurring") return single;
+  if (change.kind === "stop-recurring") return change.recurrence ? dropSchedule(windows, change.recurrence) : single;
   if (change.kind === "end")
     return recurring.map((one) => (findOpenInterval(one, nowMs) === null ? one : { ...one, sinceMs: nowMs }));
 
   const { forMs, recurrence, reason } = change;
-  if (recurrence !== null) {
-    const others = windows.filter((one) => JSON.stringify(one.recurrence) !== JSON.stringify(recurrence));
-    return [...others, { node, operator, reason, recurrence, forMs, sinceMs: nowMs - forMs }];
-  }
+  if (recurrence !== null)
+    return [
+      ...dropSchedule(windows, recurrence),
+      { node, operator, reason, recurrence, forMs, sinceMs: nowMs - forMs },
+    ];
   // An extended window keeps its start, so that what began during it is still expected.
   const sinceMs = Math.min(nowMs, ...windows.map((one) => findOpenInterval(one, nowMs)?.fromMs ?? nowMs));
   return [...recurring, { node, operator, reason, recurrence, sinceMs, forMs: nowMs + forMs - sinceMs }];

@@ -49,6 +49,9 @@ export const sshLoginUpdateSchema = z.object({
   port: loginSchema.shape.port.unwrap().nullable().optional(),
   transport: sshClientTypeSchema.optional(),
   relay: loginSchema.shape.relay,
+  host: loginSchema.shape.host.optional(),
+  identityFile: loginSchema.shape.identityFile.unwrap().nullable().optional(),
+  jump: loginSchema.shape.jump.unwrap().nullable().optional(),
 });
 export type SshLoginUpdate = z.infer<typeof sshLoginUpdateSchema>;
 

@@ -37,6 +37,7 @@ export const windowChangeSchema = z.discriminatedUnion("kind", [
   }),
   /** Ends the window that is open now. One that recurs opens again. */
   z.object({ kind: z.literal("end") }),
-  z.object({ kind: z.literal("stop-recurring") }),
+  /** Removes the window with this schedule, or all that recur. */
+  z.object({ kind: z.literal("stop-recurring"), recurrence: recurrenceSchema.optional() }),
 ]);
 export type WindowChange = z.infer<typeof windowChangeSchema>;

@@ -5,6 +5,7 @@ import { hasTrait } from "../../contract/logic/traits";
 import type { BackupDiscovery, BackupSource, BackupSourceSettings, BackupTool } from "../../contract/model/backups";
 import type { Cluster } from "../../contract/model/inventory";
 import type { PlanResponse } from "../../contract/model/recovery";
+import type { AnyEngine } from "../engine/api/engine";
 import { discoverBackups } from "./discover";
 import { getLocationPattern } from "./tools/readers";
 import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
@@ -28,9 +29,8 @@ export function createBackupHandlers(
       clusters.map((one) => {
         if (one.clusterId !== clusterId) return one;
         const backups = change(one.backups ?? []);
-        note(one.name, one.name, [
-          { name: "backups", before: JSON.stringify(one.backups ?? []), after: JSON.stringify(backups) },
-        ]);
+        const logged = { name: "backups", before: JSON.stringify(one.backups ?? []), after: JSON.stringify(backups) };
+        note(one.name, one.name, logged.before === logged.after ? [] : [logged]);
         return { ...one, backups };
       }),
     );
@@ -43,7 +43,7 @@ export function createBackupHandlers(
       return searchForBackups(deps, cluster, otherNodes);
     },
     "backups:save": async ({ clusterId, source }) => {
-      rejectInvalidSource(source, listTools(deps, getCluster(clusterId)));
+      rejectInvalidSource(source, deps.getEngineForCluster(getCluster(clusterId)));
       await changeSources(clusterId, (sources) =>
         sources.some((one) => isSameBackupSource(one, source))
           ? sources.map((one) => (isSameBackupSource(one, source) ? { ...source, name: one.name } : one))
@@ -63,8 +63,8 @@ export function createBackupHandlers(
   };
 }
 
-function listTools(deps: BackupServices, cluster: Cluster): readonly BackupTool[] {
-  const tools = deps.getEngineForCluster(cluster).open((engine) => engine.backups?.tools);
+function listTools(engine: AnyEngine): readonly BackupTool[] {
+  const tools = engine.open(({ backups }) => backups?.tools);
   if (tools === undefined) throw new RequestError("refused", createMessage("backup/not-supported"));
   return tools;
 }
@@ -76,13 +76,15 @@ export function searchForBackups(
   otherNodes: readonly string[],
 ): Promise<BackupDiscovery> {
   const reference = deps.backups.tracker.getReference(cluster.clusterId);
-  return discoverBackups(deps.backups.access, cluster, { tools: listTools(deps, cluster), otherNodes, reference });
+  const tools = listTools(deps.getEngineForCluster(cluster));
+  return discoverBackups(deps.backups.access, cluster, { tools, otherNodes, reference });
 }
 
-function rejectInvalidSource(
+export function rejectInvalidSource(
   { tool, location, baseBackups, binaryLogs, configFile }: BackupSourceSettings,
-  tools: readonly BackupTool[],
+  engine: AnyEngine,
 ): void {
+  const tools = listTools(engine);
   if (!tools.includes(tool))
     throw new RequestError("refused", createMessage("backup/wrong-tool", { tool, tools: tools.join(", ") }));
   if (!getLocationPattern(tool).test(location))

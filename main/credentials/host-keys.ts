@@ -41,6 +41,10 @@ export interface HostKeyReplacement {
 export interface HostKeyService {
   read(login: Login): Promise<HostKeys>;
   replace(replacement: HostKeyReplacement): Promise<HostKeys>;
+  /** Returns the fingerprints in known_hosts, without connecting. */
+  listKnown(login: ResolvedLogin): Promise<string[]>;
+  /** Adds the presented keys that have these fingerprints. A host that is known already is left as it is. */
+  trustNew(login: ResolvedLogin, fingerprints: readonly string[]): Promise<void>;
 }
 
 export function createHostKeyService(deps: HostKeyServiceDeps): HostKeyService {
@@ -60,6 +64,8 @@ export function createHostKeyService(deps: HostKeyServiceDeps): HostKeyService {
 
   return {
     read,
+    listKnown: async (login) => [...new Set((await readKnownKeys(login)).map(getLineFingerprint))].sort(),
+    trustNew: (login, fingerprints) => trustNewHost(deps, login, fingerprints),
     replace: async (replacement) => {
       const resolved = await deps.resolve(replacement.login);
       const { file, key } = await validateReplacement(deps, resolved, replacement);
@@ -83,6 +89,30 @@ export function createHostKeyService(deps: HostKeyServiceDeps): HostKeyService {
       return read(replacement.login);
     },
   };
+}
+
+async function trustNewHost(
+  deps: HostKeyServiceDeps,
+  login: ResolvedLogin,
+  fingerprints: readonly string[],
+): Promise<void> {
+  if ((await readKnownKeys(login)).length > 0) return;
+  const name = getHostKeyName(login);
+  const [file] = login.userKnownHostsFiles;
+  if (file === undefined) throw new RequestError("refused", createMessage("request/host-key-no-file", { name }));
+  const isNamed = (key: Buffer): boolean => fingerprints.includes(computeKeyFingerprint(key));
+  // Each type of key takes a connection without a login, and a server may penalize many of those.
+  const presented = await fetchServerHostKeys(
+    login,
+    deps,
+    (keys) => keys.filter(isNamed).length === fingerprints.length,
+  );
+  if (!presented.some(isNamed)) {
+    const facts = { name, fingerprints: presented.map(computeKeyFingerprint).join(", ") };
+    throw new RequestError("refused", createMessage("request/host-key-other", facts));
+  }
+  for (const key of presented.filter(isNamed))
+    await addKnownHost(file, name, getKeyType(key), key.toString("base64"), login.hashKnownHosts);
 }
 
 /**

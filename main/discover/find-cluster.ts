@@ -56,6 +56,8 @@ interface DiscoveryRequest {
   readonly added: readonly Login[];
   readonly service: ServiceLoginCredentials;
   readonly addressHosts: AddressToHostMap;
+  /** The logins that a configuration file gives: those of the hosts that it names, and that of any other. */
+  readonly declared?: { readonly nodes: readonly string[]; readonly getLogin: (node: string) => Login };
   /** Set if nobody asked for the discovery. It then stays on the saved hosts, and shows neither progress nor a sudo prompt. */
   readonly unattended?: { readonly onDeclined: () => void };
 }
@@ -98,7 +100,7 @@ function markIfSaved(deps: DiscoveryServices, cluster: DiscoveredCluster): Disco
  */
 export async function runDiscovery(
   deps: DiscoveryServices,
-  { discoveryId, login: seed, saved, service, addressHosts, unattended, ...request }: DiscoveryRequest,
+  { discoveryId, login: seed, saved, service, addressHosts, unattended, declared, ...request }: DiscoveryRequest,
 ): Promise<Discovery & { readonly added: readonly string[] }> {
   const startedAt = deps.clock.nowMs();
   const config = await deps.config();
@@ -110,6 +112,7 @@ export async function runDiscovery(
   // rediscovered under another alias.
   const hosts = [
     ...saved.map(({ node, login }) => resolve(node, login)),
+    ...(declared?.nodes.map((node) => resolve(node, declared.getLogin(node))) ?? []),
     ...listKnownHosts(deps, config),
     ...[...getSavedLogins(deps.inventory.read())].map(([node, login]) => resolve(node, login)),
   ].filter((host, at, all) => all.findIndex(({ alias }) => alias === host.alias) === at);
@@ -131,7 +134,8 @@ export async function runDiscovery(
     {
       engines: request.engines,
       reach: async (node) => {
-        const login = applyImportedLogin(deps.hosts.read(), findSavedLogin(node.node) ?? node.login);
+        const chosen = findSavedLogin(node.node) ?? declared?.getLogin(node.node) ?? node.login;
+        const login = applyImportedLogin(deps.hosts.read(), chosen);
         releases.push(deps.prompts.hold(node.node));
         deps.walks.set(node.node, discoveryId);
         if (request.name !== undefined) deps.pendingNames.set(node.node, request.name);

@@ -60,28 +60,39 @@ export function createRediscoveryHandlers(
     const [clusterId, found] = [...previews].find(([, one]) => one.discoveryId === discoveryId) ?? [];
     if (clusterId === undefined || found === undefined)
       throw new RequestError("not-found", createMessage("discover/result-expired"));
-    await deps.inventory.update((all) => {
-      // Reload the saved cluster now that the inventory lock is held, and merge the discovery result into that copy.
-      // This preserves settings that were edited after the discovery ran.
-      const saved = editing.getCluster(clusterId);
-      editing.refuseWhileOpen(saved, "request/settings-recovering");
-      const merged = mergeDiscovery(saved, found.clusters, deps.getEngineForCluster(saved).discovery?.scoreMatch);
-      const { nodes, ...cluster } = removeMembers(merged, remove);
-      for (const { member, kind, settings } of merged.changes) {
-        if (kind === "added") editing.note(saved.name, member, [{ name: "member", before: null, after: member }]);
-        if (remove.includes(member))
-          editing.note(saved.name, member, [{ name: "member", before: member, after: null }]);
-        editing.note(saved.name, member, settings);
-      }
-      const logins = getSavedLogins(all);
-      const next = { ...cluster, nodes: nodes.map((one) => ({ ...one, login: logins.get(one.node) ?? one.login })) };
-      return all.map((one) => (one.clusterId === clusterId ? next : one));
-    });
+    await saveRediscovery(deps, editing, { clusterId, clusters: found.clusters, remove });
     previews.delete(clusterId);
-    editing.changed(editing.getCluster(clusterId));
   }
 
   return { "discovery:again": preview, "discovery:apply": apply };
+}
+
+export async function saveRediscovery(
+  deps: DiscoveryServices,
+  editing: SharedHandlerFunctions,
+  {
+    clusterId,
+    clusters,
+    remove,
+  }: { clusterId: string; clusters: readonly DiscoveredCluster[]; remove: readonly string[] },
+): Promise<void> {
+  await deps.inventory.update((all) => {
+    // Reload the saved cluster now that the inventory lock is held, and merge the discovery result into that copy.
+    // This preserves settings that were edited after the discovery ran.
+    const saved = editing.getCluster(clusterId);
+    editing.refuseWhileOpen(saved, "request/settings-recovering");
+    const merged = mergeDiscovery(saved, clusters, deps.getEngineForCluster(saved).discovery?.scoreMatch);
+    const { nodes, ...cluster } = removeMembers(merged, remove);
+    for (const { member, kind, settings } of merged.changes) {
+      if (kind === "added") editing.note(saved.name, member, [{ name: "member", before: null, after: member }]);
+      if (remove.includes(member)) editing.note(saved.name, member, [{ name: "member", before: member, after: null }]);
+      editing.note(saved.name, member, settings);
+    }
+    const logins = getSavedLogins(all);
+    const next = { ...cluster, nodes: nodes.map((one) => ({ ...one, login: logins.get(one.node) ?? one.login })) };
+    return all.map((one) => (one.clusterId === clusterId ? next : one));
+  });
+  editing.changed(editing.getCluster(clusterId));
 }
 
 function explainNotAdded(

@@ -37,7 +37,7 @@ export interface YamlEntry {
 export const maxYamlBytes = 4 * 2 ** 20;
 
 const genericYamlErrorCode = "import/yaml.unclear";
-const yamlErrorMessageCodes: Readonly<Record<ErrorCode, string>> = {
+export const yamlErrorMessageCodes: Readonly<Record<ErrorCode, string>> = {
   ALIAS_PROPS: "import/yaml.alias",
   BAD_ALIAS: "import/yaml.alias",
   BAD_COLLECTION_TYPE: genericYamlErrorCode,

@@ -5,7 +5,8 @@ import type { JsonDocument } from "../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
 import type { ImportedHost } from "../../contract/model/hosts";
 
-const changeableFields = ["user", "port", "transport", "relay"] as const;
+const typedFields = ["user", "port", "transport", "relay"] as const;
+const changeableFields = [...typedFields, "host", "identityFile", "jump"] as const;
 
 /**
  * Returns the login of every saved host. Each host name has a single connection, so if several clusters share a host,
@@ -24,7 +25,7 @@ export function getSavedLogins(clusters: readonly Cluster[]): ReadonlyMap<string
 export function rejectConflictingLogin(saved: Login | undefined, typed: Login): void {
   if (saved === undefined) return;
   const kept = { relay: false, ...saved };
-  if (changeableFields.some((key) => typed[key] !== undefined && typed[key] !== kept[key]))
+  if (typedFields.some((key) => typed[key] !== undefined && typed[key] !== kept[key]))
     throw new RequestError("refused", createMessage("request/login-kept", { node: typed.host }));
 }
 
@@ -72,8 +73,13 @@ function toNullableString(value: string | number | boolean | undefined): string 
 /**
  * Applies a change to a login. A null field reverts to the ssh_config value or default; an omitted field is unchanged.
  */
-function applyLoginChange(login: Login, { user, port, transport, relay }: SshLoginUpdate): Login {
-  const next = { ...login };
+function applyLoginChange(login: Login, change: SshLoginUpdate): Login {
+  const { host = login.host, user, port, identityFile, jump, transport, relay } = change;
+  const next = { ...login, host };
+  if (identityFile === null) delete next.identityFile;
+  else if (identityFile !== undefined) next.identityFile = identityFile;
+  if (jump === null) delete next.jump;
+  else if (jump !== undefined) next.jump = jump;
   if (user === null) delete next.user;
   else if (user !== undefined) next.user = user;
   if (port === null) delete next.port;

@@ -26,7 +26,7 @@ export function createThresholdHandlers(
   };
 }
 
-function requireLimits(name: ThresholdName, text: string): number[] {
+export function requireLimits(name: ThresholdName, text: string): number[] {
   const limits = parseLimits(name, text);
   if (limits !== null) return limits;
   const example = formatLimits(name, thresholds[name].limits);

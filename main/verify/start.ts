@@ -44,10 +44,8 @@ export function startComparisons(deps: ComparisonDeps): Comparisons {
       throw new RequestError("not-found", createMessage("request/cluster-unknown", { cluster: clusterId }));
     return cluster;
   };
-  const storesData = (cluster: Cluster): boolean =>
-    findEngine(cluster).open((engine) => engine.comparison?.().planData !== undefined);
   const getDataCluster = (clusterId: string): Cluster => {
-    if (!storesData(getCluster(clusterId))) throw new RequestError("refused", createMessage("verify/no-data"));
+    requireData(getCluster(clusterId));
     return getCluster(clusterId);
   };
 
@@ -109,4 +107,12 @@ export function startComparisons(deps: ComparisonDeps): Comparisons {
       await verifier.close();
     },
   };
+}
+
+function storesData(cluster: Cluster): boolean {
+  return findEngine(cluster).open((engine) => engine.comparison?.().planData !== undefined);
+}
+
+export function requireData(cluster: Cluster): void {
+  if (!storesData(cluster)) throw new RequestError("refused", createMessage("verify/no-data"));
 }

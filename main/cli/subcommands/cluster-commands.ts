@@ -16,6 +16,7 @@ import {
   failCommand,
   UsageError,
 } from "../context";
+import { describeSizeRange, formatSize, parseSizeBytes } from "../../../contract/logic/amounts";
 import { allowsAutomaticFailover } from "../../../contract/logic/start-check";
 import { canApproveStartCheck, installStartCheck, isStartCheckMissing, warnOfMissingStartCheck } from "../start-check";
 import type { CliCommandUsingBackend } from "../definition";
@@ -85,20 +86,11 @@ function parseNoticeSeconds(value: string): number {
   );
 }
 
-const byteUnits = ["B", "KiB", "MiB", "GiB"];
-
-/** Parses a size such as `16MiB`. Only 0 needs no unit, because `16` could be meant as bytes or as MiB. */
 function parseMaxLagBytes(value: string): number {
-  const [, digits, unit = ""] = /^(\d+)([KMG]iB|B)$/.exec(value) ?? [];
-  const bytes = value === "0" ? 0 : Number(digits) * 1024 ** byteUnits.indexOf(unit);
+  const bytes = parseSizeBytes(value);
   return bytes <= greatestMaxLagBytes
     ? bytes
-    : rejectInvalidValue("max-lag", value, `0..${formatMaxLag(greatestMaxLagBytes)} (${byteUnits.join(", ")})`);
-}
-
-function formatMaxLag(bytes: number): string {
-  const power = byteUnits.findLastIndex((_unit, at) => bytes % 1024 ** at === 0);
-  return bytes === 0 ? "0" : `${bytes / 1024 ** power}${byteUnits[power]}`;
+    : rejectInvalidValue("max-lag", value, describeSizeRange(greatestMaxLagBytes));
 }
 
 export const autoRecoveryCommand: CliCommandUsingBackend = {
@@ -135,7 +127,7 @@ export const autoRecoveryCommand: CliCommandUsingBackend = {
     const { allowed, noticeSeconds, maxLagBytes } = await sendCoreRequest(context, "automatic:read", { clusterId });
     const modes = autoRecoveryKinds.map((kind) => [kind, allowed[kind] ?? "off"] as const);
     context.data({ automatic: Object.fromEntries(modes), noticeSeconds, maxLagBytes });
-    for (const row of [...modes, ["notice", noticeSeconds], ["max-lag", formatMaxLag(maxLagBytes)]])
+    for (const row of [...modes, ["notice", noticeSeconds], ["max-lag", formatSize(maxLagBytes)]])
       context.deps.out(row.join("\t"));
     if (!allowsAutomaticFailover(allowed) || !(await isStartCheckMissing(context, clusterId))) return 0;
     const isTurnedOn = changes.some(({ kind, mode }) => mode === "on" && allowsAutomaticFailover({ [kind]: mode }));

@@ -14,6 +14,7 @@ import { SshError } from "../ssh-error";
 export async function fetchServerHostKeys(
   login: ResolvedLogin,
   deps: Pick<ConnectionDeps, "clock" | "prompter" | "secrets">,
+  isEnough?: (keys: readonly Buffer[]) => boolean,
 ): Promise<readonly Buffer[]> {
   const keys: Buffer[] = [];
   for (const algorithms of hostKeyAlgorithms) {
@@ -33,6 +34,7 @@ export async function fetchServerHostKeys(
       if (seen.key === null && !isOtherType) throw error;
     }
     if (seen.key !== null) keys.push(seen.key);
+    if (isEnough?.(keys) === true) break;
   }
   return keys;
 }
