@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { elasticsearchEngine } from "../../../main/engine/elasticsearch";
 import { getDiagnosis } from "../../../contract/logic/diagnoses";
 import { redact } from "../../../contract/logic/redact";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
@@ -123,6 +124,16 @@ describe("a full disk", () => {
       code: "investigate/disk.entry",
       facts: { path: "/var/lib/redis/old.tar" },
     });
+  });
+
+  it.each([
+    ["nodes", "elasticsearch/content.shards.remedy"],
+    ["old.tar", "investigate/disk.entry.remedy"],
+  ])("advises deleting indices only if they take the space: %s", async (entry, code) => {
+    const settings = { dataDirectory: "/var/lib/redis", configFile: "" };
+    const files = elasticsearchEngine.diagnostics.listFiles({ settings });
+    const world = { servers: [{ ...server(), files }], respond: () => own(800).replace("a.aof", entry) };
+    expect((await checkDiskUsage(createInquiry(redis, {}, world), "g1", "/var")).causes[0].repair.code).toBe(code);
   });
 
   it("names the deepest foreign path that holds most of it", async () => {

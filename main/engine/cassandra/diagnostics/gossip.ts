@@ -88,5 +88,5 @@ export const checkGossipLogs = checkLogs({
       describe: () => ({ certainty: "likely" }),
     },
   ],
-  failure: /failed to connect|OutOfMemoryError|ClusterName mismatch/,
+  failure: /failed to connect|lang\.OutOfMemoryError|ClusterName mismatch/,
 });

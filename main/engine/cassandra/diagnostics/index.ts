@@ -34,7 +34,7 @@ function selectCoordinatorFirst(inquiry: Inquiry<CassandraSnapshot>): readonly I
   return [...new Set([...selectSubject(inquiry), ...inquiry.servers])];
 }
 
-const memoryCheck = checkLogs({ failure: /OutOfMemoryError|tombstone cells for query|large partition/ });
+const memoryCheck = checkLogs({ failure: /lang\.OutOfMemoryError|tombstone cells for query|large partition/ });
 
 export const cassandraDiagnostics: EngineDiagnostics<typeof cassandraSettings, CassandraSnapshot> = {
   listFiles: listCassandraFiles,
@@ -51,7 +51,7 @@ export const cassandraDiagnostics: EngineDiagnostics<typeof cassandraSettings, C
     WritesStalled: [
       processCheck,
       checkDirectories(),
-      checkLogs({ failure: /CommitLog|FSWriteError|OutOfMemoryError/ }),
+      checkLogs({ failure: /CommitLog|FSWriteError|lang\.OutOfMemoryError/ }),
     ],
     RequestsFail: [checkLogs({ of: selectCoordinatorFirst, signs: refusalSigns })],
     CompactionsBehind: [

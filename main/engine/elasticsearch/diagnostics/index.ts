@@ -18,8 +18,10 @@ import { unindexedWrites } from "../activity";
 
 function listFiles({ settings: { dataDirectory, configFile } }: SearchMemberConfig): ServerFiles {
   const heapDumps = { pattern: /\.hprof$/, content: "elasticsearch/content.heap-dumps" } as const;
+  // Version 8 has no `nodes` directory between the data directory and `indices`.
+  const shards = { pattern: /^(?:nodes|indices)$/, content: "elasticsearch/content.shards" } as const;
   return {
-    directories: [{ path: dataDirectory, content: "elasticsearch/content.shards", entries: [heapDumps] }],
+    directories: [{ path: dataDirectory, content: "investigate/content.data", entries: [shards, heapDumps] }],
     configuration: configFile === "" ? [] : [configFile, configFile.replace(/[^/]*$/, "jvm.options")],
   };
 }
@@ -57,7 +59,7 @@ export const searchDiagnostics: EngineDiagnostics<typeof searchSettings, SearchS
     KeepsRestarting: exitChecks,
     NoMaster: noMasterChecks,
     NodeOutsideCluster: joinChecks,
-    NodeLeft: [processCheck, checkLogs({ failure: /OutOfMemoryError|too many open files/i })],
+    NodeLeft: [processCheck, checkLogs({ failure: /lang\.OutOfMemoryError|too many open files/i })],
     PrimariesUnassigned: [checkAllocation("primary")],
     ReplicasUnassigned: [checkAllocation("replica")],
     DiskWatermark: [checkDisk],

@@ -34,14 +34,13 @@ import { checkRefusedCalls } from "./refusals";
 type HdfsInquiry = Inquiry<HdfsSnapshot>;
 
 function listDirectories({ settings }: HdfsMemberConfig): readonly ServerDirectory[] {
-  const entries = [{ pattern: /^(?<name>kept-.+)$/, content: "hdfs/content.kept" }] as const;
+  const pattern = /^(?:current|previous)(?:\.\w+)?$/;
+  const kept = { pattern: /^(?<name>kept-.+)$/, content: "hdfs/content.kept" } as const;
+  const declare = (paths: string, entries: NonNullable<ServerDirectory["entries"]>): ServerDirectory[] =>
+    listServerPaths(settings, paths).map((path) => ({ path, content: "investigate/content.data", entries }));
   return [
-    ...listServerPaths(settings, settings.nameDirectories).map(
-      (path) => ({ path, content: "hdfs/content.metadata" }) as const,
-    ),
-    ...listServerPaths(settings, settings.dataDirectories).map(
-      (path) => ({ path, content: "hdfs/content.blocks", entries }) as const,
-    ),
+    ...declare(settings.nameDirectories, [{ pattern, content: "hdfs/content.metadata" }]),
+    ...declare(settings.dataDirectories, [{ pattern, content: "hdfs/content.blocks" }, kept]),
     ...listLogDirectory(settings),
   ];
 }

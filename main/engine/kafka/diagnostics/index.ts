@@ -78,7 +78,10 @@ export const kafkaDiagnostics: EngineDiagnostics<typeof kafkaSettings, KafkaSnap
     ],
     LogDirectoryFull: [checkLogDirectory],
     CoordinatorStuckLoading: [
-      checkLogs({ failure: /Error loading offsets|Failed to load metadata from|OutOfMemoryError/, isLoggedOnce: true }),
+      checkLogs({
+        failure: /Error loading offsets|Failed to load metadata from|lang\.OutOfMemoryError/,
+        isLoggedOnce: true,
+      }),
     ],
     OffsetsNotCompacted: [checkCleanerLog],
     LeadersNotPreferred: [checkAutomaticRebalance],

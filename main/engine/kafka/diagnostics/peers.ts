@@ -129,6 +129,6 @@ export function checkLoginLogs(select: ServerSelector<KafkaSnapshot>): Check<Kaf
   return checkLogs({
     of: select,
     signs: [...loginSigns, { code: "kafka/log.stale-isr", pattern: /Cached zkVersion .{1,20} not equal to that/ }],
-    failure: /(?:WARN|ERROR).{0,40}ReplicaFetcher|Unable to (?:send a heartbeat|register)|OutOfMemoryError/,
+    failure: /(?:WARN|ERROR).{0,40}ReplicaFetcher|Unable to (?:send a heartbeat|register)|lang\.OutOfMemoryError/,
   });
 }

@@ -10,7 +10,7 @@ import { checkProcess } from "./check-process";
 export type InvestigationsByName<S> = Readonly<Record<string, Investigation<S>>>;
 
 /** A server that runs out of heap or descriptors stays up, and answers nothing. */
-const exhaustionPattern = /OutOfMemoryError|too many open files|no space left on device/i;
+const exhaustionPattern = /lang\.OutOfMemoryError|too many open files|no space left on device/i;
 
 const defaultsByKind: Partial<Record<FindingKind, Investigation<unknown>>> = {
   stopped: [checkExit()],

@@ -33,10 +33,13 @@ export function listWorkDirectories(daemon: YarnDaemon | null): WorkDirectories 
 
 export function listYarnFiles(memberConfig: YarnMemberConfig, snapshot: YarnSnapshot): ServerFiles {
   const { local, logs } = listWorkDirectories(findDaemon(snapshot, memberConfig.member));
-  const entries = [{ pattern: /^filecache$/, content: "yarn/content.cache" }] as const;
+  const entries = [
+    { pattern: /^filecache$/, content: "yarn/content.cache" },
+    { pattern: /^(?:usercache|nmPrivate)/, content: "yarn/content.applications" },
+  ] as const;
   return {
     directories: [
-      ...local.map((path) => ({ path, content: "yarn/content.applications", entries }) as const),
+      ...local.map((path) => ({ path, content: "investigate/content.data", entries }) as const),
       ...logs.map((path) => ({ path, content: "yarn/content.container-logs" }) as const),
       ...listLogDirectory(memberConfig.settings),
     ],
