@@ -5,6 +5,8 @@ import assessEn from "./assess/messages.en.json";
 import assessZh from "./assess/messages.zh-CN.json";
 import backupsEn from "./backups/messages.en.json";
 import backupsZh from "./backups/messages.zh-CN.json";
+import configEn from "./config/messages.en.json";
+import configZh from "./config/messages.zh-CN.json";
 import patchEn from "./patch/messages.en.json";
 import platformEn from "./platform/messages.en.json";
 import patchZh from "./patch/messages.zh-CN.json";
@@ -80,6 +82,7 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     logsEn,
     accessEn,
     assessEn,
+    configEn,
     patchEn,
     platformEn,
     backupsEn,
@@ -113,6 +116,7 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     logsZh,
     accessZh,
     assessZh,
+    configZh,
     patchZh,
     platformZh,
     backupsZh,

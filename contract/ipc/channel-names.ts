@@ -7,6 +7,8 @@ export const requestNames = [
   "catalogue:read",
   "preferences:read",
   "preferences:write",
+  "config:export",
+  "config:apply",
   "thresholds:write",
   "read-only:set-cluster",
   "read-only:set-environment",

@@ -15,6 +15,7 @@ import { serverLinkSchema } from "../model/ssh/server";
 import type { EventName, RequestName } from "./channel-names";
 import { applicationRequests } from "./requests/application";
 import { clusterRequests } from "./requests/cluster";
+import { configRequests } from "./requests/config";
 import { historyRequests } from "./requests/history";
 import { hostRequests } from "./requests/host";
 import { patchRequests } from "./requests/patch";
@@ -26,6 +27,7 @@ import { restoreRequests } from "./requests/restore";
 export const ipcRequests = {
   ...applicationRequests,
   ...clusterRequests,
+  ...configRequests,
   ...hostRequests,
   ...recoveryRequests,
   ...patchRequests,

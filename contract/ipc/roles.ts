@@ -15,6 +15,8 @@ export const requestRoles: Readonly<Record<Privilege, TeamRole | "client">> = {
   "catalogue:read": "view",
   "preferences:read": "view",
   "preferences:write": "admin",
+  "config:export": "admin",
+  "config:apply": "admin",
   "thresholds:write": "admin",
   "read-only:set-cluster": "admin",
   "read-only:set-environment": "admin",

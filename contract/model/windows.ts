@@ -4,6 +4,9 @@ import { isTimeZone } from "../i18n/time-zone";
 
 export const weekdays = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"] as const;
 
+/** A longer daily window would pause automatic recovery for most of the time. */
+export const maxRecurringDays = 0.5;
+
 export const recurrenceSchema = z.object({
   days: z.array(z.enum(weekdays)).min(1).max(7),
   /** The local time of the start, such as `02:30`. */

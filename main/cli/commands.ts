@@ -48,6 +48,7 @@ export const commandNames: readonly string[] = [
     "host-key",
     "rename",
     "remove",
+    "config",
     "thresholds",
     "shapes",
     "preferences",

@@ -79,6 +79,8 @@ export const optionDefinitions = {
   host: { value: "host" },
   directory: { value: "directory" },
   "dry-run": {},
+  check: {},
+  prune: {},
   fingerprint: { value: "fingerprint" },
   confirm: { value: "text" },
   yes: {},

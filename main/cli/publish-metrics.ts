@@ -19,7 +19,8 @@ const writeIntervalMs = 15_000;
  * Fails the command if either cannot start.
  */
 export async function publishMetrics(context: CommandContext, options: ParsedCliOptions): Promise<() => void> {
-  const { "metrics-listen": address, "metrics-file": path } = options;
+  const { "metrics-listen": address = process.env.EVENKEEL_METRICS_LISTEN || undefined, "metrics-file": path } =
+    options;
   const stopServing = address === undefined ? null : await serveMetrics(context, address);
   try {
     const stopWriting = path === undefined ? null : await writeMetrics(context, resolve(path));

@@ -9,6 +9,7 @@ import {
 import { acceptCommand } from "./subcommands/accept-command";
 import { alertCommands } from "./subcommands/alert-commands";
 import { backupCommands } from "./subcommands/backup-commands";
+import { configCommands } from "./subcommands/config-commands";
 import { defineCompletionCommand } from "./completion";
 import type { CommandDefinition } from "./definition";
 import { cancelCommand } from "./subcommands/cancel-command";
@@ -88,6 +89,7 @@ export const commandRegistry: readonly CommandDefinition[] = [
   hostKeyCommand,
   renameCommand,
   removeCommand,
+  ...configCommands,
   ...thresholdCommands,
   ...shapesCommands,
   preferencesCommand,

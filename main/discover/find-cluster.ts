@@ -57,7 +57,11 @@ interface DiscoveryRequest {
   readonly service: ServiceLoginCredentials;
   readonly addressHosts: AddressToHostMap;
   /** The logins that a configuration file gives: those of the hosts that it names, and that of any other. */
-  readonly declared?: { readonly nodes: readonly string[]; readonly getLogin: (node: string) => Login };
+  readonly declared?: {
+    readonly nodes: readonly string[];
+    readonly getLogin: (node: string) => Login;
+    readonly beforeLogin: (node: string, login: Login) => Promise<void>;
+  };
   /** Set if nobody asked for the discovery. It then stays on the saved hosts, and shows neither progress nor a sudo prompt. */
   readonly unattended?: { readonly onDeclined: () => void };
 }
@@ -135,6 +139,7 @@ export async function runDiscovery(
       engines: request.engines,
       reach: async (node) => {
         const chosen = findSavedLogin(node.node) ?? declared?.getLogin(node.node) ?? node.login;
+        if (declared !== undefined) await declared.beforeLogin(node.node, chosen);
         const login = applyImportedLogin(deps.hosts.read(), chosen);
         releases.push(deps.prompts.hold(node.node));
         deps.walks.set(node.node, discoveryId);

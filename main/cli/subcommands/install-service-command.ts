@@ -46,6 +46,13 @@ systemctl --quiet enable --now evenkeel-watch
 for second in $(seq 60); do [ ! -S ${defaultAttachDirectory}/${attachSocketName} ] || break; sleep 1; done`;
 }
 
+/** Returns a text that differs whenever the installation script has changed something. */
+function readInstalledState(): string {
+  const script = `getent group evenkeel ${teamRoles.map(getRoleGroup).join(" ")}; ls ~evenkeel/.ssh/id_ed25519
+systemctl cat evenkeel-watch; systemctl is-enabled evenkeel-watch; systemctl is-active evenkeel-watch`;
+  return spawnSync("/bin/sh", ["-c", script], { encoding: "utf8" }).stdout;
+}
+
 function findOwnProgram(): readonly string[] {
   if (!("electron" in process.versions)) return [process.execPath, realpathSync(process.argv[1] ?? "")];
   return [process.env.APPIMAGE ?? join(dirname(realpathSync(process.execPath)), "resources/bin/evenkeel")];
@@ -67,6 +74,7 @@ export const installServiceCommand: StandaloneCommand = {
     }
     if (process.getuid?.() !== 0 || !existsSync("/run/systemd/system"))
       return failCommand(output, createMessage("attach/install.needs-root"));
+    const before = readInstalledState();
     const { status, stdout, stderr, error } = spawnSync("/bin/sh", ["-c", script], {
       encoding: "utf8",
       env: { PATH: process.env.PATH },
@@ -75,7 +83,11 @@ export const installServiceCommand: StandaloneCommand = {
       return failCommand(output, createMessage("attach/install.failed", { problem: error?.message ?? stderr.trim() }));
     if (!existsSync(join(defaultAttachDirectory, attachSocketName)))
       return failCommand(output, createMessage("attach/install.not-listening"));
-    output.data({ publicKey: stdout.trim(), groups: teamRoles.map(getRoleGroup) });
+    output.data({
+      publicKey: stdout.trim(),
+      groups: teamRoles.map(getRoleGroup),
+      changed: readInstalledState() !== before,
+    });
     deps.out(translate(createMessage("attach/install.done")));
     deps.out(stdout.trim());
     return 0;

@@ -2,7 +2,13 @@ import { formatSharedReason } from "../../../contract/logic/shared-text";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import type { RequestInput, RequestOutput } from "../../../contract/ipc/channels";
 import { createMessage } from "../../../contract/i18n/message";
-import { recurrenceSchema, weekdays, type Recurrence, type WindowChange } from "../../../contract/model/windows";
+import {
+  recurrenceSchema,
+  maxRecurringDays,
+  weekdays,
+  type Recurrence,
+  type WindowChange,
+} from "../../../contract/model/windows";
 import {
   failCommand,
   rejectInvalidValue,
@@ -17,8 +23,6 @@ import { parseDurationMs } from "../duration";
 import { parseTimeZone } from "./report-command";
 
 const maxMaintenanceDays = 30;
-/** A longer daily window would pause automatic recovery for most of the time. */
-const maxRecurringDays = 0.5;
 
 /** Polls the clusters, or those of one host, for other installations' windows. Names the clusters that did not answer. */
 async function readSharedWindows(context: CommandContext, node?: string): Promise<void> {

@@ -20,6 +20,7 @@ import { createAutomaticRecoveryHandlers } from "../../automatic/handlers";
 import { createCertificateHandlers } from "../../credentials/certificate-handlers";
 import { createReadOnlyHandlers } from "../../inventory/read-only";
 import { createThresholdHandlers } from "../../inventory/thresholds";
+import { createConfigHandlers } from "../../config/handlers";
 import { createRestoreHandlers } from "../../restore/handlers";
 
 /** Creates the handler for each request that the core accepts. */
@@ -28,7 +29,7 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
   const inventory = createInventoryHandlers(deps, helpers);
   const readings = createClusterDataHandlers(deps, helpers);
   const recoveries = createRecoveryHandlers(deps, helpers);
-  return {
+  const handlers: IpcRequestHandlers = {
     ...createApplicationHandlers(deps),
     ...createDesktopHandlers(deps.core.shell.desktop),
     ...inventory,
@@ -57,5 +58,7 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
     ...createRediscoveryHandlers(deps, helpers),
     ...deps.maintenanceRequests,
     ...deps.patching.requests,
+    ...createConfigHandlers({ ...deps, editing: helpers }, () => handlers),
   };
+  return handlers;
 }

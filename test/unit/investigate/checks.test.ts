@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { elasticsearchEngine } from "../../../main/engine/elasticsearch";
+import { searchDiagnostics } from "../../../main/engine/elasticsearch/diagnostics";
 import { getDiagnosis } from "../../../contract/logic/diagnoses";
 import { redact } from "../../../contract/logic/redact";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
@@ -131,7 +131,7 @@ describe("a full disk", () => {
     ["old.tar", "investigate/disk.entry.remedy"],
   ])("advises deleting indices only if they take the space: %s", async (entry, code) => {
     const settings = { dataDirectory: "/var/lib/redis", configFile: "" };
-    const files = elasticsearchEngine.diagnostics.listFiles({ settings });
+    const files = searchDiagnostics.listFiles({ settings });
     const world = { servers: [{ ...server(), files }], respond: () => own(800).replace("a.aof", entry) };
     expect((await checkDiskUsage(createInquiry(redis, {}, world), "g1", "/var")).causes[0].repair.code).toBe(code);
   });
