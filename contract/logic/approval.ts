@@ -32,8 +32,10 @@ function onlyStartsServer(plan: Plan, { members, recoveries }: ClusterState): bo
 function listRiskStatements({ risk, effects = [], deferredFences = [] }: Plan): readonly Message[] {
   if (risk !== "R3") return [];
   const loss = createMessage("ui/attest.loss");
-  if (!effects.some(({ kind }) => kind === "second-leader")) return [loss];
-  const nodes = [...new Set(deferredFences.map(({ node }) => node))];
+  const attested = effects.flatMap(({ unlessOff }) => unlessOff ?? []);
+  const risksSecondLeader = effects.some(({ kind }) => kind === "second-leader");
+  if (!risksSecondLeader && attested.length === 0) return [loss];
+  const nodes = [...new Set([...attested, ...deferredFences.map(({ node }) => node)])];
   const soleLeader =
     nodes.length === 0
       ? createMessage("ui/attest.sole-leader")

@@ -28,6 +28,8 @@ const plainEffectSchema = z.object({
   lostCount: z.number().optional(),
   /** The replaced leader whose writes are in question. A later comparison of that member takes the effect's place. */
   unsentBy: z.string().optional(),
+  /** The effect does not occur if this host is off, which the operator has to confirm. */
+  unlessOff: z.string().optional(),
   /** For a possible loss: no write is lost now, but a protection is given up, such as a slot's WAL or synchronous commits. */
   isProtectionOnly: z.literal(true).optional(),
   /** It is about data that no comparison can show. With the kind `change`, it only names what "nothing lost" does not cover. */

@@ -1,5 +1,5 @@
 import { groupBy, removeDuplicates } from "../../../contract/logic/lists";
-import { identifyMessage, type Message } from "../../../contract/i18n/message";
+import { createMessage, identifyMessage, type Message, type MessageCode } from "../../../contract/i18n/message";
 import { toWarnings, type Warning } from "../../../contract/model/warning";
 import type { Consequence } from "../../../contract/model/consequence";
 import type { PlanEffect, PlanEffectKind } from "../../../contract/model/plan-effects";
@@ -38,6 +38,20 @@ export function stateEffect(
   ...messages: readonly (Message | null)[]
 ): Required<Pick<PlannedSteps, "effects" | "warnings">> {
   const effects = messages.filter((one) => one !== null).map(({ code, facts }) => ({ kind, message: { code, facts } }));
+  return { warnings: warnOfEffects(effects), effects };
+}
+
+/** States an effect that each of these unreachable servers has unless its host is off. */
+export function stateEffectUnlessOff(
+  kind: PlanEffectKind,
+  code: MessageCode,
+  servers: readonly { readonly member: string; readonly node: string }[],
+): ReturnType<typeof stateEffect> {
+  const effects = servers.map(({ member, node }) => ({
+    kind,
+    message: createMessage(code, { member, node }),
+    unlessOff: node,
+  }));
   return { warnings: warnOfEffects(effects), effects };
 }
 

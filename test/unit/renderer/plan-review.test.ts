@@ -23,6 +23,10 @@ describe("the window's confirmation", () => {
     [["postgresql/standby-stopped", "postgresql/start-standby", "pg-3"], ["click"]],
     [["postgresql/healthy", "postgresql/restart-server", "pg-3"], ["orders"]],
     [["postgresql/healthy", "postgresql/switchover", "pg-2"], ["orders"]],
+    [
+      ["hdfs/host-lost", "hdfs/take-over", "h2:namenode"],
+      ["orders", "ui/attest.off"],
+    ],
     [forced, ["orders", "ui/attest.off"]],
     [
       ["kafka/last-copy-killed", "kafka/elect-unclean", "notes"],

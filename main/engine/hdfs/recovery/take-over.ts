@@ -12,7 +12,7 @@ import { findFailoverController, type FailoverController, type HdfsSnapshot, typ
 import { listStandbys, buildActivateNameNodeOperation } from "./manual-failover";
 import { checks, conditions } from "./conditions";
 import { hdfsStartStopStepBuilders } from "./restart";
-import { stateEffect } from "../../api/plan-parts";
+import { stateEffectUnlessOff } from "../../api/plan-parts";
 import { defineMemberAction } from "../../shared/plans/member-action";
 
 /**
@@ -55,7 +55,7 @@ export const promoteStandbyWithoutFencing = defineMemberAction<HdfsSnapshot, Nam
     const { isAutomatic } = candidate.fencing.value;
     return {
       steps: isAutomatic ? buildReelectionSteps(snapshot, lost, candidate) : [manualStep],
-      ...stateEffect("possible-loss", createMessage("hdfs/warning.unfenced", { member: lost.member, node: lost.node })),
+      ...stateEffectUnlessOff("possible-loss", "hdfs/warning.unfenced", [lost]),
       assumptions: buildRolesUnchangedConditions("hdfs", snapshot.nameNodes),
       goal,
     };

@@ -14,7 +14,7 @@ import {
 import { buildFailoverStep } from "./steps";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { listSuccessorWarnings } from "../safety/takeover";
-import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { mergePartialRecoveryPlans, stateEffect, stateEffectUnlessOff } from "../../api/plan-parts";
 
 /**
  * Promotes the chosen replica when the cluster has no leader. Without a leader, Patroni 3.0 does not check the
@@ -53,10 +53,7 @@ function createFailoverAction(action: string, isAttested: boolean): RecoveryActi
         lacksCommits ? createMessage("patroni/warning.commits-lost", { member: target.member }) : null,
       );
       const attested = isAttested ? listUnreachableWriters(snapshot) : [];
-      const split = stateEffect(
-        "second-leader",
-        ...attested.map(({ member, node }) => createMessage("patroni/warning.attested", { member, node })),
-      );
+      const split = stateEffectUnlessOff("second-leader", "patroni/warning.attested", attested);
       return mergePartialRecoveryPlans(split, loss, {
         steps: [buildFailoverStep(target)],
         warnings: [

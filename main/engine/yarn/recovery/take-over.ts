@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseConnectionOutcomes } from "../../../probe/parse/connection-outcomes";
-import { mergePartialRecoveryPlans, stateEffect } from "../../api/plan-parts";
+import { mergePartialRecoveryPlans, stateEffect, stateEffectUnlessOff } from "../../api/plan-parts";
 import type { PlanLookup, Step } from "../../api/recovery";
 import { defineMemberAction } from "../../shared/plans/member-action";
 import { buildRolesUnchangedConditions } from "../../shared/process/member-process";
@@ -32,10 +32,7 @@ export const takeOver = defineMemberAction<YarnSnapshot, ResourceManager>({
     const lost = snapshot.resourceManagers.filter(({ reachability }) => reachability.state !== "reachable");
     const step = buildActivateStep(standby);
     return mergePartialRecoveryPlans(
-      stateEffect(
-        "second-leader",
-        ...lost.map((one) => createMessage("yarn/warning.unfenced", { member: one.member, node: one.node })),
-      ),
+      stateEffectUnlessOff("second-leader", "yarn/warning.unfenced", lost),
       stateEffect(
         "possible-loss",
         isApplicationRecoveryEnabled(standby) ? null : createMessage("yarn/warning.applications-lost", { member }),
