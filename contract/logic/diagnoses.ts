@@ -42,15 +42,25 @@ export function getDiagnosis(finding: Finding, findings: readonly Finding[]): Di
   const telling = proving.length > 0 ? proving : all;
   const collect = <T>(select: (one: Diagnosis) => readonly T[]): T[] =>
     keepDistinct(telling.flatMap(select), (one) => one).slice(0, maxNotes);
+  const causes = poolCauses(telling.flatMap((one) => one.causes));
+  const ruledOut = keepDistinct(
+    telling.flatMap((one) => one.ruledOut),
+    identifyNote,
+  );
   return {
     takenAt: Math.min(...all.map(({ takenAt }) => takenAt)),
-    causes: poolCauses(telling.flatMap(({ causes }) => causes)),
-    ruledOut: proving.length > 0 ? [] : collect(({ ruledOut }) => ruledOut),
+    causes,
+    ruledOut: causes.length > 0 ? [] : ruledOut.slice(0, maxNotes),
     unread: proving.length > 0 ? [] : collect(({ unread }) => unread),
     lastErrors: proving.length > 0 ? [] : collect(({ lastErrors }) => lastErrors),
     changes: collect(({ changes }) => changes),
     ...(finding.diagnosis?.diskUsage && { diskUsage: finding.diagnosis.diskUsage }),
   };
+}
+
+/** Two checks of the same directory rarely measure the same free space. */
+function identifyNote({ code, facts: { freeBytes: _freeBytes, ...facts } }: Message): Message {
+  return { code, facts };
 }
 
 /** Is equal for causes that differ only in the server that has them. */

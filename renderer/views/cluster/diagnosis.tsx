@@ -28,8 +28,15 @@ export function DiagnosisCauses({ diagnosis }: { readonly diagnosis: Diagnosis }
       {lastErrors.length > 0 && <p className="small dim">{t("investigate/label.last-error")}</p>}
       <Quotes quotes={lastErrors} />
       <Notes label={t("investigate/label.changes")} notes={changes} />
-      <Notes label={t("investigate/label.ruled-out")} notes={ruledOut} />
       <Notes label={t("investigate/label.unread")} notes={unread} />
+      {ruledOut.length > 0 && (
+        <details className="small">
+          <summary className="dim">{t("investigate/label.ruled-out")}</summary>
+          {ruledOut.map((note) => (
+            <p key={JSON.stringify(note)}>{translateMessage(note)}</p>
+          ))}
+        </details>
+      )}
     </div>
   );
 }

@@ -88,7 +88,7 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
     await lab.psql("keel-1", "CREATE TABLE sold AS SELECT 42 AS id");
     await expect.poll(() => lab.psql("keel-2", "SELECT id FROM sold"), patiently).toEqual([{ id: 42 }]);
     await lab.killPrimary();
-    expect((await evenkeel("status demo")).out).toMatch(/\n {2}(?:Cause: |No cause was proved\.\n)/);
+    expect((await evenkeel("status demo")).out).toMatch(/\n {2}(?:Cause|Likely cause): /);
     const dryRun = await evenkeel("failover demo keel-2 --dry-run");
     expect(dryRun).toEqual({
       code: 0,

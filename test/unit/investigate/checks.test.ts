@@ -38,6 +38,34 @@ const server = (path = "/var/lib/redis", rest = {}) =>
 const pathState = (rights, seen, free = 400_000) =>
   `path ${rights} root 755 ${seen}\nspace /dev/vdb 500000 1 ${free} 1% /var\ninodes /dev/vdb 100 1 99 1% /var\nmount rw /var\n`;
 
+describe("a log that ends without a reason", () => {
+  const diagnose = (log) =>
+    diagnoseFinding(
+      redis,
+      { code: "redis-replication/ServerStopped", kind: "stopped", subject, firstSeenAt: nowMs },
+      {
+        servers: [server("/var/lib/redis", { isStopped: true })],
+        logs: { g1: log },
+        respond: () => pathState("drwx", "/var/lib/redis"),
+      },
+    );
+
+  it("makes a kill likely, unless it is empty", async () => {
+    const { causes } = await diagnose("80:M 29 Dec 2026 11:00:00.000 * Ready to accept connections");
+    expect(causes).toMatchObject([{ message: { code: "investigate/looks-killed" }, certainty: "likely" }]);
+    expect(listCodes(await diagnose(""))).toEqual([]);
+  });
+
+  it("has each directory ruled out once, whatever space was free", async () => {
+    const ruledOut = [1, 2].map((freeBytes) => ({
+      code: "investigate/paths-writable",
+      facts: { member: "g1", freeBytes },
+    }));
+    const finding = { subject, level: "degraded", diagnosis: { ...(await diagnose("")), ruledOut } };
+    expect(getDiagnosis(finding, []).ruledOut).toHaveLength(1);
+  });
+});
+
 describe("a failed save", () => {
   const finding = { code: "redis-replication/PersistenceFails", subject, firstSeenAt: nowMs };
   const denied = (directory) =>

@@ -47,9 +47,18 @@ async function explainServerExit(
 
   const quiet = findRequestedShutdown(log.lines, server) ?? findReboot(log.lines, server);
   if (quiet !== null) return { causes: [quiet] };
-  return (
-    describeObscureExit(server, log.lines) ?? { ruledOut: [createMessage("investigate/exit-not-logged", { member })] }
-  );
+  return describeObscureExit(server, log.lines) ?? describeSilentExit(inquiry, server, log.lines);
+}
+
+/** Only a service manager can prove a kill. A server that does not start may have failed before it opened its log. */
+function describeSilentExit(
+  { finding }: Inquiry<unknown>,
+  { member, isStopped }: InvestigatedServer,
+  log: readonly LogLine[],
+): CheckResult {
+  if (finding.kind === "stopped" && isStopped && log.length > 0)
+    return { causes: [createCause("investigate/looks-killed", { member }, { certainty: "likely", repair: null })] };
+  return { ruledOut: [createMessage("investigate/exit-not-logged", { member })] };
 }
 
 /** Quotes the unusual lines of the last run, or else its very last ones, as after a start that failed as the one before did. */
@@ -79,7 +88,7 @@ function listExplainedCauses(lines: readonly LogLine[], member: string, cures: E
 
 /** Such a cause is outdated as soon as someone tries a start. */
 export function isPlainStop({ message: { code } }: Cause): boolean {
-  return code === "investigate/shut-down" || code === "investigate/not-started-since-boot";
+  return ["investigate/shut-down", "investigate/not-started-since-boot", "investigate/looks-killed"].includes(code);
 }
 
 function findRequestedShutdown(log: readonly LogLine[], server: InvestigatedServer): Cause | null {
