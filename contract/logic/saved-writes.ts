@@ -15,7 +15,7 @@ export function markSavedWrites(assessment: Assessment, runs: readonly RunRecord
   const offer = findOffer(assessment, "saves-writes");
   if (offer === undefined || saves.length === 0) return assessment;
   const findResult = (member: string): Message | undefined =>
-    saves.findLast(({ target }) => target === member)?.steps[0]?.result;
+    saves.findLast(({ target }) => target === member)?.steps.at(-1)?.result;
   const targets = offer.targets.map((one) => {
     const result = findResult(one.target);
     return result === undefined ? one : { ...one, notSuggested: [result] };

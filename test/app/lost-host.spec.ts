@@ -37,6 +37,7 @@ const subjects = [
     hosts: ["g1", "g2", "g3"],
     connect: connectToRedis,
     keptScript: "redis-cli keys '*'",
+    countScript: String.raw`redis-check-rdb dump.rdb | sed -n 's/.* \([0-9]*\) keys read/\1/p'`,
     // Only a master that syncs every write can show after a power cut what it had acknowledged.
     prepare: async (lab: Lab) => {
       const script = `redis-cli -e config set appendonly yes appendfsync always && redis-cli -e config rewrite
@@ -112,12 +113,16 @@ async function approvePlan(page: Page, title: string, review: () => Promise<void
 }
 
 /** Saves the lost commits, and counts them in the file with the server's own tool. */
-async function saveLostCommits(page: Page, lab: Lab, { hosts: [leader], countScript }: Subject): Promise<number> {
-  const title = `Save the lost commits of ${leader}`;
+async function saveLostCommits(
+  page: Page,
+  lab: Lab,
+  { hosts: [leader], countScript }: Subject,
+  title: string,
+): Promise<number> {
   await page.getByRole("button", { name: `${title}…` }).click(patient);
   await approvePlan(page, title, () => saveScreenshot(page, `lost-host-save-${leader}`));
   const [path] = /\/var\/tmp\/\S+/.exec(await page.getByText(/^Saved as /).innerText());
-  await expect(page.getByRole("region", { name: "Next steps" })).toContainText("not running", patient);
+  await expect(page.getByRole("region", { name: "Next steps" })).toContainText(/not running|fenced/, patient);
   await expect(page.getByRole("button", { name: `${title}…` })).toBeHidden(patient);
   await saveScreenshot(page, `lost-host-saved-${leader}`);
   expect((await lab.run(leader, `stat -c %a ${path}`)).trim()).toBe("600");
@@ -162,6 +167,7 @@ async function followButtons(
   await page.setViewportSize(laptop);
   await addCluster(page, subject.hosts[1]);
   await cutPower(lab, subject, client, losesWrites);
+  const oldLeaderCount = client.acknowledged.length;
 
   const alarm = page.getByRole("region", { name: "Now" });
   await expect(alarm).toContainText(`${leader} is probably down`, patient);
@@ -192,15 +198,12 @@ async function followButtons(
 
   const wayBack = steps.getByRole("button", { name: new RegExp(`^(Rejoin|Rewind|Rebuild) ${leader}`) });
   await expect(wayBack).toHaveCount(1, patient);
-  const canSave = losesWrites && subject.countScript !== undefined;
-  if (losesWrites)
-    await expect(steps).toContainText(
-      `${canSave ? "Save the lost commits" : "copy the data and logs"} of ${leader}`,
-      patient,
-    );
+  const isRedis = subject.recipe === "redis-replication";
+  const saveTitle = `Save the lost ${isRedis ? "writes" : "commits"} of ${leader}`;
+  if (losesWrites) await expect(steps).toContainText(saveTitle, patient);
   await read(steps);
   await takePicture("4-way-back");
-  const savedCount = canSave ? await saveLostCommits(page, lab, subject) : null;
+  const savedCount = losesWrites ? await saveLostCommits(page, lab, subject, saveTitle) : null;
   const returnTitle = (await wayBack.innerText(patient)).replace("…", "");
   await wayBack.click();
   await approvePlan(page, returnTitle, reviewPlan("5-plan"));
@@ -214,7 +217,7 @@ async function followButtons(
   await client.stop();
   const lostCount = (await listMissing(lab, subject, successor, client)).length;
   expect(lostCount > 0).toBe(losesWrites);
-  if (savedCount !== null) expect(savedCount).toBeGreaterThanOrEqual(lostCount);
+  if (savedCount !== null) expect(savedCount).toBeGreaterThanOrEqual(isRedis ? oldLeaderCount : lostCount);
   await page.getByRole("button", { name: "View the incident" }).click();
   const pdf = await exportIncident(launched);
   await saveScreenshot(page, `${name}-7-incident`);
@@ -222,7 +225,7 @@ async function followButtons(
   const claims = new Set(
     pdf.match(/Nothing was lost|(?:At least )?\d+ \w+ (?:was|were) lost|not known whether \w+ \w+ lost/g),
   );
-  const unit = subject.recipe === "redis-replication" ? "keys" : "transactions";
+  const unit = isRedis ? "keys" : "transactions";
   expect([...claims], pdf).toEqual([losesWrites ? `${lostCount} ${unit} were lost` : "Nothing was lost"]);
 }
 

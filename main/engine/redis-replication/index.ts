@@ -20,6 +20,7 @@ import { startCheckActions } from "./recovery/start-check";
 import { startCluster } from "./recovery/start-cluster";
 import { fenceMasterAction, rejoinAsReplicaAction } from "./recovery/rejoin";
 import { restartServerAction } from "./recovery/restart";
+import { saveLostWrites } from "./recovery/save-writes";
 import { switchoverAction } from "./recovery/switchover";
 import { replicationSettings } from "./settings";
 import { buildRedisReplicationSnapshot, listReplicationLinks, type ReplicationSnapshot } from "./snapshot";
@@ -90,6 +91,7 @@ export const redisReplicationEngine = defineEngine(
         switchoverAction,
         replicationFailoverAction,
         fenceMasterAction,
+        saveLostWrites,
         rejoinAsReplicaAction,
         startServerAction,
         restartServerAction,

@@ -9,7 +9,7 @@ import { defineMemberAction } from "./member-action";
 
 const script = loadScript(new URL("./save-writes.sh", import.meta.url));
 
-/** The log files that hold a replaced primary's own commits, as its host sees them. */
+/** The files that hold a replaced primary's own commits, as its host sees them. */
 export interface StrandedLogs {
   readonly account: string;
   readonly directory: string;
@@ -64,10 +64,10 @@ export function defineSaveWritesAction<S, M extends ReplacedPrimary>(
   });
 }
 
-function buildSaveStep(
+export function buildSaveStep(
   { member, node }: ReplacedPrimary,
   { account, directory, files }: StrandedLogs,
-  isStopped: Condition,
+  isOutOfService: Condition,
 ): Step {
   return {
     title: createMessage("team/save.step", { member, count: files.length }),
@@ -81,7 +81,7 @@ function buildSaveStep(
     // No poll shows the archive, so the command tests it before it prints the path.
     changes: false,
     deadlineMs: 15 * 60_000,
-    preconditions: [isStopped],
+    preconditions: [isOutOfService],
     postconditions: [],
     undo: { kind: "needless", reason: createMessage("team/save.no-undo") },
   };
