@@ -98,6 +98,18 @@ describe.skipIf(why !== null)(`Elasticsearch 7 on the lab ${why ?? ""}`, { timeo
     await site.api("DELETE", "words");
   });
 
+  it("live: elasticsearch / remove-index-filter: removes only the filter that no node meets", async () => {
+    const harmless = { "index.routing.allocation.exclude.zone": "old" };
+    const settings = { ...harmless, "index.routing.allocation.require.zone": "none" };
+    await site.api("PUT", "nowhere?timeout=1s", { settings });
+    expect(await site.waitForFinding("PrimariesUnassigned")).toMatchObject({ causes: ["cause.filter"] });
+    await site.record("index-filtered", "A new index requires a zone that no node has.");
+    await site.recover("remove-index-filter", "nowhere", "R1");
+    await site.api("GET", "_cluster/health/nowhere?wait_for_status=green");
+    expect((await site.api("GET", "nowhere/_settings/*.zone?flat_settings=true")).nowhere.settings).toEqual(harmless);
+    await site.api("DELETE", "nowhere");
+  });
+
   it("live: elasticsearch / clear-disk-block: refuses while the disk is full", async () => {
     const dump = "/var/lib/elasticsearch/java_pid1.hprof";
     await site.set({ "cluster.info.update.interval": "10s" });

@@ -23,6 +23,7 @@ import { getValue } from "./readings/response";
 import { clearDiskBlock, enableAllocation, retryAllocation } from "./recovery/allocation";
 import { searchEvaluators } from "./recovery/conditions";
 import { drainNode, returnNode } from "./recovery/drain";
+import { removeIndexFilter } from "./recovery/index-filter";
 import { restartNode, rollingRestart } from "./recovery/restart";
 import { acceptStalePrimary } from "./recovery/stale-primary";
 import { clearVotingExclusions, moveMaster } from "./recovery/voting";
@@ -95,6 +96,7 @@ export const elasticsearch = defineEngine({
     rollingRestart,
     enableAllocation,
     retryAllocation,
+    removeIndexFilter,
     clearDiskBlock,
     drainNode,
     returnNode,

@@ -38,6 +38,7 @@ import {
   statsPath,
   viewPath,
 } from "./readings/node";
+import { type IndexFilters, filterSettings, parseIndexFilters } from "./readings/index-filters";
 import { type MappedFields, createMappedFieldsProbe } from "./readings/mapped-fields";
 import { getValue, maxResponseBytes } from "./readings/response";
 import { type SearchMemberConfig, buildLogin, buildProcessMatcher } from "./settings";
@@ -49,6 +50,7 @@ export interface ManagedLayout extends Layout {
   readonly mountedIndices: Detail<ReadonlySet<string>> | null;
   /** By index, how many copies of a shard a write waits for. */
   readonly writeWaits: Detail<ReadonlyMap<string, string>> | null;
+  readonly filters: Detail<IndexFilters> | null;
 }
 
 export interface ClusterActivity extends ClusterHealth {
@@ -134,6 +136,7 @@ function requireValue<T>(detail: Detail<T>): T {
 
 const readLayout = createDetailReader("elasticsearch", parseLayout);
 const readWriteWaits = createDetailReader("elasticsearch", parseWriteWaits);
+const readFilters = createDetailReader("elasticsearch", parseIndexFilters);
 const readMountedIndices = createDetailReader("elasticsearch", parseMountedIndices);
 const readManagedIndices = createDetailReader("elasticsearch", parseIndicesWithSetting);
 
@@ -144,7 +147,10 @@ function createLayoutProbe(login: HttpLogin): Probe<ManagedLayout> {
     isEssential: true,
     deadlineMs: 10_000,
   } as const;
-  const waits = { name: "waits", call: buildGetCall(login, buildIndexSettingsPath([writeWaitSetting])) };
+  const waits = {
+    name: "waits",
+    call: buildGetCall(login, buildIndexSettingsPath([writeWaitSetting, ...filterSettings])),
+  };
   const managed = { name: "managed", call: buildGetCall(login, buildIndexSettingsPath(managedIndexSettings)) };
   return {
     ...createSeriesProbe(state.call, {
@@ -156,6 +162,7 @@ function createLayoutProbe(login: HttpLogin): Probe<ManagedLayout> {
       combine: (responses) => ({
         ...requireValue(readLayout(responses.get("state"))),
         writeWaits: responses.has("waits") ? readWriteWaits(responses.get("waits")) : null,
+        filters: responses.has("waits") ? readFilters(responses.get("waits")) : null,
         mountedIndices: responses.has("managed") ? readMountedIndices(responses.get("managed")) : null,
         managedIndices: responses.has("managed") ? readManagedIndices(responses.get("managed")) : null,
       }),

@@ -4,6 +4,7 @@ import type { Cause } from "../../../../contract/model/diagnosis";
 import type { Check } from "../../api/investigation";
 import { createCause } from "../../shared/investigate/causes";
 import { type AllocationExplanation, type NodeDecision, createExplanationProbe } from "../readings/explanation";
+import { findRefusingFilter } from "../readings/index-filters";
 import { type Shard, formatShard } from "../readings/layout";
 import { buildLogin } from "../settings";
 import { summarizeShards } from "../shards";
@@ -176,6 +177,12 @@ function explainRefusal(
     return createCause("elasticsearch/cause.excluded", facts, {
       quotes,
       recoveries: [{ action: "elasticsearch/return-node", target: member }],
+    });
+  // The filter may be right, if a node that it asks for is only away.
+  if (findRefusingFilter(node) !== null && listAbsentNodes(snapshot).length === 0)
+    return createCause(code, facts, {
+      quotes,
+      recoveries: [{ action: "elasticsearch/remove-index-filter", target: shard.index }],
     });
   return createCause(code, facts, { quotes, recoveries: action === undefined ? [] : [{ action }] });
 }

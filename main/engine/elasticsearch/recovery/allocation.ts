@@ -1,6 +1,6 @@
 // The recoveries that let the cluster assign shards, or accept writes, again.
 import { type Message, createMessage } from "../../../../contract/i18n/message";
-import { createWarning } from "../../../../contract/model/warning";
+import { createWarning, type Warning } from "../../../../contract/model/warning";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans } from "../../api/plan-parts";
 import type { PlanLookup, RecoveryAction } from "../../api/recovery";
 import { findFullDisk } from "../health/load";
@@ -47,6 +47,13 @@ function defineClusterAction({ action, answers, ...own }: ClusterAction): Recove
   };
 }
 
+export function warnOfAbsentNodes(cluster: ReadCluster): readonly Warning[] {
+  const members = listDataNodes(cluster)
+    .flatMap((node) => (isInCluster(node) ? [] : node.member))
+    .join(", ");
+  return members === "" ? [] : [createWarning("elasticsearch/warning.copies-elsewhere", [], { members })];
+}
+
 export const enableAllocation = defineClusterAction({
   action: "elasticsearch/enable-allocation",
   answers: ["elasticsearch/AllocationDisabled"],
@@ -63,12 +70,9 @@ export const enableAllocation = defineClusterAction({
       const title = createMessage("elasticsearch/step.enable-allocation", { layer });
       return [buildSettingStep(title, master, { layer, setting, value: value ?? "" }, wanted[layer])];
     });
-    const members = listDataNodes(cluster)
-      .flatMap((node) => (isInCluster(node) ? [] : node.member))
-      .join(", ");
     return {
       steps,
-      warnings: members === "" ? [] : [createWarning("elasticsearch/warning.copies-elsewhere", [], { members })],
+      warnings: warnOfAbsentNodes(cluster),
       goal: steps.flatMap(({ postconditions }) => postconditions),
     };
   },

@@ -102,6 +102,16 @@ const defined = defineRecoveryConditions<SearchSnapshot>("elasticsearch")({
     const actual = now.settings[layer].get(setting) ?? "";
     return actual === value ? null : createMessage("elasticsearch/setting-differs", { setting, actual });
   },
+  filterIs: (now, { index, setting, value }: Readonly<Record<"index" | "setting" | "value", string>>) =>
+    checkLayout(now, ({ filters }) => {
+      if (filters?.kind !== "value") return filters?.reason ?? explainUnreadCluster(now);
+      const actual = filters.value.get(index)?.get(setting) ?? "";
+      return actual === value ? null : createMessage("elasticsearch/setting-differs", { setting, actual });
+    }),
+  fewerUnassigned: (now, { index, count }: { readonly index: string; readonly count: number }) =>
+    checkLayout(now, (layout) =>
+      countUnassignedCopies(layout, index) < count ? null : createMessage("elasticsearch/still-unassigned", { index }),
+    ),
   allMayVote: (now) => {
     if (now.master === null || now.view === null) return explainUnreadCluster(now);
     const members = now.view.exclusions.map(({ name }) => name).join(", ");
@@ -135,6 +145,11 @@ const defined = defineRecoveryConditions<SearchSnapshot>("elasticsearch")({
     ),
 });
 export const { checks, conditions, evaluators: searchEvaluators } = defined;
+
+export function countUnassignedCopies({ shards }: ManagedLayout, index: string): number {
+  const copies = shards.filter((one) => one.index === index).flatMap((one) => one.copies);
+  return copies.filter(({ nodeId }) => nodeId === null).length;
+}
 
 /** Lists the shards of which the master has found no current copy on any node. */
 export function listLostPrimaries(layout: ManagedLayout) {
