@@ -158,6 +158,8 @@ test("reports a wrong passphrase for an SSH key", async () => {
       level: "Unknown",
       isHostRead: false,
     });
+    await page.getByRole("button", { name: "Ask again" }).click();
+    await expect(answer).toBeVisible();
   });
 });
 
@@ -199,6 +201,21 @@ test("reports a PostgreSQL server that rejects the login", async () => {
       isHostRead: true,
     }),
   );
+});
+
+test("asks for a declined database password again from its finding", async () => {
+  trouble.useHostRules("local all all scram-sha-256\nhost all all all scram-sha-256\n");
+  await opened(async (page) => {
+    const question = page.getByRole("dialog", { name: /^Database password for / });
+    await question.getByRole("button", { name: "Reject" }).click();
+    await openDemoCluster(page);
+    const askAgain = page.getByRole("button", { name: "Ask again" });
+    await expect(askAgain).toBeVisible();
+    await expect(question).toHaveCount(0);
+    await saveScreenshot(page, "14-password-declined");
+    await askAgain.click();
+    await expect(question).toBeVisible();
+  });
 });
 
 test("reports a server that is frozen by SIGSTOP", async () => {

@@ -22,14 +22,38 @@ interface HostProps {
   readonly node: string;
 }
 
+/** After a wrong or missing answer, Evenkeel stops asking for these secrets. */
+const suspendedPromptCodes = [
+  "wire/password-missing",
+  "ssh/passphrase-wrong",
+  "ssh/passphrase-missing",
+  "ssh/password-stopped",
+];
+
 export function InventoryActions({ clusterId, finding }: FindingProps): ReactElement {
-  const { code, subject, facts } = finding;
+  const { code, subject, facts, reason } = finding;
+  if (suspendedPromptCodes.includes(reason?.code ?? "")) return <AskAgain clusterId={clusterId} />;
   if (code === "discover/SettingsContradicted") return <SettleSettings clusterId={clusterId} finding={finding} />;
   if (subject.kind === "node" && facts["remedy"] === "discover/remedy.retire")
     return <RetireHost clusterId={clusterId} node={subject.node} />;
   if (subject.kind === "node" && facts["remedy"] === "discover/remedy.host-key")
     return <ReviewHostKey clusterId={clusterId} node={subject.node} />;
   return <UnmonitoredMemberActions clusterId={clusterId} code={code} />;
+}
+
+function AskAgain({ clusterId }: { readonly clusterId: string }): ReactElement {
+  const { t } = useTranslator();
+  const ask = async (): Promise<void> => {
+    if ((await unwrapOrShowError(request("logins:ask-again", undefined))) === null) return;
+    await unwrapOrShowError(request("cluster:refresh", { clusterId }));
+  };
+  return (
+    <NeedsRole request="logins:ask-again">
+      <Button variant="default" size="xs" mt={6} onClick={() => void ask()}>
+        {t("ui/logins.ask-again")}
+      </Button>
+    </NeedsRole>
+  );
 }
 
 interface DialogButtonProps {
