@@ -104,14 +104,11 @@ function listCountedLosses(assessment: Assessment, run: RunRecord): readonly Inc
     !findings.some(({ code, facts }) => code === strandedWritesCode && facts["member"] === member);
   return (run.comparisons ?? [])
     .filter(({ count, member }) => (count ?? 0) > 0 && isStranded(member) && !areWritesSaved(assessment, member))
-    .map((one) => ({
-      ...createTask(clusterId, [
-        ...assessComparison(one).results,
-        createMessage("incident/task.save", { member: one.member }),
-      ]),
-      level: "critical",
-      acts: listSaveActs(assessment, one.member),
-    }));
+    .map((one) => {
+      const acts = listSaveActs(assessment, one.member);
+      const advice = acts.length > 0 ? [] : [createMessage("incident/task.save", { member: one.member })];
+      return { ...createTask(clusterId, [...assessComparison(one).results, ...advice]), level: "critical", acts };
+    });
 }
 
 function createTask(clusterId: string, messages: readonly Message[]): IncidentTask {

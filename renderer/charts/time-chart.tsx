@@ -110,7 +110,7 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
                 />
               ))}
               {limit !== null && limit <= top && (
-                <text className="limit-label" x={plot.right} y={plot.toY(limit)} dy="1.2em" textAnchor="end">
+                <text className="limit-label" x={plot.left} y={plot.toY(limit)} dx="0.4em" dy="1.2em">
                   {t("ui/chart.limit", { limit: format(limit) })}
                 </text>
               )}

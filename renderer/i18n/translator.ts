@@ -33,7 +33,7 @@ export function useTranslator(): Translator {
  * provider.
  */
 export function useTranslatorFromStore(): Translator {
-  const language = useStore((state) => state.preferences.language);
+  const language = useStore((state) => state.catalogueLanguage ?? state.preferences.language);
   const coreCatalogue = useStore((state) => state.catalogue);
   return getCachedTranslator(coreCatalogue, language);
 }

@@ -10,7 +10,7 @@ import type { Maintenance } from "../../contract/model/maintenance";
 import { defaultPreferences, type Preferences } from "../../contract/model/preferences";
 import type { ReportFormat } from "../../contract/model/history/report";
 import type { RunRecord } from "../../contract/model/recovery";
-import type { Catalogue, Message } from "../../contract/i18n/message";
+import type { Catalogue, Language, Message } from "../../contract/i18n/message";
 import { subscribeToEvent, request } from "../api";
 import { useLastDesktopNotificationResult } from "./notification-result";
 import { serializeClusterStates, applySavedClusterStates } from "./last-known";
@@ -33,6 +33,8 @@ interface AppState {
   readonly progress: readonly Message[];
   readonly preferences: Preferences;
   readonly catalogue: Catalogue;
+  /** The window changes its language only when the core's messages have arrived, so that no page mixes two. */
+  readonly catalogueLanguage: Language | null;
   readonly isCoreRunning: boolean;
   /** The last request error, shown until the user dismisses it. */
   readonly error: Message | null;
@@ -54,6 +56,7 @@ export const useStore = create<AppState>(() => ({
   progress: [],
   preferences: defaultPreferences,
   catalogue: {},
+  catalogueLanguage: null,
   isCoreRunning: true,
   error: null,
   written: null,
@@ -294,5 +297,5 @@ async function loadRuns(clusterId: string): Promise<void> {
 async function loadCatalogue(): Promise<void> {
   const { language } = useStore.getState().preferences;
   const catalogue = await unwrapOrShowError(request("catalogue:read", { language }));
-  if (catalogue !== null) useStore.setState({ catalogue });
+  if (catalogue !== null) useStore.setState({ catalogue, catalogueLanguage: language });
 }

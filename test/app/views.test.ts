@@ -36,6 +36,7 @@ async function useTopology(page: Page): Promise<void> {
   await see(panel.getByRole("heading", { level: 2 })).toHaveText("pg-3");
   await see(panel.getByRole("button", { name: "Switch over to pg-3…" })).toBeVisible();
   await panel.getByRole("button", { name: "Logs of pg-3" }).click();
+  await page.getByRole("radiogroup", { name: "Logs" }).getByText("Lines").click();
   await see(page.locator(".log-member").first()).toHaveText("pg-3");
 }
 

@@ -6,7 +6,7 @@ import { extractMetric } from "../../shared/views/metric-values";
 import { listQueuesByPeer } from "../health/regions";
 import { getValue } from "../probes";
 import { reportCounts } from "../readings/beans";
-import type { Daemon, HbaseSnapshot } from "../snapshot";
+import { type Daemon, type HbaseSnapshot, isDown } from "../snapshot";
 import { describeOnlineRegions } from "./online-regions";
 
 /** With thousands of tables, those that need attention and the largest are enough. */
@@ -59,12 +59,14 @@ function buildReportTable({ leader, metrics, masters }: HbaseSnapshot): Consiste
   });
 }
 
-function buildRegionTable({ status }: HbaseSnapshot, { readings, answer }: Daemon): ConsistencyDetailsTable {
+function buildRegionTable({ status, servers }: HbaseSnapshot, { readings, answer }: Daemon): ConsistencyDetailsTable {
   const from = (readings.status ?? answer).evidence.id;
   const enabled = (status?.tables ?? []).filter(({ total }) => total > 0);
   const shown = enabled
     .toSorted((one, other) => other.total - other.open - (one.total - one.open) || other.total - one.total)
     .slice(0, maxTables);
+  const unnoticed = servers.find((one) => one.liveName !== null && isDown(one));
+  const doubt = unnoticed && createMessage("hbase/counted-as-open", { member: unnoticed.member });
   return buildDetailTable({
     name: "hbase/table.tables",
     complete: status !== null,
@@ -72,7 +74,7 @@ function buildRegionTable({ status }: HbaseSnapshot, { readings, answer }: Daemo
     rows: shown.map((of) => ({ subject: of.table, from, of })),
     columns: [
       ["hbase/column.regions", "count", ({ total }) => total],
-      ["hbase/column.notOpen", "count", ({ total, open }) => total - open],
+      ["hbase/column.notOpen", "count", ({ total, open }) => doubt ?? total - open],
     ],
   });
 }
