@@ -3,6 +3,7 @@ import { createMessage, type Message } from "../i18n/message";
 import type { Assessment } from "../model/assessment";
 import type { Finding } from "../model/health";
 import type { IncidentTask } from "../model/history/incident";
+import type { LossComparison } from "../model/plan-effects";
 import type { RunRecord } from "../model/recovery";
 import { assessComparison } from "./data-loss";
 import { getFindingMessage, getShortFindingMessage, listRootCauseFindings, strandedWritesCode } from "./findings";
@@ -103,12 +104,18 @@ function listCountedLosses(assessment: Assessment, run: RunRecord): readonly Inc
     members.some((one) => one.member === member && !hasRoleTrait(one, "replica")) &&
     !findings.some(({ code, facts }) => code === strandedWritesCode && facts["member"] === member);
   return (run.comparisons ?? [])
-    .filter(({ count, member }) => (count ?? 0) > 0 && isStranded(member) && !areWritesSaved(assessment, member))
+    .filter((one) => mayHoldLostWrites(one) && isStranded(one.member) && !areWritesSaved(assessment, one.member))
     .map((one) => {
       const acts = listSaveActs(assessment, one.member);
       const advice = acts.length > 0 ? [] : [createMessage("incident/task.save", { member: one.member })];
+      if (one.count === 0) return { ...createTask(clusterId, [...one.doubts, ...advice]), acts };
       return { ...createTask(clusterId, [...assessComparison(one).results, ...advice]), level: "critical", acts };
     });
+}
+
+/** A key that differs may have been changed on either side, so it is a doubt and is not counted. */
+function mayHoldLostWrites({ count, unit, doubts }: LossComparison): boolean {
+  return count !== null && (count > 0 || (unit === "keys" && doubts.length > 0));
 }
 
 function createTask(clusterId: string, messages: readonly Message[]): IncidentTask {
