@@ -20,6 +20,8 @@ export async function findAccessibilityProblems(
 export async function waitForTransitions(page: Page): Promise<void> {
   await page.evaluate(async () => {
     const moving = document.getAnimations().filter(({ effect }) => effect?.getTiming().iterations !== Infinity);
-    await Promise.allSettled(moving.map(({ finished }) => finished));
+    // The promise `finished` can stay pending for an element that is not rendered, as in a closed section.
+    while (moving.some(({ playState, effect }) => playState === "running" && effect.target.checkVisibility()))
+      await new Promise((resolve) => setTimeout(resolve, 20));
   });
 }
