@@ -63,7 +63,7 @@ function planRemoval(cluster: ReadCluster, shard: Shard, lookUp?: PlanLookup): P
   return {
     steps: [step],
     warnings: [createWarning("elasticsearch/warning.filter-removed", [], { index }), ...warnOfAbsentNodes(cluster)],
-    goal: [...step.postconditions, conditions.fewerUnassigned({ index, count: countUnassignedCopies(layout, index) })],
+    goal: [conditions.fewerUnassigned({ index, count: countUnassignedCopies(layout, index) }), ...step.postconditions],
   };
 }
 
