@@ -4,6 +4,7 @@ import { defineConfig } from "electron-vite";
 import type { Plugin } from "vite";
 import { completeLicences, license } from "./packaging/complete-licences";
 import { inlineScripts } from "./packaging/inline-scripts";
+import { readCommit } from "./packaging/read-commit";
 
 /**
  * Keeps ssh2's optional native modules out of the bundle. ssh2 works without them, and the bundler cannot include them
@@ -45,6 +46,7 @@ function bundle(inputs: Readonly<Record<string, string>>, directory: string): ob
 
 export default defineConfig({
   main: {
+    define: { EVENKEEL_COMMIT: JSON.stringify(readCommit()) },
     plugins: [withoutNativeHelpers, inlineScripts, completeLicences],
     build: bundle(
       {

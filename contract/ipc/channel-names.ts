@@ -70,6 +70,7 @@ export const requestNames = [
   "readiness:label",
   "preflight:run",
   "preflight:suggestions",
+  "plan-summary:read",
   "recovery:plan",
   "recovery:plan-rest",
   "recovery:plan-undo",

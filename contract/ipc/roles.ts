@@ -79,6 +79,7 @@ export const requestRoles: Readonly<Record<Privilege, TeamRole | "client">> = {
   "readiness:label": "admin",
   "preflight:run": "operate",
   "preflight:suggestions": "operate",
+  "plan-summary:read": "view",
   "recovery:plan": "operate",
   "recovery:plan-rest": "operate",
   "recovery:plan-undo": "operate",

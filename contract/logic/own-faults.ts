@@ -15,6 +15,7 @@ const faultKinds = {
   "journal-damaged": { level: "critical", isOngoing: true },
   "audit-log-unusable": { level: "critical", isOngoing: true },
   "channel-failing": { level: "degraded", isOngoing: true },
+  "code-replaced": { level: "degraded", isOngoing: true },
 } as const;
 export type OwnFaultKind = keyof typeof faultKinds;
 

@@ -5,6 +5,8 @@ import { createServer } from "node:net";
 import { tmpdir, userInfo } from "node:os";
 import { join, resolve } from "node:path";
 import { currentFormatVersion } from "../files/format-version";
+import { identifyOwnProgram, isProgramReplaced } from "../files/program-file";
+import { currentBuild } from "../ipc/build";
 import { writeWithReserve } from "../files/reserve";
 import { writeFileAtomically } from "../store/durable-file";
 import { type SessionDeps, createSessionServer } from "./sessions";
@@ -29,7 +31,8 @@ const maxTeamConnections = 200;
 export function startControlServer(deps: ControlServerDeps): () => Promise<void> {
   const { directory, attachDirectory, isWatching, isService, failed } = deps;
   const token = randomUUID();
-  const sessions = createSessionServer(deps);
+  const program = identifyOwnProgram();
+  const sessions = createSessionServer({ ...deps, isReplaced: () => isService === true && isProgramReplaced(program) });
   const owner = Promise.resolve({ person: userInfo().username, role: "admin" } as const);
   const server = createServer((socket) =>
     sessions.accept(socket, (given) =>
@@ -58,7 +61,15 @@ export function startControlServer(deps: ControlServerDeps): () => Promise<void>
     server.on("error", failed);
     if (process.platform !== "win32") chmodSync(address, 0o600);
     const path = join(directory, controlSocketInfoFile);
-    const info = JSON.stringify({ format: currentFormatVersion, address, token, isWatching, isService });
+    const info = JSON.stringify({
+      format: currentFormatVersion,
+      address,
+      token,
+      isWatching,
+      isService,
+      build: currentBuild,
+      program,
+    });
     // Without this file, no command could start a recovery through this process.
     writeWithReserve(directory, info.length, () => writeFileAtomically(path, info));
     created.push(path);

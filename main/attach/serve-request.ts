@@ -12,7 +12,7 @@ export async function serveRequest(
   { core, directory }: { readonly core: Pick<BackendApi, "handle">; readonly directory: string },
   caller: Omit<RequestCaller, "files">,
   name: RequestName,
-  { argument, file }: ControlRequest,
+  { argument, file }: Pick<ControlRequest, "argument" | "file">,
 ): Promise<ControlAnswer> {
   const saved = { scratch: "", name: "", needsPrinting: false };
   const files: RequestCaller["files"] = {

@@ -2,18 +2,21 @@ import { readFile, stat } from "node:fs/promises";
 import { basename } from "node:path";
 import { type Message, createMessage } from "../../contract/i18n/message";
 import { type RequestName, eventNames } from "../../contract/ipc/channel-names";
-import { type RequestFailure, type RequestInput, type RequestReply, ipcRequests } from "../../contract/ipc/channels";
+import type { RequestInput, RequestReply } from "../../contract/ipc/channels";
 import { writeFileAtomically } from "../store/durable-file";
+import { currentBuild, isSameBuild } from "../ipc/build";
 import { createControlClient } from "../ipc/control-client";
 import {
   type ControlAnswer,
   type ServerHello,
   type TransferredFile,
+  becomeViewerRequest,
   createFailure,
   helloSchema,
   protocolVersion,
 } from "../ipc/control-protocol";
 import { RequestError } from "../ipc/dispatch";
+import { askOtherBuild, refuseForVersion } from "../ipc/other-build";
 import { getUserFacingMessage } from "../ipc/user-facing-error";
 import type { BackendApi, CoreDeps, CoreListener, DesktopServices } from "../ipc/port";
 import type { ServerStream } from "./open-stream";
@@ -21,6 +24,7 @@ import type { ServerStream } from "./open-stream";
 /** One connection to a `watch`. It emits `core:state` when it ends. */
 export interface ServerSession extends Pick<BackendApi, "handle" | "close"> {
   readonly hello: ServerHello;
+  readonly isOtherBuild: boolean;
 }
 
 const pingEveryMs = 5_000;
@@ -30,7 +34,7 @@ const maxUploadBytes = 32 << 20;
 const minClockOffsetMs = 1_000;
 
 export async function startServerSession(
-  { version, shell }: Pick<CoreDeps, "version" | "shell">,
+  { version, shell, attachesAsViewer }: Pick<CoreDeps, "version" | "shell" | "attachesAsViewer">,
   server: string,
   { stream, token }: ServerStream,
   emit: CoreListener,
@@ -56,31 +60,34 @@ export async function startServerSession(
     if (name === "core:state") clearInterval(timer);
     if (eventNames.includes(name)) emit(name, shiftDeadlines(payload, clockOffsetMs));
   });
-  const hello = checkHello(server, await sendTimed("hello"));
+  const lowered = attachesAsViewer === true ? (await client.send(becomeViewerRequest)).reply : null;
+  const hello = checkHello(server, lowered?.ok === false ? lowered : await sendTimed("hello"));
   if ("code" in hello) {
     await client.close();
     throw new RequestError("refused", hello);
   }
   const { requests } = hello;
-  const isServerNewer = hello.version.localeCompare(version, "en", { numeric: true }) > 0;
-  const upgrade = (side: "client" | "server"): RequestFailure =>
-    createFailure("refused", createMessage(`attach/upgrade-${side}`, { server }));
+  const ours = { ...currentBuild, version };
+  const pair = { server, ours, theirs: hello };
+  const isOtherBuild = !isSameBuild(ours, hello);
 
-  async function exchange(name: RequestName, argument: unknown): Promise<ControlAnswer["reply"]> {
-    if (!requests.includes(name)) return upgrade(isServerNewer ? "client" : "server");
+  async function sendWithFiles(name: RequestName, argument: unknown): Promise<ControlAnswer["reply"]> {
     const needsFile = name === "hosts:preview-import" && (argument as RequestInput<typeof name>).isSameFile !== true;
     const { reply, file } = await client.send(name, argument, needsFile ? await chooseUpload(shell) : undefined);
-    if (!reply.ok)
-      return reply.kind === "argument-refused" && ipcRequests[name].takes.safeParse(argument).success
-        ? upgrade(isServerNewer ? "client" : "server")
-        : reply;
-    if (file !== undefined) return { ok: true, value: await saveDownload(shell, file) };
-    if (isServerNewer && name.includes(":plan") && !isFullyUnderstood(name, reply.value)) return upgrade("client");
+    return reply.ok && file !== undefined ? { ok: true, value: await saveDownload(shell, file) } : reply;
+  }
+
+  async function exchange(name: RequestName, argument: unknown): Promise<ControlAnswer["reply"]> {
+    if (!requests.includes(name)) return refuseForVersion(pair);
+    const send = (): Promise<ControlAnswer["reply"]> => sendWithFiles(name, argument);
+    const reply = await (isOtherBuild ? askOtherBuild(pair, name, argument, send) : send());
+    if (!reply.ok) return reply;
     return { ok: true, value: shiftDeadlines(reply.value, name.endsWith(":then") ? 0 : clockOffsetMs) };
   }
 
   return {
     hello,
+    isOtherBuild,
     close: () => client.close(),
     handle: async <N extends RequestName>(name: N, argument: RequestInput<N>) =>
       (await exchange(name, argument).catch((error: unknown) =>
@@ -108,12 +115,6 @@ export function checkHello(server: string, reply: ControlAnswer["reply"]): Serve
     data !== undefined && data.protocol < protocolVersion ? "attach/upgrade-server" : "attach/upgrade-client",
     { server },
   );
-}
-
-/** Nobody may approve a plan of which this version would show only a part. Parsing drops the keys that it does not know. */
-function isFullyUnderstood(name: RequestName, value: unknown): boolean {
-  const { success, data } = ipcRequests[name].gives.safeParse(value);
-  return success && JSON.stringify(data).length >= JSON.stringify(value).length;
 }
 
 /** Converts to this computer's clock the times that decide whether data is stale and when a countdown ends. */

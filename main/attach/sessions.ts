@@ -12,6 +12,7 @@ import {
   type ControlAnswer,
   type ControlRequest,
   type ServerHello,
+  becomeViewerRequest,
   controlRequestSchema,
   createFailure,
   protocolVersion,
@@ -19,17 +20,20 @@ import {
   sendJsonLine,
 } from "../ipc/control-protocol";
 import type { BackendApi, CoreListener } from "../ipc/port";
+import { currentBuild } from "../ipc/build";
 import { findCaller } from "../ipc/caller";
+import { adaptToEarlierClient } from "./earlier-client";
 import { restrictRunForRole } from "./restrict-reply";
-import { findRoleRefusal, hideChannelSecrets } from "./roles";
+import { hideChannelSecrets } from "./roles";
 import { createRowBatcher } from "./row-batches";
-import { serveRequest } from "./serve-request";
+import { serveWithinRole } from "./within-role";
 
 export interface SessionDeps {
   readonly directory: string;
   readonly version: string;
   readonly core: Pick<BackendApi, "handle" | "onEvent">;
   readonly isWatching: boolean;
+  readonly isReplaced?: () => boolean;
   /** Called if a socket cannot be opened or a session breaks. Monitoring and recoveries continue. */
   readonly failed: (error: unknown) => void;
 }
@@ -40,6 +44,7 @@ export type Authenticator = (token: string) => (() => Promise<ClientIdentity | M
 interface Session {
   readonly socket: Socket;
   readonly prompts: Map<string, UserPrompt>;
+  /** Its role is below that of the account if the client has given up its rights. */
   identity: ClientIdentity | null;
   /** A command of an earlier release sends no `hello`, and expects only the events of runs. */
   isAttached: boolean;
@@ -105,11 +110,17 @@ export function createSessionServer(deps: SessionDeps) {
   async function answer(session: Session, identity: ClientIdentity, request: ControlRequest): Promise<ControlAnswer> {
     const succeed = (value: unknown): ControlAnswer => ({ reply: { ok: true, value } });
     if (request.name === "ping") return succeed(Date.now());
+    if (request.name === becomeViewerRequest && deps.isWatching) {
+      session.identity = { ...identity, role: "view" };
+      return succeed(null);
+    }
     if (request.name === "hello" && deps.isWatching) {
       session.isAttached = true;
       if (lastAttention !== null) sendJsonLine(session.socket, lastAttention);
       return succeed({
         ...identity,
+        ...currentBuild,
+        isReplaced: deps.isReplaced?.(),
         protocol: protocolVersion,
         version: deps.version,
         requests: [...requestNames],
@@ -119,30 +130,21 @@ export function createSessionServer(deps: SessionDeps) {
     const name = (deps.isWatching ? requestNames : servedByCommands).find((one) => one === request.name);
     if (name === undefined) {
       const busy = createMessage("cli/other-command-running", { pid: String(process.pid), host: hostname() });
+      const side = request.version === undefined ? "client" : "server";
       return {
         reply: createFailure(
           "refused",
-          deps.isWatching ? createMessage("attach/upgrade-server", { server: hostname() }) : busy,
+          deps.isWatching ? createMessage(`attach/upgrade-${side}`, { server: hostname() }) : busy,
         ),
       };
     }
-    const refusal = findRoleRefusal(identity, name, request.argument);
-    if (refusal !== null) return { reply: createFailure("refused", refusal) };
     if (name === "question:list") return succeed([...session.prompts.values()]);
     const isAdmin = identity.role === "admin";
     const notify: CoreListener = (event, payload) => {
       if (event === "question:raised") session.prompts.set((payload as UserPrompt).questionId, payload as UserPrompt);
       sendJsonLine(session.socket, { event, payload });
     };
-    const served = await serveRequest(
-      deps,
-      { ...identity, notify: isAdmin && session.isAttached ? notify : null },
-      name,
-      request,
-    );
-    return name === "alerts:list" && !isAdmin && served.reply.ok
-      ? succeed((served.reply.value as AlertChannelStatus[]).map(hideChannelSecrets))
-      : served;
+    return serveWithinRole(deps, { ...identity, notify: isAdmin && session.isAttached ? notify : null }, name, request);
   }
 
   function accept(socket: Socket, authenticate: Authenticator): void {
@@ -156,7 +158,7 @@ export function createSessionServer(deps: SessionDeps) {
     };
     /** Someone whose groups have changed must attach again. */
     async function checkRole(): Promise<void> {
-      if (JSON.stringify(await identify?.()) !== JSON.stringify(session.identity)) socket.destroy();
+      if (JSON.stringify(await identify?.()) !== JSON.stringify(await identified)) socket.destroy();
     }
     async function receive(request: ControlRequest): Promise<void> {
       identify ??= authenticate(request.token);
@@ -166,10 +168,13 @@ export function createSessionServer(deps: SessionDeps) {
         sendJsonLine(socket, { id: request.id, reply: createFailure("refused", identity) });
         return socket.destroySoon();
       }
-      session.identity = identity;
-      const answered = await answer(session, identity, request);
+      session.identity ??= identity;
+      const answered = await answer(session, session.identity, request);
       if (request.name !== "ping") rows.flush();
-      sendJsonLine(socket, { id: request.id, ...answered });
+      sendJsonLine(socket, {
+        id: request.id,
+        ...(request.version === undefined ? adaptToEarlierClient(answered) : answered),
+      });
     }
     const timers = [
       setTimeout(() => session.identity ?? socket.destroy(), loginTimeoutMs).unref(),

@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import { languages, createMessage } from "../../contract/i18n/message";
+import { currentBuild } from "../ipc/build";
 import { getUserFacingMessage } from "../ipc/user-facing-error";
 import {
   sendCoreRequest,
@@ -31,11 +32,12 @@ export async function runCommand(argv: readonly string[], deps: CommandDeps): Pr
     const parsed = parseCommandLine(await loadCommands(words), words, output.translate);
     if (parsed.kind !== "run") {
       output.styled(parsed.kind === "help" ? parsed.text : deps.version);
-      if (parsed.kind === "version") output.data({ version: deps.version });
+      if (parsed.kind === "version") output.data({ version: deps.version, commit: currentBuild.commit ?? null });
       return 0;
     }
     const { command, args, options } = parsed;
-    if (options.server !== undefined && (command.access === "none" || command.access === "watch"))
+    const isLocalOnly = command.access === "none" ? command.acceptsServer !== true : command.access === "watch";
+    if (options.server !== undefined && isLocalOnly)
       failCommand(output, createMessage("attach/only-on-server", { command: command.name }));
     return command.access === "none" ? command.run(output, args, options) : runWithCore(output, command, args, options);
   };
@@ -65,7 +67,7 @@ async function reportFailure(output: CommandOutput, words: TokenizedCommandLine,
   return failCommand(output, createMessage("cli/invalid"), ...error.problems, createMessage("cli/see-help", { help }));
 }
 
-async function runWithCore(
+export async function runWithCore(
   output: CommandOutput,
   command: CliCommandUsingBackend,
   args: readonly string[],

@@ -11,6 +11,7 @@ export const commandNames: readonly string[] = [
     "load",
     "logs",
     "watch",
+    "mcp",
     "readiness",
     "doctor",
     "verify",

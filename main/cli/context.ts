@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import type { Readable } from "node:stream";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
 import { createMessage, type Language, type Message } from "../../contract/i18n/message";
@@ -13,6 +14,8 @@ export interface CommandDeps {
   readonly err: (line: string) => void;
   /** Writes raw bytes to standard output. If omitted, the bytes are printed as text through `out`. */
   readonly write?: (bytes: Buffer) => void;
+  /** Opens standard input as a stream of bytes. */
+  readonly openInput?: () => Readable;
   /** Renders a PDF. Omitted in plain Node.js, which has no renderer. */
   readonly printPdf?: DesktopServices["printPdf"];
   /** Resolves when the process receives a termination signal. If omitted, the command does not wait. */

@@ -168,8 +168,9 @@ type CommandHandler<C> = (context: C, args: readonly string[], options: ParsedCl
  * - `watch`: starts a core that locks the journal, polls and runs automatic recoveries.
  * - `recover`: connects to the running app or `watch`, or else starts a core that locks the journal.
  * - `plan`: like `recover`, but a core that it starts takes no lock and can only build plans.
+ * - `view`: connects to the running app or `watch`, or else is like `read`. Either way it has only a viewer's rights.
  */
-export type CommandAccessMode = "read" | "watch" | "recover" | "plan";
+export type CommandAccessMode = "read" | "watch" | "recover" | "plan" | "view";
 
 export interface CliCommandUsingBackend extends CommandHelp {
   readonly access: CommandAccessMode;
@@ -200,6 +201,8 @@ export interface FileDialogPaths {
 
 export interface StandaloneCommand extends CommandHelp {
   readonly access: "none";
+  /** Set if the command opens cores itself, which may be a server's. */
+  readonly acceptsServer?: true;
   readonly run: CommandHandler<CommandOutput>;
 }
 

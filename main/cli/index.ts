@@ -3,7 +3,7 @@ import { createMainProcessClient } from "../ipc/electron-client";
 import type { MessageToCore } from "../ipc/process-protocol";
 import { findDataDirectory } from "../store/data-directory";
 import { enableCompileCache } from "./compile-cache";
-import { openStreamsToParentProcess, watchStreamErrors } from "./output-relay";
+import { openInputFromParentProcess, openStreamsToParentProcess, watchStreamErrors } from "./output-relay";
 import { allowsColour, encodeProgress, openStandardError, openPromptInput, trapSignals } from "./terminal";
 import { version } from "../../package.json";
 
@@ -56,6 +56,7 @@ async function main(): Promise<void> {
     out: (line) => void stdout.write(`${line}\n`),
     err: (line) => void stderr.write(`${line}\n`),
     write: (bytes) => void stdout.write(bytes),
+    openInput: () => (port === undefined ? process.stdin : openInputFromParentProcess(port)),
     untilEnded: () =>
       new Promise((resolve) => {
         process.on("SIGTERM", () => resolve()).once("SIGINT", () => resolve());

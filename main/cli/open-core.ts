@@ -1,10 +1,13 @@
 import type { UserPrompt } from "../../contract/model/inventory";
 import type { RunRecord } from "../../contract/model/recovery";
-import { createAttachedCore, unwrapReply } from "../core/attached-core";
+import { createAttachedCore } from "../core/attached-core";
 import { parseServerAddress } from "../attach/open-stream";
 import { describeAttachError } from "../attach/server-session";
+import { restrictToViewer } from "../attach/within-role";
 import { catalogues } from "../catalogue";
 import { createCore } from "../core/core";
+import { currentBuild, isSameBuild } from "../ipc/build";
+import { becomeViewerRequest } from "../ipc/control-protocol";
 import { RequestError } from "../ipc/dispatch";
 import type { BackendApi, CoreDeps } from "../ipc/port";
 import { findCaller } from "../ipc/caller";
@@ -14,7 +17,7 @@ import type { CommandOutput } from "./context";
 import type { FileDialogPaths, CliCommandUsingBackend, ParsedCliOptions } from "./definition";
 import { addMessages } from "./output";
 import { createPromptHandler } from "./prompts";
-import { connectToRunningCore, findServerOption } from "./remote-core";
+import { type RunningCore, connectToRunningCore, findServerOption } from "./remote-core";
 import { formatRunHeadline } from "./run-text";
 
 /** Returns the core that answers a command: a server's, that of the running app or `watch`, or a new one. */
@@ -45,6 +48,7 @@ export async function openCore(
     attachDirectory: access === "watch" ? process.env.EVENKEEL_ATTACH_DIRECTORY : undefined,
     mayRecover: access === "watch" || access === "recover",
     plansOnly: access === "plan",
+    attachesAsViewer: access === "view",
   };
   const answerPrompts = (core: BackendApi): void => {
     const handlePrompt = createPromptHandler(
@@ -60,19 +64,39 @@ export async function openCore(
   };
   const server = findServerOption(command, options);
   if (server !== "") return attachCommand(output, coreDeps, server, answerPrompts);
-  if (access === "recover" || access === "plan") {
+  if (access === "recover" || access === "plan" || access === "view") {
     // Refuse to use a data directory written by a newer Evenkeel version. Check this before connecting to a running
     // Evenkeel process: if that process is the newer version, it would accept the directory and apply this older
     // command's changes.
     const newer = findNewerFormatFile(directory, { skipDatabases: true });
     if (newer !== null) throw newer;
-    const running = await connectToRunningCore(directory);
+    const running = await (access === "view" ? connectAsViewer(directory) : connectToRunningCore(directory));
+    if (running?.isOtherBuild === true) await addMessagesOf(running, output);
     if (running !== null) return running;
   }
   const core = createCore(coreDeps);
   answerPrompts(core);
   if (access === "recover") await waitForRollback(output, core);
-  return core;
+  return access === "view" ? restrictToViewer(core, directory) : core;
+}
+
+/** Returns null unless the app or `watch` runs. Another command that holds the journal answers too few requests. */
+async function connectAsViewer(directory: string): Promise<RunningCore | null> {
+  const running = await connectToRunningCore(directory);
+  if (running === null) return null;
+  const { reply } = await running.send(becomeViewerRequest);
+  if (reply.ok) return running;
+  await running.close();
+  if (reply.sentence.code === "cli/other-command-running") return null;
+  throw new RequestError("refused", reply.sentence);
+}
+
+/** Another build may use messages that this one has no text for. Without its catalogue, their codes are printed. */
+async function addMessagesOf(core: BackendApi, { language }: CommandOutput): Promise<void> {
+  const reply = await core.handle("catalogue:read", { language });
+  if (!reply.ok) return;
+  Object.assign(catalogues[language], { ...reply.value, ...catalogues[language] });
+  addMessages(language, catalogues[language]);
 }
 
 /**
@@ -90,7 +114,7 @@ async function waitForRollback({ deps, translate }: CommandOutput, core: ReturnT
 }
 
 async function attachCommand(
-  { language }: CommandOutput,
+  output: CommandOutput,
   deps: CoreDeps,
   server: string,
   answerPrompts: (core: BackendApi) => void,
@@ -98,12 +122,7 @@ async function attachCommand(
   const core = createAttachedCore(deps, parseServerAddress(server));
   answerPrompts(core);
   try {
-    const { version } = await core.connect();
-    // A newer server may use messages that this version has no text for.
-    if (version !== deps.version) {
-      Object.assign(catalogues[language], unwrapReply(await core.handle("catalogue:read", { language })));
-      addMessages(language, catalogues[language]);
-    }
+    if (!isSameBuild(await core.connect(), currentBuild)) await addMessagesOf(core, output);
     return core;
   } catch (error) {
     await core.close();

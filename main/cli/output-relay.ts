@@ -1,9 +1,16 @@
-import { Writable } from "node:stream";
+import { Readable, Writable } from "node:stream";
 
-/** A message from the CLI process that asks Electron's main process to write or flush its standard output and error. */
+/** A message from the CLI process that asks Electron's main process to write or flush its output, or to pass on its input. */
 export type OutputRelayRequest =
   | { readonly kind: "output"; readonly stream: "stdout" | "stderr"; readonly bytes: Uint8Array }
-  | { readonly kind: "flush" };
+  | { readonly kind: "flush" }
+  | { readonly kind: "open-input" };
+
+/** A piece of standard input, or null at its end. */
+export interface RelayedInput {
+  readonly kind: "input";
+  readonly bytes: Uint8Array | null;
+}
 
 /** The response to `flush`. `isOutputLost` is true if standard output could not be written. */
 export interface OutputFlushResponse {
@@ -56,4 +63,14 @@ export function openStreamsToParentProcess(port: typeof process.parentPort): Out
       send({ kind: "flush" });
     });
   return { stdout: open("stdout"), stderr: open("stderr"), flush };
+}
+
+/** Returns the standard input of Electron's main process, because a utility process has none. */
+export function openInputFromParentProcess(port: typeof process.parentPort): Readable {
+  const input = new Readable({ read: () => undefined });
+  port.on("message", ({ data }: { data: RelayedInput | OutputFlushResponse }) => {
+    if (data.kind === "input") input.push(data.bytes);
+  });
+  port.postMessage({ kind: "open-input" } satisfies OutputRelayRequest);
+  return input;
 }

@@ -27,6 +27,7 @@ import { serverLoadCommand } from "./subcommands/load-command";
 import { listClustersCommand } from "./subcommands/list-command";
 import { logsCommand } from "./subcommands/logs-command";
 import { maintenanceCommand } from "./subcommands/maintenance-commands";
+import { mcpCommand } from "./subcommands/mcp-command";
 import { muteCommand } from "./subcommands/mute-command";
 import { hostSafeToStopCommand } from "./subcommands/may-stop-command";
 import { actionsCommand, failoverCommand, recoverCommand, switchoverCommand } from "./subcommands/recover-commands";
@@ -56,6 +57,7 @@ export const commandRegistry: readonly CommandDefinition[] = [
   serverLoadCommand,
   logsCommand,
   watchCommand,
+  mcpCommand,
   ...readinessCommands,
   doctorCommand,
   verifyCommand,

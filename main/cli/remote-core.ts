@@ -1,9 +1,11 @@
 import { once } from "node:events";
 import { connect } from "node:net";
+import { hostname } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { createMessage } from "../../contract/i18n/message";
-import { createControlClient, isJournalInUse, readControlInfo } from "../ipc/control-client";
-import type { BackendApi } from "../ipc/port";
+import type { RequestInput, RequestName, RequestReply } from "../../contract/ipc/channels";
+import { type Build, currentBuild, earliestBuild, isSameBuild } from "../ipc/build";
+import { type ControlClient, createControlClient, isJournalInUse, readControlInfo } from "../ipc/control-client";
 import type { CliCommandUsingBackend, ParsedCliOptions } from "./definition";
 
 /**
@@ -14,11 +16,15 @@ const connectAttempts = 20;
 const connectPauseMs = 150;
 const responseTimeoutMs = 15_000;
 
+export interface RunningCore extends ControlClient {
+  readonly isOtherBuild: boolean;
+}
+
 /**
  * Connects to the running Evenkeel process (the app or `evenkeel watch`) that holds the journal lock. Returns null if
  * no process holds the lock or the holder has no local socket, for example because it runs on another machine.
  */
-export async function connectToRunningCore(directory: string): Promise<BackendApi | null> {
+export async function connectToRunningCore(directory: string): Promise<RunningCore | null> {
   for (let attempt = 0; attempt < connectAttempts && isJournalInUse(directory); attempt += 1) {
     try {
       const control = readControlInfo(directory);
@@ -31,7 +37,7 @@ export async function connectToRunningCore(directory: string): Promise<BackendAp
       const timeout = setTimeout(() => socket.destroy(), responseTimeoutMs);
       const { ok } = await core.handle("preferences:read", undefined);
       clearTimeout(timeout);
-      if (ok) return core;
+      if (ok) return await adaptToBuild(core, control.build ?? earliestBuild);
       await core.close();
       return null;
     } catch (error) {
@@ -41,6 +47,19 @@ export async function connectToRunningCore(directory: string): Promise<BackendAp
     await pause(connectPauseMs);
   }
   return null;
+}
+
+async function adaptToBuild(core: ControlClient, theirs: Build): Promise<RunningCore> {
+  if (isSameBuild(currentBuild, theirs)) return { ...core, isOtherBuild: false };
+  // The schemas of the requests would slow down every `check`.
+  const { askOtherBuild } = await import("../ipc/other-build");
+  const pair = { server: hostname(), ours: currentBuild, theirs };
+  return {
+    ...core,
+    isOtherBuild: true,
+    handle: async <N extends RequestName>(name: N, argument: RequestInput<N>) =>
+      (await askOtherBuild(pair, name, argument, () => core.handle(name, argument))) as RequestReply<N>,
+  };
 }
 
 /** Returns the server that a command is for, or an empty string. */

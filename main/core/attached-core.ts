@@ -39,10 +39,7 @@ export function createAttachedCore(deps: CoreDeps, address: ServerAddress): Atta
     "secrets:read": () => vault.read(),
     "secrets:forget": ({ name }) => vault.forget(name).then(() => vault.read()),
     "catalogue:read": async ({ language }) => {
-      const theirs =
-        session === null || session.hello.version === deps.version
-          ? null
-          : await forward("catalogue:read", { language });
+      const theirs = session?.isOtherBuild === true ? await forward("catalogue:read", { language }) : null;
       return { ...(theirs?.ok === true && theirs.value), ...catalogues[language] };
     },
     "question:list": async () => {
@@ -57,6 +54,8 @@ export function createAttachedCore(deps: CoreDeps, address: ServerAddress): Atta
 
   return {
     preferences: context.preferences,
+    describeService: () =>
+      session && { build: session.hello, isLocal: address.login === null, isReplaced: session.hello.isReplaced },
     connect: async () => {
       // The SSH connection may be dead without knowing it.
       const link = session === null || address.login === null ? null : access.node(address.login.host).state();
@@ -83,6 +82,7 @@ export function createAttachedCore(deps: CoreDeps, address: ServerAddress): Atta
         context.past.close(),
         context.statusHistory.close(),
         context.activity.close(),
+        context.logMemory.close(),
         connections.close(),
       ]);
     },

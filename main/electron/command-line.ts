@@ -1,10 +1,16 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { createReadStream, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Readable } from "node:stream";
 import { isatty } from "node:tty";
 import { app, utilityProcess, type UtilityProcess } from "electron";
-import { watchStreamErrors, type OutputRelayRequest, type OutputFlushResponse } from "../cli/output-relay";
+import {
+  watchStreamErrors,
+  type OutputRelayRequest,
+  type OutputFlushResponse,
+  type RelayedInput,
+} from "../cli/output-relay";
 import type { MessageToCore, MessageToElectron } from "../ipc/process-protocol";
 import { printPdf } from "./print";
 
@@ -46,6 +52,7 @@ export function runWithoutWindow(cliPath: string, command: readonly string[], da
     forwardSignals(child);
     stopWithParent(child);
     servePdfRequests(child);
+    relayInput(child);
     if (isRelayed) writeRelayedOutput(child);
     child.once("exit", (code) => {
       // Exit even if the cleanup fails because Chromium is still writing. Leftover temporary files are harmless.
@@ -113,6 +120,18 @@ function servePdfRequests(child: UtilityProcess): void {
       (value) => sendResponse({ ok: true, value }),
       (error: unknown) => sendResponse({ ok: false, problem: (error as Error).message }),
     );
+  });
+}
+
+/** Input is read only on request, because a command in a shell loop must leave it to the loop. */
+function relayInput(child: UtilityProcess): void {
+  const send = (bytes: Uint8Array | null): void => child.postMessage({ kind: "input", bytes } satisfies RelayedInput);
+  child.on("message", (message: MessageToElectron | OutputRelayRequest) => {
+    if (message.kind !== "open-input") return;
+    // On Windows, Electron replaces `process.stdin` with an empty stream.
+    const input: Readable = process.platform === "win32" ? createReadStream("", { fd: 0 }) : process.stdin;
+    input.on("data", (chunk: Buffer) => send(new Uint8Array(chunk)));
+    for (const event of ["end", "error"]) input.once(event, () => send(null));
   });
 }
 

@@ -5,7 +5,7 @@ import type { EventName, EventPayload } from "../../contract/ipc/channels";
 import type { TrayAndAutostartStatus, NotificationResult } from "../../contract/model/desktop";
 import { defaultPreferences } from "../../contract/model/preferences";
 import type { RunState } from "../../contract/model/recovery";
-import { version } from "../../package.json";
+import { currentBuild, formatBuild } from "../ipc/build";
 import type { ElectronHandlers } from "../ipc/process-protocol";
 import { createFileDialogs } from "./file-dialogs";
 import { createKeyStorageHandlers } from "./key-storage";
@@ -79,7 +79,11 @@ export function createNativeUiController(window: BrowserWindow, store: WindowBou
   function showAbout(): void {
     open();
     const params = { electron: process.versions.electron, directory: app.getPath("userData") };
-    const about = { title: t("about"), message: `Evenkeel ${version}`, detail: t("about.detail", params) };
+    const about = {
+      title: t("about"),
+      message: `Evenkeel ${formatBuild(currentBuild)}`,
+      detail: t("about.detail", params),
+    };
     void dialog.showMessageBox(window, { type: "info", ...about, buttons: [t("about.close")] });
   }
   function choose(item: EventPayload<"menu:chosen">["item"]): void {

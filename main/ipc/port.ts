@@ -1,12 +1,22 @@
 import type { EventName, EventPayload, RequestReply, RequestName, RequestInput } from "../../contract/ipc/channels";
 import type { TrayAndAutostartStatus } from "../../contract/model/desktop";
 import type { KeyStorage } from "../store/secrets";
+import type { Build } from "./build";
+
+export interface RunningService {
+  readonly build: Build;
+  readonly isLocal: boolean;
+  /** Whether other code has been installed since it started. Unknown before 0.2.0. */
+  readonly isReplaced: boolean | undefined;
+}
 
 /**
  * The public interface of Evenkeel's backend (the core). The Electron main process calls it through a message port, and
  * the CLI calls it directly.
  */
 export interface BackendApi {
+  /** Describes the server that an attached core passes its requests to. */
+  describeService?(): RunningService | null;
   /** Lets other processes run recoveries while a command that started its own core goes on reading. */
   releaseJournal?(): Promise<void>;
   /**
@@ -68,6 +78,8 @@ export interface CoreDeps {
   readonly watch: boolean;
   /** True for `evenkeel watch`, which others rely on to be running. */
   readonly isService?: boolean;
+  /** True if a server is to grant only a viewer's rights, whatever the role of the account. */
+  readonly attachesAsViewer?: boolean;
   /** Where other accounts of this machine attach. */
   readonly attachDirectory?: string | undefined;
 }

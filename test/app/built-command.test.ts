@@ -42,6 +42,7 @@ const markers = {
   "other commands": 'name: "install-service"',
   "request schemas": "function defineRequest(",
   "report schemas": "reportFormatSchema",
+  mcp: "notifications/initialized",
 };
 
 function run(...args: string[]) {
@@ -61,6 +62,14 @@ it("--version loads no command", () => {
   expect(run("--version")).toEqual({ status: 0, stdout: run("--version", "--no-color").stdout, parts: [] });
 });
 
+it("knows its commit", () => {
+  expect(JSON.parse(run("--version", "--json").stdout).commit).toMatch(/^[0-9a-f]{8}$/);
+});
+
+it("mcp loads its SDK, prints nothing unasked, and ends with its input", () => {
+  expect(run("mcp")).toEqual({ status: 0, stdout: "", parts: Object.keys(markers) });
+});
+
 it.each([[["--help"]], [["list", "--data", directory]]])("%j loads the commands, but no core", (args) => {
   expect(run(...args)).toMatchObject({ status: 0, parts: ["other commands", "request schemas", "report schemas"] });
 });
@@ -68,10 +77,12 @@ it.each([[["--help"]], [["list", "--data", directory]]])("%j loads the commands,
 it("only the command line's start loads a chunk on demand", () => {
   // A dynamic import is built as: Promise.resolve().then(() => require("./registry-BiAm-goH.cjs"))
   const onDemand = listChunks().flatMap((name) => [
-    ...readChunk(name).matchAll(/=> .*require\("\.\/(.*)-[\w-]{8}\.cjs"\)/g),
+    ...readChunk(name).matchAll(/=> .*?require\("\.\/([^"]*)-[\w-]{8}\.cjs"\)/g),
   ]);
   // Any other would be missing after an upgrade, in an app or `watch` that is still running.
-  expect(onDemand.map(([, name]) => name).toSorted()).toEqual(["command", "open-core", "registry", "status-commands"]);
+  expect(new Set(onDemand.map(([, name]) => name))).toEqual(
+    new Set(["command", "mcp-server", "open-core", "other-build", "registry", "status-commands"]),
+  );
 });
 
 it("has the text of every host script in place of the call that reads it", () => {
@@ -84,9 +95,17 @@ it("watch goes on as it was when an upgrade replaces its files", async ({ onTest
   symlinkSync(resolve("node_modules"), join(installed, "node_modules"));
   const config = join(directory, "closed_port_config");
   writeFileSync(config, "Host *\n  HostName 127.0.0.1\n  Port 9\n  IdentityAgent none\n", { mode: 0o600 });
-  const watch = await startBuiltWatch("test", config, [], join(installed, "cli.cjs"));
+  const nodes = [{ node: "kv", login: { host: "kv" } }];
+  const members = [{ member: "kv", node: "kv", settings: { port: 6379, announced: "kv:6379" } }];
+  const cluster = { clusterId: "kv", name: "kv", engine: "redis-replication", nodes, members, addedAt: 0 };
+  const watch = await startBuiltWatch("test", config, [cluster], join(installed, "cli.cjs"));
   onTestFinished(() => watch.stop());
+  const isReported = (...more: string[]) =>
+    run("check", "--data", watch.directory, "--ssh-config", config, ...more).stdout.includes("has been replaced");
+  cpSync("out/main", installed, { recursive: true });
+  expect(isReported()).toBe(false);
   for (const name of listChunks(installed)) writeFileSync(join(installed, name), 'throw new Error("another version");');
+  expect([isReported(), isReported("--server", `localhost${watch.directory}`)]).toEqual([true, true]);
 
   const mail = await startMailServer();
   const channel = { name: "mail", kind: "email", url: mail.url, from: "evenkeel@example.com", to: ["ops@example.com"] };
@@ -132,7 +151,9 @@ it.skipIf(getRedisServerPath() === null)(
     const check = (...more: string[]) => run("check", "kv", "--data", watch.directory, "--ssh-config", config, ...more);
     const readCluster = () => JSON.parse(check("--json").stdout).clusters[0];
 
-    expect(check("--fresh").parts).toEqual(Object.keys(markers).filter((part) => part !== "other commands"));
+    expect(check("--fresh").parts).toEqual(
+      Object.keys(markers).filter((part) => !["other commands", "mcp"].includes(part)),
+    );
     const reused = check();
     expect(reused.stdout).toContain("come from the running Evenkeel");
     expect(reused.parts).toEqual([]);

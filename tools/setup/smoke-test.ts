@@ -1,9 +1,11 @@
 // Checks an installed Evenkeel on any desktop, without a cluster. Usage: `tsx smoke-test.ts COMMAND APP [SWITCH...]`.
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { version } from "../../package.json";
 import { attachToApp } from "../../test/app/launch";
 
@@ -11,6 +13,7 @@ const [command = "", app = "", ...switches] = process.argv.slice(2);
 const data = mkdtempSync(join(tmpdir(), "evenkeel-smoke-"));
 try {
   checkCommand();
+  await checkStandardInput();
   await checkWindow();
   console.log(`Evenkeel ${version} runs commands and opens its window.`);
 } finally {
@@ -34,6 +37,19 @@ function checkCommand(): void {
     `Written: ${report}`,
   ]);
   assert.match(readFileSync(report, "latin1"), /^%PDF-/);
+}
+
+/** Only `mcp` needs the app to pass its input on. */
+async function checkStandardInput(): Promise<void> {
+  const child = spawn(`"${command}" mcp --data "${data}"`, { shell: true, stdio: ["pipe", "pipe", "inherit"] });
+  const closed = once(child, "close");
+  const clientInfo = { name: "smoke-test", version };
+  const send = (message: object): boolean => child.stdin.write(`${JSON.stringify({ jsonrpc: "2.0", ...message })}\n`);
+  send({ id: 1, method: "initialize", params: { protocolVersion: "2025-06-18", capabilities: {}, clientInfo } });
+  let reply = "";
+  for await (reply of createInterface({ input: child.stdout })) if (reply !== "") child.stdin.end();
+  assert.match(reply, /"serverInfo":\{"name":"evenkeel"/);
+  assert.deepEqual(await closed, [0, null]);
 }
 
 async function checkWindow(): Promise<void> {

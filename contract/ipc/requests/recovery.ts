@@ -10,6 +10,7 @@ import {
   scheduledRecoverySchema,
 } from "../../model/automatic";
 import { maintenanceSchema } from "../../model/maintenance";
+import { planSummarySchema } from "../../model/plan-summary";
 import { preflightSchema } from "../../model/preflight";
 import {
   recoveryOptionValuesSchema,
@@ -48,6 +49,11 @@ export const recoveryRequests = {
   "preflight:run": defineRequest(() => [clusterId, preflightSchema]),
   /** Plans the recommended recoveries on trial, and returns the cluster's offers with the results. */
   "preflight:suggestions": defineRequest(() => [clusterId, z.array(recoveryActionAvailabilitySchema)]),
+  /** Plans one of the last poll's offers on trial, with its default options. */
+  "plan-summary:read": defineRequest(() => [
+    clusterId.extend({ action: z.string().max(120), target: z.string().max(255) }),
+    planSummarySchema,
+  ]),
   "recovery:plan": defineRequest(() => [
     z
       .object({

@@ -135,11 +135,11 @@ async function changeNamed(context: CommandContext, node: string, change: Window
   for (const { clusterId } of clusters) await sendCoreRequest(context, "windows:schedule", { clusterId, node, change });
 }
 
-/** A server of an earlier version lacks this request, which must not fail the maintenance of a host. */
+/** A server of an earlier version lacks this request, and has no windows. */
 async function listWindows({ core, deps, translate }: CommandContext): Promise<RequestOutput<"windows:list">> {
   const reply = await core.handle("windows:list", undefined);
   if (reply.ok) return reply.value;
-  deps.err(translate(reply.sentence));
+  if (reply.sentence.code !== "attach/upgrade-server") deps.err(translate(reply.sentence));
   return [];
 }
 

@@ -124,6 +124,10 @@ async function showReadiness(
   context.data(addTexts(context, { status, headline, ...buildDocument(clusters), unchecked }));
   deps.out(`EVENKEEL ${status} - ${[headline, ...others].map(translate).join("; ")}`);
   if (unchecked.length > 0) deps.out(translate(missing));
+  if (options.last) {
+    const at = Math.min(...clusters.map(({ checkedAt }) => checkedAt));
+    deps.err(translate(createMessage("cli/readiness.checked-at", { at })));
+  }
   if (report === null) printReadiness(context, clusters, options.verbose === true);
   else deps.out(translate(createMessage("cli/written", { path: report.path })));
   return exitCodes[level];

@@ -32,6 +32,7 @@ import { applyOrigins } from "../../../contract/logic/origins";
 import { isKnownMessageCode, printTable, addTranslatedText, type TableCell } from "../output";
 import { checkSuggestions, formatChecklist, readChecklist } from "../next-steps";
 import { formatOwnFault } from "../own-fault-text";
+import { findReplacedCode } from "../replaced-code";
 import { formatRunHeadline, shortenRunId, toRunSummaryJson } from "../run-text";
 import { withClusterStatus, type PolledCluster } from "./status-source";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
@@ -213,9 +214,12 @@ function toClusterData(
   { row, assessment, openRuns, status, ageMs, lateness }: PolledCluster,
 ): object {
   const { clusterId, name, engine, environment, tolerates, takenAt } = row;
+  // A `watch` before 0.2.0 does not say what its findings mean for clients.
+  const isUndeclared = assessment.findings.some(({ level, consequences }) => level !== "watch" && !consequences);
+  const service = judgeService(assessment);
   return {
     ...{ clusterId, name, engine, environment, ...status, tolerates, takenAt },
-    service: lateness === null ? judgeService(assessment) : "unknown",
+    service: lateness !== null || (service === "all" && isUndeclared) ? "unknown" : service,
     stopped: findPlannedStop(assessment.findings)?.facts ?? null,
     ageMs,
     pollDelayMs: row.pollDelayMs ?? 0,
@@ -259,7 +263,9 @@ function formatPerformanceData({ row, assessment: { members, findings } }: Polle
 }
 
 async function readOwnFaults(context: CommandContext): Promise<readonly OwnFault[]> {
-  const notices = await sendCoreRequest(context, "damage:read", undefined);
+  const replaced = findReplacedCode(context);
+  if (replaced !== null) context.deps.err(formatOwnFault(context, replaced));
+  const notices = (await sendCoreRequest(context, "damage:read", undefined)).concat(replaced ?? []);
   // Only a process that holds the journal checks it, and `watch` does not start with a corrupt one.
   const { problem } = await sendCoreRequest(context, "recovery:journal", undefined);
   if (problem?.code !== "recovery/journal-damaged" || notices.some(({ kind }) => kind === "journal-unusable"))

@@ -9,6 +9,7 @@ import type { RecoveryRunner } from "../../recovery/runner";
 import type { OwnFaultList } from "../own-faults";
 import type { DebugLog } from "../../store/debug-log";
 import type { JsonDocument } from "../../store/durable-file";
+import { currentBuild } from "../../ipc/build";
 import type { CoreDeps } from "../../ipc/port";
 
 interface DiagnosticsDeps {
@@ -31,6 +32,7 @@ export function buildDiagnostics(deps: DiagnosticsDeps): string {
   const report = {
     savedAt: new Date(clock.nowMs()).toISOString(),
     evenkeel: core.version,
+    commit: currentBuild.commit ?? null,
     electron: core.electron,
     node: process.versions.node,
     system: `${platform()} ${release()} ${arch()}`,

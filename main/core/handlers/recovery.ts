@@ -1,6 +1,7 @@
 import { findCommandPassword } from "../../../contract/logic/command-passwords";
 import { listRequestedCommands } from "../../../contract/logic/custom-commands";
 import type { IpcRequestHandlers } from "../../ipc/dispatch";
+import { planOnTrial, summarizePlan } from "../../preflight/plan-summary";
 import { runPreflight } from "../../preflight/preflight";
 import { addDependencyWarning } from "../../platform/handlers";
 import { buildResumeOptions } from "../../platform/planned-stops";
@@ -8,7 +9,7 @@ import { addBackupsToPlan } from "../../backups/handlers";
 import type { HandlerDeps } from "./handler-deps";
 import type { SharedHandlerFunctions } from "../../inventory/request-helpers";
 
-type RequestName = Extract<keyof IpcRequestHandlers, `${"recovery" | "preflight"}:${string}`>;
+type RequestName = Extract<keyof IpcRequestHandlers, `${"recovery" | "preflight" | "plan-summary"}:${string}`>;
 
 /** Creates the handlers that plan, approve and resolve recoveries. */
 export function createRecoveryHandlers(
@@ -25,6 +26,10 @@ export function createRecoveryHandlers(
       if (assessment === null) return [];
       await deps.suggestions.check(assessment, true);
       return deps.suggestions.apply(assessment).recoveries;
+    },
+    "plan-summary:read": async ({ clusterId, ...choice }) => {
+      const response = await planOnTrial(deps, getCluster(clusterId), choice);
+      return summarizePlan(await addBackupsToPlan(deps, addDependencyWarning(deps, response)));
     },
     "recovery:plan": async ({ clusterId, action, target, command, options }) => {
       const [password] = listRequestedCommands({ command, options }).flatMap((one) => findCommandPassword(one) ?? []);

@@ -7,14 +7,16 @@ import { z } from "zod";
 import { ipcRequests } from "../../../contract/ipc/channels";
 import { includesRole, requestRoles } from "../../../contract/ipc/roles";
 import { serveRequest } from "../../../main/attach/serve-request";
+import { callTool } from "../../../main/cli/mcp/call-tool";
+import { tools } from "../../../main/cli/mcp/tools";
 
 /** The requests that change something, or need the result of one that does. Every other request is an output. */
-const changePattern =
+export const changePattern =
   /:(accept|acknowledge|allow|answer|apply|approve|ask-again|begin|change|continue|dismiss|end|forget|halt|keep|label|mute|note|pause|preview|remove|rename|replace|resolve|return|revoke|schedule|set|stop|unschedule|write)\b|^(alerts|backups):save|^verify:start/;
 
 /** Builds every combination of a request's choices. `values` has the candidates for the other fields, by their names. */
-function listArguments(name, values) {
-  const { takes } = ipcRequests[name];
+export function listArguments(name, values, requests = ipcRequests) {
+  const { takes } = requests[name];
   if (takes instanceof z.ZodVoid) return [undefined];
   return Object.entries(takes.shape).reduce(
     (partial, [field, schema]) => {
@@ -47,10 +49,23 @@ export async function collectReplies(core, directory, values) {
         for (const role of ["view", "operate"]) if (includesRole(role, least)) answers.push(await ask(role));
       for (const { reply, file } of answers) {
         const text = file === undefined ? JSON.stringify(reply) : Buffer.from(file.base64, "base64").toString();
-        outputs.push({ source: name, argument, isAnswered: reply.ok, text });
+        const misfit = reply.ok && !file && ipcRequests[name].gives.safeParse(JSON.parse(text).value).error?.message;
+        outputs.push({ source: name, argument, isAnswered: reply.ok, text, misfit });
       }
     }
   }
+  return outputs;
+}
+
+/** Calls every tool of `evenkeel mcp` beside the running core, and takes all of its pages. */
+export async function collectToolOutputs(directory, values) {
+  const outputs = [];
+  const output = { deps: { version: "0", defaultDirectory: directory }, language: "en" };
+  for (const [name, tool] of Object.entries(tools))
+    for (const argument of listArguments(name, values, { [name]: { takes: tool.input } })) {
+      const { lines, isError } = await callTool(output, {}, tool, argument);
+      outputs.push({ source: `tool ${name}`, argument, isAnswered: !isError, text: lines.join("\n") });
+    }
   return outputs;
 }
 

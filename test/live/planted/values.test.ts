@@ -6,7 +6,7 @@ import { openLabConsole } from "../../../tools/lab/console";
 import { checkLabRequirements, startLab } from "../../../tools/lab/start-lab";
 import { startReceiver } from "../../unit/alerts/receiver";
 import { inputs } from "./inputs";
-import { collectFiles, collectReplies } from "./outputs";
+import { collectFiles, collectReplies, collectToolOutputs } from "./outputs";
 
 const recipes = inputs.map(({ recipe }) => recipe);
 const operator = { person: "NAMEDoperator", role: "admin", notify: null };
@@ -40,9 +40,13 @@ it.skipIf(checkLabRequirements(...recipes) !== null)(
           "NAMEDoperator in report:export",
           "backup:[removed in logs:read",
           "Duplicate entry [removed in channel",
+          "Duplicate entry [removed in tool status",
+          "password=[removed in tool incident",
           "password=[removed in recovery:runs",
         ]),
       );
+    // A client of another build would refuse a reply that does not fit its schema.
+    expect.soft(outputs.filter(({ misfit }) => misfit).map(({ source, misfit }) => [source, misfit])).toEqual([]);
     const answered = new Set(outputs.filter(({ isAnswered }) => isAnswered !== false).map(({ source }) => source));
     const refused = outputs.filter(({ source }) => !answered.has(source));
     expect.soft(Object.fromEntries(refused.map(({ source, text }) => [source, text]))).toEqual({});
@@ -90,10 +94,14 @@ async function plantAndCollect(lab, input) {
       window: [{ fromMs: startedAtMs, untilMs: Date.now() }],
     },
   });
+  const ofTools = await collectToolOutputs(evenkeel.directory, {
+    ...{ cluster: [undefined, "NAMEDcluster"], member: [undefined, input.leader], host: [input.leader] },
+    ...{ id: [incidentId], action: [undefined, input.restart[0]], target: [input.restart[1]] },
+  });
   // Closing the core writes what it still holds in memory.
   await evenkeel.restart();
   const sent = receiver.requests.map(({ text }) => ({ source: "channel", text }));
-  return [...replies, ...events, ...sent, ...collectFiles(evenkeel.directory)];
+  return [...replies, ...ofTools, ...events, ...sent, ...collectFiles(evenkeel.directory)];
 }
 
 async function addChannel(evenkeel) {

@@ -25,7 +25,7 @@ function makeDirectory() {
 }
 
 /** A real core without clusters. A client's token is taken as its role. */
-async function startServer() {
+async function startServer(replies = {}) {
   const directory = makeDirectory();
   const channel = { ...alertChannelDefaults, name: "ops", kind: "slack", url: "file:/s3cret" };
   const core = createCore({
@@ -38,7 +38,7 @@ async function startServer() {
   });
   await core.handle("alerts:save", { channel, replace: false });
   const reached = [];
-  const handle = (name, argument) => (reached.push(name), core.handle(name, argument));
+  const handle = (name, argument) => (reached.push(name), replies[name] ?? core.handle(name, argument));
   const sessions = createSessionServer({
     directory,
     version: "1.0.0",
@@ -51,14 +51,18 @@ async function startServer() {
   );
   await once(server.listen(join(directory, "s")), "listening");
   onTestFinished(() => (sessions.close(), server.close(), core.close()));
-  const attach = (token, shell = { chooseOpenPath: () => null, chooseSavePath: () => null }) =>
+  const attach = (
+    token,
+    shell = { chooseOpenPath: () => null, chooseSavePath: () => null },
+    attachesAsViewer = false,
+  ) =>
     startServerSession(
-      { version: "1.0.0", shell },
+      { version: "1.0.0", shell, attachesAsViewer },
       "ops-1",
       { stream: connect(join(directory, "s")), token },
       () => undefined,
     );
-  return { attach, reached };
+  return { attach, reached, address: join(directory, "s") };
 }
 
 it("lets each role reach only its requests, and shows a viewer no secret", async () => {
@@ -92,6 +96,13 @@ it("lets each role reach only its requests, and shows a viewer no secret", async
     requestNames.filter((name) => !allowed.admin.includes(name) && !/^(server|desktop|secrets):/.test(name)),
   ).toEqual(["question:list"]);
   expect(teamRoles.filter((role) => replies[role].includes("s3cret"))).toEqual(["admin"]);
+});
+
+it("treats an administrator who attaches as a viewer exactly as a viewer", async () => {
+  const { attach } = await startServer();
+  const askAll = (session) =>
+    Promise.all(requestNames.map((name) => session.handle(name, name === "hosts:preview-import" ? {} : undefined)));
+  expect(await askAll(await attach("admin", undefined, true))).toEqual(await askAll(await attach("view")));
 });
 
 it("keeps custom commands, which run as root, from an operator", async () => {
@@ -138,6 +149,19 @@ it("says which side to upgrade", () => {
   expect(checkHello("s", { ok: false, sentence: { code: "cli/other-command-running" } }).code).toBe(
     "attach/upgrade-server",
   );
+});
+
+it("tells a client before 0.2.0 to upgrade for a retired request, and gives it only proved causes", async () => {
+  const causes = [{ certainty: "likely" }, { certainty: "proved" }, {}];
+  const { attach, address } = await startServer({ "findings:investigate": { ok: true, value: { causes } } });
+  const socket = connect(address);
+  const ask = async (name) => {
+    socket.write(`${JSON.stringify({ token: "admin", id: 1, name })}\n`);
+    return JSON.parse(String(await once(socket, "data"))).reply;
+  };
+  expect((await ask("maintenance:plan")).sentence.code).toBe("attach/upgrade-client");
+  expect((await ask("findings:investigate")).value.causes).toEqual(causes.slice(1));
+  expect((await (await attach("admin")).handle("findings:investigate")).value.causes).toEqual(causes);
 });
 
 it("judges the age of a poll by the server's clock", () => {

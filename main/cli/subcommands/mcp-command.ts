@@ -1,0 +1,16 @@
+import type { StandaloneCommand } from "../definition";
+
+export const mcpCommand: StandaloneCommand = {
+  name: "mcp",
+  arguments: "",
+  options: [],
+  examples: ["mcp", "mcp --server ops-1"],
+  access: "none",
+  acceptsServer: true,
+  run: async (output, _args, options) => {
+    // The core is loaded now, because an upgrade may replace its files before the first call.
+    const [{ serveMcp }] = await Promise.all([import("../mcp/mcp-server"), import("../open-core")]);
+    await serveMcp(output, options);
+    return 0;
+  },
+};

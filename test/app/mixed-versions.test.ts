@@ -1,0 +1,177 @@
+// This build and the previous release, each as the client of the other's `watch`. It needs the repository's history.
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { connect } from "node:net";
+import { join, resolve } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { readControlInfo } from "../../main/ipc/control-client";
+import { builtCli } from "../../tools/bench/built-cli";
+import { discoverCluster, startBuiltWatch } from "../../tools/bench/built-watch";
+import { ensureEarlierBuild } from "../../tools/bench/earlier-build";
+import { describeMissingPrerequisite, startEmbeddedCluster } from "../../tools/lab/embedded/embedded-cluster";
+import { changePattern, listArguments } from "../live/planted/outputs";
+import { listDifferences } from "./schema-differences";
+
+const previousRelease = "e70f0a1d";
+const patiently = { timeout: 120_000, interval: 1_000 };
+const builds = {};
+
+async function loadBuild(cliPath) {
+  const load = (path) => import(resolve(cliPath, "../../..", path));
+  const files = ["contract/ipc/channels.ts", "contract/ipc/roles.ts", "main/attach/server-session.ts", "package.json"];
+  return Object.assign({ cliPath }, ...(await Promise.all(files.map(load))));
+}
+
+beforeAll(async () => {
+  builds.old = await loadBuild(ensureEarlierBuild(previousRelease).cliPath);
+  builds.new = await loadBuild(builtCli);
+});
+
+function compareSchemas(client, server) {
+  const listShared = (table) => Object.keys(client[table]).filter((name) => name in server[table]);
+  const ofRequests = listShared("ipcRequests").flatMap((name) => {
+    const [ours, theirs] = [client.ipcRequests[name], server.ipcRequests[name]];
+    return [
+      ...listDifferences(ours.takes, theirs.takes, true).map((one) => `${name} argument${one}`),
+      ...listDifferences(theirs.gives, ours.gives).map((one) => `${name} reply${one}`),
+    ];
+  });
+  const ofEvents = listShared("ipcEvents").flatMap((name) =>
+    listDifferences(server.ipcEvents[name], client.ipcEvents[name]).map((one) => `${name} event${one}`),
+  );
+  return [...ofRequests, ...ofEvents];
+}
+
+it("every request and event differs from the previous release only in ways that are handled", () => {
+  // The old client checks no reply. It compares a severity only with "takeover".
+  expect
+    .soft(compareSchemas(builds.old, builds.new))
+    .toEqual([
+      "incidents:list reply.incidents[].severity may be partial",
+      "incident:read reply.severity may be partial",
+    ]);
+  // `askOtherBuild` names the side for what is refused, and must know each key that is ignored.
+  expect(compareSchemas(builds.new, builds.old)).toEqual([
+    "preferences:write argument.thresholds is refused",
+    "finding:dismiss argument.reason is refused",
+    "finding:dismiss argument.untilMs is refused",
+    "backups:save argument.source.binaryLogs is ignored",
+    // The client only returns the cluster that the same server found.
+    "discovery:preview argument.cluster.members[].contradicted is ignored",
+    "discovery:keep argument.cluster.members[].contradicted is ignored",
+  ]);
+});
+
+describe.skipIf(describeMissingPrerequisite() !== null).each([
+  { client: "new", server: "old", advice: "attach/upgrade-server", adviceText: /Upgrade Evenkeel there/ },
+  { client: "old", server: "new", advice: "attach/upgrade-client", adviceText: /Upgrade it on this computer/ },
+])("the $client client of the $server watch", { retry: 0 }, ({ client, server, advice, adviceText }) => {
+  let lab, watch, clusterId;
+  const listIncidents = async () => (await watch.ask("incidents:list", { clusterId, fromMs: 0 })).incidents;
+
+  function run(line) {
+    const args = [
+      builds[client].cliPath,
+      ...line.split(" "),
+      "--data",
+      watch.directory,
+      "--ssh-config",
+      lab.sshConfigPath,
+    ];
+    return new Promise((done) => execFile(process.execPath, args, (_error, out, err) => done(out + err)));
+  }
+  const runAttached = (line) => run(`${line} --server localhost${watch.directory}`);
+
+  beforeAll(async () => {
+    lab = await startEmbeddedCluster();
+    const cluster = { ...(await discoverCluster(lab.sshConfigPath, "keel-1", "postgresql")), name: "orders" };
+    clusterId = cluster.clusterId;
+    watch = await startBuiltWatch("test", lab.sshConfigPath, [cluster], builds[server].cliPath);
+    await watch.ask("cluster:refresh", { clusterId, takesSamples: true });
+    await lab.killPrimary();
+    await vi.waitFor(async () => expect(await listIncidents()).toHaveLength(1), patiently);
+  });
+  afterAll(async () => {
+    await watch?.stop();
+    await lab?.stop();
+  });
+
+  it("shows the outage, and fails over through the same data directory", async () => {
+    for (const text of [await run("check orders"), await runAttached("check orders")]) {
+      expect(text).toMatch(/^EVENKEEL CRITICAL - orders/);
+      expect(text.split("\n")[0].includes("code that has been replaced")).toBe(server === "old");
+    }
+    expect(JSON.parse((await run("status --json")).split("\n")[0]).clusters[0].service).not.toBe("all");
+    const { fingerprint, target } = JSON.parse(await run("failover orders --dry-run --json")).plan;
+    const text = await run(`failover orders ${target} --fingerprint ${fingerprint}`);
+    expect((await lab.primary())?.name, text).toBe(target);
+  });
+
+  it("gets a reply that fits its schema, or the side to upgrade, for every request that changes nothing", async () => {
+    const { startServerSession, ipcRequests, requestRoles, version } = builds[client];
+    const { address, token } = readControlInfo(watch.directory);
+    const shell = { chooseSavePath: () => join(watch.directory, "saved"), printPdf: (html) => html };
+    const session = await startServerSession(
+      { version, shell },
+      "ops-1",
+      { stream: connect(address), token },
+      () => {},
+    );
+    const window = { fromMs: Date.now() - 3_600_000, untilMs: Date.now() };
+    const [{ runId }] = await watch.ask("recovery:runs", { clusterId });
+    const [{ incidentId }] = await listIncidents();
+    const [{ id: evidenceId }] = (await watch.ask("cluster:read", { clusterId })).evidence;
+    const given = {
+      ...{ clusterId, runId, incidentId, evidenceId, window, ...window, atMs: Date.now(), discoveryId: "again" },
+      ...{ node: "keel-2", member: "keel-2", nodes: ["keel-2"], otherNodes: [], login: { host: "keel-2" } },
+      ...{ action: "postgresql/rejoin-as-standby", target: "keel-1", name: "ops", purpose: { kind: "test" } },
+      ...{ command: "true", rebootTimeoutMs: 60_000, lastStartAt: null, includes: [], maxParallel: 1 },
+      ...{ forMs: 60_000, periodMs: 3_600_000, maxAgeMs: 0, mostLines: 100, series: [], rows: [] },
+    };
+    const values = Object.fromEntries(Object.entries(given).map(([field, value]) => [field, [value]]));
+    const outcomes = {};
+    for (const [name, { gives }] of Object.entries(ipcRequests)) {
+      const isLacking = !(name in builds[server].ipcRequests);
+      if (requestRoles[name] === "client" || (changePattern.test(name) && !isLacking)) continue;
+      const reply = await session.handle(name, isLacking ? {} : listArguments(name, values, ipcRequests)[0]);
+      const outcome = reply.ok ? (gives.safeParse(reply.value).error?.message ?? "works") : reply.sentence.code;
+      const mayBePartial = client === "old" && name.includes(":plan");
+      const allowed = isLacking ? [advice] : ["works", ...(mayBePartial ? [advice] : [])];
+      if (!allowed.includes(outcome)) outcomes[name] = outcome;
+    }
+    await session.close();
+    expect(outcomes).toEqual({ "alerts:test": "alerts/channel-unknown" });
+  });
+
+  it.each([
+    ["status orders", /^orders +postgresql/m],
+    ["incidents", / orders +\S/],
+    ["incidents show last", /keel-1/],
+    ["runs", / orders +done/],
+    ["actions orders", /rejoin-as-standby/],
+    ["readiness --last", /^EVENKEEL (WARNING|CRITICAL)/],
+    ["maintenance keel-3 --for 5m --reason disk", /^keel-3 is in maintenance.*\n$/],
+    ["may-stop keel-2", client === "new" ? adviceText : /^EVENKEEL \w+ - keel-2/],
+    [
+      "recover orders rejoin-as-standby keel-1 --dry-run",
+      client === "old" ? adviceText : /^Plan for orders[^]*may be longer than stated/,
+    ],
+    ...(client === "new" ? [["backups add orders dump keel-2 /dumps/* --binary-logs /logs", adviceText]] : []),
+  ])("%s", async (line, pattern) => {
+    const text = await runAttached(line);
+    expect(text).toMatch(pattern);
+    expect(text).not.toMatch(/Internal error|undefined|NaN|\(not reported\)|[a-z]\/[\w.-]+ \{["}]/);
+  });
+
+  if (client === "new")
+    it("shows an assistant nothing, because that watch cannot lower a client's role", async () => {
+      for (const more of [[], ["--server", `localhost${watch.directory}`]]) {
+        const child = spawn(process.execPath, [builtCli, "mcp", "--data", watch.directory, ...more]);
+        const request = { jsonrpc: "2.0", id: 1, method: "tools/call", params: { name: "status", arguments: {} } };
+        child.stdin.write(`${JSON.stringify(request)}\n`);
+        const { result } = JSON.parse(String(await once(child.stdout, "data")));
+        child.stdin.end();
+        expect(result).toMatchObject({ isError: true, content: [{ text: expect.stringMatching(adviceText) }] });
+      }
+    });
+});
