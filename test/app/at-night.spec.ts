@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { saveScreenshot } from "./launch";
 import { tabTo } from "./keyboard";
-import { countWords } from "./reading";
+import { countWords, findServers } from "./reading";
 import { addDemoCluster, setUpAppFixture } from "./world";
 
 const patient = { timeout: 90_000 };
@@ -24,6 +24,8 @@ test("an on-call operator sees the problem, its start time and the suggested act
     return shown;
   });
   await addDemoCluster(page);
+  // The history names the previous leader only if a poll has seen it lead.
+  await expect(findServers(page, "primary")).toHaveCount(1, patient);
   await page.getByRole("button", { name: "Fleet", exact: true }).click();
   await lab.killPrimary();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("1 cluster is critical", patient);

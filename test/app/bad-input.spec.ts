@@ -158,7 +158,7 @@ test("reports a wrong passphrase for an SSH key", async () => {
       level: "Unknown",
       isHostRead: false,
     });
-    await page.getByRole("button", { name: "Ask again" }).click();
+    await page.getByRole("button", { name: "Ask again", exact: true }).click();
     await expect(answer).toBeVisible();
   });
 });
@@ -207,9 +207,9 @@ test("asks for a declined database password again from its finding", async () =>
   trouble.useHostRules("local all all scram-sha-256\nhost all all all scram-sha-256\n");
   await opened(async (page) => {
     const question = page.getByRole("dialog", { name: /^Database password for / });
-    await question.getByRole("button", { name: "Reject" }).click();
+    await question.getByText("Reject", { exact: true }).click();
     await openDemoCluster(page);
-    const askAgain = page.getByRole("button", { name: "Ask again" });
+    const askAgain = page.getByRole("button", { name: "Ask again", exact: true });
     await expect(askAgain).toBeVisible();
     await expect(question).toHaveCount(0);
     await saveScreenshot(page, "14-password-declined");
