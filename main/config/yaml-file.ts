@@ -35,10 +35,10 @@ export interface LineProblem {
 const maxAliasCount = 20_000;
 
 export function parseConfigFile(bytes: Buffer): ConfigFile | LineProblem {
-  const text = decodeText(bytes)?.text.replace(/\r\n?/g, "\n");
+  const text = decodeText(bytes)?.text;
   if (text === undefined) return { line: 1, message: createMessage("config/not-a-configuration") };
   const lineCounter = new LineCounter();
-  const yaml = parseDocument(text, { lineCounter, merge: true, logLevel: "error" });
+  const yaml = parseDocument(normalizeSpaces(text), { lineCounter, merge: true, logLevel: "error" });
   const getLine = (node: unknown): number => lineCounter.linePos((isNode(node) && node.range?.[0]) || 0).line;
   // An unknown tag, such as Ansible's `!vault`, is only a warning to the parser.
   const [error] = [...yaml.errors, ...yaml.warnings.filter(({ code }) => code === "TAG_RESOLVE_FAILED")];
@@ -58,6 +58,13 @@ export function parseConfigFile(bytes: Buffer): ConfigFile | LineProblem {
     references: listReferences(yaml, getLine),
     findLine: (path) => getLine(findNode(yaml, yaml.contents, path) ?? yaml.contents),
   };
+}
+
+/** Text that was copied from a web page has no-break spaces, which YAML takes for letters. */
+function normalizeSpaces(text: string): string {
+  return text
+    .replace(/\r\n?/g, "\n")
+    .replace(/^[ \u00a0-]*(?:[^\s:]+\u00a0?:\u00a0*)?/gm, (head) => head.replaceAll("\u00a0", " "));
 }
 
 function describeSyntaxError({ code }: Pick<YAMLError, "code">): Message {

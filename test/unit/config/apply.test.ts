@@ -159,6 +159,7 @@ it("gives the line of a mistake and what is expected, and applies nothing", asyn
 
 it.each([
   ["a byte order mark and CRLF", Buffer.from(`\uFEFF${full.replaceAll("\n", "\r\n")}`)],
+  ["no-break spaces", Buffer.from(full.replace("    engine: ", "\u00a0 \u00a0 engine:\u00a0"))],
   ["UTF-16", Buffer.from(`\uFEFF${full}`, "utf16le")],
   ["a merge key", Buffer.from(`---\n${full.replace("kind: webhook", "<<: {kind: webhook}")}...\n`)],
 ])("reads a file with %s", (_form, bytes) => {
