@@ -123,7 +123,7 @@ it.skipIf(whyNot !== null)(
     const readMail = () => lab.run("watcher", "cat /tmp/mail/new/* || :");
     await lab.run("p2", "systemctl stop postgresql@15-main");
     await expect.poll(readMail, patient).toMatch(/^Subject: .*orders.*p2/m);
-    await ask("watcher", "recover orders start p2 --yes");
+    await ask("watcher", "recover orders start-standby p2 --yes");
     const readPast = async (host) => ({
       runs: JSON.parse(await ask(host, "runs --json")).runs,
       hasEvent: (await ask(host, "report orders --since 1d --format md --out -")).includes("not running on p2"),
