@@ -33,7 +33,7 @@ export function getCauseLabel(causes: readonly Cause[]): "cause" | "likely-cause
  */
 export function getDiagnosis(finding: Finding, findings: readonly Finding[]): Diagnosis | null {
   const caused = listFindingsCausedBy(finding, findings).filter(({ code }) => !generalSymptoms.includes(code));
-  const all = [finding, ...caused]
+  const all = omitEffectsOfStop([finding, ...caused])
     .flatMap(({ diagnosis }) => diagnosis ?? [])
     .filter((one) => hasContent(one) && (finding.level !== "unknown" || one.explainsDoubt === true));
   if (all.length === 0) return null;
@@ -56,6 +56,13 @@ export function getDiagnosis(finding: Finding, findings: readonly Finding[]): Di
     changes: collect(({ changes }) => changes),
     ...(finding.diagnosis?.diskUsage && { diskUsage: finding.diagnosis.diskUsage }),
   };
+}
+
+/** Once a server's exit has a cause, the errors of those that merely miss it add nothing. */
+function omitEffectsOfStop(related: readonly Finding[]): readonly Finding[] {
+  const hasCause = ({ diagnosis }: Finding): boolean => (diagnosis?.causes.length ?? 0) > 0;
+  if (!related.some((one) => one.kind === "stopped" && hasCause(one))) return related;
+  return related.filter((one) => hasCause(one) || one.kind === "stopped" || one.kind === "start-failure");
 }
 
 /** Two checks of the same directory rarely measure the same free space. */

@@ -50,7 +50,8 @@ test("a dead primary is started without typing", async () => {
   await lab.psql("keel-1", "SELECT pg_drop_replication_slot('slot_keel_3')");
   await lab.killPrimary();
   await expect(page.getByRole("region", { name: "Now" })).toContainText("keel-1 seems to have been killed", patient);
-  await checkAllAppearances(page, "repair-killed");
+  await expect(page.locator(".diagnosis").first()).not.toContainText("Last error");
+  await saveScreenshot(page, "repair-killed");
   const name = "Start keel-1 again as the primary";
   await page.getByRole("region", { name: "Now" }).getByRole("button", { name }).click(patient);
   const approve = page.locator(".approval").getByRole("button", { name });

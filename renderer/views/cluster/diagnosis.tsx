@@ -29,14 +29,7 @@ export function DiagnosisCauses({ diagnosis }: { readonly diagnosis: Diagnosis }
       <Quotes quotes={lastErrors} />
       <Notes label={t("investigate/label.changes")} notes={changes} />
       <Notes label={t("investigate/label.unread")} notes={unread} />
-      {ruledOut.length > 0 && (
-        <details className="small">
-          <summary className="dim">{t("investigate/label.ruled-out")}</summary>
-          {ruledOut.map((note) => (
-            <p key={JSON.stringify(note)}>{translateMessage(note)}</p>
-          ))}
-        </details>
-      )}
+      <Notes label={t("investigate/label.ruled-out")} notes={ruledOut} />
     </div>
   );
 }
@@ -67,9 +60,12 @@ function Notes({ label, notes }: { readonly label: string; readonly notes: reado
   const { translateMessage } = useTranslator();
   if (notes.length === 0) return null;
   return (
-    <p className="small">
-      <span className="dim">{label}</span> {notes.map(translateMessage).join(" ")}
-    </p>
+    <details className="small">
+      <summary className="dim">{label}</summary>
+      {notes.map((note) => (
+        <p key={JSON.stringify(note)}>{translateMessage(note)}</p>
+      ))}
+    </details>
   );
 }
 
