@@ -224,11 +224,11 @@ const identitySql = `SELECT (SELECT system_identifier FROM pg_control_system()) 
  (SELECT setting FROM pg_settings WHERE name = 'data_directory') AS data_directory`;
 
 /**
- * SQL that lists the connected physical standbys. Logical subscribers are excluded, because they are not cluster
- * members.
+ * SQL that lists the connected physical standbys. Logical subscribers are not cluster members. Neither are backups and WAL
+ * archivers, which report no replay position. A login without pg_monitor sees neither that position nor the state.
  */
 const peersSql = `SELECT r.application_name, host(r.client_addr) AS client_address
-FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) WHERE a.datid IS NULL`;
+FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) WHERE a.datid IS NULL AND (r.replay_lsn IS NOT NULL OR r.state IS NULL)`;
 
 /**
  * Connects to the server with each login in turn until one works, and returns the discovered member and its peers. The
