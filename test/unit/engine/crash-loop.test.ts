@@ -1,12 +1,13 @@
 import { expect, it } from "vitest";
+import { parseLiveness as parsePostmaster } from "../../../main/engine/postgresql/readings/on-disk";
 import { isCrashLooping, parseLiveness } from "../../../main/engine/shared/process/process-liveness";
 
 const stat = (pid, startSeconds) => `${pid} (x) S${" 0".repeat(18)} ${startSeconds * 100} 0`;
 
 /** All times but `atSeconds` count from the kernel's boot. */
-function read(atSeconds, pid, { uptime, started, initStarted = 0 }) {
+function read(atSeconds, pid, { uptime, started, initStarted = 0 }, parse) {
   const text = `process ${stat(pid, started)}\nuptime ${uptime}.00 0.00\nfirst ${stat(1, initStarted)}`;
-  return { kind: "value", value: parseLiveness(text), evidence: { takenAt: atSeconds * 1000 } };
+  return { kind: "value", value: parse(text), evidence: { takenAt: atSeconds * 1000 } };
 }
 
 it.each([
@@ -17,5 +18,6 @@ it.each([
   ["a second reboot", { uptime: 10, started: 5 }, { uptime: 12, started: 7 }, false],
   ["a container's reboot", { uptime: 9000, started: 8990 }, { uptime: 9020, started: 9015, initStarted: 9010 }, false],
 ])("whether %s between two polls is a crash loop", (_what, before, now, expected) => {
-  expect(isCrashLooping(read(0, 100, before), read(20, 200, now))).toBe(expected);
+  for (const parse of [parseLiveness, (text) => parsePostmaster(text.replace("process", "running"))])
+    expect(isCrashLooping(read(0, 100, before, parse), read(20, 200, now, parse))).toBe(expected);
 });

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { parseNonNegativeInt } from "../../../probe/parse/key-values";
 import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
-import { getProcessAgeMs, uptimeScript } from "../../shared/process/process-liveness";
+import { findRecentBoot, getProcessAgeMs, uptimeScript } from "../../shared/process/process-liveness";
 import { buildReadCommandLineScript } from "../../shared/control/portable-shell";
 
 /**
@@ -23,6 +23,8 @@ export type PostmasterLiveness =
       readonly isStopped: boolean;
       /** The age of the process, or null if it could not be determined. */
       readonly ageMs: number | null;
+      /** The time since the host booted. It is set only shortly after a boot. */
+      readonly bootAgeMs?: number;
     });
 
 const startLocks = ["masked", "recovery.conf", "own"] as const;
@@ -169,6 +171,7 @@ export function parseLiveness(text: string): PostmasterLiveness {
     pid: parseNonNegativeInt("process id", found[1]),
     isStopped: found[2] === "T" || found[2] === "t",
     ageMs: getProcessAgeMs(line, rest),
+    ...findRecentBoot(rest),
     ...onDisk,
   };
 }

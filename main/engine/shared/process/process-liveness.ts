@@ -101,7 +101,7 @@ export function parseLiveness(text: string): ProcessRunningState {
 const recentBootMs = 10 * 60_000;
 
 /** A host that is a container may report the uptime of the machine, so the age of PID 1 is preferred. */
-function findRecentBoot(lines: readonly string[]): { readonly bootAgeMs?: number } {
+export function findRecentBoot(lines: readonly string[]): { readonly bootAgeMs?: number } {
   const [uptime, first] = [parseUptimeTicks(lines), parseInitStartTicks(lines)];
   const bootAgeMs = uptime === null ? null : computeAgeMs(uptime, first ?? 0, first);
   return bootAgeMs !== null && bootAgeMs < recentBootMs ? { bootAgeMs } : {};
