@@ -3,7 +3,12 @@ import { daemonTraits } from "../shared/daemons/traits";
 
 const own: TraitDeclarations = {
   "split-brain": ["hdfs/TwoActiveNameNodes"],
-  "absence-effect": ["hdfs/JournalNodesSkipped", "hdfs/BlocksUnderReplicated", "hdfs/StandbyLacksDataNodes"],
+  "absence-effect": [
+    "hdfs/JournalNodesSkipped",
+    "hdfs/BlocksUnderReplicated",
+    "hdfs/LastReplicas",
+    "hdfs/StandbyLacksDataNodes",
+  ],
   interruption: [
     "hdfs/NoActiveNameNode",
     "hdfs/NobodyTookOver",
@@ -23,6 +28,8 @@ const own: TraitDeclarations = {
     "hdfs/DataNodeInMaintenance",
     "hdfs/DataNodeEmptying",
     "hdfs/BlocksUnderReplicated",
+    // The exclude files are edited one after the other.
+    "safety/SuccessorDiffers",
   ],
   lag: ["hdfs/figure.lag"],
   "lag-title": ["hdfs/figure.lag"],

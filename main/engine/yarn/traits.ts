@@ -6,7 +6,13 @@ const own: TraitDeclarations = {
   "split-brain": ["yarn/TwoActiveResourceManagers"],
   interruption: ["yarn/NoActiveResourceManager", "yarn/NoNodeManager"],
   handover: ["yarn/NoActiveResourceManager"],
-  "run-effect": ["yarn/StillStarting", "yarn/NodeManagerNotRegistered", "yarn/NodeManagerEmptying"],
+  "run-effect": [
+    "yarn/StillStarting",
+    "yarn/NodeManagerNotRegistered",
+    "yarn/NodeManagerEmptying",
+    // The exclude files are edited one after the other.
+    "safety/SuccessorDiffers",
+  ],
   workload: ["yarn/figure.allocations"],
   "first-column": ["yarn/figure.containers", "yarn/figure.heap"],
   "in-bytes": ["yarn/figure.memoryUsed"],

@@ -8,6 +8,7 @@ import { updateCoveredTimes } from "../../../main/alerts/symptoms";
 import { createAlertTranslator, formatAlertText, formatCauseAndRepair } from "../../../main/alerts/text";
 import { updateAlertsFromPoll } from "../../../main/alerts/track";
 import { suppressMaintenanceFindings } from "../../../main/assess/maintenance";
+import { traits as hdfsTraits } from "../../../main/engine/hdfs/traits";
 import { markExpected } from "../../../main/intent/expectations";
 import { markFenced } from "../../../main/intent/fences";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
@@ -128,6 +129,16 @@ describe("maintenance", () => {
         maintain(assessment, { isWanted: (one) => one === assessment.members.find((other) => !isStopped(other)) }),
       ),
     ).not.toEqual([]);
+  });
+
+  it("covers the blocks that a stopped DataNode leaves with one replica", () => {
+    const seen = see("hdfs/datanode-killed", 200);
+    const lacking = seen.findings.find(({ code }) => code === "hdfs/BlocksUnderReplicated");
+    const code = "hdfs/LastReplicas";
+    const last = { ...lacking, code, level: "degraded", explainedBy: null, traits: hdfsTraits[code] ?? [] };
+    const assessment = { ...seen, findings: [last] };
+    const inWindow = maintain(assessment, { isWanted: ({ roleTraits }) => roleTraits?.includes("stopped") === true });
+    expect([listSent(assessment), listSent(inWindow)]).toEqual([["LastReplicas"], []]);
   });
 
   it("makes an outage planned, unless it overruns", () => {
