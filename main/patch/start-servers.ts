@@ -74,7 +74,7 @@ function checkSavedRole<S>(
   { member, start }: SecondHalf,
   lookUp?: PlanLookup,
 ): readonly Message[] {
-  if (start.wrongRole === undefined || !isStopped(engine, snapshot, member)) return [];
+  if (start.wrongRole === undefined || start.hasUnsavedRole || !isStopped(engine, snapshot, member)) return [];
   const facts = engine.safety?.describeStart(snapshot, member, lookUp);
   return facts?.isSavedAsLeader === true ? [createMessage("patch/saved-as-leader", { member })] : [];
 }

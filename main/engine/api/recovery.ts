@@ -238,6 +238,8 @@ export interface Step extends CommandWithConditions, RoleChange {
   readonly followsSalvage?: true;
   /** For a start: if any condition in `when` holds before the step is done, the runner sends `stop` at once and the step fails. */
   readonly wrongRole?: { readonly when: readonly Condition[]; readonly stop: CommandWithConditions };
+  /** For a start: set if the follower's files did not keep it from accepting writes even before its stop. */
+  readonly hasUnsavedRole?: true;
   /** Set if the step holds writes back in a way that no reading shows. A rehearsal counts its interruption from there. */
   readonly pausesWrites?: true;
   /** Set if no client can write from this step until a later one, so that the plan names the clusters that rely on this one. */

@@ -182,12 +182,17 @@ export function hasSource(server: MysqlServer): boolean | null {
   if (isRunning(server)) return server.memberState.kind === "replica";
   // A primary can have a source too, such as its own standby.
   if (server.wasLastLeader) return false;
-  const { storedLogs, lastState, bootOptions } = server;
+  const { storedLogs, lastState } = server;
   const files = findDataFiles(server);
   if (files?.hasSourceFile === true) return true;
   if (storedLogs.kind === "value") return storedLogs.value.hasRelayedEvents;
   if (lastState !== null) return lastState.channels.length > 0;
-  return bootOptions.kind === "value" && startsReadOnly(bootOptions.value) === true ? true : null;
+  return findSavedReadOnly(server) === true ? true : null;
+}
+
+/** Returns whether a server would start read-only, or null if its option files cannot be read. */
+export function findSavedReadOnly({ bootOptions }: MysqlServer): boolean | null {
+  return bootOptions.kind === "value" ? startsReadOnly(bootOptions.value) : null;
 }
 
 /**

@@ -15,7 +15,7 @@ import {
 import { describeBackupLock } from "../locks";
 import { checks, conditions, findSource, listRoleAssumptions, listSolePrimaryBlockers } from "./conditions";
 import { formatUnfenceCommand } from "./fence";
-import { findLastPrimary, hasSource, isFenced } from "./history";
+import { findLastPrimary, findSavedReadOnly, hasSource, isFenced } from "./history";
 import { addLoginTest } from "./logins";
 import { getCurrentValues } from "./semi-sync";
 import { buildReplicaStatement, buildSetStatements, getReadOnlyValues, getStrictReadOnlyValues } from "./sql";
@@ -37,7 +37,8 @@ export const restartServer = createRestartAction<MysqlSnapshot, MysqlServer>({
       if (hasSource(server) !== true)
         return buildPrimaryStartStep(server, [conditions.noOtherReachablePrimary(server.member)]);
       // A standby master that starts writable is made read-only by the next step.
-      return (server.isInRing ? processSteps.start : buildReplicaStartStep)(server, recovered);
+      const start = (server.isInRing ? processSteps.start : buildReplicaStartStep)(server, recovered);
+      return findSavedReadOnly(server) === true ? start : { ...start, hasUnsavedRole: true };
     },
   },
   listMembers: ({ servers }) =>

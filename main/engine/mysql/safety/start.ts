@@ -9,6 +9,7 @@ import {
   findDataFiles,
   findKnownGtids,
   findLastPrimary,
+  findSavedReadOnly,
   getReplicatedGtids,
   hasSource,
 } from "../recovery/history";
@@ -44,6 +45,7 @@ export function describeStart(snapshot: MysqlSnapshot, member: string, lookUp?: 
       data: describeData(other, count),
     })),
     role: isFollower ? { kind: "follower", isOverwritten: false } : { kind: "leader" },
+    isSavedAsLeader: isFollower && findSavedReadOnly(server) === false,
     emptyBlocker: createMessage("mysql/data-directory-empty", { member }),
     explain: ({ kind }) =>
       kind === "would-overwrite" && data.kind === "present"
