@@ -18,6 +18,7 @@ import type { SshConnectionPool } from "../ssh/access";
 import { followActivity, type ActivityDeps } from "./activity/follow";
 import { followClientAccess } from "./client-access/follow";
 import { findSshPort } from "./client-access/port";
+import { wasHostBusy } from "./busy-hosts";
 import { listPolledMembers, pollClusterMembers, type ClusterPollResults } from "./gather";
 import { startLivenessMonitor } from "./liveness";
 import { prepareLivenessChecks } from "./liveness-checks";
@@ -372,9 +373,14 @@ export function createMonitor(options: MonitorDeps): Monitor {
     pauseMs: () => pauses().normal,
     evidence: (clusterId, evidenceId) => toEvidenceDetail(watched.get(clusterId)?.taken.get(evidenceId)),
     observe: async (engine, cluster) => {
-      const startedAt = deps.clock.nowMs();
       const last = lastObservations.get(cluster.clusterId) ?? null;
-      const seen = await pollClusterMembers(deps, engine, cluster.members, last as never, "recovery");
+      const poll = async () => ({
+        startedAt: deps.clock.nowMs(),
+        seen: await pollClusterMembers(deps, engine, cluster.members, last as never, "recovery"),
+      });
+      const first = await poll();
+      // One missing reading is enough to refuse a plan or to fail a step.
+      const { startedAt, seen } = wasHostBusy(first.seen.taken, last?.taken) ? await poll() : first;
       lastObservations.set(cluster.clusterId, seen as never);
       recoveryPollTimes.set(cluster.clusterId, startedAt);
       watched.get(cluster.clusterId)?.steadiness.disturb(deps.clock.monotonicMs());
