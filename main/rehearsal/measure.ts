@@ -9,8 +9,11 @@ export interface ServiceSample {
   readonly endedAt: number;
   /** Null unless exactly one member leads. */
   readonly leader: string | null;
-  /** Why clients cannot write. Null if they can. */
+  /** Why the cluster is in no state to be left in. Null if it is. */
   readonly fault: Message | null;
+  readonly leaders: readonly string[];
+  /** Clients can be served despite a fault, as when a new leader takes writes before the paused one has stepped down. */
+  readonly clients: "served" | "refused" | "unknown";
 }
 
 export type ServiceSampler = () => Promise<ServiceSample>;
@@ -21,13 +24,18 @@ export interface Observation {
   /** When a step was sent that holds writes back in a way that no reading shows. */
   readonly writesPausedAt: number | null;
   readonly clientAddress: string | null;
+  /** Set if leads change that the samples do not name, such as those of partitions. */
+  readonly movesLeads?: true;
 }
 
-/** Adds up the longest times that the samples allow between two that found service, with a fault or a leader change between them. */
-export function measureInterruption({ samples, writesPausedAt, clientAddress }: Observation): Interruption {
-  if (samples[0]?.fault !== null) return notMeasured("rehearsal/unmeasured.down-before");
-  if (samples.at(-1)?.fault !== null) return notMeasured("rehearsal/unmeasured.down-after");
-  const gaps = listGaps(samples, writesPausedAt);
+/** Adds up the gaps between two samples that found service, with a refusal or a new leader between them. */
+export function measureInterruption({ samples, writesPausedAt, clientAddress, movesLeads }: Observation): Interruption {
+  if (samples[0]?.clients !== "served") return notMeasured("rehearsal/unmeasured.down-before");
+  const spans = listSpans(samples);
+  const found = spans.flatMap((span) => findGap(span, writesPausedAt) ?? []);
+  const last = samples.findLast(({ clients }) => clients !== "unknown" || found.length === 0);
+  if (last?.clients !== "served") return notMeasured("rehearsal/unmeasured.down-after");
+  const gaps = found.length === 0 && movesLeads ? selectLongest(spans.map(toUnseenGap)) : found;
   if (gaps.length === 0) return notMeasured("rehearsal/unmeasured.no-change");
   const united = uniteIntervals(gaps.map(({ fromMs, untilMs }) => ({ fromMs, untilMs, end: "over" })));
   return {
@@ -45,16 +53,45 @@ interface Gap {
   readonly wasSeen: boolean;
 }
 
-function listGaps(samples: readonly ServiceSample[], writesPausedAt: number | null): readonly Gap[] {
-  const served = samples.flatMap((sample, at) => (sample.fault === null ? { ...sample, at } : []));
+/** From one sample that found service to the next. */
+interface Span {
+  readonly before: ServiceSample;
+  readonly between: readonly ServiceSample[];
+  readonly after: ServiceSample;
+}
+
+function listSpans(samples: readonly ServiceSample[]): readonly Span[] {
+  const served = samples.flatMap((sample, at) => (sample.clients === "served" ? { ...sample, at } : []));
   return served.flatMap((after, index) => {
     const before = served[index - 1];
-    if (before === undefined) return [];
-    const [hadFault, hasNewLeader] = [after.at > before.at + 1, after.leader !== before.leader];
-    if (!hadFault && !hasNewLeader) return [];
-    const fromMs = Math.min(before.startedAt, (hasNewLeader ? writesPausedAt : null) ?? Infinity);
-    return { fromMs, untilMs: after.endedAt, wasSeen: hadFault || fromMs < before.startedAt };
+    return before === undefined ? [] : { before, between: samples.slice(before.at + 1, after.at), after };
   });
+}
+
+/** A leader that could not be read for a while, and still leads, is no sign of an interruption. */
+function findGap(span: Span, writesPausedAt: number | null): Gap | null {
+  const { before, between, after } = span;
+  const hasNewLeader = after.leaders.some((one) => !before.leaders.includes(one));
+  if (!hasNewLeader && !between.some(({ clients }) => clients === "refused")) return null;
+  const untilMs = estimateChangeAt(between.at(-1) ?? before, after);
+  const pausedAt = (hasNewLeader ? writesPausedAt : null) ?? Infinity;
+  const [firstUnserved] = between;
+  if (firstUnserved === undefined && pausedAt >= before.startedAt) return toUnseenGap(span);
+  return { fromMs: Math.min(pausedAt, estimateChangeAt(before, firstUnserved ?? after)), untilMs, wasSeen: true };
+}
+
+/** The outer ends of the two samples would add the duration of polls to every gap, which is seconds on a busy host. */
+function estimateChangeAt(one: ServiceSample, next: ServiceSample): number {
+  return (one.startedAt + one.endedAt + next.startedAt + next.endedAt) / 4;
+}
+
+function toUnseenGap({ before, after }: Span): Gap {
+  return { fromMs: before.startedAt, untilMs: after.endedAt, wasSeen: false };
+}
+
+function selectLongest(gaps: readonly Gap[]): readonly Gap[] {
+  const getLengthMs = ({ fromMs, untilMs }: Gap): number => untilMs - fromMs;
+  return gaps.toSorted((one, other) => getLengthMs(other) - getLengthMs(one)).slice(0, 1);
 }
 
 function notMeasured(code: `rehearsal/unmeasured.${"down-before" | "down-after" | "no-change"}`): Interruption {
@@ -62,6 +99,8 @@ function notMeasured(code: `rehearsal/unmeasured.${"down-before" | "down-after" 
 }
 
 const minPauseMs = 50;
+/** Without a leader to follow, the whole run is sampled alike, and a stop can take minutes. */
+const leaderlessPauseMs = 500;
 const settledPauseMs = 1_000;
 const settledSampleCount = 3;
 
@@ -72,5 +111,6 @@ export function chooseSamplePauseMs(samples: readonly ServiceSample[]): number {
   const isSettled = samples
     .slice(-settledSampleCount)
     .every(({ fault, leader }) => fault === null && leader !== first.leader);
-  return Math.max(isSettled ? settledPauseMs : minPauseMs, (last.endedAt - last.startedAt) / 2);
+  const leastMs = first.leaders.length === 0 ? leaderlessPauseMs : minPauseMs;
+  return Math.max(isSettled ? settledPauseMs : leastMs, (last.endedAt - last.startedAt) / 2);
 }

@@ -8,6 +8,7 @@ import { pollClusterMembers, type ClusterPollResults } from "../monitor/gather";
 import type { ProbeRunner } from "../probe/run-probes";
 import { createSnapshotConditionChecker } from "../recovery/execute/observe";
 import type { SshConnectionPool } from "../ssh/access";
+import { judgeClients } from "./clients";
 import type { ServiceSampler } from "./measure";
 
 interface SamplerDeps {
@@ -16,6 +17,7 @@ interface SamplerDeps {
   readonly take: ProbeRunner;
 }
 
+/** `group` has the members of which one must lead. It is empty if the service has no single leader. */
 export function createServiceSampler(
   deps: SamplerDeps,
   anyEngine: AnyEngine,
@@ -32,15 +34,15 @@ export function createServiceSampler(
       previous = seen as never;
       const snapshot = engine.snapshot(seen.members);
       const observation = createSnapshotConditionChecker(engine, snapshot);
-      const [first, ...rivals] = observation.listLeaders().filter((member) => group.includes(member));
-      const leader = rivals.length === 0 ? (first ?? null) : null;
+      const leaders = observation.listLeaders().filter((member) => group.includes(member));
+      const leader = leaders.length === 1 ? (leaders[0] ?? null) : null;
       const fault =
-        leader === null
+        leader === null && group.length > 0
           ? createMessage("rehearsal/no-leader")
           : (findCriticalFinding(observation.describeSuccess()) ?? findClientAddressFault(snapshot, engine.id));
       // A cached reading must not prolong a fault.
       if (fault !== null) changedAt = endedAt;
-      return { startedAt, endedAt, leader, fault };
+      return { startedAt, endedAt, leader, fault, leaders, clients: judgeClients(engine, snapshot, group) };
     });
 }
 

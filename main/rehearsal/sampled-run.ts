@@ -11,13 +11,15 @@ type SampledRun = readonly [RunRecord, readonly ServiceSample[]];
 const maxBaselineAttempts = 4;
 const retryPauseMs = 1_000;
 
+/** After the run, up to `maxLateSampleCount` more samples wait for the service to return. */
 export async function startSampledRun(
   deps: SamplingDeps,
   sample: ServiceSampler,
   approve: () => Promise<RunRecord>,
+  maxLateSampleCount = 0,
 ): Promise<{ readonly run: RunRecord; readonly ended: Promise<SampledRun> }> {
   const over = new AbortController();
-  const sampling = sampleUntil(deps, sample, await takeBaseline(deps, sample), over.signal);
+  const sampling = sampleUntil(deps, sample, await takeBaseline(deps, sample), over.signal, maxLateSampleCount);
   try {
     const run = await approve();
     return { run, ended: Promise.all([deps.runner.ended(run.runId).finally(() => over.abort()), sampling]) };
@@ -43,12 +45,18 @@ async function sampleUntil(
   sample: ServiceSampler,
   first: ServiceSample,
   over: AbortSignal,
+  maxLateSampleCount: number,
 ): Promise<readonly ServiceSample[]> {
   const samples = [first];
   for (let isOver = false; !isOver; samples.push(await sample())) {
     await deps.pause(chooseSamplePauseMs(samples));
     isOver = over.aborted;
+    if (deps.closing.aborted) return samples;
+  }
+  for (let count = 0; count < maxLateSampleCount && samples.at(-1)?.clients !== "served"; count += 1) {
+    await deps.pause(chooseSamplePauseMs(samples));
     if (deps.closing.aborted) break;
+    samples.push(await sample());
   }
   return samples;
 }

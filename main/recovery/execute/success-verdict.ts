@@ -7,13 +7,7 @@ import type { HealthRule, ConfirmedOrSuspectedProblem } from "../../engine/api/r
  * it may be one of several that the cluster needs.
  */
 export function describeSuccessfulRun<S>(rules: readonly HealthRule<S>[], snapshot: S): Message {
-  const critical = rules.flatMap((rule) =>
-    rule
-      .find(snapshot)
-      .flatMap((problem: ConfirmedOrSuspectedProblem) =>
-        (problem.level ?? rule.level) === "critical" || problem.isBriefOutage ? [{ ...problem, code: rule.code }] : [],
-      ),
-  );
+  const critical = listCriticalProblems(rules, snapshot);
   const confirmed = critical.find(({ unconfirmedReason }) => unconfirmedReason === undefined);
   if (confirmed !== undefined)
     return createMessage("recovery/done-still-critical", { ...confirmed.facts, finding: confirmed.code });
@@ -21,4 +15,17 @@ export function describeSuccessfulRun<S>(rules: readonly HealthRule<S>[], snapsh
   return suspected === undefined
     ? createMessage("recovery/verified")
     : createMessage("recovery/done-maybe-critical", { ...suspected.facts, finding: `${suspected.code}.doubt` });
+}
+
+export function listCriticalProblems<S>(
+  rules: readonly HealthRule<S>[],
+  snapshot: S,
+): readonly (ConfirmedOrSuspectedProblem & Pick<HealthRule<S>, "code">)[] {
+  return rules.flatMap((rule) =>
+    rule
+      .find(snapshot)
+      .flatMap((problem: ConfirmedOrSuspectedProblem) =>
+        (problem.level ?? rule.level) === "critical" || problem.isBriefOutage ? [{ ...problem, code: rule.code }] : [],
+      ),
+  );
 }

@@ -125,7 +125,14 @@ function createModel() {
         unread: [],
       });
     const sample = () =>
-      Promise.resolve({ startedAt: clock.nowMs(), endedAt: clock.nowMs(), leader: world.leader, fault: null });
+      Promise.resolve({
+        startedAt: clock.nowMs(),
+        endedAt: clock.nowMs(),
+        leader: world.leader,
+        fault: null,
+        leaders: [world.leader],
+        clients: "served",
+      });
     const requests = createRehearsalHandlers(
       {
         ...shared,
