@@ -3,7 +3,7 @@ import { beforeAll, it } from "vitest";
 import { withPractice } from "../../tools/demo/open-practice";
 import { checkLabRequirements } from "../../tools/lab/start-lab";
 import { ensureDisplay } from "../../tools/setup/display";
-import { findAccessibilityProblems } from "./accessibility";
+import { checkAllAppearances } from "./appearance";
 import { saveScreenshot } from "./launch";
 
 const test = it.skipIf(checkLabRequirements() !== null);
@@ -39,10 +39,7 @@ test(
       await page.getByRole("tab", { name: "Servers" }).click();
       await page.getByRole("button", { name: "Impact of stopping p1" }).click();
       const press = (name) => page.getByRole("button", { name, exact: true }).click(patient);
-      const check = async (name) => {
-        await saveScreenshot(page, name);
-        expect(await findAccessibilityProblems(page)).toEqual([]);
-      };
+      const check = (name) => checkAllAppearances(page, name);
       await press("Take out of service…");
       await page.getByLabel("Confirmation").pressSequentially("p1", patient);
       await page.getByLabel("Reason, such as a ticket number").fill("new kernel");
@@ -75,6 +72,7 @@ test(
       await expect(page.getByText("Patching: 1 of 3")).toBeVisible(patient);
       await press("Pause after this wave");
       await expect(page.getByText("Patching is paused")).toBeVisible(patient);
+      await expect(page.getByText("not finished")).toHaveCount(0);
       await check("patch-paused");
       await press("Continue");
       await expect(page.getByText("Patching has ended: 3 of 3")).toBeVisible({ timeout: 240_000 });

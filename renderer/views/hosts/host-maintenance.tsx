@@ -90,6 +90,18 @@ export function MaintenanceDurationPicker({
   );
 }
 
+export function MaintenanceEnd({ known }: { readonly known: Maintenance }): ReactElement {
+  const { t } = useTranslator();
+  const isOver = useTimeDerivedValue((now) => known.untilMs <= now);
+  return (
+    <span>
+      {t(isOver ? "ui/maintenance.over" : "ui/maintenance.until")} <Timestamp atMs={known.untilMs} />
+      {t("ui/colon")}
+      {known.reason} <span className="dim">({known.operator})</span>
+    </span>
+  );
+}
+
 function ActiveMaintenance({
   known,
   assessments,
@@ -98,16 +110,11 @@ function ActiveMaintenance({
   readonly assessments: readonly Assessment[];
 }): ReactElement {
   const { t } = useTranslator();
-  const isOver = useTimeDerivedValue((now) => known.untilMs <= now);
   const changed = listMemberRoleChanges(known, assessments);
   return (
     <>
       <div className="row between wraps">
-        <span>
-          {t(isOver ? "ui/maintenance.over" : "ui/maintenance.until")} <Timestamp atMs={known.untilMs} />
-          {t("ui/colon")}
-          {known.reason} <span className="dim">({known.operator})</span>
-        </span>
+        <MaintenanceEnd known={known} />
         <NeedsRole request="maintenance:end">
           <Button
             variant="default"

@@ -2,7 +2,7 @@ import { Alert, Button } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import { decideIfHostCanStop, rateLosses } from "../../../contract/logic/host-stop";
 import { findTakeOut } from "../../../contract/logic/patch";
-import type { PatchPlan } from "../../../contract/model/patch";
+import type { PatchPlan, PatchRun } from "../../../contract/model/patch";
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
@@ -10,7 +10,7 @@ import { EnvironmentTag } from "../../components/environment-tag";
 import { HealthLevelIcon } from "../../components/level-icon";
 import { unwrapOrShowError, navigate, loadCluster, useStore } from "../../state/store";
 import { useRecoveryRefusal } from "../../state/server-link";
-import { HostMaintenance, hourMs, MaintenanceDurationPicker } from "./host-maintenance";
+import { HostMaintenance, hourMs, MaintenanceDurationPicker, MaintenanceEnd } from "./host-maintenance";
 import { PatchPlanView } from "../patch/patch-plan";
 import { PatchProgress } from "../patch/patch-progress";
 import { usePatches } from "../patch/use-patches";
@@ -52,8 +52,28 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
   );
   return (
     <>
-      <HostStopImpact key={node} node={node} takeOut={run === undefined ? offer : <PatchProgress run={run} />} />
+      {run === undefined ? (
+        <HostStopImpact key={node} node={node} takeOut={offer} />
+      ) : (
+        <TakenOutHost node={node} run={run} />
+      )}
       <HostCharts node={node} />
+    </>
+  );
+}
+
+/** Whether the host may stop is no longer the question. */
+function TakenOutHost({ node, run }: { readonly node: string; readonly run: PatchRun }): ReactElement {
+  const maintenance = useStore((state) => state.maintenance.find((one) => one.node === node));
+  return (
+    <>
+      <h1 style={{ overflowWrap: "anywhere" }}>{node}</h1>
+      <PatchProgress run={run} />
+      {maintenance !== undefined && (
+        <p className="dim">
+          <MaintenanceEnd known={maintenance} />
+        </p>
+      )}
     </>
   );
 }

@@ -29,7 +29,9 @@ export function PatchProgress({ run }: { readonly run: PatchRun }): ReactElement
           <Notes notes={problems} />
         </Alert>
       )}
-      <Waves waves={run.waves} progress={run.hosts} isActive={isPatchActive(run)} />
+      {(run.work.outForMs === null || isPatchActive(run)) && (
+        <Waves waves={run.waves} progress={run.hosts} isActive={isPatchActive(run)} />
+      )}
       {[
         { notes: waitsFor, title: t("ui/patch.waits") },
         { notes: remains, title: t("patch/heading.remains") },
