@@ -1,5 +1,6 @@
 // Returns hosts to service, after their work or after a failure. One part that fails does not keep the others down.
 import { createMessage } from "../../contract/i18n/message";
+import type { PatchNote } from "../../contract/model/patch";
 import type { ComposedRecovery } from "../recovery/plan/composed";
 import {
   attempt,
@@ -14,7 +15,7 @@ import {
 import { checkClusters } from "./gates";
 import { toNotes } from "./harm";
 import { listClustersOn, listMembersOn, readBootState, viewCluster } from "./read";
-import { runWhenReady } from "./runs";
+import { listOwnRuns, runWhenReady } from "./runs";
 import { checkInSync, describeAbsence, listOffers, listServers } from "./servers";
 import { composeRestoration, composeStart } from "./start-servers";
 import { listApprovedOutages, type StoredPatch } from "./store";
@@ -77,7 +78,7 @@ async function startServers(execution: Execution, stopped: StoppedServers): Prom
   const hadFailed = stopped.hasFailed;
   stopped.hasFailed = true;
   try {
-    await runOn(execution, stopped, composeStart(stopped.halves));
+    await startAllOrEach(execution, stopped);
   } catch (error) {
     // After a first failure an operator may have repaired the cluster in a way that the stored steps no longer fit.
     const { engine, snapshot } = await viewCluster(deps, stopped.clusterId);
@@ -86,6 +87,26 @@ async function startServers(execution: Execution, stopped: StoppedServers): Prom
   patch.stopped = patch.stopped.filter((one) => one !== stopped);
   recordOutage(execution, stopped);
   await save(execution);
+}
+
+/** A refusal may concern one server, such as a Redis beside its Sentinel. A start that was sent is never repeated. */
+async function startAllOrEach(execution: Execution, stopped: StoppedServers): Promise<void> {
+  const { clusterId, halves } = stopped;
+  const countSentRuns = (): number =>
+    listOwnRuns(execution, clusterId).filter(({ state }) => state !== "refused").length;
+  const sentCount = countSentRuns();
+  try {
+    await runOn(execution, stopped, composeStart(halves));
+  } catch (error) {
+    if (!(error instanceof PatchHalt) || halves.length === 1 || countSentRuns() > sentCount) throw error;
+    const notes: PatchNote[] = [];
+    for (const half of halves)
+      await runOn(execution, { ...stopped, halves: [half] }, composeStart([half]), 0).catch((failure: unknown) => {
+        if (!(failure instanceof PatchHalt)) throw failure;
+        notes.push(...failure.notes);
+      });
+    if (notes.length > 0) throw new PatchHalt(notes);
+  }
 }
 
 /** A server that the package or the boot has started may need a while to answer, or run under new settings. */
@@ -102,14 +123,19 @@ async function checkReadable({ deps }: Execution, { clusterId, node }: StoppedSe
   };
 }
 
-function runOn(execution: Execution, { clusterId, halves }: StoppedServers, recovery: ComposedRecovery): Promise<void> {
+function runOn(
+  execution: Execution,
+  { clusterId, halves }: StoppedServers,
+  recovery: ComposedRecovery,
+  limitMs = patienceMs.failure,
+): Promise<void> {
   const { deps } = execution;
   const plan = () =>
     deps.runner.plan(deps.getCluster(clusterId), recovery, halves.map(({ member }) => member).join(", "));
   return runWhenReady(execution, {
     cluster: deps.getCluster(clusterId),
     direction: "back",
-    patienceMs: patienceMs.failure,
+    patienceMs: limitMs,
     plan,
   });
 }

@@ -68,6 +68,8 @@ export interface Obstacle {
 export const patienceMs = {
   /** A server that is down. One failed poll must not end the night. */
   failure: 20_000,
+  /** A server or a check that is slow to answer, on a host that can be reached. */
+  busy: 90_000,
   /** What a cluster passes through after a restart or a change of leader. */
   settling: 5 * 60_000,
   /** Catching up, or a backup that must not be ended. */

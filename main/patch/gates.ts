@@ -18,6 +18,8 @@ interface Fault {
   readonly message: Message;
   /** For a server that is down or unreadable, its host. */
   readonly downOn?: string;
+  /** True for an unreadable server whose host can be reached. */
+  readonly mayBeBusy?: boolean;
 }
 
 export function listFaults({ observed }: LossScene): readonly Fault[] {
@@ -27,7 +29,8 @@ export function listFaults({ observed }: LossScene): readonly Fault[] {
   ]);
 }
 
-function listDownServers({ clusterId, name, members }: Assessment): readonly Fault[] {
+function listDownServers({ clusterId, name, members, nodes }: Assessment): readonly Fault[] {
+  const reachable = nodes.filter(({ reachability }) => reachability.state === "reachable").map(({ node }) => node);
   return members
     .filter((one) => one.role.state !== "known" || hasRoleTrait(one, "stopped") || hasRoleTrait(one, "hung"))
     .map((one) => ({
@@ -37,6 +40,7 @@ function listDownServers({ clusterId, name, members }: Assessment): readonly Fau
         member: one.member,
       }),
       downOn: one.node,
+      mayBeBusy: !hasRoleTrait(one, "stopped") && reachable.includes(one.node),
     }));
 }
 
@@ -66,6 +70,10 @@ function toObstacle(faults: readonly Fault[], limitMs: number): Obstacle | null 
   return { notes: faults.flatMap(({ name, message }) => toNotes(name, [message])), patienceMs: limitMs };
 }
 
+function toDownObstacle(down: readonly Fault[]): Obstacle | null {
+  return toObstacle(down, down.every(({ mayBeBusy }) => mayBeBusy) ? patienceMs.busy : patienceMs.failure);
+}
+
 async function readNewFaults(
   { deps, patch }: Execution,
   nodes: readonly string[],
@@ -83,7 +91,7 @@ export async function checkClusters(
   const { deps } = execution;
   const { faults } = await readNewFaults(execution, watched);
   const down = faults.filter(({ downOn }) => downOn !== undefined);
-  if (down.length > 0) return toObstacle(down, patienceMs.failure);
+  if (down.length > 0) return toDownObstacle(down);
   for (const { clusterId, name } of listClustersOn(deps.inventory.read(), nodes)) {
     const { engine, snapshot } = await viewCluster(deps, clusterId);
     const reason = checkInSync(engine, snapshot);
@@ -98,10 +106,7 @@ export async function checkOtherHosts(execution: Execution, nodes: readonly stri
   // The servers of a cluster without a quorum may not answer either.
   const excused = listApprovedOutages(execution.patch, nodes).map((id) => scene.observed.get(id)?.cluster.name);
   const faults = all.filter(({ name }) => !excused.includes(name));
-  return toObstacle(
-    faults.filter(({ downOn }) => downOn !== undefined && !nodes.includes(downOn)),
-    patienceMs.failure,
-  );
+  return toDownObstacle(faults.filter(({ downOn }) => downOn !== undefined && !nodes.includes(downOn)));
 }
 
 /** The predictor must find no outage in the joint loss of the hosts, other than one that was approved. */

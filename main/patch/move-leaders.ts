@@ -3,12 +3,9 @@ import { createMessage } from "../../contract/i18n/message";
 import { describeMove } from "../../contract/logic/patch";
 import type { Cluster } from "../../contract/model/inventory";
 import type { PlanResponse } from "../../contract/model/recovery";
-import { findClientAddress } from "../engine/shared/client-routing/client-address";
-import { createProbeRunner } from "../probe/run-probes";
-import { createServiceSampler } from "../rehearsal/sample";
-import { recordInterruption, startSampledRun } from "../rehearsal/sampled-run";
 import { patienceMs, save, waitUntilClear, type Execution } from "./execution";
 import { checkClusters } from "./gates";
+import { measureMovingLeads, measureSwitchover } from "./interruptions";
 import { chooseSuccessor, listLeaderships, type Leadership } from "./leaderships";
 import { listClustersOn, listMembersOn, viewCluster, type ClusterView } from "./read";
 import { runWhenReady } from "./runs";
@@ -59,35 +56,16 @@ function chooseTarget(
 
 async function switchOver(
   execution: Execution,
-  { cluster, snapshot }: ClusterView,
+  view: ClusterView,
   { group }: Leadership,
   plan: () => Promise<PlanResponse>,
 ): Promise<void> {
-  const { deps, patch } = execution;
-  const sample = createServiceSampler(
-    { ...deps, take: createProbeRunner(deps) },
-    deps.getEngineForCluster(cluster),
-    cluster,
-    group,
-  );
   await runWhenReady(execution, {
-    cluster,
+    cluster: view.cluster,
     direction: "out",
     patienceMs: patienceMs.settling,
     plan,
-    run: async (approve) => {
-      const { ended } = await startSampledRun(deps, sample, approve);
-      const { run } = recordInterruption(deps, await ended, findClientAddress(snapshot));
-      const { handover, approvedAt, state } = run;
-      if (state !== "refused" && handover?.interruption !== undefined)
-        patch.interruptions.push({
-          name: cluster.name,
-          at: approvedAt,
-          cause: describeMove(handover),
-          length: handover.interruption,
-        });
-      return run;
-    },
+    run: (approve) => measureSwitchover(execution, view, group, approve),
   });
   await save(execution);
 }
@@ -120,5 +98,11 @@ function restoreLeads(execution: Execution, cluster: Cluster): Promise<void> {
     const [target, action] = open;
     return deps.runner.plan(cluster, action, target);
   };
-  return runWhenReady(execution, { cluster, direction: "out", patienceMs: patienceMs.settling, plan });
+  return runWhenReady(execution, {
+    cluster,
+    direction: "out",
+    patienceMs: patienceMs.settling,
+    plan,
+    run: (approve) => measureMovingLeads(execution, cluster, describeMove({ from: null, to: null }), approve),
+  });
 }

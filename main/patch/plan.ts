@@ -140,8 +140,10 @@ function canSpareTogether(scene: LossScene, clusterId: string, nodes: readonly s
 }
 
 function listRestoredLeads(hosts: readonly HostFacts[]): readonly LeaderMove[] {
-  const clusters = new Set(hosts.flatMap(({ servers }) => servers.map(({ of }) => of)));
-  return [...clusters]
+  const clusters = new Map(
+    hosts.flatMap(({ servers }) => servers.map(({ of }) => [of.cluster.clusterId, of] as const)),
+  );
+  return [...clusters.values()]
     .filter(({ engine }) => engine.recoveries.some((one) => hasRecoveryTrait(one, "restores-leads")))
     .map(({ cluster: { clusterId, name } }) => ({ clusterId, name, from: null, to: null }));
 }

@@ -58,9 +58,16 @@ export function listMembersOn({ members }: Cluster, nodes: readonly string[]): r
   return members.filter(({ node }) => nodes.includes(node)).map(({ member }) => member);
 }
 
+/** A host is at its busiest while it boots. */
+const readDeadlineMs = 15_000;
+
 /** Returns what a script prints, or null if the host does not answer. */
 async function readLine(deps: PatchDeps, node: string, script: string): Promise<string | null> {
-  const probe: Probe<string> = { ask: { kind: "read", script }, parse: (text) => text.trim() };
+  const probe: Probe<string> = {
+    ask: { kind: "read", script },
+    parse: (text) => text.trim(),
+    deadlineMs: readDeadlineMs,
+  };
   const reading = await createOnDemandReader(deps)(node, probe);
   return reading.kind === "value" ? reading.value : null;
 }

@@ -3,7 +3,7 @@ import { createMessage } from "../../contract/i18n/message";
 import { groupBy } from "../../contract/logic/lists";
 import { describePatchRun } from "../../contract/logic/patch";
 import { hideQuotedOutput } from "../../contract/logic/restrict-runs";
-import type { PatchNote, PatchRun } from "../../contract/model/patch";
+import type { HostProgress, PatchNote, PatchRun } from "../../contract/model/patch";
 import type { RunRecord } from "../../contract/model/recovery";
 import { findPlatformGraph } from "../platform/graph";
 import { getHostScopeId } from "../recovery/host-scope";
@@ -133,27 +133,34 @@ async function runTurn(execution: Execution, nodes: readonly string[]): Promise<
 }
 
 async function finishTurn(execution: Execution, nodes: readonly string[]): Promise<void> {
-  const { deps, patch } = execution;
+  const { deps } = execution;
   const isBack = await bringBack(execution, nodes);
   await attempt(execution, async () => {
     for (const host of selectHosts(execution, nodes)) {
-      const isWorkDone =
-        patch.work.outForMs === null ? listOpenTasks(execution, host.node).length === 0 : patch.isReturning;
-      host.after = isBack ? await readVersions(deps, host.node) : null;
-      host.state = isBack && isWorkDone ? "done" : "unfinished";
+      const state = isBack ? decideHostState(execution, host.node) : "unfinished";
+      host.after = isBack && state !== "waiting" ? await readVersions(deps, host.node) : null;
+      host.state = state;
     }
     await save(execution);
   });
 }
 
+/** For a host that is back in service. A pause can end its turn before any work on it. */
+function decideHostState(execution: Execution, node: string): HostProgress["state"] {
+  const { work, isReturning, problems } = execution.patch;
+  if (work.outForMs !== null) return isReturning ? "done" : "unfinished";
+  if (listOpenTasks(execution, node).length === 0) return "done";
+  return problems.length === 0 && listOwnRuns(execution, getHostScopeId(node)).length === 0 ? "waiting" : "unfinished";
+}
+
 async function listRemains({ deps, patch }: Execution): Promise<PatchNote[]> {
   const notes: PatchNote[] = [];
+  const isOut = patch.hosts.some(({ state }) => state === "out") && !patch.isReturning;
+  const notBack = isOut ? [] : patch.stopped.map(({ node }) => node);
   for (const clusterId of new Set([...patch.stopped, ...patch.formerLeaders].map((one) => one.clusterId))) {
     const { cluster, engine, snapshot } = await viewCluster(deps, clusterId);
     const servers = listServers(engine, snapshot);
-    const down = servers.filter(
-      ({ node, state }) => state !== "running" && patch.stopped.some((one) => one.node === node),
-    );
+    const down = servers.filter(({ node, state }) => state !== "running" && notBack.includes(node));
     const moved = servers.filter(
       ({ member, leads }) =>
         !leads && patch.formerLeaders.some((one) => one.clusterId === clusterId && one.member === member),

@@ -3,6 +3,7 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import { removeDuplicates } from "../../contract/logic/lists";
 import type { Cluster } from "../../contract/model/inventory";
 import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
+import { isTimeoutMessage } from "../probe/probe";
 import { isHostScope } from "../recovery/host-scope";
 import { RecoveryError } from "../recovery/recovery-error";
 import { patienceMs, PatchHalt, waitUntilClear, type Execution, type Obstacle } from "./execution";
@@ -45,7 +46,8 @@ export async function runWhenReady(execution: Execution, request: RunRequest): P
 }
 
 function toRefusal(request: RunRequest, reasons: readonly Message[]): Obstacle {
-  return { notes: toNotes(request.cluster.name, reasons), patienceMs: request.patienceMs };
+  const leastMs = reasons.some(isTimeoutMessage) ? patienceMs.busy : 0;
+  return { notes: toNotes(request.cluster.name, reasons), patienceMs: Math.max(request.patienceMs, leastMs) };
 }
 
 export function findUnapprovedHarm({ limits }: StoredPatch, name: string, plans: readonly Plan[]): Obstacle | null {

@@ -12,12 +12,19 @@ export interface Server {
   readonly node: string;
   readonly state: "running" | "stopped" | "unknown";
   readonly leads: boolean;
+  /** True if clients wait for this server until the cluster has replaced it. */
+  readonly isAwaited: boolean;
 }
 
 export function listServers<S>(engine: PatchedEngine<S>, snapshot: S): readonly Server[] {
   return engine.members(snapshot).map((one) => {
     const own = addRoleTraits(engine.traits, one);
-    const server = { member: one.member, node: one.node, leads: hasRoleTrait(own, "leads") };
+    const server = {
+      member: one.member,
+      node: one.node,
+      leads: hasRoleTrait(own, "leads"),
+      isAwaited: one.isAwaited === true,
+    };
     if (one.role.state !== "known" || hasRoleTrait(own, "hung")) return { ...server, state: "unknown" };
     return { ...server, state: hasRoleTrait(own, "stopped") ? "stopped" : "running" };
   });

@@ -14,8 +14,9 @@ import { takeReadings, tryHosts, type PatchFacts } from "./collect";
 import { createPatchController, refuse, toPatchRun, type PatchController } from "./controller";
 import type { PatchDeps } from "./deps";
 import { digestSetup, listFaults } from "./gates";
-import { draftPatch, type ApprovedLimits, type PatchChoices, type PatchDraft } from "./plan";
+import type { ApprovedLimits, PatchChoices } from "./plan";
 import { listAffectedClusters, listClustersOn, readScene } from "./read";
+import { draftWithRetries } from "./retry-hosts";
 import type { StoredPatch } from "./store";
 
 export interface Patching extends Pick<PatchController, "resumeInterrupted"> {
@@ -42,21 +43,13 @@ type PlanRequestName = "patch:plan" | "patch:plan-take-out" | "patch:approve";
 function createPlanHandlers(deps: PatchDeps, controller: PatchController): Pick<IpcRequestHandlers, PlanRequestName> {
   const drafts = new Map<string, { readonly plan: PatchPlan; readonly patch: StoredPatch }>();
 
-  async function readAndDraft(
-    nodes: readonly string[],
-    choices: PatchChoices,
-  ): Promise<{ facts: PatchFacts; draft: PatchDraft }> {
-    const facts = await tryHosts(deps, await takeReadings(deps, nodes, choices.work), nodes, choices.work);
-    return { facts, draft: draftPatch(facts, choices) };
-  }
-
   async function makePlan(nodes: readonly string[], choices: PatchChoices): Promise<PatchPlan> {
     deps.fleet.syncInventory();
     requireServersOn(deps, nodes);
     controller.refuseWhileBusy(nodes);
-    const first = await readAndDraft(nodes, choices);
-    // A host is left out only if a second reading agrees, because a probe that times out once is enough for a refusal.
-    const { facts, draft } = first.draft.plan.leftOut.length === 0 ? first : await readAndDraft(nodes, choices);
+    const collect = async (tried: readonly string[]): Promise<PatchFacts> =>
+      tryHosts(deps, await takeReadings(deps, tried, choices.work), tried, choices.work);
+    const { facts, draft } = await draftWithRetries(collect, nodes, choices);
     const plan = { ...draft.plan, planId: randomUUID(), expiresAt: deps.clock.nowMs() + planTtlMs };
     for (const [planId, one] of drafts) if (one.plan.expiresAt < deps.clock.nowMs()) drafts.delete(planId);
     drafts.set(plan.planId, { plan, patch: buildPatch(deps, plan, draft.limits, facts.scene) });

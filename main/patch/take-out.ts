@@ -12,6 +12,7 @@ import {
 } from "./execution";
 import { checkClusters, checkOtherHosts, checkSpared } from "./gates";
 import { toNotes } from "./harm";
+import { measureMovingLeads } from "./interruptions";
 import { moveLeadersAway } from "./move-leaders";
 import { listClustersOn, listMembersOn, readVersions, viewCluster } from "./read";
 import { findUnapprovedHarm, formatRunReason, runWhenReady } from "./runs";
@@ -122,7 +123,10 @@ async function checkExited({ deps }: Execution, clusterId: string, member: strin
 async function stopServers(execution: Execution, clusterId: string, request: StopRequest): Promise<void> {
   if (request.members.length === 0) return;
   const { deps } = execution;
-  const cluster = deps.getCluster(clusterId);
+  const { cluster, engine, snapshot } = await viewCluster(deps, clusterId);
+  const servers = listServers(engine, snapshot).filter(({ member }) => request.members.includes(member));
+  const movesLeads = request.acceptsOutage !== true && servers.some(({ leads, isAwaited }) => leads || isAwaited);
+  const cause = createMessage("patch/stop-of", { members: request.members.join(", ") });
   let planned: readonly SecondHalf[] = [];
   const recovery = composeStop(request, (halves) => void (planned = halves));
   await runWhenReady(execution, {
@@ -132,6 +136,7 @@ async function stopServers(execution: Execution, clusterId: string, request: Sto
     plan: () => deps.runner.plan(cluster, recovery, request.members.join(", ")),
     run: async (approve) => {
       await keepSecondHalves(execution, clusterId, planned);
+      if (movesLeads) return measureMovingLeads(execution, cluster, cause, approve);
       return deps.runner.ended((await approve()).runId);
     },
   });

@@ -38,7 +38,7 @@ const features = {
   load: ["activity-document", "activity-report", "handlers", "server-load"],
   investigate: ["investigator", "rejected-file", "start", "start-obstacles"],
   verify: ["deps", "drift", "io", "start", "store"],
-  rehearsal: ["route", "sample", "sampled-run", "start"],
+  rehearsal: ["measure", "route", "sample", "sampled-run", "start"],
   backups: ["handlers", "start", "wal-chain"],
   restore: ["handlers", "scheduler", "tracker"],
   platform: ["dependents", "explain-poll", "graph", "handlers", "outage", "planned-stops", "store"],

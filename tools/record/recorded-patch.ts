@@ -6,7 +6,8 @@ import type { AnyEngine } from "../../main/engine/api/engine";
 import { findEngine } from "../../main/engine/find-engine";
 import { hostMonitoringEngine } from "../../main/engine/registry";
 import { tryHosts } from "../../main/patch/collect";
-import { draftPatch, type PatchChoices, type PatchDraft } from "../../main/patch/plan";
+import type { PatchChoices, PatchDraft } from "../../main/patch/plan";
+import { draftWithRetries } from "../../main/patch/retry-hosts";
 import type { ClusterView } from "../../main/patch/read";
 import type { TrialDeps } from "../../main/patch/trials";
 import type { ObservedCluster } from "../../main/readiness/facts";
@@ -95,6 +96,8 @@ export async function planRecordedPatch(
     runs: () => [],
     ...overrides,
   };
-  const facts = await tryHosts({ clock, runner }, { inventory, scene, views, labels: [], machines: null }, nodes, work);
-  return draftPatch(facts, { work, includes: [], maxParallel: defaultMaxParallel, ...choices });
+  const readings = { inventory, scene, views, labels: [], machines: null };
+  const collect = (tried: readonly string[]) => tryHosts({ clock, runner }, readings, tried, work);
+  return (await draftWithRetries(collect, nodes, { work, includes: [], maxParallel: defaultMaxParallel, ...choices }))
+    .draft;
 }

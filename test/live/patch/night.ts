@@ -105,23 +105,34 @@ export async function openNight(recipes, targets, prepare = async (_lab) => {}) 
   };
 }
 
-/** Every long pause between a client's writes must be in the report, and no report may be much longer than the pause. */
+/** Lists the times in which a client wanted to write and got no acknowledgement, longest first. */
+function listPauses({ target, listWrites }) {
+  const times = listWrites().map(({ acknowledgedAt }) => performance.timeOrigin + acknowledgedAt);
+  return times
+    .slice(1)
+    .map((endAt, at) => ({ endAt, lengthMs: Math.round(endAt - times[at] - (target.writeIntervalMs ?? 200)) }))
+    .sort((one, other) => other.lengthMs - one.lengthMs);
+}
+
+/** Each reported interruption must match the client's longest pause at that time, and no other pause may be long. */
 export function expectRefereeToAgree({ clients }, { interruptions, approvedAt }) {
-  for (const { name, target, listWrites } of clients) {
-    const times = listWrites().map(({ acknowledgedAt }) => performance.timeOrigin + acknowledgedAt);
-    const pauses = times.slice(1).map((endAt, at) => ({ endAt, lengthMs: Math.round(endAt - times[at]) }));
-    const longest = pauses
-      .filter(({ endAt }) => endAt > approvedAt)
-      .sort((one, other) => other.lengthMs - one.lengthMs);
-    const reportedMs = interruptions.filter((one) => one.name === name).map(({ length }) => length.durationMs);
-    console.log(
-      `${name}: reported ${reportedMs.join(", ")}; seen ${longest
-        .slice(0, 5)
-        .map((one) => one.lengthMs)
-        .join(", ")}`,
-    );
-    const slackMs = 5_000 + 5 * (target.writeIntervalMs ?? 200);
-    for (const [rank, lengthMs] of [...reportedMs.sort((one, other) => other - one), 0].entries())
-      expect.soft(Math.abs(longest[rank].lengthMs - lengthMs), name).toBeLessThan(slackMs);
+  const format = ({ endAt, lengthMs }) => `${lengthMs} ms until ${new Date(endAt).toISOString().slice(11, 19)}`;
+  for (const client of clients) {
+    const { name, target } = client;
+    const slackMs = 3_000 + 2 * (target.writeIntervalMs ?? 200);
+    let pauses = listPauses(client).filter(({ endAt }) => endAt > approvedAt);
+    const own = interruptions.filter((one) => one.name === name);
+    for (const [index, { at, length }] of own.entries()) {
+      const untilMs = Math.min(at + (length.durationMs ?? 0) + 60_000, own[index + 1]?.at ?? Infinity);
+      const seen = pauses.find(({ endAt }) => endAt > at && endAt < untilMs);
+      pauses = pauses.filter((one) => one !== seen);
+      console.log(
+        `${name}: reported ${length.isBelowResolution ? "under " : ""}${length.durationMs} ms, seen ${format(seen)}`,
+      );
+      const excessMs = seen.lengthMs - length.durationMs;
+      expect.soft(length.isBelowResolution ? excessMs : Math.abs(excessMs), name).toBeLessThan(slackMs);
+    }
+    console.log(`${name}: the longest other pauses were ${pauses.slice(0, 5).map(format).join(", ")}`);
+    expect.soft(pauses[0].lengthMs, name).toBeLessThan(slackMs);
   }
 }

@@ -18,6 +18,7 @@ it.skipIf(checkLabRequirements("postgresql-sentinel") !== null)(
 
     const { code, text } = await patch(`mv ${signal} /root; sed -i 's/^replicaof/#&/' /etc/redis/redis.conf`);
     expect([code, await onHost(readBootId), await readStates()]).toEqual([2, boot, ["inactive", "inactive"]]);
+    expect.soft(await onHost("systemctl is-active redis-sentinel || :")).toBe("active");
     expect.soft(text.match(/^ .* would start as a second leader/gm)).toHaveLength(2);
     expect.soft(evenkeel.readOutput()).not.toContain("Split brain");
 
@@ -27,5 +28,25 @@ it.skipIf(checkLabRequirements("postgresql-sentinel") !== null)(
     // A server that the command itself starts as a primary can only be stopped again.
     expect((await patch(`rm ${signal}; systemctl start postgresql@15-main`)).code).toBe(2);
     expect(await readStates()).toEqual(["inactive", "active"]);
+  },
+);
+
+it.skipIf(checkLabRequirements("mariadb") !== null)(
+  "a MariaDB replica stays stopped if the command has removed its read_only, but not if it never had one",
+  { timeout: 900_000, retry: 0 },
+  async () => {
+    const { lab, run } = await openNight(["mariadb"], []);
+    const edit = (script) => `sed -i '${script}' $(grep -rl 'read_only = ON' /etc/mysql)`;
+    const readState = (host) => lab.run(host, "mariadb -Ne 'SELECT @@read_only' 2>/dev/null || echo stopped");
+    const boot = await lab.run("ma3", readBootId);
+
+    const stopped = await run("patch", "ma3", "--command", edit("s/^read_only/#&/"), "--reboot", "--yes");
+    expect(stopped).toEqual({ code: 2, text: expect.stringContaining("would start as a second leader") });
+    expect([await lab.run("ma3", readBootId), await readState("ma3")]).toEqual([boot, "stopped\n"]);
+    await lab.run("ma3", edit("s/^#read_only/read_only/"));
+    expect([(await run("patch", "continue")).code, await readState("ma3")]).toEqual([0, "1\n"]);
+
+    await lab.run("ma2", edit("s/^read_only/#&/"));
+    expect([(await run("patch", "ma2", "--reboot", "--yes")).code, await readState("ma2")]).toEqual([0, "1\n"]);
   },
 );
