@@ -5,6 +5,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { RunRecord } from "../../contract/model/recovery";
 import { findClientAddress } from "../engine/shared/client-routing/client-address";
 import { createProbeRunner } from "../probe/run-probes";
+import { wasStepSent } from "../recovery/journal/run-state";
 import { measureInterruption, type ServiceSampler } from "../rehearsal/measure";
 import { createServiceSampler } from "../rehearsal/sample";
 import { recordInterruption, startSampledRun } from "../rehearsal/sampled-run";
@@ -32,8 +33,8 @@ export async function measureSwitchover(
 ): Promise<RunRecord> {
   const { ended } = await startSampledRun(deps, createSampler(deps, cluster, group), approve);
   const { run } = recordInterruption(deps, await ended, findClientAddress(snapshot));
-  const { handover, approvedAt: at, state } = run;
-  if (state !== "refused" && handover?.interruption !== undefined)
+  const { handover, approvedAt: at, steps } = run;
+  if (steps.some(wasStepSent) && handover?.interruption !== undefined)
     patch.interruptions.push({ name: cluster.name, at, cause: describeMove(handover), length: handover.interruption });
   return run;
 }
@@ -48,6 +49,6 @@ export async function measureMovingLeads(
   const { ended } = await startSampledRun(deps, createSampler(deps, cluster, []), approve, maxElectionSampleCount);
   const [run, samples] = await ended;
   const length = measureInterruption({ samples, writesPausedAt: null, clientAddress: null, movesLeads: true });
-  if (run.state !== "refused") patch.interruptions.push({ name: cluster.name, at: run.approvedAt, cause, length });
+  if (run.steps.some(wasStepSent)) patch.interruptions.push({ name: cluster.name, at: run.approvedAt, cause, length });
   return run;
 }

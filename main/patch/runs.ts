@@ -5,6 +5,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
 import { isTimeoutMessage } from "../probe/probe";
 import { isHostScope } from "../recovery/host-scope";
+import { wasStepSent } from "../recovery/journal/run-state";
 import { RecoveryError } from "../recovery/recovery-error";
 import { patienceMs, PatchHalt, waitUntilClear, type Execution, type Obstacle } from "./execution";
 import { listDataRisks, listLastingHarms, toNotes } from "./harm";
@@ -30,7 +31,7 @@ export function listOwnRuns({ deps, patch }: Execution, clusterId: string): read
   return deps.runner.runs(clusterId).filter(({ reason }) => reason === formatRunReason(patch));
 }
 
-/** Plans until nothing is refused, and runs that plan once. Throws PatchHalt unless it succeeds or is needless. */
+/** Plans until nothing is refused, and runs that plan. Throws PatchHalt unless it succeeds or is needless. */
 export async function runWhenReady(execution: Execution, request: RunRequest): Promise<void> {
   const { clusterId } = request.cluster;
   await waitUntilClear(execution, request.direction, async () => {
@@ -76,11 +77,27 @@ async function planAndRun(execution: Execution, request: RunRequest): Promise<Ob
   };
   const run = await (request.run?.(approve) ?? deps.runner.ended((await approve()).runId));
   deps.closing.throwIfAborted();
-  if (run.state === "refused" && !run.acts.some(({ kind }) => kind === "stop-asked"))
-    return toRefusal(request, [run.verdict ?? []].flat());
   acknowledge(execution, run);
+  const delay = findReasonToPlanAgain(run, request.direction);
+  if (delay !== null)
+    return toRefusal({ ...request, patienceMs: Math.max(request.patienceMs, patienceMs.busy) }, delay);
   if (run.state !== "done") throw new PatchHalt(toNotes(request.cluster.name, describeFailure(run)));
   return null;
+}
+
+/**
+ * A run that was refused, or whose host was too busy to be sent a step, has not failed for good. Only a plan that leads
+ * `back` fits itself to the steps that are done. Returns null if the run must not be repeated.
+ */
+export function findReasonToPlanAgain(
+  { state, acts, steps, verdict }: RunRecord,
+  direction: RunRequest["direction"],
+): readonly Message[] | null {
+  if (state === "done" || state === "in-doubt" || acts.some(({ kind }) => kind === "stop-asked")) return null;
+  if (state === "refused") return [verdict ?? []].flat();
+  if (steps.filter(wasStepSent).some((one) => direction === "out" || one.state !== "kept")) return null;
+  const timeouts = steps.flatMap((one) => (one.state === "skipped" && one.reason) || []).filter(isTimeoutMessage);
+  return timeouts.length > 0 ? timeouts : null;
 }
 
 /**

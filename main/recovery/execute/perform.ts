@@ -211,7 +211,11 @@ export function createRecoveryStepExecutor(deps: {
         // Check the SSH route again, because the call may reuse an open service connection and the route may have
         // changed since the previous call.
         await access.ready();
-        const assertLeaseValid = await renewLeaseForCall(access, leaseId);
+        const assertLeaseValid = await renewLeaseForCall(access, leaseId).catch((error: unknown) => {
+          // A busy host is asked once more, but not between two calls, where the first may have begun a timed pause.
+          if (responses.length > 0 || !(error instanceof SshError) || error.kind !== "deadline") throw error;
+          return renewLeaseForCall(access, leaseId);
+        });
         const output = await deps.wire.call(access, call, deadlineMs, undefined, () => {
           assertLeaseValid();
           if (responses.length === 0) assertNotTooLate(node, latestAt);

@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { systemClock } from "../../../main/clock";
 import { ServiceProtocolError } from "../../../main/probe/wire-error";
 import { createRecoveryStepExecutor } from "../../../main/recovery/execute/perform";
+import { SshError } from "../../../main/ssh/ssh-error";
 import type { UntypedValue } from "../../support/field-cases";
 
 const secret = String.raw`it's a \ $& key`;
@@ -14,13 +15,17 @@ const effect: UntypedValue = {
 };
 
 /** A real server cannot be made to quote a valid statement in an error. */
-async function perform(stdout: string, call: (sent: UntypedValue) => string) {
+async function perform(
+  stdout: string,
+  call: (sent: UntypedValue) => string,
+  lease = () => Promise.resolve({ kind: "held" }),
+) {
   const host = {
     node: "db1",
     by: () => host,
     shown: ({ argv }) => argv.join(" "),
     ready: () => Promise.resolve(),
-    lease: () => Promise.resolve({ kind: "held" }),
+    lease,
     run: () => Promise.resolve({ stdout, ending: { kind: "exited", code: 0 } }),
   };
   const wire = { call: (_access, sent) => Promise.resolve(sent).then(call) };
@@ -50,4 +55,16 @@ it.each([`You have an error in your SQL syntax near 's a \\\\ $& k' at line 1`, 
 
 it("sends nothing if the secret cannot be read", async () => {
   expect(await perform("", () => "sent")).toMatchObject({ kind: "not-sent", reason: { code: "probe/secret-missing" } });
+});
+
+it.each([
+  [1, "answered"],
+  [2, "not-sent"],
+])("after %d timeouts of the lease's renewal, the statement is %s", async (timeoutCount, kind) => {
+  let count = 0;
+  const lease = async () => {
+    if ((count += 1) <= timeoutCount) throw new SshError("deadline", "db1", { deadlineMs: 10_000 });
+    return { kind: "held" };
+  };
+  expect(await perform(`${secret}\n`, () => "", lease)).toMatchObject({ kind });
 });
