@@ -8,6 +8,8 @@ export type FindingTrait =
   | "run-effect"
   /** What the rest of a cluster lacks while a server is away, such as a copy. It gets no alert beside that server's. */
   | "absence-effect"
+  /** Commits wait while it lasts, whatever its level, so it counts in a measured interruption. */
+  | "delays-writes"
   /** The outage that comes with restarting or replacing a leader. Planned work may cause it for a while. */
   | "interruption"
   /** A state that the engine's own change of leader passes through while every server runs. The fact `hasError` rules that out. */

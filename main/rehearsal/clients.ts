@@ -21,6 +21,8 @@ export function judgeClients<S>(
     return leadsTo({ consequences }, "clients-refused now", "some-clients-refused now");
   });
   if (refusals.some(({ unconfirmedReason }) => unconfirmedReason === undefined)) return "refused";
+  const delays = engine.health.filter(({ code }) => engine.traits[code]?.includes("delays-writes"));
+  if (delays.some((rule) => rule.find(snapshot).length > 0)) return "refused";
 
   const members = engine.members(snapshot).map((one) => addRoleTraits(engine.traits, one));
   if (members.some((one) => one.isAwaited === true && hasRoleTrait(one, "stopped"))) return "refused";

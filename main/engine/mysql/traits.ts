@@ -3,6 +3,7 @@ import { declareTraits } from "../api/traits";
 export const traits = declareTraits("mysql", {
   "cannot-follow": ["mysql/warning.newer-version"],
   "split-brain": ["mysql/TwoPrimaries", "mysql/ClusterSplit", "mysql/WriterOutsideCluster"],
+  "delays-writes": ["mysql/SemiSyncReplicasMissing"],
   "absence-effect": ["mysql/SemiSyncReplicasMissing", "mysql/SemiSyncFellBack", "mysql/NoCandidate"],
   interruption: [
     "mysql/NoPrimary",

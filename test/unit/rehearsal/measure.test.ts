@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { findEngineById } from "../../../main/engine/registry";
 import { judgeClients } from "../../../main/rehearsal/clients";
+import { replayCase } from "../../../tools/record/case";
 import { observeRecording } from "../../../tools/record/recorded-patch";
 import { measureInterruption } from "../../../main/rehearsal/measure";
 
@@ -62,4 +63,13 @@ it.each([
   const { engine, snapshot, cluster } = observeRecording(findEngineById(id), name);
   const group = id === "kafka" ? [] : cluster.members.map(({ member }) => member);
   expect(judgeClients(engine, snapshot, group)).toBe(expected);
+});
+
+it.each([
+  [0, "refused"],
+  [1, "served"],
+])("the clients of a primary with %d semi-synchronous replicas are %s", (count, expected) => {
+  const edit = (raw) => raw.replace(/(?<="Rpl_semi_sync_master_clients","Value":")\d+/, count);
+  const judge = (engine) => judgeClients(engine, engine.snapshot(replayCase(engine, "healthy", edit)), ["ma1"]);
+  expect(findEngineById("mysql").open(judge)).toBe(expected);
 });
