@@ -79,6 +79,117 @@ const features = {
   incidents: ["activity", "export", "handlers", "read-pasts", "service-report"],
 };
 
+/** The folders of `main/engine/shared` that engines may import whole. See docs/development/adding-an-engine.md. */
+const openSharedFolders = [
+  "advertised-addresses",
+  "config-files",
+  "daemons",
+  "hadoop",
+  "hbase-launch",
+  "health",
+  "load",
+  "logs",
+  "plans",
+  "postgresql-server",
+  "quorum",
+  "redis-server",
+  "rest",
+  "storage",
+  "verify",
+  "views",
+  "yarn-applications",
+];
+
+/** The modules that engines may import from its other folders. A module that is not listed is internal. */
+const openSharedModules = {
+  ".": ["login-failure", "majority", "memoize", "merge-discovery-results", "messages", "paths", "versions"],
+  "client-routing": ["consequences", "postgresql", "redis", "routing", "settings", "with-client-routing"],
+  control: [
+    "configuration-manager",
+    "container",
+    "host-access",
+    "launch",
+    "launch-commands",
+    "logs",
+    "portable-shell",
+    "prerequisites",
+    "service",
+    "service-control",
+    "service-manager",
+    "systemd",
+  ],
+  investigate: [
+    "causes",
+    "check-backup",
+    "check-clients",
+    "check-disk",
+    "check-exit",
+    "check-host",
+    "check-job-log",
+    "check-link",
+    "check-logs",
+    "check-master-address",
+    "check-paths",
+    "check-peers",
+    "check-process",
+    "check-server-disk",
+    "check-tls",
+    "declare",
+    "disk-usage",
+    "locate-tool",
+    "path-state",
+    "refine",
+  ],
+  network: ["host-addresses", "loopback", "peer-links", "port-conflict", "tls", "visit-sockets"],
+  prediction: ["listeners", "write-quorum"],
+  process: [
+    "blocked-threads",
+    "exit-checks",
+    "java-process",
+    "java-programs",
+    "member-process",
+    "process-activity",
+    "process-liveness",
+    "read-as-owner",
+  ],
+  safety: [
+    "candidate-ranking",
+    "enforce",
+    "failed-check",
+    "failover-impact",
+    "fencing",
+    "last-leader",
+    "leader-lock",
+    "leader-replacement",
+    "other-managers",
+    "proof-limits",
+    "salvage",
+    "split-brain",
+    "takeover",
+    "unreadable-replicas",
+    "work-in-flight",
+  ],
+  start: [
+    "cold-start/bootstrap",
+    "cold-start/copy-data",
+    "cold-start/fence-lost",
+    "cold-start/lost-majority",
+    "cold-start/positions",
+    "cold-start/start-cluster",
+    "cold-start/steps",
+    "next-start/checks",
+    "next-start/mounts",
+    "next-start/wrong-role",
+    "peer-check/actions",
+    "rules",
+    "server-files/binary-scan",
+    "server-files/configuration",
+    "server-files/launch-options",
+    "server-files/read",
+    "server-files/start-facts",
+  ],
+};
+
 /** The folders that put the features together, lowest first. */
 const entryFolders = ["core", "cli"];
 
@@ -430,6 +541,16 @@ function findLayerViolation(file, imported) {
   return isExposed ? null : `${file} imports ${imported}, which is private to its feature`;
 }
 
+/** Returns the modules of `main/engine/shared` that an engine's source imports although they are internal. */
+function findInternalImports(text) {
+  const open = Object.entries(openSharedModules).flatMap(([folder, names]) =>
+    names.map((name) => posix.join(folder, name)),
+  );
+  return [...text.matchAll(/"\.[^"\n]*\/shared\/([^"]+)"/g)]
+    .map(([, path]) => posix.normalize(path))
+    .filter((path) => !openSharedFolders.includes(path.split("/")[0]) && !open.includes(path));
+}
+
 /** Returns the project files that a file imports, including type-only imports. */
 function listProjectImports(file: string, files: readonly string[]): readonly string[] {
   return [...readFileSync(join(root, file), "utf8").matchAll(/from\s+"(\.[^"]+)"/g)]
@@ -470,6 +591,22 @@ describe("import rules", () => {
     expect(findLayerViolation("main/services.ts", "main/verify/store.ts")).toContain("is below");
     expect(findLayerViolation("main/core/core.ts", "main/verify/throttle.ts")).toContain("private");
     expect(findLayerViolation("main/automatic/start.ts", "main/alerts/notifier.ts")).toBeNull();
+  });
+
+  it("an engine uses only the interface of the shared code", () => {
+    const files = sources(join(root, "main/engine")).filter((file) => !/^main\/engine\/(api|shared)\//.test(file));
+    expect(files).toContain("main/engine/etcd/index.ts");
+    const found = files.flatMap((file) =>
+      findInternalImports(readFileSync(join(root, file), "utf8")).map((path) => `${file} imports shared/${path}`),
+    );
+    expect(found).toEqual([]);
+  });
+
+  it("the check detects an engine's import of an internal module", () => {
+    const internal = ["control/verify-control", "safety/takeover-findings", "start/next-start/shell-syntax"];
+    const open = ["control/service-control", "plans/member-action", "versions"];
+    const text = [...internal, ...open].map((path) => `import { x } from "../../shared/${path}";`).join("\n");
+    expect(findInternalImports(text)).toEqual(internal);
   });
 
   it("every library that the app imports is listed in dependencies", () => {
