@@ -54,7 +54,7 @@ const displayNames: Readonly<Record<string, string>> = {
   "redis-replication/healthy": "counters",
   "mysql/healthy": "accounts",
   "flink/healthy": "enrichment",
-  "hive/healthy": "warehouse",
+  "hive/healthy": "analytics-sql",
   "hbase/healthy": "profiles",
   "spark/healthy": "nightly-etl",
   "kafka/healthy-combined": "telemetry",
