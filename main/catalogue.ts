@@ -1,20 +1,34 @@
 import type { Catalogue, Language } from "../contract/i18n/message";
-import { engines, hostMonitoringEngine } from "./engine/registry";
+import type { AnyEngine } from "./engine/api/engine";
+import { hostMonitoringEngine, listLoadedEngines, loadEngines } from "./engine/registry";
 import { commonMessages } from "./common-messages";
 
-function mergeMessages(language: Language): Catalogue {
+const merged = new Map<Language, { readonly engines: readonly AnyEngine[]; readonly messages: Catalogue }>();
+
+/** Merges a language at its first use, and again when more engines have been loaded. */
+function getMessages(language: Language): Catalogue {
+  const engines = listLoadedEngines();
+  const known = merged.get(language);
+  if (known?.engines === engines) return known.messages;
   const ofEngines = [hostMonitoringEngine, ...engines].map(({ messages }) => messages[language]);
-  return Object.assign({}, commonMessages[language], ...ofEngines) as Catalogue;
+  const messages = Object.assign(known?.messages ?? {}, commonMessages[language], ...ofEngines) as Catalogue;
+  merged.set(language, { engines, messages });
+  return messages;
 }
 
-/** All core messages, in both languages. */
+/** The messages of the core and of the engines that are loaded. */
 export const catalogues: Readonly<Record<Language, Catalogue>> = {
-  en: mergeMessages("en"),
-  "zh-CN": mergeMessages("zh-CN"),
+  get en() {
+    return getMessages("en");
+  },
+  get "zh-CN"() {
+    return getMessages("zh-CN");
+  },
 };
 
 /** Returns the messages whose codes have one of the prefixes, such as `etcd` in `etcd/title`, or else all messages. */
-export function selectMessages(language: Language, prefixes?: readonly string[]): Catalogue {
+export async function loadMessages(language: Language, prefixes?: readonly string[]): Promise<Catalogue> {
+  await loadEngines(prefixes);
   if (prefixes === undefined) return { ...catalogues[language] };
   const wanted = new Set(prefixes);
   return Object.fromEntries(

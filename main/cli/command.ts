@@ -87,7 +87,6 @@ export async function runWithCore(
   }
   if (options.data !== undefined && !command.createsDirectory && isMissing(directory))
     failCommand(output, createMessage("cli/no-data-directory", { directory }));
-  // This is the last chunk that a command loads. An upgrade may replace the files from here on.
   const { openCore } = await import("./open-core");
   const files: FileDialogPaths = { savePath: null, openPath: null };
   const core = await openCore(output, command, options, directory, files).catch((error: unknown) => {

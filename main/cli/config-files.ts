@@ -11,6 +11,9 @@ import { RequestError } from "../ipc/dispatch";
 import { getErrorText } from "../ssh/ssh-error";
 import { writeFileAtomically } from "../store/durable-file";
 
+export { buildJsonSchema } from "../config/schema";
+export { formatConfigFile };
+
 const maxCommandBytes = 16_384;
 
 function locateCommand(configPath: string, reference: string): string {

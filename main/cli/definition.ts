@@ -183,6 +183,8 @@ export interface CliCommandUsingBackend extends CommandHelp {
    * not block.
    */
   readonly promptsForSecrets?: true;
+  /** Set if the command ends within seconds and changes no cluster, so that it may load each part when it needs it. */
+  readonly isBrief?: true;
   /** A faster way that is tried before a core is started. Returns null, having printed nothing, to leave it to `run`. */
   readonly runWithoutCore?: (
     output: CommandOutput,

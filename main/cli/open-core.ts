@@ -8,6 +8,7 @@ import { catalogues } from "../catalogue";
 import { createCore } from "../core/core";
 import { currentBuild, isSameBuild } from "../ipc/build";
 import { becomeViewerRequest } from "../ipc/control-protocol";
+import { loadAllParts, loadSavedEngines } from "../core/load-parts";
 import { RequestError } from "../ipc/dispatch";
 import type { BackendApi, CoreDeps } from "../ipc/port";
 import { findCaller } from "../ipc/caller";
@@ -20,6 +21,8 @@ import { createPromptHandler } from "./prompts";
 import { type RunningCore, connectToRunningCore, findServerOption } from "./remote-core";
 import { formatRunHeadline } from "./run-text";
 
+export { loadAllParts };
+
 /** Returns the core that answers a command: a server's, that of the running app or `watch`, or a new one. */
 export async function openCore(
   output: CommandOutput,
@@ -29,6 +32,8 @@ export async function openCore(
   files: FileDialogPaths,
 ): Promise<BackendApi> {
   const { deps } = output;
+  const server = findServerOption(command, options);
+  await (command.isBrief && server === "" ? loadSavedEngines(directory) : loadAllParts());
   addMessages(output.language, catalogues[output.language]);
   const access = command.access === "recover" && options["dry-run"] ? "plan" : command.access;
   const coreDeps: CoreDeps = {
@@ -62,7 +67,6 @@ export async function openCore(
       if (name === "question:raised" && findCaller()?.notify == null) handlePrompt(payload as UserPrompt);
     });
   };
-  const server = findServerOption(command, options);
   if (server !== "") return attachCommand(output, coreDeps, server, answerPrompts);
   if (access === "recover" || access === "plan" || access === "view") {
     // Refuse to use a data directory written by a newer Evenkeel version. Check this before connecting to a running

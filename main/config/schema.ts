@@ -13,7 +13,7 @@ import { clusterNameSchema, loginSchema } from "../../contract/model/inventory";
 import { preferencesSchema } from "../../contract/model/preferences";
 import { thresholdNames } from "../../contract/model/thresholds";
 import { maxRecurringDays, weekdays } from "../../contract/model/windows";
-import { engines } from "../engine/registry";
+import { engineIds } from "../engine/registry";
 import { MistakeError } from "./mistakes";
 import {
   defineChoice,
@@ -117,7 +117,7 @@ function defineHost() {
 function defineCluster() {
   const settings = defineNamed(z.union([z.string(), z.number(), z.boolean()], { error: "config/expected.text" }));
   return defineMapping({
-    engine: defineChoice(engines.map(({ id }) => id)),
+    engine: defineChoice(engineIds),
     hosts: defineNames(defineText()).describe("One is enough; discovery finds the others"),
     "server-port": definePort().optional().describe("Chooses among the clusters of one engine on the first host"),
     ...repeatOptional(["service-user", "client-cert", "client-key"] as const, defineText()),

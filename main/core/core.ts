@@ -42,7 +42,7 @@ import { createRunFactRecorder } from "../team/after-run";
 import { findCaller, runAsCaller, routeFilesToCaller } from "../ipc/caller";
 import { createSharedFacts } from "../team/shared-facts";
 import { startRehearsals } from "../rehearsal/start";
-import { knownPrograms } from "../engine/registry";
+import { loadKnownPrograms } from "../engine/registry";
 import { startTestScheduler } from "../restore/scheduler";
 import { startCopyTracking } from "../restore/tracker";
 
@@ -132,7 +132,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     facts,
   });
   const recovery = openJournalWithLock(deps.userDataDirectory, deps.mayRecover, clock);
-  const performer = createRecoveryStepExecutor({ ...connections, clock, programs: knownPrograms });
+  const performer = createRecoveryStepExecutor({ ...connections, clock, loadPrograms: loadKnownPrograms });
   const recorder = createRunFactRecorder(context, {
     facts,
     monitor,

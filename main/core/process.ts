@@ -1,4 +1,5 @@
 import { createWindowBackend } from "./window-backend";
+import { loadAllParts } from "./load-parts";
 import { createMainProcessClient } from "../ipc/electron-client";
 import type { MessageToCore, MessageToElectron } from "../ipc/process-protocol";
 import type { BackendApi } from "../ipc/port";
@@ -16,7 +17,15 @@ process.on("unhandledRejection", (error) => console.error(error));
 let core: Omit<BackendApi, "onEvent"> | null = null;
 const shell = createMainProcessClient(sendToElectron);
 
-port.on("message", ({ data }: { data: MessageToCore }) => {
+const loaded = loadAllParts();
+loaded.catch(reportFailedStart);
+port.on("message", ({ data }: { data: MessageToCore }) => void loaded.then(() => receive(data)));
+
+function reportFailedStart(error: unknown): void {
+  sendToElectron({ kind: "failed", problem: error instanceof Error ? error.message : String(error) });
+}
+
+function receive(data: MessageToCore): void {
   switch (data.kind) {
     case "start":
       startCore(data.parts);
@@ -36,7 +45,7 @@ port.on("message", ({ data }: { data: MessageToCore }) => {
       shell.onResponse(data.id, data.answer);
       return;
   }
-});
+}
 
 function startCore(deps: Extract<MessageToCore, { kind: "start" }>["parts"]): void {
   try {
@@ -63,6 +72,6 @@ function startCore(deps: Extract<MessageToCore, { kind: "start" }>["parts"]): vo
     );
     sendToElectron({ kind: "started" });
   } catch (error) {
-    sendToElectron({ kind: "failed", problem: error instanceof Error ? error.message : String(error) });
+    reportFailedStart(error);
   }
 }

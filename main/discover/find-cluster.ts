@@ -17,7 +17,7 @@ import { inspectProcesses } from "./processes";
 import { describeHostProgramsAndPorts } from "./survey";
 import { createUnattendedAccess } from "./unattended-access";
 import type { AnyEngine } from "../engine/api/engine";
-import { engines } from "../engine/registry";
+import { findEngineById, loadEngines } from "../engine/registry";
 import { describeProbeError } from "../probe/run-probes";
 import { getServiceAddress } from "../probe/wire/service-login";
 import { resolveSshConfigAlias, listSshConfigHosts, resolveLogin } from "../ssh/config/resolve-login";
@@ -29,8 +29,11 @@ import type { ConnectionsAndCredentials } from "../credentials/connections";
 export type DiscoveryServices = Services & ConnectionsAndCredentials;
 
 const discoveryCallMs = 10_000;
+
 /** The process names that discovery searches for on a host, combined from all engines. */
-const processNames = [...new Set(engines.flatMap((engine) => engine.discovery?.processNames ?? []))];
+function listProcessNames(engines: readonly AnyEngine[]): string[] {
+  return [...new Set(engines.flatMap((engine) => engine.discovery?.processNames ?? []))];
+}
 
 /**
  * Lists imported hosts and ssh_config aliases. An imported host takes precedence over an alias of the same name, as it
@@ -76,6 +79,7 @@ export async function handleDiscoveryRequest(
   }: RequestInput<"discovery:start">,
 ): Promise<RequestOutput<"discovery:start">> {
   rejectConflictingLogin(getSavedLogins(deps.inventory.read()).get(connectionInput.login.host), connectionInput.login);
+  const engines = await loadEngines();
   const request = { ...connectionInput, service, addressHosts, engines, saved: [], added: [] };
   const { added: _added, ...found } = await runDiscovery(deps, request);
   const first = found.tried.find(({ isReached }) => isReached);
@@ -84,7 +88,7 @@ export async function handleDiscoveryRequest(
   const titles = engines.map(({ id, messages }) => messages.en[`${id}/title`] ?? id);
   const searchedMessage = createMessage("discover/looked-for", {
     engines: titles.join(", "),
-    processes: processNames.join(", "),
+    processes: listProcessNames(engines).join(", "),
   });
   const seen = await describeHostProgramsAndPorts(deps.access.node(first.node)).catch((error: unknown) =>
     describeProbeError(error, first.node),
@@ -93,7 +97,7 @@ export async function handleDiscoveryRequest(
 }
 
 function markIfSaved(deps: DiscoveryServices, cluster: DiscoveredCluster): DiscoveredCluster {
-  const scoreMatch = engines.find(({ id }) => id === cluster.engine)?.discovery?.scoreMatch;
+  const scoreMatch = findEngineById(cluster.engine)?.discovery?.scoreMatch;
   const saved = findSavedCluster(deps.inventory.read(), cluster, scoreMatch);
   return saved === undefined ? cluster : { ...cluster, savedAs: saved.name };
 }
@@ -163,7 +167,7 @@ export async function runDiscovery(
         addresses,
         given: service,
         processes: memoizeAsync(async () => {
-          const { processes, problems } = await inspectProcesses(access, processNames);
+          const { processes, problems } = await inspectProcesses(access, listProcessNames(await loadEngines()));
           rightsProblems.set(access.node, problems);
           return processes;
         }),

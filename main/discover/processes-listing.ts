@@ -1,6 +1,7 @@
 import { redactNamedSecrets } from "../../contract/logic/redact";
 import { buildProcessTableScript, parseProcessTable, type ProcessRow } from "../engine/shared/control/process-table";
-import { knownPrograms } from "../engine/registry";
+import type { KnownPrograms } from "../engine/api/programs";
+import { getKnownPrograms } from "../engine/registry";
 
 /** Environment variables to ignore, because they describe a login session or a service manager and not the server. */
 const sessionNames =
@@ -9,10 +10,8 @@ const sessionNames =
  * Environment variables that servers are known to read. The listing script prints values only for these; for all
  * others, it prints only the name.
  */
-const serverNames = [
-  "PATH|HOME|USER|LOGNAME|SHELL|LANG|LANGUAGE|LC_*|TZ|TMPDIR|LD_*|MALLOC_*|KRB5*",
-  ...knownPrograms.variables,
-].join("|");
+const listServerNames = ({ variables }: KnownPrograms): string =>
+  ["PATH|HOME|USER|LOGNAME|SHELL|LANG|LANGUAGE|LC_*|TZ|TMPDIR|LD_*|MALLOC_*|KRB5*", ...variables].join("|");
 const secretNames = "*PASSWORD|*PASSWD|*PASSPHRASE|*_PASS|*_PW|*SECRET*|*TOKEN|*CREDENTIAL*|*_KEY|*JAAS_CONFIG";
 const secretValues = "*[Pp]assword=*|*PASSWORD=*|*[Pp]asswd=*|*[Ss]ecret=*|*[Tt]oken=*";
 
@@ -22,9 +21,10 @@ const secretValues = "*[Pp]assword=*|*PASSWORD=*|*[Pp]asswd=*|*[Ss]ecret=*|*[Tt]
  * supervisord program name is taken from `supervisorctl`, because a process's environment may be unreadable or
  * overwritten by its process title (Redis, PostgreSQL).
  */
-export const listProcessesScript = `
+export const buildListProcessesScript = (programs: KnownPrograms): string =>
+  `
 [ -e /proc/self/stat ] || { echo "system $(uname -s)"; exit 0; }
-${buildProcessTableScript(knownPrograms)}
+${buildProcessTableScript(programs)}
 above() { line=; read -r line <"/proc/$1/stat"; line=\${line##*) }; line=\${line#* }; echo "\${line%% *}"; }
 program() { { supervisorctl status || sudo -n supervisorctl status; } | while read -r name _ _ pid _; do
  [ "$pid" = "$1," ] && echo "$name"; done; }
@@ -32,7 +32,7 @@ variables() { while IFS= read -r line; do name=\${line%%=*}
  case $name in ''|"$line"|[0-9]*|*[!A-Za-z0-9_]*|${sessionNames}) continue;;
   SUPERVISOR_PROCESS_NAME|SUPERVISOR_GROUP_NAME) printf '%s\\n' "$line"; continue;;
   ETCD_INITIAL_CLUSTER_TOKEN) echo "withheld $name"; continue;;
-  ${serverNames}) ;; *) echo "withheld $name"; continue;; esac
+  ${listServerNames(programs)}) ;; *) echo "withheld $name"; continue;; esac
  case $name in ${secretNames}) echo "required $name"; continue;; esac
  case $line in ${secretValues}|*://*:*@*) echo "required $name";; *) printf 'variable %s\\n' "$line";; esac
 done; }
@@ -127,7 +127,7 @@ export function parseProcessListing(text: string): ProcessListing {
   return {
     isHidden: head.startsWith("hidden\n"),
     systemWithoutProc: /^system (.*)/.exec(head)?.[1] ?? null,
-    table: parseProcessTable(head, knownPrograms),
+    table: parseProcessTable(head, getKnownPrograms()),
     hostAddresses: head.match(/(?<=^own-address ).*/gm) ?? [],
     processes: blocks.flatMap((block) => parseProcess(block.split("\n"), ownCgroups) ?? []),
   };

@@ -14,7 +14,8 @@ import {
   sharesUnit,
   type SystemdAndContainerDetails,
 } from "./processes-control";
-import { listProcessesScript, parseProcessListing, type ProcessListing } from "./processes-listing";
+import { loadKnownPrograms } from "../engine/registry";
+import { buildListProcessesScript, parseProcessListing, type ProcessListing } from "./processes-listing";
 
 const limits: CommandLimits = { deadlineMs: 20_000, maxBytes: 8 << 20 };
 
@@ -53,7 +54,7 @@ async function readListing(
   access: HostSshClient,
   names: readonly string[],
 ): Promise<{ readonly listing: ProcessListing; readonly problems: readonly Message[] }> {
-  const argv = ["/bin/sh", "-c", listProcessesScript, "sh", ...names] as const;
+  const argv = ["/bin/sh", "-c", buildListProcessesScript(await loadKnownPrograms()), "sh", ...names] as const;
   const listing = parseCompleteListing(access.node, await access.run({ argv }, limits));
   const { systemWithoutProc: system } = listing;
   if (system !== null) {

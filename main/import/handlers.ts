@@ -1,7 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { ImportLimitError } from "./budget";
 import { hostLimit, maxHostRows } from "./tables/table-hosts";
-import { readHostsFromFile } from "./read-hosts";
 import { listInvalidSshConfigLines, listSshConfigAliases, listSshConfigHosts } from "../ssh/config/resolve-login";
 import { createSshConfigError } from "../ssh/config/ssh-config";
 import type { IpcRequestHandlers } from "../ipc/dispatch";
@@ -20,8 +19,8 @@ export function createHostHandlers(
     hosts: deps.hosts,
     clusters: () => deps.inventory.read(),
     choosePath: (isFolder) => deps.core.shell.chooseOpenPath(isFolder),
-    read: (path, format, columns, sheets) =>
-      readHostsFromFile(
+    read: async (path, format, columns, sheets) =>
+      (await import("./read-hosts")).readHostsFromFile(
         path,
         format,
         {

@@ -18,7 +18,7 @@ import type { Probes } from "../probe/probe";
 import { describeProbeError } from "../probe/run-probes";
 import type { Services } from "../services";
 import { SshError } from "../ssh/ssh-error";
-import { knownPrograms } from "../engine/registry";
+import { loadKnownPrograms } from "../engine/registry";
 
 type Deps = Pick<Services, "access" | "wire" | "clock">;
 
@@ -90,7 +90,7 @@ async function inspectServer<F extends SettingFields, P extends Probes, S>(
   const access = deps.access.node(node);
   for (const check of engine.safety?.listStartChecks(snapshot, member) ?? [])
     if (check.kind === "validates") remarks.push(...(await validateForBoot(access, server, check)));
-  return [...remarks, ...(await inspectStartCommands(access, server, own.role, knownPrograms))];
+  return [...remarks, ...(await inspectStartCommands(access, server, own.role, await loadKnownPrograms()))];
 }
 
 function inspectMounts(

@@ -1,6 +1,7 @@
 // Checks what the built command line loads, and when: that decides how fast it starts, and whether it survives an upgrade.
 import {
   cpSync,
+  existsSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -36,7 +37,8 @@ const readChunk = (name: string) => readFileSync(join("out/main", name), "utf8")
 
 /** The bundler names only chunks, so each part of the program is recognised by a text that it contains. */
 const markers = {
-  engines: "patroni/title",
+  "other engines": "patroni/title",
+  mail: "X-Mailer",
   ssh2: "Handshake failed",
   core: "function createCore(",
   "other commands": 'name: "install-service"',
@@ -45,15 +47,16 @@ const markers = {
   mcp: "notifications/initialized",
 };
 
+function listLoadedChunks() {
+  const loaded = readFileSync(`${tracer}.txt`, "utf8").split("\n");
+  return listChunks().filter((name) => loaded.includes(resolve("out/main", name)));
+}
+
 function run(...args: string[]) {
   const { stdout, status } = spawnSync(process.execPath, ["-r", tracer, "out/main/cli.cjs", ...args], {
     encoding: "utf8",
   });
-  const loaded = readFileSync(`${tracer}.txt`, "utf8").split("\n");
-  const code = listChunks()
-    .filter((name) => loaded.includes(resolve("out/main", name)))
-    .map(readChunk)
-    .join("");
+  const code = listLoadedChunks().map(readChunk).join("");
   const parts = Object.entries(markers).flatMap(([part, marker]) => (code.includes(marker) ? part : []));
   return { stdout, status, parts };
 }
@@ -74,15 +77,22 @@ it.each([[["--help"]], [["list", "--data", directory]]])("%j loads the commands,
   expect(run(...args)).toMatchObject({ status: 0, parts: ["other commands", "request schemas", "report schemas"] });
 });
 
-it("only the command line's start loads a chunk on demand", () => {
-  // A dynamic import is built as: Promise.resolve().then(() => require("./registry-BiAm-goH.cjs"))
-  const onDemand = listChunks().flatMap((name) => [
-    ...readChunk(name).matchAll(/=> .*?require\("\.\/([^"]*)-[\w-]{8}\.cjs"\)/g),
-  ]);
+it("a core that may run for long has loaded every chunk that it can need", () => {
+  run("thresholds", "--data", directory);
+  const unloaded = listChunks().filter((name) => !listLoadedChunks().includes(name));
   // Any other would be missing after an upgrade, in an app or `watch` that is still running.
-  expect(new Set(onDemand.map(([, name]) => name))).toEqual(
-    new Set(["command", "mcp-server", "open-core", "other-build", "registry", "status-commands"]),
+  expect(new Set(unloaded.map((name) => name.replace(/(?:-[\w-]{8})?\.cjs$/, "")))).toEqual(
+    new Set(["config-files", "core-process", "index", "mcp-server"]),
   );
+});
+
+it("each engine can be loaded without the others", () => {
+  const ids = readdirSync("main/engine").filter((id) => id !== "linux" && existsSync(`main/engine/${id}/index.ts`));
+  const failures = ids.flatMap((id) => {
+    const chunk = listChunks().find((name) => new RegExp(`^${id}-[\\w-]{8}\\.cjs$`).test(name));
+    return spawnSync(process.execPath, [`out/main/${chunk}`], { encoding: "utf8" }).stderr || [];
+  });
+  expect([ids.includes("etcd"), failures]).toEqual([true, []]);
 });
 
 it("has the text of every host script in place of the call that reads it", () => {
@@ -151,8 +161,10 @@ it.skipIf(getRedisServerPath() === null)(
     const check = (...more: string[]) => run("check", "kv", "--data", watch.directory, "--ssh-config", config, ...more);
     const readCluster = () => JSON.parse(check("--json").stdout).clusters[0];
 
+    // The first check discovers the server's settings, which needs the programs of all engines.
+    check("--fresh");
     expect(check("--fresh").parts).toEqual(
-      Object.keys(markers).filter((part) => !["other commands", "mcp"].includes(part)),
+      Object.keys(markers).filter((part) => !["other engines", "mail", "other commands", "mcp"].includes(part)),
     );
     const reused = check();
     expect(reused.stdout).toContain("come from the running Evenkeel");

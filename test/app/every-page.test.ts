@@ -1,6 +1,6 @@
 import type { Page } from "@playwright/test";
 import { expect, it } from "vitest";
-import { engines } from "../../main/engine/registry";
+import { engines } from "../../tools/setup/all-engines";
 import { listClusterTabs, type Route } from "../../renderer/state/route";
 import { getGalleryTimeMs } from "../../tools/gallery/clock";
 import { buildFrameUrl, watchRequests, withGallery } from "../../tools/gallery/open-gallery";

@@ -1,6 +1,6 @@
 import type { Assessment } from "../../contract/model/assessment";
 import { createMessage, type MessageCode } from "../../contract/i18n/message";
-import { engines } from "../../main/engine/registry";
+import { engines } from "../../tools/setup/all-engines";
 import type { Reading } from "../../main/probe/probe";
 import { replayCase, type ResponseModifier } from "../../tools/record/case";
 import { assessCase, assessMembers } from "../../tools/record/evaluate-case";

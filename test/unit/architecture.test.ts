@@ -33,7 +33,7 @@ const features = {
   ],
   attach: ["control-server", "open-stream", "restrict-reply", "roles", "server-session", "tickets", "within-role"],
   discover: ["find-cluster", "follow/start", "merge", "preview-cluster", "rediscover"],
-  import: ["decode", "handlers", "yaml-reader"],
+  import: ["decode", "handlers", "read-hosts", "yaml-reader"],
   preflight: ["plan-summary", "preflight", "suggestion-checker"],
   load: ["activity-document", "activity-report", "handlers", "server-load"],
   investigate: ["investigator", "rejected-file", "start", "start-obstacles"],
@@ -467,13 +467,14 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   ...wire("report", ["export-metrics", "export-readiness", "export-report", "pdf-printer", "read-history"]),
   ...wire("verify", ["deps", "drift-reader", "run-verification", "start", "store", "verifier"]),
   "main/services.ts": ["contract/", "main/"],
-  "main/catalogue.ts": ["contract/", "main/common-messages", "main/engine/registry"],
+  "main/catalogue.ts": ["contract/", "main/engine/api/", "main/common-messages", "main/engine/registry"],
   "main/common-messages.ts": ["contract/"],
   "main/message-codes.d.ts": ["main/engine/shared/"],
   "main/engine/find-engine": ["contract/", "main/engine/api/", "main/engine/registry", "main/engine/unknown-engine"],
   "main/cli/": ["contract/", "main/", "commander", "zod", "package.json", "node:"],
   "main/cli/mcp/": [...wiring, "@modelcontextprotocol/server", "@modelcontextprotocol/server/stdio"],
   "main/core/": wiring,
+  "main/core/load-parts": [...wiring, "mysql2", "nodemailer"],
   "main/clock": [],
   "main/cork": ["node:stream"],
   "main/limiter": [],
@@ -515,7 +516,7 @@ function findForbiddenImports(file: string, text: string): readonly string[] {
     .sort((one, other) => other.length - one.length)[0];
   if (prefix === undefined) return [`${file}: no rule covers it`];
   const own = prefix === "main/engine/" ? `main/engine/${file.split("/")[2] ?? ""}/` : null;
-  return [...text.matchAll(/(?:from|import)\s+"([^"]+)"/g)]
+  return [...text.matchAll(/(?:from\s+|import\s+|import\()"([^"]+)"/g)]
     .map((found) => found[1] ?? "")
     .map((to) => (to.startsWith(".") ? posix.normalize(posix.join(dirname(file), to)) : to))
     .filter(

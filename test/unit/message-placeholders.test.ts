@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { catalogues } from "../../main/catalogue";
 import en from "../../renderer/i18n/en.json";
+import "../../tools/setup/all-engines";
 
 const root = resolve(import.meta.dirname, "../..");
 const english: Readonly<Record<string, string>> = { ...catalogues.en, ...en };

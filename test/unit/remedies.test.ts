@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { catalogues } from "../../main/catalogue";
+import "../../tools/setup/all-engines";
 
 it("gives a command wherever a remedy names a part of the window", () => {
   const namesWindow = /[A-Z]\w+ (?:tab|page)\b|(?:in|under) (?:App s|S)ettings/;

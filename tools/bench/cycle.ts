@@ -12,6 +12,7 @@ import {
   type EmbeddedCluster,
 } from "../lab/embedded/embedded-cluster";
 import { measure, computeMedian, getRssMiB } from "./measure";
+import "../setup/all-engines";
 
 /**
  * Polls a real three-member PostgreSQL cluster `cycles` times through the full core. Reports the client's cost per

@@ -16,6 +16,7 @@ import { parseProbeResponse } from "../../main/probe/run-probes";
 import { decodeResponseToJson } from "../../main/probe/wire/kafka/codec";
 import { encodeMetadataResponse, metadataVersion } from "./kafka-frames";
 import { measureHeapMiB, measure, computeMedian } from "./measure";
+import "../setup/all-engines";
 
 /** The recorded cluster that the generated one replaces in the gallery. */
 const displayedClusterId = "kafka/healthy";

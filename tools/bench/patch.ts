@@ -1,5 +1,5 @@
 import { hdfs } from "../../main/engine/hdfs";
-import { engines } from "../../main/engine/registry";
+import { engines } from "../setup/all-engines";
 import { observeRecording, planRecordedPatch } from "../record/recorded-patch";
 import { buildLargeHdfs } from "./hdfs";
 import { printTable } from "./measure";

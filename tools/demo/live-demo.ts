@@ -16,6 +16,7 @@ import { startEmbeddedCluster, type EmbeddedCluster } from "../lab/embedded/embe
 import { describeMissingPostgres, ensurePostgresInstalled } from "../lab/embedded/install-postgres";
 import { showDemoWindow } from "./demo-window";
 import { runFailoverWalkthrough } from "./walkthrough";
+import "../setup/all-engines";
 
 const recordedOffer = "To see recorded clusters instead, run: npm run demo -- --recorded";
 

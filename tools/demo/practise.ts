@@ -1,6 +1,6 @@
 // `npm run practise postgresql/failover [HOSTS]` lets the user try a recovery on a real lab cluster. The cluster is
 // removed when the window closes.
-import { engines } from "../../main/engine/registry";
+import { engines } from "../setup/all-engines";
 import { checkLabRequirements } from "../lab/start-lab";
 import { withPractice } from "./open-practice";
 

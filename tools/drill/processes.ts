@@ -60,7 +60,11 @@ export async function buildWorker(module: URL): Promise<string> {
     configFile: false,
     logLevel: "error",
     plugins: [keepModuleUrls],
-    build: { ssr: fileURLToPath(module), outDir, rolldownOptions: { output: { entryFileNames: "worker.mjs" } } },
+    build: {
+      ssr: fileURLToPath(module),
+      outDir,
+      rolldownOptions: { output: { entryFileNames: "worker.mjs", codeSplitting: false } },
+    },
   });
   return join(outDir, "worker.mjs");
 }

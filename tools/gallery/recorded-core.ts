@@ -16,7 +16,7 @@ import { systemClock } from "../../main/clock";
 import { catalogues } from "../../main/catalogue";
 import { buildExampleDrift, buildExampleVerification } from "./example-comparisons";
 import { buildClusterSummary } from "../../main/inventory/summary";
-import { engines, knownPrograms } from "../../main/engine/registry";
+import { engines, knownPrograms } from "../setup/all-engines";
 import { describeEngine } from "../../main/core/handlers/application";
 import { listMemberSettings } from "../../main/inventory/member-settings";
 import { parseLogLines, mergeLogLines } from "../../main/logs/explain-lines";
@@ -418,7 +418,7 @@ export async function buildRecordedPlan(
   const planningDeps: PlanningDeps = {
     performer: {
       ...createRecoveryStepExecutor({
-        programs: knownPrograms,
+        loadPrograms: () => Promise.resolve(knownPrograms),
         access,
         wire: { call: () => Promise.reject(new Error("a gallery sends nothing")) } as never,
         clock,

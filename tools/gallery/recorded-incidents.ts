@@ -18,6 +18,7 @@ import {
 import { listReplacedLeaders } from "../../main/incidents/losses";
 import { summarizeIncident } from "../../main/incidents/summary";
 import { getGalleryTimeMs } from "./clock";
+import "../setup/all-engines";
 
 interface IncidentSources {
   readonly pasts: readonly ClusterPast[];

@@ -12,6 +12,7 @@ import { unavailableKeyStorage } from "../../main/store/secrets";
 import { findRehearsal } from "../../contract/logic/leader-changes";
 import type { LeaderChange } from "../../contract/model/leader-change";
 import type { RehearsalPlan } from "../../contract/model/rehearsal";
+import "../setup/all-engines";
 
 export type LabAlarm = EventPayload<"alarm:raised"> & { readonly atMs: number };
 

@@ -43,11 +43,10 @@ export function writeEngine(root: string, name: string): readonly string[] {
     }
     written.set(file, text);
   };
-  insertIntoFile(
-    "main/engine/registry.ts",
-    [/import type \{ AnyEngine \} from "\.\/api\/engine";\n/, `import { ${variable} } from "./${name}";\n`],
-    [/export const engines: readonly AnyEngine\[\] = \[/, `${variable}, `],
-  );
+  insertIntoFile("main/engine/registry.ts", [
+    /const loaders: .* = \{\n/,
+    `  "${name}": async () => (await import("./${name}")).${variable},\n`,
+  ]);
   insertIntoFile(
     "tools/lab/clusters/recipes.ts",
     [/import type \{ ClusterRecipe \} from "\.\/cluster-recipe";\n/, `import { ${variable} } from "./${name}";\n`],

@@ -7,6 +7,7 @@ import type { MaintenanceByHost } from "../../main/assess/maintenance";
 import { hostMonitoringEngine } from "../../main/engine/registry";
 import type { Probes } from "../../main/probe/probe";
 import { replayCase, type ResponseModifier } from "./case";
+import "../setup/all-engines";
 
 /** An engine's result for a recorded case, without the data that only repeats the recording. */
 export interface CaseResult {

@@ -1,7 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { engines, hostMonitoringEngine } from "../../main/engine/registry";
+import { hostMonitoringEngine } from "../../main/engine/registry";
+import { engines } from "../setup/all-engines";
 import { buildPackageCommand } from "../setup/package-command.mjs";
 import { listCaseNames } from "./case";
 import { readWithHelpers } from "../setup/test-files";

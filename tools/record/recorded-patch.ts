@@ -15,6 +15,7 @@ import { isHostScope } from "../../main/recovery/host-scope";
 import type { RecoveryStepExecutor } from "../../main/recovery/ports";
 import { rehearse } from "../../main/recovery/runner";
 import { replayCase } from "./case";
+import "../setup/all-engines";
 
 export type RecordedCluster = ObservedCluster & ClusterView;
 

@@ -59,7 +59,7 @@ const command = new Command("run-tests")
 const [tier, engine] = command.args;
 const options = command.opts<Options>();
 // Loading the engines takes seconds, and `npm test` does not need them.
-const engines = tier === "default" ? [] : (await import("../../main/engine/registry")).engines;
+const engines = tier === "default" ? [] : (await import("./all-engines")).engines;
 const engineIds = engines.map(({ id }) => id);
 
 if (options.saveDurations === true) {

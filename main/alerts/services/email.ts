@@ -1,4 +1,3 @@
-import { createTransport } from "nodemailer";
 import { createMessage } from "../../../contract/i18n/message";
 import { formatReportText } from "../report-text";
 import { formatAlertHeadline, listNotifiableEvents, sortEventsByUrgency, truncateBytes } from "../text";
@@ -40,6 +39,7 @@ async function sendMail({ channel, secrets, events: all, translator }: OutgoingA
       .join("\n")
       .trim(),
   );
+  const { createTransport } = await import("nodemailer");
   const { rejected, rejectedErrors = [] } = await createTransport(options).sendMail({
     from: channel.from,
     to: worst.recipients ?? channel.to,

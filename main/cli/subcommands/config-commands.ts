@@ -6,10 +6,8 @@ import type { ConfigChange, ConfigRemark } from "../../../contract/ipc/requests/
 import { groupBy } from "../../../contract/logic/lists";
 import { allowsAutomaticFailover } from "../../../contract/logic/start-check";
 import { attachSocketName, defaultAttachDirectory } from "../../attach/tickets";
-import { buildJsonSchema } from "../../config/schema";
-import { formatConfigFile, type ConfigFile } from "../../config/yaml-file";
+import type { ConfigFile } from "../../config/yaml-file";
 import { isJournalInUse } from "../../ipc/control-client";
-import { readConfigFiles, writeConfigFiles } from "../config-files";
 import { joinSentences, sendCoreRequest, type CommandContext } from "../context";
 import type { CliCommandUsingBackend, CommandDefinition, ParsedCliOptions } from "../definition";
 import { isKnownMessageCode } from "../output";
@@ -25,6 +23,9 @@ interface ShownRemark {
 }
 
 const maxNamedItems = 5;
+
+/** The YAML parser and the text encodings would slow the start of every other command. */
+const loadFileFormat = () => import("../config-files");
 
 const showCommand: CliCommandUsingBackend = {
   name: "config",
@@ -54,7 +55,8 @@ export const configCommands: readonly CommandDefinition[] = [
     options: [],
     examples: ["config schema"],
     access: "none",
-    run: ({ deps }) => {
+    run: async ({ deps }) => {
+      const { buildJsonSchema } = await loadFileFormat();
       deps.write?.(Buffer.from(`${JSON.stringify(buildJsonSchema(), null, 2)}\n`));
       return 0;
     },
@@ -70,6 +72,7 @@ function warnOfService({ deps, translate, isAttached, directory }: CommandContex
 
 async function exportConfig(context: CommandContext, options: ParsedCliOptions): Promise<number> {
   const { deps, translate } = context;
+  const { formatConfigFile, writeConfigFiles } = await loadFileFormat();
   const { out = "-" } = options;
   warnOfService(context, options);
   const { notes, ...content } = await sendCoreRequest(context, "config:export", undefined);
@@ -90,6 +93,7 @@ async function exportConfig(context: CommandContext, options: ParsedCliOptions):
 
 async function applyConfig(context: CommandContext, path: string, options: ParsedCliOptions): Promise<number> {
   const { deps, translate } = context;
+  const { readConfigFiles } = await loadFileFormat();
   const file = await readConfigFiles(path);
   if ("message" in file) {
     const { line, message } = file;

@@ -9,7 +9,8 @@ export const mcpCommand: StandaloneCommand = {
   acceptsServer: true,
   run: async (output, _args, options) => {
     // The core is loaded now, because an upgrade may replace its files before the first call.
-    const [{ serveMcp }] = await Promise.all([import("../mcp/mcp-server"), import("../open-core")]);
+    const [{ serveMcp }, { loadAllParts }] = await Promise.all([import("../mcp/mcp-server"), import("../open-core")]);
+    await loadAllParts();
     await serveMcp(output, options);
     return 0;
   },

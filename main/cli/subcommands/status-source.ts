@@ -40,11 +40,13 @@ const maxClustersToRetry = 10;
 /** Returns the two ways to run a command that prints clusters. They arrive ordered from most to least severe. */
 export function withClusterStatus(
   print: StatusPrinter,
-): Required<Pick<CliCommandUsingBackend, "run" | "runWithoutCore">> {
+): Required<Pick<CliCommandUsingBackend, "isBrief" | "run" | "runWithoutCore">> {
   return {
+    isBrief: true,
     run: async (context, [name], { fresh }) => {
       const clusterId = name === undefined ? undefined : await resolveClusterId(context, name);
       const status = await sendCoreRequest(context, "status:read", buildRequest(clusterId, fresh));
+      if (context.isAttached !== true) addMessages(context.language, await fetchMessages(context, status));
       return print(context, await describeClusters(context, status), name);
     },
     runWithoutCore: async (output, directory, [name], options) => {
@@ -71,7 +73,7 @@ function buildRequest(cluster: string | undefined, isFresh = false): RequestInpu
   return { cluster, polls: isFresh ? "always" : "if-outdated" };
 }
 
-/** Asks the running Evenkeel for the messages of the engines in a status, which is much faster than loading the engines. */
+/** Asks the core for the messages of the engines in a status, which is much faster than loading all engines. */
 async function fetchMessages(context: CommandContext, { clusters }: Status): Promise<Catalogue> {
   const { core, language } = context;
   // A cluster's findings may also use the codes of another engine: "code":"linux/DiskFull"

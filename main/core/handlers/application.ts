@@ -1,6 +1,7 @@
 import type { EngineDescription } from "../../../contract/model/inventory";
-import { selectMessages } from "../../catalogue";
-import { engines } from "../../engine/registry";
+import { loadMessages } from "../../catalogue";
+import type { AnyEngine } from "../../engine/api/engine";
+import { loadEngines } from "../../engine/registry";
 import { writeFileAtomically } from "../../store/durable-file";
 import type { IpcRequestHandlers } from "../../ipc/dispatch";
 import { buildDiagnostics } from "./diagnostics";
@@ -19,13 +20,12 @@ type RequestName =
 /** Creates the handlers for requests about Evenkeel itself: its version, preferences and data directory. */
 export function createApplicationHandlers(deps: HandlerDeps): Pick<IpcRequestHandlers, RequestName> {
   return {
-    "about:read": () =>
-      Promise.resolve({
-        version: deps.core.version,
-        electron: deps.core.electron,
-        engines: engines.map(describeEngine),
-      }),
-    "catalogue:read": ({ language, prefixes }) => Promise.resolve(selectMessages(language, prefixes)),
+    "about:read": async () => ({
+      version: deps.core.version,
+      electron: deps.core.electron,
+      engines: (await loadEngines()).map(describeEngine),
+    }),
+    "catalogue:read": ({ language, prefixes }) => loadMessages(language, prefixes),
     "preferences:read": () => Promise.resolve(deps.preferences.read()),
     "preferences:write": ({ readOnlyClusters: _ids, readOnlyEnvironments: _names, thresholds: _limits, ...written }) =>
       updatePreferences(deps, ({ readOnlyClusters, readOnlyEnvironments, thresholds }) => ({
@@ -48,7 +48,7 @@ export function createApplicationHandlers(deps: HandlerDeps): Pick<IpcRequestHan
   };
 }
 
-export function describeEngine(engine: (typeof engines)[number]): EngineDescription {
+export function describeEngine(engine: AnyEngine): EngineDescription {
   const unmonitoredFindings = engine.open(({ health }) =>
     health.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code),
   );

@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream";
-import { createConnection, type Connection } from "mysql2";
+import type { Connection, ConnectionOptions } from "mysql2";
 import { SshError } from "../../ssh/ssh-error";
 import { testLoginUser } from "../probe";
 import { ServiceProtocolError, type WireProtocolErrorKind } from "../wire-error";
@@ -43,6 +43,7 @@ export async function openMysqlConnection(
   plain: Duplex,
   { node, user, password, socketPath, startTls }: MysqlConnectionOptions,
   deadlineMs: number,
+  createConnection: (options: ConnectionOptions) => Connection,
 ): Promise<MysqlConnection> {
   const about = { service: mysqlServiceName, node };
   const link = { stream: plain, limiter: catchStreamListenerErrors(plain, about), isUsable: true };
@@ -147,11 +148,15 @@ const greetingDeadlineMs = 5_000;
  */
 export async function finishMysqlGreeting(stream: Duplex, node: string): Promise<void> {
   const options = { node, user: testLoginUser, password: "" };
-  await openMysqlConnection(stream, options, greetingDeadlineMs).then(
-    (connection) => connection.close(),
-    // The test only asked whether the port can be reached.
-    () => stream.destroy(),
-  );
+  // The stream may fail while the library loads.
+  stream.once("error", () => stream.destroy());
+  await import("mysql2")
+    .then(({ createConnection }) => openMysqlConnection(stream, options, greetingDeadlineMs, createConnection))
+    .then(
+      (connection) => connection.close(),
+      // The test only asked whether the port can be reached.
+      () => stream.destroy(),
+    );
 }
 
 /** Returns the number of an error that the server sent, or null for any other error. */

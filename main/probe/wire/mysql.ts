@@ -155,8 +155,9 @@ async function connectWith(attempt: LoginAttempt, password: string): Promise<Mys
   const startTls = (plain: Duplex): Promise<Duplex> =>
     upgradeToTls(access, plain, call, deadlineMs, known, onCertificate);
   const transport = target.kind === "socket" ? { socketPath: target.path } : tls == null ? {} : { startTls };
+  const { createConnection } = await import("mysql2");
   const stream = await access.dial(target, { deadlineMs });
-  return openMysqlConnection(stream, { node: access.node, user, password, ...transport }, deadlineMs);
+  return openMysqlConnection(stream, { node: access.node, user, password, ...transport }, deadlineMs, createConnection);
 }
 
 function ignoreEndedSession(error: unknown): void {

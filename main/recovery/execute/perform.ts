@@ -36,7 +36,7 @@ export function createRecoveryStepExecutor(deps: {
   readonly access: SshConnectionPool;
   readonly wire: ServiceClient;
   readonly clock: Clock;
-  readonly programs: KnownPrograms;
+  readonly loadPrograms: () => Promise<KnownPrograms>;
 }): RecoveryStepExecutor {
   const buildDurableDeps = (access: HostSshClient, reboots: true | undefined): DetachedCommandDeps => ({
     reboots,
@@ -90,8 +90,8 @@ export function createRecoveryStepExecutor(deps: {
       const state = deps.access.node(node).state();
       return effect.command.runAs ?? (state.state === "ready" ? state.account : "");
     },
-    verify: (node, effects) =>
-      verifyPlanCommandsOnHost(deps.access.node(node), deps.programs, effects, (query) =>
+    verify: async (node, effects) =>
+      verifyPlanCommandsOnHost(deps.access.node(node), await deps.loadPrograms(), effects, (query) =>
         fetchSecret(query).catch((error: unknown) => describeProbeError(error, query.node)),
       ).catch((error: unknown) => [createMessage("control/unverified", { node }), describeProbeError(error, node)]),
     read: async (node, probe) => {

@@ -22,6 +22,7 @@ import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath } from "../../../tools/lab/sshd";
 import { makeAccount } from "../ssh/accounts";
 import { createFaultInjector, faultyNodeName, type FaultInjector } from "./fault-injector";
+import "../../../tools/setup/all-engines";
 
 const cannotRun = (describeMissingPrerequisite() !== null || getSshdPath() === null) && process.env.CI !== "true";
 

@@ -17,6 +17,7 @@ import {
   startEmbeddedCluster,
   type EmbeddedCluster,
 } from "../../../tools/lab/embedded/embedded-cluster";
+import "../../../tools/setup/all-engines";
 
 const missing = process.env.CI === "true" ? null : describeMissingPrerequisite();
 

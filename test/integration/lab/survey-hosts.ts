@@ -1,7 +1,8 @@
 // Starts an embedded cluster and prints what Evenkeel sees of it. A program of its own, so that another account can run it.
 import { spawn } from "node:child_process";
 import { text } from "node:stream/consumers";
-import { listProcessesScript, parseProcessListing } from "../../../main/discover/processes-listing";
+import { knownPrograms } from "../../../tools/setup/all-engines";
+import { buildListProcessesScript, parseProcessListing } from "../../../main/discover/processes-listing";
 import { bindArguments } from "../../../main/ssh/script";
 import { shellLauncherCommand } from "../../../main/ssh/shell/launch";
 import { startEmbeddedCluster, type SshServerKind } from "../../../tools/lab/embedded/embedded-cluster";
@@ -12,7 +13,7 @@ const core = openTestCore(lab.sshConfigPath);
 try {
   const { members } = await core.add("keel-2", "postgresql", "demo");
   const ssh = spawn("ssh", ["-F", lab.sshConfigPath, "keel-1", shellLauncherCommand]);
-  ssh.stdin.end(`${bindArguments(listProcessesScript, ["postgres"])}\n`);
+  ssh.stdin.end(`${bindArguments(buildListProcessesScript(knownPrograms), ["postgres"])}\n`);
   const { processes, table } = parseProcessListing(await text(ssh.stdout));
   console.log(
     JSON.stringify({

@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { pollClusterMembers } from "../../../main/monitor/gather";
 import { createProbeRunner } from "../../../main/probe/run-probes";
 import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";

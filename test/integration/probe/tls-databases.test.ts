@@ -22,6 +22,7 @@ import { checkLabRequirements } from "../../../tools/lab/lab-requirements";
 import { createFakeUser, createSecretAnswer, type FakeUser } from "../ssh/fake-user";
 import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
 import { openWire } from "../../support/wire-helpers";
+import "../../../tools/setup/all-engines";
 
 const cluster: Cluster = { clusterId: "1", name: "orders", engine: "etcd", nodes: [], members: [], addedAt: 0 };
 /** PostgreSQL refuses to run as root, so the tests use an unprivileged account. */

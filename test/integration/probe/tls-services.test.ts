@@ -22,6 +22,7 @@ import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tool
 import { createFakeUser, createSecretAnswer, type FakeUser } from "../ssh/fake-user";
 import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
 import { openWire } from "../../support/wire-helpers";
+import "../../../tools/setup/all-engines";
 
 const lacksRedis = getRedisServerPath() === null && process.env.CI !== "true";
 

@@ -10,7 +10,7 @@ import type { ServiceControl } from "../../../main/engine/shared/control/service
 import type { SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
 import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
-import { knownPrograms } from "../../../main/engine/registry";
+import { knownPrograms } from "../../../tools/setup/all-engines";
 
 const hasSudo = existsSync("/usr/bin/sudo") && canMakeAccounts;
 const password = "correct horse";

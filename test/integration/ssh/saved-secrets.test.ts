@@ -12,6 +12,7 @@ import { findFreePort } from "../../../tools/lab/free-port";
 import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
+import "../../../tools/setup/all-engines";
 
 const cannotRun =
   (getSshdPath() === null || getRedisServerPath() === null || !canMakeAccounts) && process.env.CI !== "true";

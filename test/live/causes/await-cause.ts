@@ -3,6 +3,7 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { getDiagnosis, listRepairs } from "../../../contract/logic/diagnoses";
 import { getFindingMessage, listDistinctRootCauses } from "../../../contract/logic/findings";
 import { catalogues } from "../../../main/catalogue";
+import "../../../tools/setup/all-engines";
 
 const has = (code) => code in catalogues.en;
 const format = (message) => formatMessage(catalogues.en, "en", message);

@@ -11,6 +11,7 @@ import { catalogues } from "../../../main/catalogue";
 import { buildFindingAssessment } from "../store/sample-assessments";
 import { startMailServer } from "./mail-server";
 import { startReceiver } from "./receiver";
+import "../../../tools/setup/all-engines";
 
 const wording = {
   has: (code) => code in catalogues.en,

@@ -21,6 +21,7 @@ import {
 } from "../../../main/assess/watched-metrics";
 import { catalogues } from "../../../main/catalogue";
 import { fakeCluster, createFakeEngine } from "../../support/fake-service";
+import "../../../tools/setup/all-engines";
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 const paceMs = 5_000;

@@ -9,6 +9,7 @@ import { catalogues } from "../../../main/catalogue";
 import { etcd } from "../../../main/engine/etcd";
 import { hostMonitoringEngine } from "../../../main/engine/registry";
 import { replayCase } from "../../../tools/record/case";
+import "../../../tools/setup/all-engines";
 
 const dayMs = 86_400_000;
 

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { disagreementRules, trackUnexplainedDisagreements } from "../../../main/assess/disagreements";
 import { kafka } from "../../../main/engine/kafka";
 import { redisSentinelEngine } from "../../../main/engine/redis-sentinel";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { listCaseNames, readExpected } from "../../../tools/record/case";
 import { editCase, readAdvice } from "../../support/field-cases";
 

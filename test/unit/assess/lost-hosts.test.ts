@@ -5,7 +5,7 @@ import { listSuggestedActions } from "../../../contract/logic/suggested-actions"
 import { buildTrayStatusSummary } from "../../../main/alerts/attention";
 import { corroborateFindings } from "../../../main/assess/lost-hosts";
 import { catalogues } from "../../../main/catalogue";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { buildClusterSummary } from "../../../main/inventory/summary";
 import { assessCase } from "../../../tools/record/evaluate-case";
 import { fakeCluster } from "../../support/fake-service";

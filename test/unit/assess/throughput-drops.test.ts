@@ -9,6 +9,7 @@ import {
   type RecentMetricSamples,
 } from "../../../main/assess/watched-metrics";
 import { catalogues } from "../../../main/catalogue";
+import "../../../tools/setup/all-engines";
 
 const brokers = ["k1", "k2"];
 type Rates = (second: number, broker: string) => number | null;

@@ -8,7 +8,7 @@ import { runCommand } from "../../../main/cli/command";
 import { chooseUnusedName } from "../../../contract/model/discovery-remarks";
 import { systemClock } from "../../../main/clock";
 import { catalogues } from "../../../main/catalogue";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { openAuditLog } from "../../../main/store/audit-log";
 import { createRunnerHarness } from "../recovery/runner-harness";

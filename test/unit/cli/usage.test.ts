@@ -11,7 +11,7 @@ import { parseCommandLine, splitArguments } from "../../../main/cli/parse";
 import { chooseRecoveryTarget, findFailoverOrSwitchover } from "../../../main/cli/subcommands/recover-commands";
 import { commandRegistry } from "../../../main/cli/registry";
 import { allowsColour } from "../../../main/cli/terminal";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { openFixture } from "../upgrade/fixture";
 
 async function runBare(argv: string[], more = {}) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { buildTopology } from "../../../contract/logic/build-topology";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { takeMostSevere } from "../../../renderer/components/topology/topology-model";
 import { assessCase } from "../../../tools/record/evaluate-case";
 

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import { predictStop } from "../../support/host-stop";
 import type { HealthLevel } from "../../../contract/model/health";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/evaluate-case";
 import { chooseLength } from "../../../tools/setup/property-runs";

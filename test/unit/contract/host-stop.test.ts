@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { predictStop } from "../../support/host-stop";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/catalogue";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { assessCase } from "../../../tools/record/evaluate-case";
 
 /** Returns the impact of stopping one host of a recorded cluster that was polled recently. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { listSuggestedActions, selectTopSuggestedActions } from "../../../contract/logic/suggested-actions";
 import { listRootCauseFindings } from "../../../contract/logic/findings";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { catalogues } from "../../../main/catalogue";
 import { assessCase } from "../../../tools/record/evaluate-case";
 

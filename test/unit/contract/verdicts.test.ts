@@ -11,7 +11,7 @@ import {
   getVerdictHeadline,
 } from "../../../contract/logic/verdicts";
 import { catalogues } from "../../../main/catalogue";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { extractMetricSamples } from "../../../main/store/metric-samples";
 import { listRecordedClusterIds, buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 

@@ -17,6 +17,7 @@ import { createCore } from "../../../main/core/core";
 import { protocolVersion } from "../../../main/ipc/control-protocol";
 import { getOperatorName, runAsCaller } from "../../../main/ipc/caller";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
+import "../../../tools/setup/all-engines";
 
 function makeDirectory() {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-attach-"));

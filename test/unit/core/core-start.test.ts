@@ -10,6 +10,7 @@ import { createCore } from "../../../main/core/core";
 import type { BackendApi } from "../../../main/ipc/port";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
+import "../../../tools/setup/all-engines";
 
 const leftInDoubt: RunRecord = {
   runId: "left",

@@ -8,7 +8,7 @@ import { restrictRun } from "../../../contract/logic/restrict-runs";
 import { planSchema, runRecordSchema } from "../../../contract/model/recovery";
 import { replyFilters, restrictReply } from "../../../main/attach/restrict-reply";
 import { findRoleRefusal } from "../../../main/attach/roles";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { applySettingsChange } from "../../../main/inventory/member-settings";
 import { createSharedHandlerFunctions } from "../../../main/inventory/request-helpers";
 import { describeRunFailure } from "../../../main/recovery/describe-run";

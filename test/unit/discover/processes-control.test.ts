@@ -9,7 +9,7 @@ import {
   parseServiceControl,
   serializeServiceControl,
 } from "../../../main/engine/shared/control/service-control";
-import { knownPrograms } from "../../../main/engine/registry";
+import { knownPrograms } from "../../../tools/setup/all-engines";
 
 /** Builds process table rows for one unit. Each row is given as `pid parent name [worker]`. */
 function listRows(cgroup: string, ...rows: string[]): string {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { inspectProcesses, listProcesses, parseProcesses } from "../../../main/discover/processes";
 import { parseServiceControl, serializeServiceControl } from "../../../main/engine/shared/control/service-control";
+import "../../../tools/setup/all-engines";
 
 /** Redis 7.0.15 under supervisor 4.2.5 on Debian 12. Redis has overwritten its environment with its process title. */
 const underSupervisor = (supervised: string): string => `process 214 190 redis-server

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import {
   listRebootBlockers,
   supportsCustomCommand,

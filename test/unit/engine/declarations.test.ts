@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { listVersionBlockers } from "../../../main/engine/shared/versions";
 import { listCaseNames, replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/evaluate-case";

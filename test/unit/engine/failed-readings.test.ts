@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { createMessage } from "../../../contract/i18n/message";
 import { catalogues } from "../../../main/catalogue";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import type { Reading } from "../../../main/probe/probe";
 import { listCaseNames, replayCase } from "../../../tools/record/case";
 import { chooseLength } from "../../../tools/setup/property-runs";

@@ -3,7 +3,7 @@ import { getMostSevereLevel } from "../../../contract/logic/level";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/catalogue";
 import type { AnyEngine } from "../../../main/engine/api/engine";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { assessAltered } from "../../support/altered";
 import { replayCase } from "../../../tools/record/case";
 import { assessCase } from "../../../tools/record/evaluate-case";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/evaluate-case";
 

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { engines, hostMonitoringEngine } from "../../../main/engine/registry";
+import { hostMonitoringEngine } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { buildMemberConfig } from "../../../main/monitor/gather";
 import type { RedisReply } from "../../../main/probe/parse/redis-reply";
 import { getStoredProbeName, ValueUnavailableError, ParseError } from "../../../main/probe/probe";

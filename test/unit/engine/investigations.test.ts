@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { catalogues } from "../../../main/catalogue";
-import { engines, hostInvestigations, hostMonitoringEngine } from "../../../main/engine/registry";
+import { hostInvestigations, hostMonitoringEngine } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { findInvestigation } from "../../../main/engine/shared/investigate/declare";
 import { listCaseNames, readExpected, replayCase } from "../../../tools/record/case";
 

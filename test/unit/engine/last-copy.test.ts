@@ -1,7 +1,7 @@
 // Following every remedy literally must never destroy the last copy of the data.
 import { expect, it } from "vitest";
 import { catalogues } from "../../../main/catalogue";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { zookeeper } from "../../../main/engine/zookeeper";
 import { editCase, readAdvice } from "../../support/field-cases";
 

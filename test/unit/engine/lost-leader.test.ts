@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { findEngineById } from "../../../main/engine/registry";
 import { listLockReplacementBlockers } from "../../../main/engine/shared/safety/leader-lock";
 import { replayCase } from "../../../tools/record/case";
+import "../../../tools/setup/all-engines";
 
 function replayFresh(id: string, recording: string, alter = (raw: string) => raw) {
   return findEngineById(id).open((engine) => {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { AnyEngine } from "../../../main/engine/api/engine";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { parseProbeResponse } from "../../../main/probe/run-probes";
 import { chooseLength } from "../../../tools/setup/property-runs";
 import { listCaseNames, findResponse, replayCase } from "../../../tools/record/case";

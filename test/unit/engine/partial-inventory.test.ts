@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { catalogues } from "../../../main/catalogue";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { listCaseNames, replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/evaluate-case";
 

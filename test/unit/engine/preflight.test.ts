@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { chooseRecoveryDryRunScenarios } from "../../../main/preflight/checks";
 import type { AnyEngine } from "../../../main/engine/api/engine";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { parseProbeResponse } from "../../../main/probe/run-probes";
 import { createSnapshotConditionChecker } from "../../../main/recovery/execute/observe";
 import { replayCase, type ResponseModifier } from "../../../tools/record/case";

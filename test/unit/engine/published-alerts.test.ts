@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { capacityRules } from "../../../main/assess/capacity-forecast";
 import type { AnyEngine } from "../../../main/engine/api/engine";
-import { engines, hostMonitoringEngine } from "../../../main/engine/registry";
+import { hostMonitoringEngine } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { modifiedResponses, type ModifiedResponse } from "../../support/modified-responses";
 import { assessCase } from "../../../tools/record/evaluate-case";
 

@@ -2,7 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { listFindingsCausedBy, listRootCauseFindings } from "../../../contract/logic/findings";
 import type { Step } from "../../../main/engine/api/recovery";
-import { engines, hostMonitoringEngine } from "../../../main/engine/registry";
+import { hostMonitoringEngine } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { buildMemberConfig } from "../../../main/monitor/gather";
 import { getStoredProbeName, ValueUnavailableError, ParseError } from "../../../main/probe/probe";
 import { listCaseNames, readCase, readResponse, replayCase } from "../../../tools/record/case";

@@ -1,5 +1,5 @@
 // Changes to recorded Redis responses that several tests share.
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 
 export const openEngine = (id: string) => engines.find((one) => one.id === id).open((engine) => engine);
 export const findRecovery = (action: string) =>

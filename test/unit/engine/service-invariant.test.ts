@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { chooseLength } from "../../../tools/setup/property-runs";
 import { listCaseNames, readResponse } from "../../../tools/record/case";
 import { editCase } from "../../support/field-cases";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { listExitedMembers, selectExitCauseLines } from "../../../contract/logic/exit-cause";
 import { catalogues } from "../../../main/catalogue";
 import { kafka } from "../../../main/engine/kafka";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { parseLogLines } from "../../../main/logs/explain-lines";
 import { editCase, explainLogLine } from "../../support/field-cases";
 

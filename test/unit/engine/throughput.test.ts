@@ -7,7 +7,7 @@ import {
   pickWorkloadMetric,
   summarizeMetric,
 } from "../../../contract/logic/statements/key-metrics";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { measureTransactionRate } from "../../../main/engine/shared/postgresql-server/transaction-rate";
 import { createCounterRates } from "../../../main/engine/shared/views/counter-rates";
 import { extractMetricSamples } from "../../../main/store/metric-samples";

@@ -5,7 +5,8 @@ import { findRunningCause } from "../../../contract/logic/run-effects";
 import { listRivalLeaders, listShownAgreementChecks } from "../../../contract/logic/statements/agreement";
 import { hasRecoveryTrait, hasRoleTrait, isLeaderChange } from "../../../contract/logic/traits";
 import { findFailoverOrSwitchover } from "../../../main/cli/subcommands/recover-commands";
-import { engines, findEngineById, hostMonitoringEngine } from "../../../main/engine/registry";
+import { findEngineById, hostMonitoringEngine } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { listCaseNames, replayCase } from "../../../tools/record/case";
 import { assessCase } from "../../../tools/record/evaluate-case";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { compareVersionToBound, isProductVersionInRange } from "../../../main/engine/shared/versions";
 import { assessCase } from "../../../tools/record/evaluate-case";
 

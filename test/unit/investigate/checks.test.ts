@@ -15,6 +15,7 @@ import { createExamination } from "../../../main/investigate/examine/examine";
 import { createAccessGuard } from "../../../main/investigate/guarded-access";
 import { replayCase } from "../../../tools/record/case";
 import { createInquiry, createServer, diagnoseFinding } from "../../support/inquiry";
+import "../../../tools/setup/all-engines";
 
 const subject = { kind: "member", member: "g1" };
 const nowMs = Date.parse("2026-12-29T12:00:00Z");

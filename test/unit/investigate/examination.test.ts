@@ -18,6 +18,7 @@ import { parseSettingLines } from "../../../main/investigate/examine/setting-lin
 import { listRestrictionErrors } from "../../../main/investigate/examine/unit-restrictions";
 import { createCertificateAuthority } from "../../../tools/lab/certificates";
 import { createInquiry, createServer } from "../../support/inquiry";
+import "../../../tools/setup/all-engines";
 
 const format = (message) => formatMessage(catalogues.en, "en", message);
 const number = (text) => text.replace(/^/gm, (_match, at) => `${text.slice(0, at).split("\n").length}:`);

@@ -14,6 +14,7 @@ import { yarn } from "../../../main/engine/yarn";
 import { zookeeper } from "../../../main/engine/zookeeper";
 import { replayCase } from "../../../tools/record/case";
 import { createServer, diagnoseFinding } from "../../support/inquiry";
+import "../../../tools/setup/all-engines";
 
 const time = "2026-12-30 06:52:43,395";
 const root = "java.security.UnrecoverableKeyException: failed to decrypt safe contents entry";

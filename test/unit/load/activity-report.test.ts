@@ -12,6 +12,7 @@ import { createReportFormatter } from "../../../main/report/formatter";
 import { createActivityStore } from "../../../main/store/activity";
 import { listGaps, selectSteps } from "../../../renderer/views/activity/chart-model";
 import { buildExampleMinute } from "../../../tools/gallery/example-activity";
+import "../../../tools/setup/all-engines";
 
 const at = (minute: number) => Date.UTC(2026, 3, 12, 14, minute);
 const between = (from: number, until: number) => ({ fromMs: at(from), untilMs: at(until) });

@@ -12,6 +12,7 @@ import { readGrowth } from "../../../main/logs/read-growth";
 import { buildMemberConfig } from "../../../main/monitor/gather";
 import { createLogMemoryStore } from "../../../main/store/log-memory";
 import { parseLog } from "../../support/inquiry";
+import "../../../tools/setup/all-engines";
 
 const engine = findEngineById("postgresql");
 const startMs = Date.parse("2026-11-24T10:00:00Z");

@@ -10,6 +10,7 @@ import { refineCauses } from "../../../main/engine/shared/investigate/refine";
 import { explainStartRefusal } from "../../../main/engine/shared/postgresql-server/investigate/start-refusal";
 import { findRejection } from "../../../main/investigate/rejected-file";
 import { createInquiry, createServer, parseLog } from "../../support/inquiry";
+import "../../../tools/setup/all-engines";
 
 const engine = findEngineById("postgresql");
 const line = (time, text, pid = 57) => `2026-11-24 ${time}.000 UTC [${pid}] ${text}`;

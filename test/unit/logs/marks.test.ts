@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { findLogMark } from "../../../contract/logic/log-entries";
-import { engines, findEngineById } from "../../../main/engine/registry";
+import { findEngineById } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 
 const getMarks = (id) => findEngineById(id).open(({ logs }) => logs?.marks);
 

@@ -6,6 +6,7 @@ import { findEngineById } from "../../../main/engine/registry";
 import { parseLogLines } from "../../../main/logs/explain-lines";
 import { parseJournalEntries } from "../../../main/logs/journal-entries";
 import { parseLog } from "../../support/inquiry";
+import "../../../tools/setup/all-engines";
 
 const parse = (engine, ...lines) => parseLog(findEngineById(engine), "s1", lines.join("\n"));
 const group = (engine, ...lines) => groupLogEntries(parse(engine, ...lines));

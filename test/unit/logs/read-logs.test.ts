@@ -14,6 +14,7 @@ import { buildMemberConfig } from "../../../main/monitor/gather";
 import type { SshConnectionPool, CommandExitStatus, HostSshClient } from "../../../main/ssh/access";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { createFakeClock } from "../../support/fake-clock";
+import "../../../tools/setup/all-engines";
 
 /**
  * Mimics journalctl 252: returns the last messages without a cursor, and the first messages after the cursor otherwise.

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { buildMemberConfig } from "../../../main/monitor/gather";
 import { startLivenessMonitor } from "../../../main/monitor/liveness";
 import { buildLivenessProbes } from "../../../main/probe/liveness-probes";

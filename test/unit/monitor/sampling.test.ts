@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { findDiskStall } from "../../../main/engine/shared/process/blocked-threads";
 import { sampleUntilSettled } from "../../../main/monitor/sampling";
 import { listSuspectedStalls } from "../../../main/monitor/suspected-stalls";

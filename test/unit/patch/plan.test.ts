@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
-import { engines, findEngineById } from "../../../main/engine/registry";
+import { findEngineById } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { composeRestoration, composeStart } from "../../../main/patch/start-servers";
 import { composeStop } from "../../../main/patch/stop-servers";
 import { buildLargeHdfs } from "../../../tools/bench/hdfs";

@@ -6,7 +6,7 @@ import type { PlannedStop } from "../../../contract/model/platform";
 import { buildTrayStatusSummary } from "../../../main/alerts/attention";
 import { catalogues } from "../../../main/catalogue";
 import { hdfs } from "../../../main/engine/hdfs";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { zookeeper } from "../../../main/engine/zookeeper";
 import { buildClusterSummary } from "../../../main/inventory/summary";
 import { addOutageCause, findServiceFault } from "../../../main/platform/outage";

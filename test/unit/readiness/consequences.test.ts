@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
 import { createWarning } from "../../../contract/model/warning";
-import { engines, hostMonitoringEngine } from "../../../main/engine/registry";
+import { hostMonitoringEngine } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { ask, assess } from "./facts";
 
 const postgresql = "postgresql/healthy";

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Assessment, ClusterSummary } from "../../../contract/model/assessment";
 import type { AutoRecoveryPolicy, AutoRecoveryRecord } from "../../../contract/model/automatic";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import type { ExitReason } from "../../../main/engine/shared/process/exit-reason";
 import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "../../../main/automatic/scheduler";
 import { createMessage, type Message } from "../../../contract/i18n/message";

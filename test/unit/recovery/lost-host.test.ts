@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { createPendingFencingWatcher } from "../../../main/automatic/fence-watcher";
 import { openLastLeaderStore } from "../../../main/leaders/store";
 import { buildClusterSummary } from "../../../main/inventory/summary";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { listPendingFences } from "../../../main/recovery/journal/deferred-fences";
 import { updateFailoverReadiness } from "../../../main/leaders/failover-readiness";
 import { chooseAutoRecovery, findAutoRecoveryBlocker } from "../../../main/automatic/policy";

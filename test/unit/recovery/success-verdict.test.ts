@@ -3,7 +3,7 @@ import { concludeRun } from "../../../main/recovery/execute/partial-goal";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { findSuccessCaveat } from "../../../contract/logic/run-caveat";
 import { catalogues } from "../../../main/catalogue";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { describeSuccessfulRun } from "../../../main/recovery/execute/success-verdict";
 import { replayCase } from "../../../tools/record/case";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { preferredSuccessorOption } from "../../../main/engine/api/recovery";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { chooseRoute } from "../../../main/rehearsal/route";
 import { replayCase } from "../../../tools/record/case";
 

@@ -14,6 +14,7 @@ import { createFakeClock } from "../../support/fake-clock";
 import { createFakeJournal } from "../../support/fake-journal";
 import { fakeLeases } from "../../support/fake-leases";
 import { fakeCluster } from "../../support/fake-service";
+import "../../../tools/setup/all-engines";
 
 const { clusterId } = fakeCluster;
 const leads = (member: string) => createMessage("fake/leads", { member });

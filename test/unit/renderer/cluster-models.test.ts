@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { EventActivePeriod } from "../../../contract/model/history/event-history";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { formatDurationInLargestUnit, formatLocalTime } from "../../../renderer/charts/time-model";
 import {
   listServerTableColumns,

@@ -5,7 +5,7 @@ import { pickFeaturedMetrics } from "../../../contract/logic/statements/key-metr
 import { summarizeBackups } from "../../../contract/logic/statements/last-backup";
 import { describeLeadership } from "../../../contract/logic/statements/leadership";
 import { listEngineTabs } from "../../../contract/logic/traits";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { buildClusterSummary } from "../../../main/inventory/summary";
 import { buildTrends } from "../../../renderer/charts/trend-model";
 import { getServerOutage, layOutTopology, listTreeMembers } from "../../../renderer/components/topology/topology-model";

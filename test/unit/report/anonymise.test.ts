@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Cluster } from "../../../contract/model/inventory";
 import { catalogues } from "../../../main/catalogue";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { renderHtmlReport } from "../../../main/report/html";
 import { formatJsonReport } from "../../../main/report/json";
 import { buildReport } from "../../../main/report/build-report";

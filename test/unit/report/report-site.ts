@@ -7,6 +7,7 @@ import { exportReadiness } from "../../../main/report/export-readiness";
 import { exportReport } from "../../../main/report/export-report";
 import { createEventHistoryStore } from "../../../main/store/events";
 import { createMetricHistoryStore } from "../../../main/store/metrics";
+import "../../../tools/setup/all-engines";
 
 export function openReportSite(clusters) {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-report-"));

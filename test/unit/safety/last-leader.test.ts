@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { recallLastLeader, updateLastLeader } from "../../../main/engine/shared/safety/last-leader";
 import { replayCase } from "../../../tools/record/case";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import * as cassandra from "./cells/cassandra";
 import * as etcd from "./cells/etcd";
 import * as kafka from "./cells/kafka";

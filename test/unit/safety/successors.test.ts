@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { listTakeoverCandidates } from "../../../contract/logic/build-topology";
 import { chooseRecoveryTarget, findFailoverOrSwitchover } from "../../../main/cli/subcommands/recover-commands";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { attachKnownDifferences } from "../../../main/engine/shared/verify/known-differences";
 import { replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/evaluate-case";

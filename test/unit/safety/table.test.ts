@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { getFindingKind } from "../../../contract/logic/traits";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { listLockReplacementBlockers } from "../../../main/engine/shared/safety/leader-lock";
 import { listReplacementBlockers } from "../../../main/engine/shared/safety/leader-replacement";
 import { listTakeoverObstacles } from "../../../main/engine/shared/safety/takeover";

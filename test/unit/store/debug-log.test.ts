@@ -7,6 +7,7 @@ import { currentFormatVersion } from "../../../main/files/format-version";
 import { createDebugLog } from "../../../main/store/debug-log";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
 import { defaultPreferences } from "../../../contract/model/preferences";
+import "../../../tools/setup/all-engines";
 
 let directory: string;
 beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), "evenkeel-debug-"))));

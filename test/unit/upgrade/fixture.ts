@@ -8,6 +8,7 @@ import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
 import { buildHashChainedLine, initialChainDigest } from "../../../main/files/hash-chain";
 import { unavailableKeyStorage } from "../../../main/store/secrets";
+import "../../../tools/setup/all-engines";
 
 /** A format, followed by a commit if a later release stored more in the same format. */
 type Release = number | string;

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { formatMessage, listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/catalogue";
 import { correctVariable } from "../../../main/engine/mysql/verify/corrections";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { correctParameter } from "../../../main/engine/shared/postgresql-server/verify/corrections";
 import { correctDirective } from "../../../main/engine/shared/redis-server/verify/corrections";
 import { correctInFile, formatPropertyLine, formatYamlLine } from "../../../main/engine/shared/verify/instructions";

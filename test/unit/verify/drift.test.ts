@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { mysqlComparison } from "../../../main/engine/mysql/verify";
-import { engines } from "../../../main/engine/registry";
+import { engines } from "../../../tools/setup/all-engines";
 import { parseRedisDirectives } from "../../../main/engine/shared/redis-server/verify";
 import { normalizeSettingValue, parseYamlLines } from "../../../main/engine/shared/verify/setting-values";
 import { listDrift, listSettingChanges, selectComparedSettings, type ServerSettings } from "../../../main/verify/drift";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { explainExit, selectExitCauseLines, summarizeStartFailure } from "../../../../contract/logic/exit-cause";
 import type { ProcessExit } from "../../../../contract/model/logs";
-import { engines } from "../../../../main/engine/registry";
+import { engines } from "../../../../tools/setup/all-engines";
 import { postgresqlLogMarks } from "../../../../main/engine/shared/postgresql-server/log-marks";
 import { parseLogLines } from "../../../../main/logs/explain-lines";
 import { parseProcessExit } from "../../../../main/engine/shared/process/read-exit";

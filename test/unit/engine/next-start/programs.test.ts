@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { knownPrograms } from "../../../../main/engine/registry";
+import { knownPrograms } from "../../../../tools/setup/all-engines";
 import { buildProcessTableScript, parseProcessTable } from "../../../../main/engine/shared/control/process-table";
 import { findKnownProgram } from "../../../../main/engine/shared/start/next-start/known-programs";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { assessStartTrace, type StartSituation } from "../../../../main/engine/shared/start/next-start/assess-trace";
 import { parseContainerDefinition, type StartFile } from "../../../../main/engine/shared/start/next-start/definitions";
 import { traceStart } from "../../../../main/engine/shared/start/next-start/trace-start";
-import { knownPrograms } from "../../../../main/engine/registry";
+import { knownPrograms } from "../../../../tools/setup/all-engines";
 
 interface Setup extends Partial<StartSituation> {
   readonly env?: readonly string[];

@@ -29,6 +29,7 @@ import { catalogues } from "../../../../main/catalogue";
 import { replayCase } from "../../../../tools/record/case";
 import { postgresqlSafety } from "../../../../main/engine/postgresql/safety";
 import { enforceSafetyRules } from "../../../../main/engine/shared/safety/enforce";
+import "../../../../tools/setup/all-engines";
 
 const switchoverAction = enforceSafetyRules(postgresqlSafety, switchoverDefinition);
 
