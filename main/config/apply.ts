@@ -27,7 +27,7 @@ interface Application {
 const maxRiskAgeMs = 3_600_000;
 
 export async function applyConfig(deps: ConfigServices, request: RequestInput<"config:apply">): Promise<Outcome> {
-  const outcome: Outcome = { changes: [], kept: [], notes: [], problems: [] };
+  const outcome: Outcome = { changes: [], kept: [], notes: [], problems: [], isValid: false };
   try {
     await runStages(
       { deps, outcome, config: parseConfig(request.document), onlyCompares: request.onlyCompares },
@@ -55,6 +55,7 @@ async function runStages(run: Application, { commands, prunes }: RequestInput<"c
   const plan = planConfig(file, entries, before);
   await mapParts(entries, (entry) => rejectDuplicate(entry, plan.state.clusters));
   await trust.trustAll(plan.state);
+  outcome.isValid = true;
   outcome.notes.push(...entries.flatMap(listUnusedCredentials));
 
   for (const entry of entries)

@@ -76,7 +76,7 @@ export function rejectDuplicate(
 ): void {
   if (saved !== null || discovered === undefined) return;
   const twin = findSavedCluster(
-    all.filter((one) => one !== cluster),
+    all.slice(0, all.indexOf(cluster)),
     discovered,
     findEngine(cluster).discovery?.scoreMatch,
   );

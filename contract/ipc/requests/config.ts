@@ -27,6 +27,8 @@ export const configRequests = {
       kept: z.array(z.string()),
       notes: z.array(remarkSchema),
       problems: z.array(remarkSchema),
+      /** False if the file did not pass its checks. Only host keys can have been added then. */
+      isValid: z.boolean(),
     }),
   ]),
 } as const;

@@ -97,7 +97,9 @@ async function applyConfig(context: CommandContext, path: string, options: Parse
   const file = await readConfigFiles(path);
   if ("message" in file) {
     const { line, message } = file;
-    return reportProblems(context, [], [{ line, code: message.code, text: `${path}:${line}: ${translate(message)}` }]);
+    return reportProblems(context, { changes: [], isValid: false }, [
+      { line, code: message.code, text: `${path}:${line}: ${translate(message)}` },
+    ]);
   }
   warnOfService(context, options);
   const onlyCompares = options.check === true;
@@ -114,7 +116,7 @@ async function applyConfig(context: CommandContext, path: string, options: Parse
   if (outcome.problems.length > 0)
     return reportProblems(
       context,
-      onlyCompares ? [] : changes,
+      { ...outcome, changes: onlyCompares ? [] : changes },
       showRemarks(context, { path, ...file }, outcome.problems),
     );
 
@@ -174,11 +176,12 @@ function printLines(print: (line: string) => void, text: string): void {
 
 function reportProblems(
   context: CommandContext,
-  changes: readonly ConfigChange[],
+  { changes, isValid }: Pick<Outcome, "changes" | "isValid">,
   problems: readonly ShownRemark[],
 ): number {
   const { deps, translate } = context;
-  const verdict = createMessage(changes.length === 0 ? "config/not-applied" : "config/applied-in-part");
+  const partCode = isValid ? "config/applied-in-part" : "config/only-keys-applied";
+  const verdict = createMessage(changes.length === 0 ? "config/not-applied" : partCode);
   const message = [translate(verdict), ...problems.map(({ text }) => text)].join("\n");
   context.data({ error: { code: verdict.code, message }, changed: changes.length > 0, changes, problems });
   printLines(deps.out, `EVENKEEL UNKNOWN - ${message}`);

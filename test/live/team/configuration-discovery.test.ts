@@ -24,11 +24,9 @@ it.skipIf(whyNot !== null)(
     writeFileSync(`${work}/ssh_config`, sshConfig.replace(/(StrictHostKeyChecking) .*/g, "$1 ask"), { mode: 0o600 });
     const evenkeel = createInstallation(`${work}/ssh_config`);
     onTestFinished(() => evenkeel.close());
-    const apply = async (config, ...options) => {
+    const apply = (config, ...options) => {
       writeFileSync(`${work}/file.yaml`, stringify(config));
-      const text = await evenkeel.run("config", "apply", `${work}/file.yaml`, ...options);
-      console.log(text);
-      return text;
+      return evenkeel.run("config", "apply", `${work}/file.yaml`, ...options);
     };
     const readKeys = async (host) =>
       (await lab.run(host, "ssh-keyscan -t ed25519 127.0.0.1 | ssh-keygen -lf -")).match(/SHA256:\S+/g);
