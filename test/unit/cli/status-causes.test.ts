@@ -24,6 +24,7 @@ async function run(command, args, { dead = /^k1$/, log = portInUse, isJson = fal
     "recovery:runs": () => [],
     "recovery:journal": () => ({ barred: null, problem: null }),
     "damage:read": () => [],
+    "catalogue:read": () => ({}),
     "preflight:suggestions": () => assessment.recoveries,
     "logs:read": () => ({ sources: [{ reason: null }], lines: parseLog(kafka, "k1", log) }),
     "findings:investigate": () => diagnoseCase(kafka, assessment, { snapshot: edited.snapshot(), logs: { k1: log } }),

@@ -64,11 +64,15 @@ describe("data from a newer version", () => {
       environment: ["orders", "none"],
       load: ["orders", "keel-1"],
       alerts: [],
+      config: [],
       preferences: ["read-only=on"],
       recover: ["orders", "restart-server", "keel-3", "--yes"],
       runs: ["acknowledge", "1"],
     };
-    for (const command of commandNames.filter((one) => !["help", "completion", "install-service"].includes(one))) {
+    // `mcp` opens the directory only when a tool is called.
+    for (const command of commandNames.filter(
+      (one) => !["help", "completion", "install-service", "mcp"].includes(one),
+    )) {
       const { code, out } = await fixture.evenkeel(command, ...(argumentsOf[command] ?? ["orders"]));
       expect([command, code, out]).toEqual([command, 3, expect.stringMatching(namedAsNewer)]);
     }
