@@ -24,7 +24,8 @@ function findObjection(deps: Services, cluster: Cluster, { action, target }: Cho
   if (offer === undefined) return createMessage("recovery/action-unknown", { action });
   if (!offer.targets.some((one) => one.target === target))
     return offer.objections[0] ?? createMessage("recovery/nobody-to-act-on");
-  if (deps.runner.isRecoveryActive(cluster.clusterId)) return createMessage("discover/preflight.recovering");
+  if (deps.runner.isRecoveryActive(cluster.clusterId))
+    return createMessage("discover/plan-summary.recovering", { name: cluster.name });
   return explainReadOnly(deps.preferences.read(), cluster);
 }
 
