@@ -7,5 +7,5 @@ export function readCommit(): { readonly commit?: string; readonly committedAtMs
   const logged = existsSync(".git") ? spawnSync("git", ["log", "-1", "--format=%H %ct"], { encoding: "utf8" }) : null;
   const text = logged?.status === 0 ? logged.stdout : readFileSync("packaging/commit.txt", "utf8");
   const [, commit, seconds] = /^([0-9a-f]{8})[0-9a-f]+ (\d+)$/m.exec(text) ?? [];
-  return commit === undefined ? {} : { commit, committedAtMs: Number(seconds) * 1_000 };
+  return commit ? { commit, committedAtMs: Number(seconds) * 1_000 } : {};
 }

@@ -50,6 +50,7 @@ function listXmlErrors(numbered: string): SettingLine[] {
   const lines = numbered.split("\n");
   const isCut = lines.length >= readLimits.lines || Buffer.byteLength(numbered) >= readLimits.bytes;
   if (isCut || lines.some((one) => Buffer.byteLength(one) >= readLimits.lineBytes)) return [];
+  // oxlint-disable-next-line typescript/no-deprecated -- the replacement is a separate package
   const verdict = XMLValidator.validate(numbered.replace(/^\d+:/gm, ""));
   if (verdict === true) return [];
   const line = Number.parseInt(lines[verdict.err.line - 1] ?? "1", 10);

@@ -55,10 +55,10 @@ describe("a patch plan", () => {
   it("tries a busy host again, and only that host", async () => {
     const timeoutCounts = { g1: 0, g2: 3, g3: Infinity };
     const trialCounts = { g1: 0, g2: 0, g3: 0 };
-    const inspectBoots = async ([node]) => {
+    const inspectBoots = ([node]) => {
       trialCounts[node] += 1;
       const message = createMessage("ssh/deadline", { node, deadlineMs: 5_000 });
-      return trialCounts[node] > timeoutCounts[node] ? [] : [{ kind: "start-fails", message }];
+      return Promise.resolve(trialCounts[node] > timeoutCounts[node] ? [] : [{ kind: "start-fails", message }]);
     };
     const { plan } = await planRecordedPatch([{ ...observe("redis-replication"), inspectBoots }]);
     expect([listWaves(plan), trialCounts]).toEqual([["g2", "g1"], { g1: 1, g2: 4, g3: 5 }]);

@@ -62,9 +62,9 @@ it.each([
   [2, "not-sent"],
 ])("after %d timeouts of the lease's renewal, the statement is %s", async (timeoutCount, kind) => {
   let count = 0;
-  const lease = async () => {
-    if ((count += 1) <= timeoutCount) throw new SshError("deadline", "db1", { deadlineMs: 10_000 });
-    return { kind: "held" };
+  const lease = () => {
+    if ((count += 1) <= timeoutCount) return Promise.reject(new SshError("deadline", "db1", { deadlineMs: 10_000 }));
+    return Promise.resolve({ kind: "held" });
   };
   expect(await perform(`${secret}\n`, () => "", lease)).toMatchObject({ kind });
 });
