@@ -7,7 +7,7 @@ import type { ToolOutput } from "./pages";
 import type { Tool } from "./tools";
 
 /**
- * Runs a tool as a viewer's command, and returns what it prints. Each call opens its core anew, so a `watch` may start or
+ * Runs a tool as a viewer's command, and returns what it prints. Each call opens a new core, so a `watch` may start or
  * stop between two calls.
  */
 export async function callTool(

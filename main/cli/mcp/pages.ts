@@ -20,7 +20,7 @@ const maxPageCharacters = 8_000;
 const linePattern = /.{1,2000}/gsu;
 const keepMs = 600_000;
 
-/** The first page is always read anew. Later ones come from the same reading, so that no line is lost or repeated between them. */
+/** The first page always comes from a new reading. Later ones come from the same reading, so that no line is lost or repeated between them. */
 export function createPager(nowMs: () => number) {
   const kept = new Map<string, PagedOutput>();
 
