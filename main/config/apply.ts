@@ -118,8 +118,10 @@ async function discoverNewHosts(
   });
 }
 
-async function acceptSubjects(run: Application, entry: ClusterEntry): Promise<void> {
+async function acceptSubjects(run: Application, { saved, ...listed }: ClusterEntry): Promise<void> {
   const { deps, onlyCompares, outcome } = run;
+  // Pruning an acceptance also ends those that rest on the same fact, and the file may still list one of them.
+  const entry = { ...listed, saved: saved && { ...saved, acceptedWarnings: deps.listAcceptances(saved.clusterId) } };
   const lines = listUnsavedLines(entry, deps.clock.nowMs());
   if (lines.length === 0 || (onlyCompares && entry.saved === null)) return;
   const subjects = await readSubjects(deps, entry.saved?.clusterId ?? getClusterId(deps, entry.name), lines);
