@@ -2,7 +2,14 @@
 import type { Message } from "../i18n/message";
 import type { Cause, Diagnosis } from "../model/diagnosis";
 import type { Finding } from "../model/health";
-import { getFindingMessage, isProbablyDown, listDownMembers, listFindingsCausedBy } from "./findings";
+import {
+  failsToStart,
+  getFindingMessage,
+  isDoubt,
+  isProbablyDown,
+  listDownMembers,
+  listFindingsCausedBy,
+} from "./findings";
 import { groupBy } from "./lists";
 
 /** A critical alert waits this long for its cause, so that one message can carry both. */
@@ -99,12 +106,20 @@ function hasContent({ causes, ruledOut, unread, lastErrors }: Diagnosis): boolea
   return causes.length + ruledOut.length + unread.length + lastErrors.length > 0;
 }
 
+/** A server in a restart loop is stopped in one poll, and failing or unreadable in the next. */
+function isAboutProcess(finding: Finding): boolean {
+  return finding.subject.kind === "member" && (finding.kind === "stopped" || failsToStart(finding) || isDoubt(finding));
+}
+
 /** Copies the diagnoses from the findings of another poll of the same cluster. */
 export function addDiagnoses(findings: readonly Finding[], investigated: readonly Finding[]): Finding[] {
   const identify = ({ code, subject }: Finding): string => JSON.stringify([code, subject]);
   const diagnoses = new Map(investigated.map((one) => [identify(one), one.diagnosis]));
+  const explained = investigated.filter((one) => isAboutProcess(one) && one.diagnosis !== undefined);
+  const byProcess = new Map(explained.map((one) => [JSON.stringify(one.subject), one.diagnosis]));
   return findings.map((one) => {
-    const diagnosis = diagnoses.get(identify(one));
+    const isReplaced = isAboutProcess(one) && !isDoubt(one) && !diagnoses.has(identify(one));
+    const diagnosis = isReplaced ? byProcess.get(JSON.stringify(one.subject)) : diagnoses.get(identify(one));
     return diagnosis ? { ...one, diagnosis, isInvestigating: undefined, isUninvestigated: undefined } : one;
   });
 }

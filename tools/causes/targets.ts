@@ -181,7 +181,7 @@ export const targets: readonly Target[] = [
     numericSetting: "max_hints_delivery_threads",
     loopbackSetting: ["rpc_address", "127.0.0.1"],
     // The bytes are an OPTIONS request.
-    serves: String.raw`for host in cs1 cs2 cs3; do nc -zw 1 $host 7000 && printf '\4\0\0\0\5\0\0\0\0' | nc -w 1 $host 9042 | grep -qa CQL || exit 1; done`,
+    serves: String.raw`for host in cs1 cs2 cs3; do nc -zw 2 $host 7000 && printf '\4\0\0\0\5\0\0\0\0' | nc -w 3 $host 9042 | grep -qa CQL || exit 1; done`,
   },
   {
     recipe: "elasticsearch",

@@ -35,6 +35,7 @@ export interface ComparisonFacts {
 
 interface Peer extends InvestigatedServer {
   readonly state: Fingerprint;
+  readonly isHealthy: boolean;
 }
 
 /** Each server is read once, however many findings concern it. */
@@ -87,7 +88,7 @@ async function compareServer(
   };
 }
 
-/** A server that is unchanged has run well with all of these. A leader lacks the lines that make its peers follow it. */
+/** A server that is unchanged has run well with all of these. A leader, or a stopped one, lacks the lines that make its peers follow it. */
 function compareWithPeer(
   server: InvestigatedServer,
   now: Fingerprint,
@@ -96,26 +97,39 @@ function compareWithPeer(
 ): readonly Difference[] {
   const all = listDifferences({ before: peer.state, now, isPeer: true });
   const isOfRole = ({ code }: Difference): boolean =>
-    server.leads && !peer.leads && code === "investigate/differs.line-removed";
+    (server.leads || !peer.isHealthy) && !peer.leads && code === "investigate/differs.line-removed";
   return all.filter((one) => !isOfRole(one)).map((one) => ({ ...one, isLongStanding: isUnchanged }));
 }
 
-/** A peer is a server of the same kind. Its stored fingerprint will do, unless that is all there is to compare with. */
+/** A peer is a server of the same kind. For a stopped server one that runs will do, because a leader's stop degrades all. */
+function selectPeer(
+  servers: readonly InvestigatedServer[],
+  server: InvestigatedServer,
+  healthy: readonly string[],
+): InvestigatedServer | undefined {
+  const alike = servers
+    .filter(({ node, isReachable }) => node !== server.node && isReachable)
+    .filter(({ control, account }) => control === server.control && account === server.account)
+    .toSorted((one, other) => Number(one.leads !== server.leads) - Number(other.leads !== server.leads));
+  const peer = alike.find(({ member }) => healthy.includes(member));
+  if (peer !== undefined || !server.isStopped) return peer;
+  return alike.find(({ isStopped, isUnread }) => !isStopped && !isUnread);
+}
+
+/** A peer's stored fingerprint will do, unless that is all there is to compare with. */
 async function findPeerState(
   inquiry: Inquiry<unknown>,
   server: InvestigatedServer,
   { baselines, healthy }: { readonly baselines: readonly Baseline[]; readonly healthy: readonly string[] },
   mayRead: boolean,
 ): Promise<Peer | null> {
-  const [peer] = inquiry.servers
-    .filter(({ member, node, isReachable }) => healthy.includes(member) && node !== server.node && isReachable)
-    .filter(({ control, account }) => control === server.control && account === server.account)
-    .toSorted((one, other) => Number(one.leads !== server.leads) - Number(other.leads !== server.leads));
+  const peer = selectPeer(inquiry.servers, server, healthy);
   if (peer === undefined) return null;
+  const isHealthy = healthy.includes(peer.member);
   const stored = baselines.find(({ member }) => member === peer.member)?.latest;
-  if (stored !== undefined || !mayRead) return stored === undefined ? null : { ...peer, state: stored };
+  if (stored !== undefined || !mayRead) return stored === undefined ? null : { ...peer, isHealthy, state: stored };
   const reading = await readHostState(inquiry, peer, null);
-  return reading.kind === "value" ? { ...peer, state: reading.value } : null;
+  return reading.kind === "value" ? { ...peer, isHealthy, state: reading.value } : null;
 }
 
 function listUnread({ node }: InvestigatedServer, { denied, isFirewallDenied }: HostState): readonly Message[] {

@@ -114,7 +114,7 @@ export function listIgnoredFiles(
   });
 }
 
-/** A proxy may always have had the same port on another address, so only the server's error proves this. */
+/** A proxy may always have had the same port on another address, so only a new holder explains a failure without the server's error. */
 export function listTakenPorts(now: HostState, before: Fingerprint | null): readonly Difference[] {
   return Object.keys(before?.values.listener ?? {})
     .filter((port) => now.foreignPorts.includes(port) && !(port in now.values.listener))
@@ -122,7 +122,7 @@ export function listTakenPorts(now: HostState, before: Fingerprint | null): read
       code: "investigate/differs.port-taken",
       facts: { port },
       words: ["Address already in use"],
-      breaks: "connections",
+      breaks: now.hasFailed && before?.foreignPorts?.includes(port) === false ? "server" : "connections",
     }));
 }
 

@@ -298,9 +298,11 @@ function describeCoverage({ server: { member }, own, wellAtMs, unread }: ServerC
 function addSuspects(known: CheckResult, suspects: readonly Suspect[]): ExaminationResult {
   const { causes = [] } = known;
   // A peer's differences are no news beside a proved cause, unless that can follow from them.
+  const explainsAll = (one: Suspect): boolean =>
+    causes.filter(isProved).every((cause) => followsFromLostFile(cause, one) || isPinpointedBy(cause, one));
   const news = suspects
     .filter((one) => !isRepeated(one, causes))
-    .filter((one) => one.peer === null || causes.filter(isProved).every((cause) => followsFromLostFile(cause, one)));
+    .filter((one) => one.peer === null || explainsAll(one));
   const best =
     news.find(({ certainty }) => certainty === "proved") ?? news.find(({ certainty }) => certainty === "likely");
   const listChanges = (all: readonly Suspect[]): readonly Message[] => all.slice(0, maxChanges).map(describeSuspect);
@@ -329,7 +331,7 @@ function isRepeated({ code, facts }: Suspect, causes: readonly Cause[]): boolean
  * 1. Another disk replaces what was concluded from the files that are now in its place: their repair would start an empty server.
  *    For the same reason, a lost setting takes the repair from a cause about the default path.
  * 2. A loss on the host replaces a cause that was only read from an error. If the loss is not proved, both are likely.
- * 3. Any other suspect follows the causes, unless it is only likely and adds no loss to an exact cause.
+ * 3. Any other suspect follows the causes, unless it is only likely and adds no loss or line to an exact cause.
  */
 function combine(causes: readonly Cause[], suspect: Suspect): readonly Cause[] | null {
   const cause = toCause(suspect);
@@ -343,7 +345,8 @@ function combine(causes: readonly Cause[], suspect: Suspect): readonly Cause[] |
   const mayFollow = (one: Cause): boolean =>
     isReadFromError(one) || (suspect.breaks === "server" && restsOnLog(one)) || followsFromLostFile(one, suspect);
   const isExact = causes.some((one) => isProved(one) && !mayFollow(one));
-  if (isExact) return isProved(cause) || isFurtherLoss(suspect, causes) ? [...causes, cause] : null;
+  const addsDetail = isFurtherLoss(suspect, causes) || causes.some((one) => isPinpointedBy(one, suspect));
+  if (isExact) return isProved(cause) || addsDetail ? [...causes, cause] : null;
   if (suspect.breaks !== "server") return [...causes, cause];
   return isProved(cause)
     ? [{ ...cause, quotes }]
@@ -356,6 +359,12 @@ function followsFromLostFile(cause: Cause, suspect: Suspect): boolean {
   const isLost = suspect.breaks === "server" && isInConfiguration(suspect);
   if (!isLost || facts["member"] !== suspect.server.member) return false;
   return wrongAddressCodes.includes(code) || isAboutDefaultPath(cause, suspect);
+}
+
+/** Returns true if the error names the suspect's line, while the cause names at most its file. */
+function isPinpointedBy(cause: Cause, { isNamed, isLongStanding, facts }: Suspect): boolean {
+  if (isNamed !== true || isLongStanding === true || !("line" in facts)) return false;
+  return isReadFromError(cause) || cause.message.facts["path"] === facts["path"];
 }
 
 function isInConfiguration({ facts, server }: Suspect): boolean {

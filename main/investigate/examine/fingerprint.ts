@@ -41,6 +41,8 @@ export const fingerprintSchema = z.object({
   }),
   rules: z.object({ firewall: z.array(z.string()).optional(), route: z.array(z.string()).optional() }),
   clockOffsetMs: z.number().nullable(),
+  /** The ports on which other accounts listen. */
+  foreignPorts: z.array(z.string()).optional(),
 });
 export type Fingerprint = z.infer<typeof fingerprintSchema>;
 
@@ -50,8 +52,7 @@ export interface HostState extends Fingerprint {
   readonly isStarting: boolean;
   /** The first files of other accounts in the server's directories. */
   readonly foreignFiles: Readonly<Record<string, PathFacts>>;
-  /** The ports on which other accounts listen. */
-  readonly foreignPorts: readonly string[];
+  readonly foreignPorts: string[];
   /** The paths that the login may not read. */
   readonly denied: readonly string[];
   readonly isFirewallDenied: boolean;

@@ -17,6 +17,8 @@ export interface Symptom {
 export interface RankedDifference extends Difference {
   /** Null if it is only worth listing. */
   readonly certainty: NonNullable<Cause["certainty"]> | null;
+  /** True if the server's own error names it. */
+  readonly isNamed?: boolean;
 }
 
 const hourMs = 3_600_000;
@@ -37,7 +39,7 @@ export function rankDifferences(
     .filter((one) => one.isLongStanding !== true || isNamed(one, symptom))
     .filter(({ requiredError }) => requiredError?.test(symptom.errors) ?? true)
     .toSorted((one, other) => score(other) - score(one) || (other.atMs ?? 0) - (one.atMs ?? 0))
-    .map((one) => ({ ...one, certainty: judge(one, symptom, isPeer) }));
+    .map((one) => ({ ...one, isNamed: isNamed(one, symptom), certainty: judge(one, symptom, isPeer) }));
 }
 
 /**

@@ -5,6 +5,7 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
+import { addDiagnoses } from "../../../contract/logic/diagnoses";
 import { catalogues } from "../../../main/catalogue";
 import { redisReplicationEngine } from "../../../main/engine/redis-replication";
 import { createCause } from "../../../main/engine/shared/investigate/causes";
@@ -117,6 +118,30 @@ describe.runIf(process.platform === "linux")("the examination", () => {
       ]);
     },
   );
+
+  it.each([
+    ["an error", "investigate/error.denied", () => ({})],
+    ["a file", "postgresql/cause.file-rejected", () => ({ path: at("conf.d/more.conf") })],
+  ])("adds the line to a cause that names only %s, by a peer that the stop has degraded", async (_, code, getFacts) => {
+    writeFileSync(at("conf.d/more.conf"), "maxclients 100\nmaxmemroy 5\n");
+    const servers = [
+      { ...server, isStopped: true },
+      { ...server, member: "peer", node: "other" },
+    ];
+    const listLines = async (text) => {
+      const compare = createComparer({ readBaselines: () => [{ ...baselines[0], member: "peer" }], healthy: [] });
+      const found = {
+        causes: [createCause(code, { member: "a", ...getFacts() }, { quotes: [{ member: "a", text }] })],
+      };
+      const { causes } = await createExamination({ links: [], compare })(
+        { ...open({ kind: "stopped" }), servers },
+        found,
+      );
+      return causes.slice(1).map(({ certainty, message }) => `${certainty} ${message.facts.line}`);
+    };
+    expect(await listLines("unknown setting maxmemroy")).toEqual(["likely 2"]);
+    expect(await listLines("something else")).toEqual([]);
+  });
 
   it.each([
     ["missing", () => rmSync(at("main.conf"))],
@@ -301,6 +326,25 @@ it("only a port that the server had and another account has now is taken", () =>
     return listTakenPorts(now, empty).map(({ facts }) => facts.port);
   };
   expect(["00000000:1538 0", "00000000:1538 104", "00000000:0016 0"].map(listTaken)).toEqual([["5432"], [], []]);
+});
+
+it("a port's holder explains a failed start only if it is known to be new", () => {
+  const now = { ...empty, values: { ...values, listener: {} }, hasFailed: true, foreignPorts: ["5432"] };
+  const judge = (foreignPorts) => listTakenPorts(now, { ...empty, foreignPorts })[0].breaks;
+  expect([[], ["5432"], undefined].map(judge)).toEqual(["server", "connections", "connections"]);
+});
+
+it("a server in a restart loop keeps its cause when the next poll has another finding", () => {
+  const about = (member, kind) => ({
+    code: kind,
+    kind,
+    level: "degraded",
+    facts: {},
+    subject: { kind: "member", member },
+  });
+  const later = [{ ...about("a", "start-failure"), diagnosis: "why" }];
+  const earlier = [about("a", "stopped"), about("b", "stopped"), about("a", "other")];
+  expect(addDiagnoses(earlier, later).map(({ diagnosis }) => diagnosis)).toEqual(["why", undefined, undefined]);
 });
 
 it.each([
