@@ -104,8 +104,20 @@ export class LiveRing {
   async changeSchemaInSteps(...statements: readonly string[]): Promise<void> {
     for (const statement of statements) {
       await this.change(statement);
-      await waitForSchemaAgreement(this.lab.hosts);
+      await waitForSchemaAgreement(this.lab.hosts, false, 45_000).catch((error) => this.restartOutdated(error));
     }
+  }
+
+  /** A node that has missed a change may never ask for it. Cassandra's remedy is to restart that node. */
+  private async restartOutdated(disagreement: unknown): Promise<void> {
+    const readVersion = async (host: string): Promise<string> =>
+      (await queryCassandra(this.lab.host(host).address, "SELECT JSON schema_version FROM system.local")).join();
+    for (const { name } of this.lab.hosts) {
+      if ((await readVersion(name)) === (await readVersion(this.first))) continue;
+      console.warn(`Restarting ${name}: ${String(disagreement)}`);
+      await this.lab.run(name, "systemctl restart cassandra");
+    }
+    await waitForSchemaAgreement(this.lab.hosts);
   }
 
   /** Runs the statements and waits until all nodes agree on the schema. */

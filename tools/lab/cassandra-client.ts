@@ -71,10 +71,11 @@ const agreementTimeoutMs = 600_000;
 export async function waitForSchemaAgreement(
   all: readonly { readonly address: string }[],
   hasPasswords = false,
+  withinMs = agreementTimeoutMs,
 ): Promise<void> {
   const statements = ["local", "peers"].map((table) => `SELECT JSON schema_version FROM system.${table}`);
   let last: unknown = "";
-  for (const end = Date.now() + agreementTimeoutMs; Date.now() < end; await pause(500)) {
+  for (const end = Date.now() + withinMs; Date.now() < end; await pause(500)) {
     try {
       const versions: string[] = [];
       for (const { address } of all)
@@ -85,5 +86,5 @@ export async function waitForSchemaAgreement(
       last = error;
     }
   }
-  throw new Error(`the nodes do not agree on a schema after ${agreementTimeoutMs / 60_000} minutes: ${String(last)}`);
+  throw new Error(`the nodes do not agree on a schema after ${withinMs / 1_000} s: ${String(last)}`);
 }

@@ -17,6 +17,12 @@ export const cassandraSingle: ClusterRecipe = {
 /** The token count is low because a repair starts nodetool once per token. */
 const tokensPerNode = 2;
 
+/**
+ * Cassandra's default, which the short ring delay would reduce to 2 s. A node evicts a starting peer that is silent for
+ * half of it and forgets its messaging version, without which it exchanges no schema with that peer.
+ */
+const quarantineMs = 60_000;
+
 function defineCassandraCluster(name: string, version: string, prefix: string, firstNumber: number): ClusterRecipe {
   return {
     name,
@@ -115,7 +121,7 @@ ExecStart=/usr/bin/java @${home}/conf/jvm17.options -Xms64m -Xmx256m -XX:+UseSer
   -Dcassandra.logdir=/var/log/cassandra -Dlogback.configurationFile=${home}/conf/logback.xml \\
   -Dcassandra.jmx.local.port=7199 -Dcassandra-foreground=yes \\
   -Dcassandra.ring_delay_ms=1000 -Dcassandra.skip_wait_for_gossip_to_settle=0 -Dcassandra.superuser_setup_delay_ms=0 \\
-  -Dcassandra.schema_pull_interval_ms=3000 -Dcassandra.migration_delay_ms=3000 \\
+  -Dcassandra.schema_pull_interval_ms=3000 -Dcassandra.migration_delay_ms=3000 -Dcassandra.gossip_quarantine_delay_ms=${quarantineMs} \\
   -cp ${home}/conf:${home}/lib/* org.apache.cassandra.service.CassandraDaemon
 SuccessExitStatus=143
 [Install]
