@@ -18,8 +18,9 @@ it.skipIf(checkLabRequirements("hadoop") !== null)(
     const { clients, run, ask, onAll } = night;
     const boots = await onAll(readBootId);
 
-    const { code } = await run("patch", ...hosts, "--command", "echo once >>/root/patched", "--reboot", "--yes");
+    const { code, text } = await run("patch", ...hosts, "--command", "echo once >>/root/patched", "--reboot", "--yes");
     expect.soft(code).toBe(0);
+    expect.soft(text).toContain("a plain WebHDFS request");
 
     expect(await onAll("cat /root/patched")).toEqual(["once", "once", "once"]);
     expect((await onAll(readBootId)).filter((id) => boots.includes(id))).toEqual([]);

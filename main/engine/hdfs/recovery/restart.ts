@@ -42,6 +42,8 @@ export const hdfsStartStopStepBuilders = createStopStartStepBuilders("hdfs", con
   startMs: 600_000,
 });
 
+export const redirectWarning = createWarning("hdfs/warning.still-redirected", ["some-clients-refused during-run"]);
+
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon = createRestartAction<HdfsSnapshot, HdfsDaemon>({
   action: "hdfs/restart-daemon",
@@ -97,6 +99,7 @@ export const restartDaemon = createRestartAction<HdfsSnapshot, HdfsDaemon>({
     return {
       ...mergePartialRecoveryPlans(
         { warnings: daemon.kind === "namenode" ? listNameNodeRestartWarnings(snapshot, daemon) : [] },
+        { warnings: isRunning && daemon.kind === "datanode" ? [redirectWarning] : [] },
         {
           warnings:
             isRunning && daemon.kind === "zkfc" && active === null

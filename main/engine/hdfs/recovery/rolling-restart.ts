@@ -17,7 +17,7 @@ import {
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
-import { hdfsStartStopStepBuilders, restartDaemon, listNameNodeRestartWarnings } from "./restart";
+import { hdfsStartStopStepBuilders, restartDaemon, listNameNodeRestartWarnings, redirectWarning } from "./restart";
 import { mergePartialRecoveryPlans } from "../../api/plan-parts";
 import { assessDirectories } from "../safety/start";
 
@@ -46,7 +46,7 @@ export const restartDataNodes = createRollingRestartAction<HdfsSnapshot>({
     ),
   describeWhole: ({ dataNodes, nameNodes }, _target, lookUp) =>
     mergePartialRecoveryPlans(...dataNodes.map((one) => assessDirectories(one, lookUp)), {
-      warnings: [createWarning("hdfs/warning.one-replica", ["some-clients-refused during-run"])],
+      warnings: [createWarning("hdfs/warning.one-replica", ["some-clients-refused during-run"]), redirectWarning],
       assumptions: buildRolesUnchangedConditions("hdfs", nameNodes),
       goal: dataNodes.map(({ member }) => conditions.reported(member)),
     }),

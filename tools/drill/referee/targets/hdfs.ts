@@ -22,7 +22,7 @@ async function send(method: string, url: URL | string, body = "") {
   return { content, location: response.headers.location };
 }
 
-/** Sends a WebHDFS request to a NameNode, and follows it to the DataNode that it names. */
+/** Sends a WebHDFS request to a NameNode, and follows it to the DataNode that it names. Like Hadoop's client, it asks for another if that one is away. */
 async function ask(lab: Lab, address: string, method: string, path: string, body?: string): Promise<string> {
   const { content, location } = await send(method, `http://${address}:9870/webhdfs/v1/${path}&user.name=hdfs`);
   if (location === undefined) return content;
@@ -30,7 +30,12 @@ async function ask(lab: Lab, address: string, method: string, path: string, body
   url.hostname = lab.host(url.hostname).address;
   // The DataNode would otherwise try a lost NameNode first, for every request.
   url.searchParams.set("namenoderpcaddress", `${address}:8020`);
-  return (await send(method, url, body)).content;
+  try {
+    return (await send(method, url, body)).content;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).syscall !== "connect" || path.includes("excludedatanodes")) throw error;
+    return ask(lab, address, method, `${path}&excludedatanodes=${url.hostname}`, body);
+  }
 }
 
 /** Like a job, the client reads its input and then writes a file. */
