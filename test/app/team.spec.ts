@@ -1,10 +1,9 @@
-import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "@playwright/test";
-import { findInitProcess } from "../../tools/lab/hosts/host";
 import { createInstallation } from "../../tools/lab/installation";
 import { checkLabRequirements } from "../../tools/lab/lab-requirements";
 import { startLab } from "../../tools/lab/start-lab";
+import { installServer } from "../live/team/install-server";
 import { type LaunchedApp, launchApp, saveScreenshot } from "./launch";
 
 const patient = { timeout: 60_000 };
@@ -17,28 +16,7 @@ test("a window attached to the service approves a failover, loses its link, and 
   const run = (script: string): Promise<string> => lab.run("p3", script);
   let launched: LaunchedApp | undefined;
   try {
-    const root = `/proc/${findInitProcess(lab.record, lab.host("p3")).pid}/root`;
-    for (const path of ["out/main", "node_modules/@photostructure/sqlite", "node_modules/node-gyp-build"])
-      cpSync(path, `${root}/opt/evenkeel/${path}`, { recursive: true });
-    cpSync(process.execPath, `${root}/opt/evenkeel/node`);
-    const { publicKey } = JSON.parse(
-      await run("/opt/evenkeel/node /opt/evenkeel/out/main/cli.cjs install-service --json"),
-    ) as { publicKey: string };
-    for (const host of ["p1", "p2", "p3"])
-      await lab.run(host, `mkdir -p /root/.ssh; echo '${publicKey}' >>/root/.ssh/authorized_keys`);
-    const config = readFileSync(lab.sshConfigPath, "utf8");
-    const home = `${root}/var/lib/evenkeel-watch/.ssh`;
-    appendFileSync(`${home}/known_hosts`, readFileSync(/UserKnownHostsFile (.*)/.exec(config)?.[1] ?? ""));
-    writeFileSync(`${home}/config`, config.replace(/^ +(IdentityFile|UserKnownHostsFile) .*\n/gm, ""));
-    for (const [person, groups] of Object.entries({
-      ada: "evenkeel-admin",
-      olga: "evenkeel-operate",
-      vic: "evenkeel-view",
-      nils: "users",
-    }))
-      await run(
-        `useradd -m -p '*' -G ${groups} ${person} && cp -r /root/.ssh ~${person}/ && chown -R ${person} ~${person}`,
-      );
+    await installServer(lab, "p3");
     const as = (person: string, ...words: string[]): Promise<string> =>
       laptop.run("--server", `${person}@p3`, ...words);
 
