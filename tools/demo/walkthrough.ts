@@ -28,6 +28,7 @@ export async function runFailoverWalkthrough(
     await expect(page.getByRole("heading", { name: "No server accepts writes. Down: keel-1." })).toBeVisible(
       longTimeout,
     );
+    await expect(page.locator(".cause .strong").first()).toBeVisible(longTimeout);
     await takeScreenshot("2-critical");
     console.log("Critical: no server accepts writes. Failing over to keel-2.");
     await runRecoveryInUi(page, "Fail over to keel-2", () => takeScreenshot("3-plan"));
