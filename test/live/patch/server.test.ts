@@ -28,7 +28,7 @@ it.skipIf(checkLabRequirements("postgresql") !== null)(
       .toMatch(/has (ended|stopped)/);
     const report = await runAs("vic", "patch", "show");
     console.log(report);
-    expect(report).toContain("Patching has ended: 2 of 2");
+    expect(report).toContain("Patching has ended: 2 of 3");
     const marks = await Promise.all(lab.hosts.map(({ name }) => lab.attempt(name, "cat /root/patched")));
     expect(marks.map(({ stdout }) => stdout)).toEqual(["once\n", "once\n", ""]);
   },
