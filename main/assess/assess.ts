@@ -38,6 +38,7 @@ import { capacityRules, forecastSeries, type DailyMeansBySeries } from "./capaci
 import { detectAnomalies, anomalyRules, type AnomalyHistory } from "./anomalies";
 import { disagreementRules, trackUnexplainedDisagreements } from "./disagreements";
 import { trackDataTransferProgress } from "./move-progress";
+import { adviseClusterStart } from "./full-stop";
 import { lostRedundancyRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 import { deriveRiskLevel } from "../../contract/logic/plan-risk";
@@ -182,7 +183,8 @@ export function buildAssessment<
       lookUpConsequences((finding.code in host.consequences ? host : engine).consequences, finding),
     firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
   }));
-  const { open, accepted } = separateAccepted(explainSuffering(found), input.acceptedWarnings ?? []);
+  const advised = adviseClusterStart(found, engine.recoveries, snapshot, entries.length);
+  const { open, accepted } = separateAccepted(explainSuffering(advised), input.acceptedWarnings ?? []);
   const counted = input.confirmsCriticalFindings ? open.map((one) => requireSecondPoll(input.previous, one)) : open;
   const { findings, setAside } = suppressMaintenanceFindings(counted, maintained, (member) => nodeByMember.get(member));
   const level = getMostSevereLevel(findings);
