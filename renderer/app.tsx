@@ -65,7 +65,8 @@ function AppLayout(): ReactElement {
       : route.kind === "host"
         ? `host ${route.node}`
         : route.kind;
-  useEffect(() => page.current?.scrollTo(0, 0), [name]);
+  // An effect must not return the result, which is a promise from Chromium 150 on.
+  useEffect(() => void page.current?.scrollTo(0, 0), [name]);
   return (
     <div className="frame">
       <SideBar />

@@ -46,6 +46,14 @@ Object.defineProperty(window, "evenkeel", { value: bridge });
 const emit = (name: string, payload: unknown): void => listeners.get(name)?.forEach((one) => one(payload));
 Object.assign(window, { tell: emit, given, sent });
 
+// These return a promise in the Chromium of a release, but not in that of the substitute Electron.
+for (const name of ["scroll", "scrollTo", "scrollBy", "scrollIntoView"] as const) {
+  const scroll = Reflect.get(Element.prototype, name) as (...parameters: unknown[]) => unknown;
+  Reflect.set(Element.prototype, name, function (this: Element, ...parameters: unknown[]) {
+    return Promise.resolve(scroll.apply(this, parameters));
+  });
+}
+
 const { initializeStore: begin, navigate: go } = await import("../../renderer/state/store");
 await import("../../renderer/draw");
 Object.assign(window, { go });
