@@ -1,4 +1,5 @@
 import { useEffect, useEffectEvent, useState } from "react";
+import type { RequestInput, RequestReply } from "../../contract/ipc/channels";
 import type { MetricHistory } from "../../contract/model/history/metric-history";
 import { request } from "../api";
 
@@ -11,6 +12,8 @@ interface RefreshOptions {
   readonly isPaused?: boolean;
   /** Counts the span back from this time instead of the present. The history still reaches to the present. */
   readonly beforeMs?: number | undefined;
+  /** The hours of each day that are needed. The history may have others too. */
+  readonly hoursOfDay?: readonly number[] | undefined;
 }
 
 /**
@@ -21,20 +24,24 @@ export function useMetricHistory(
   clusterId: string,
   series: readonly string[],
   spanMs: number,
-  { refreshMs = 10_000, isPaused = false, beforeMs }: RefreshOptions = {},
+  { refreshMs = 10_000, isPaused = false, beforeMs, hoursOfDay }: RefreshOptions = {},
 ): MetricHistory | null {
   const [history, setHistory] = useState<MetricHistory | null>(null);
   const seriesKey = series.join("\n");
+  const hoursKey = hoursOfDay?.join();
   const mayRefresh = useEffectEvent(() => !isPaused);
   useEffect(() => {
     if (seriesKey === "") return;
     let isCancelled = false;
     const read = async (): Promise<void> => {
-      const reply = await request("history:read", {
-        clusterId,
-        series: seriesKey.split("\n"),
-        fromMs: (beforeMs ?? Date.now()) - spanMs,
-      });
+      const reply = await readHistory(
+        {
+          clusterId,
+          series: seriesKey.split("\n"),
+          fromMs: (beforeMs ?? Date.now()) - spanMs,
+        },
+        hoursKey?.split(",").map(Number),
+      );
       if (!isCancelled && reply.ok) setHistory(reply.value);
     };
     void read();
@@ -43,6 +50,15 @@ export function useMetricHistory(
       isCancelled = true;
       clearInterval(timer);
     };
-  }, [clusterId, seriesKey, spanMs, refreshMs, beforeMs]);
+  }, [clusterId, seriesKey, spanMs, refreshMs, beforeMs, hoursKey]);
   return history;
+}
+
+/** A server before 0.2.0 refuses `hoursOfDay`, and is then asked for all hours. */
+async function readHistory(
+  whole: RequestInput<"history:read">,
+  hoursOfDay: number[] | undefined,
+): Promise<RequestReply<"history:read">> {
+  const part = hoursOfDay === undefined ? null : await request("history:read", { ...whole, hoursOfDay });
+  return part?.ok === true ? part : request("history:read", whole);
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { listChartMetrics } from "../../contract/logic/chart-metrics";
+import { keepHoursOfDay } from "../../contract/logic/hours-of-day";
 import { listRootCauseFindings } from "../../contract/logic/findings";
 import { hasChangedLeader } from "../../contract/logic/statements/client-redirect";
 import { alertChannelDefaults, reportScheduleDefaults } from "../../contract/model/alerts";
@@ -223,8 +224,8 @@ export const recordedHandlers: RequestHandlers = {
       ? { state: "planned", plan: drafted.plan }
       : { state: "refused", objections: [...drafted.objections] };
   },
-  "history:read": ({ clusterId, series, fromMs }) =>
-    buildFakeMetricHistory(clusterId, series, fromMs, getGalleryTimeMs()),
+  "history:read": ({ clusterId, series, fromMs, hoursOfDay }) =>
+    keepHoursOfDay(buildFakeMetricHistory(clusterId, series, fromMs, getGalleryTimeMs()), hoursOfDay),
   "activity:read": (request) =>
     readActivityReport(
       {

@@ -78,5 +78,11 @@ export const metricHistorySchema = z.object({
 export type MetricHistory = z.infer<typeof metricHistorySchema>;
 
 export const historyRequestSchema = z
-  .object({ clusterId: z.string().max(64), series: z.array(z.string().max(600)).max(200), fromMs: z.number() })
+  .object({
+    clusterId: z.string().max(64),
+    series: z.array(z.string().max(600)).max(200),
+    fromMs: z.number(),
+    /** Limits the points to these hours of each day, in UTC. */
+    hoursOfDay: z.array(z.number()).max(24).optional(),
+  })
   .strict();

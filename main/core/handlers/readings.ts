@@ -1,5 +1,6 @@
 import { redactAll } from "../../../contract/logic/redact";
 import { createMessage } from "../../../contract/i18n/message";
+import { keepHoursOfDay } from "../../../contract/logic/hours-of-day";
 import { getHostMetric } from "../../../contract/logic/host-metrics";
 import { findEngineById } from "../../engine/registry";
 import { readProcessExit } from "../../engine/shared/process/read-exit";
@@ -74,8 +75,11 @@ export function createClusterDataHandlers(
       return logs;
     },
     "log-patterns:read": (request) => readPatternReport(deps, getCluster(request.clusterId), request),
-    "history:read": ({ clusterId, series, fromMs }) =>
-      deps.history.read(getCluster(clusterId).clusterId, series, fromMs, deps.monitor.pauseMs()),
+    "history:read": async ({ clusterId, series, fromMs, hoursOfDay }) =>
+      keepHoursOfDay(
+        await deps.history.read(getCluster(clusterId).clusterId, series, fromMs, deps.monitor.pauseMs()),
+        hoursOfDay,
+      ),
     "past:read": ({ clusterId, fromMs, untilMs }) => deps.past.read(getCluster(clusterId).clusterId, fromMs, untilMs),
     "cluster:then": ({ clusterId, atMs }) => readHistoricalAssessment(deps, getCluster(clusterId).clusterId, atMs),
     "fleet:then": ({ atMs }) => readHistoricalFleet(deps, atMs),

@@ -3,6 +3,7 @@ import { useElementSize } from "@mantine/hooks";
 import { IconDownload, IconLayoutGrid, IconZoomReset } from "@tabler/icons-react";
 import { memo, useDeferredValue, useMemo, useState, type ReactElement } from "react";
 import type { MetricHistory } from "../../../contract/model/history/metric-history";
+import { listHoursOfDay } from "../../../contract/logic/hours-of-day";
 import { buildEventTimeline, getTimelineEventLevel } from "../../../contract/logic/timeline";
 import { request } from "../../api";
 import {
@@ -62,11 +63,14 @@ export const MetricCharts = memo(function MetricCharts(props: ChartsProps): Reac
     refreshMs: 30_000,
     isPaused: isHovered || zoom !== null || period !== null,
   });
-  const week = useMetricHistory(clusterId, series, keptMs, { refreshMs: hourMs });
   const fullSpan = useMemo(
     () => period ?? (history && getChartTimeSpan(history, healthLevelSeriesId, spanMs)),
     [history, period, spanMs],
   );
+  const week = useMetricHistory(clusterId, fullSpan === null ? [] : series, keptMs, {
+    refreshMs: hourMs,
+    hoursOfDay: fullSpan === null ? undefined : listHoursOfDay(fullSpan.fromMs, fullSpan.untilMs),
+  });
   const window = useDeferredValue(zoom) ?? fullSpan;
   const events = useEvents(clusterId, spanMs, period?.untilMs);
   const annotations = useMemo(() => ({ week, events }), [week, events]);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { keepHoursOfDay, listHoursOfDay } from "../../../contract/logic/hours-of-day";
 import type { MetricHistory } from "../../../contract/model/history/metric-history";
 import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { formatCsv } from "../../../main/report/csv";
@@ -73,6 +74,16 @@ describe("a time chart", () => {
     expect(listUsualRanges(week, { fromMs: 3 * day + hour / 2, untilMs: 3 * day + 2 * hour })).toEqual([
       { fromMs: 3 * day + hour / 2, untilMs: 3 * day + hour, low: 10, high: 12 },
     ]);
+  });
+
+  it("needs only the shown hours of each day for the usual ranges, also across midnight", () => {
+    const hour = 3_600_000;
+    const points = Array.from({ length: 8 * 24 * 6 }, (_, at) => ({ atMs: (at * hour) / 6, mean: at % 97 }));
+    const shown = { fromMs: 167.5 * hour, untilMs: 168.5 * hour };
+    const [kept] = keepHoursOfDay({ series: [{ points }] }, listHoursOfDay(shown.fromMs, shown.untilMs)).series;
+    expect(kept.points).toHaveLength(points.length / 12);
+    expect(listUsualRanges(points, shown)).toHaveLength(2);
+    expect(listUsualRanges(kept.points, shown)).toEqual(listUsualRanges(points, shown));
   });
 
   it("counts offline partitions and those below min ISR as under-replicated", () => {
