@@ -70,7 +70,7 @@ function AppLayout(): ReactElement {
   return (
     <div className="frame">
       <SideBar />
-      <main className="page" ref={page} tabIndex={-1}>
+      <main className="page" data-tab={route.kind === "cluster" ? route.page : undefined} ref={page} tabIndex={-1}>
         <div className="page-inside">
           <GlobalNotices />
           <ViewErrorBoundary of={name}>

@@ -78,23 +78,27 @@ export function buildChartRows(
 ): readonly ChartRow[] {
   const { stepMs, gapMs } = history;
   const bucketMs = stepMs * Math.max(1, Math.ceil((window.untilMs - window.fromMs) / stepMs / maxRows));
+  const firstBucket = Math.floor(window.fromMs / bucketMs);
   const averages = [healthLevelSeriesId, ...series].map((name) => {
-    const buckets = new Map<number, { sum: number; count: number }>();
+    const buckets: ({ sum: number; count: number } | undefined)[] = [];
     for (const { atMs, mean } of findSeriesPoints(history, name)) {
       if (atMs < window.fromMs || atMs > window.untilMs) continue;
-      const startMs = Math.max(window.fromMs, Math.floor(atMs / bucketMs) * bucketMs);
-      const { sum, count } = buckets.get(startMs) ?? { sum: 0, count: 0 };
-      buckets.set(startMs, { sum: sum + mean, count: count + 1 });
+      const bucket = (buckets[Math.floor(atMs / bucketMs) - firstBucket] ??= { sum: 0, count: 0 });
+      bucket.sum += mean;
+      bucket.count += 1;
     }
     return buckets;
   });
-  const times = [...new Set(averages.flatMap((buckets) => [...buckets.keys()]))].sort((one, other) => one - other);
-  return times.flatMap((atMs, at) => {
+  const getStartMs = (index: number): number => Math.max(window.fromMs, (firstBucket + index) * bucketMs);
+  const indexes = Array.from({ length: Math.max(...averages.map(({ length }) => length)) }, (_, index) => index);
+  const filled = indexes.filter((index) => averages.some((buckets) => buckets[index] !== undefined));
+  return filled.flatMap((index, at) => {
+    const atMs = getStartMs(index);
     const values = averages.slice(1).map((buckets) => {
-      const bucket = buckets.get(atMs);
+      const bucket = buckets[index];
       return bucket === undefined ? null : bucket.sum / bucket.count;
     });
-    const previousMs = times[at - 1] ?? atMs;
+    const previousMs = getStartMs(filled[at - 1] ?? index);
     const gap = { atMs: (previousMs + atMs) / 2, values: series.map(() => null) };
     return atMs - previousMs > Math.max(gapMs, 1.5 * bucketMs) ? [gap, { atMs, values }] : [{ atMs, values }];
   });
