@@ -104,19 +104,15 @@ export class LiveRing {
   async changeSchemaInSteps(...statements: readonly string[]): Promise<void> {
     for (const statement of statements) {
       await this.change(statement);
-      await waitForSchemaAgreement(this.lab.hosts, false, 45_000).catch((error) => this.restartOutdated(error));
+      await waitForSchemaAgreement(this.lab.hosts, false, 45_000).catch((error) => this.restartPeers(error));
     }
   }
 
   /** A node that has missed a change may never ask for it. Cassandra's remedy is to restart that node. */
-  private async restartOutdated(disagreement: unknown): Promise<void> {
-    const readVersion = async (host: string): Promise<string> =>
-      (await queryCassandra(this.lab.host(host).address, "SELECT JSON schema_version FROM system.local")).join();
-    for (const { name } of this.lab.hosts) {
-      if ((await readVersion(name)) === (await readVersion(this.first))) continue;
-      console.warn(`Restarting ${name}: ${String(disagreement)}`);
-      await this.lab.run(name, "systemctl restart cassandra");
-    }
+  private async restartPeers(disagreement: unknown): Promise<void> {
+    console.warn(`Restarting the peers of ${this.first}: ${String(disagreement)}`);
+    for (const { name } of this.lab.hosts)
+      if (name !== this.first) await this.lab.run(name, "systemctl restart cassandra");
     await waitForSchemaAgreement(this.lab.hosts);
   }
 
