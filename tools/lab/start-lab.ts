@@ -85,6 +85,7 @@ export interface Lab {
  */
 export async function startLab(clusters: string | readonly string[], options: LabOptions = {}): Promise<Lab> {
   const recipes = [clusters].flat().map((name) => scaleRecipe(getClusterRecipe(name), options.hostCount));
+  assertDistinctAddresses(recipes);
   const system = options.system ?? getDefaultHostSystem();
   const why = checkLabRequirements(...recipes.map((recipe) => recipe.name)) ?? checkHostSystem(system);
   if (why !== null) throw new Error(why);
@@ -183,6 +184,16 @@ export function openLab(record: LabRecord): Lab {
 interface AddressedCluster {
   readonly recipe: ClusterRecipe;
   readonly hosts: readonly HostWithAddress[];
+}
+
+/** Some recipes use the same addresses. In one lab, their hosts would take each other's traffic. */
+function assertDistinctAddresses(recipes: readonly ClusterRecipe[]): void {
+  const hosts = recipes.flatMap((recipe) => recipe.hosts);
+  for (const host of hosts) {
+    const other = hosts.find((one) => one !== host && one.lastNumber === host.lastNumber);
+    if (other !== undefined)
+      throw new Error(`${host.name} and ${other.name} have the same address; start their clusters in separate labs`);
+  }
 }
 
 function assignAddresses(recipe: ClusterRecipe, network: string): AddressedCluster {
