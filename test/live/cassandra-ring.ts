@@ -104,7 +104,7 @@ export class LiveRing {
   async changeSchemaInSteps(...statements: readonly string[]): Promise<void> {
     for (const statement of statements) {
       await this.change(statement);
-      await waitForSchemaAgreement(this.lab.hosts, false, 45_000).catch((error) => this.restartPeers(error));
+      await waitForSchemaAgreement(this.lab.hosts, false, 45_000).catch((error: unknown) => this.restartPeers(error));
     }
   }
 

@@ -47,9 +47,9 @@ const emit = (name: string, payload: unknown): void => listeners.get(name)?.forE
 Object.assign(window, { tell: emit, given, sent });
 
 // These return a promise in the Chromium of a release, but not in that of the substitute Electron.
-for (const name of ["scroll", "scrollTo", "scrollBy", "scrollIntoView"] as const) {
-  const scroll = Reflect.get(Element.prototype, name) as (...parameters: unknown[]) => unknown;
-  Reflect.set(Element.prototype, name, function (this: Element, ...parameters: unknown[]) {
+for (const name of ["scroll", "scrollTo", "scrollBy", "scrollIntoView"]) {
+  const scroll = Reflect.get(window.Element.prototype, name) as (...parameters: unknown[]) => unknown;
+  Reflect.set(window.Element.prototype, name, function (this: unknown, ...parameters: unknown[]) {
     return Promise.resolve(scroll.apply(this, parameters));
   });
 }
