@@ -4,7 +4,7 @@ import type { Preferences } from "../../contract/model/preferences";
 import { SshError } from "../ssh/ssh-error";
 import type { JsonDocument } from "../store/durable-file";
 import { networkErrors } from "../ssh/connect-attempt";
-import { catalogues } from "../catalogue";
+import { loadMessages } from "../catalogue";
 import { createConnectionsAndCredentials } from "../credentials/connections";
 import { openCoreContext } from "./context";
 import { createDesktopHandlers } from "./handlers/desktop";
@@ -40,7 +40,7 @@ export function createAttachedCore(deps: CoreDeps, address: ServerAddress): Atta
     "secrets:forget": ({ name }) => vault.forget(name).then(() => vault.read()),
     "catalogue:read": async ({ language }) => {
       const theirs = session?.isOtherBuild === true ? await forward("catalogue:read", { language }) : null;
-      return { ...(theirs?.ok === true && theirs.value), ...catalogues[language] };
+      return { ...(theirs?.ok === true && theirs.value), ...(await loadMessages(language)) };
     },
     "question:list": async () => {
       const theirs = await forward("question:list", undefined);

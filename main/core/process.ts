@@ -1,5 +1,5 @@
 import { createWindowBackend } from "./window-backend";
-import { loadAllParts } from "./load-parts";
+import { loadAllParts, loadSavedEngines } from "./load-parts";
 import { createMainProcessClient } from "../ipc/electron-client";
 import type { MessageToCore, MessageToElectron } from "../ipc/process-protocol";
 import type { BackendApi } from "../ipc/port";
@@ -17,9 +17,20 @@ process.on("unhandledRejection", (error) => console.error(error));
 let core: Omit<BackendApi, "onEvent"> | null = null;
 const shell = createMainProcessClient(sendToElectron);
 
-const loaded = loadAllParts();
-loaded.catch(reportFailedStart);
-port.on("message", ({ data }: { data: MessageToCore }) => void loaded.then(() => receive(data)));
+/** The other parts are loaded once the window has its first rows, or after this long if it does not ask for them. */
+const maxLoadDelayMs = 3_000;
+
+/** The first message is "start", and every message waits for the engines of the saved clusters. */
+let loaded = Promise.resolve();
+port.on("message", ({ data }: { data: MessageToCore }) => {
+  if (data.kind === "start") loaded = loadSavedEngines(data.parts.userDataDirectory);
+  void loaded.then(() => receive(data), reportFailedStart);
+});
+
+/** This fails if an upgrade has just replaced the files, and the process is then started again. */
+function loadOtherParts(): void {
+  loadAllParts().catch(reportFailedStart);
+}
 
 function reportFailedStart(error: unknown): void {
   sendToElectron({ kind: "failed", problem: error instanceof Error ? error.message : String(error) });
@@ -29,11 +40,13 @@ function receive(data: MessageToCore): void {
   switch (data.kind) {
     case "start":
       startCore(data.parts);
+      setTimeout(loadOtherParts, maxLoadDelayMs);
       return;
     case "request":
-      void core
-        ?.handle(data.name, data.argument as never)
-        .then((reply) => sendToElectron({ kind: "reply", id: data.id, reply }));
+      void core?.handle(data.name, data.argument as never).then((reply) => {
+        sendToElectron({ kind: "reply", id: data.id, reply });
+        if (data.name === "fleet:read") setImmediate(loadOtherParts);
+      });
       return;
     case "power":
       core?.power(data.state);

@@ -188,13 +188,15 @@ export async function saveReport(
 async function loadState(): Promise<void> {
   const preferences = await unwrapOrShowError(request("preferences:read", undefined));
   if (preferences !== null) useStore.setState({ preferences });
+  const isForFirstPage = useStore.getState().fleet === null;
   const [corruptFiles, journal] = await Promise.all([
     unwrapOrShowError(request("damage:read", undefined)),
     unwrapOrShowError(request("recovery:journal", undefined)),
-    loadCatalogue(),
+    loadCatalogue(isForFirstPage),
   ]);
   useStore.setState({ ...(corruptFiles !== null && { corruptFiles }), ...(journal !== null && { journal }) });
   const fleet = await unwrapOrShowError(request("fleet:read", undefined));
+  if (isForFirstPage) void loadCatalogue();
   if (fleet === null) return;
   updateFleet(fleet);
   const prompts = await unwrapOrShowError(request("question:list", undefined));
@@ -294,8 +296,8 @@ async function loadRuns(clusterId: string): Promise<void> {
     }));
 }
 
-async function loadCatalogue(): Promise<void> {
+async function loadCatalogue(isForFirstPage = false): Promise<void> {
   const { language } = useStore.getState().preferences;
-  const catalogue = await unwrapOrShowError(request("catalogue:read", { language }));
+  const catalogue = await unwrapOrShowError(request("catalogue:read", { language, isForFirstPage }));
   if (catalogue !== null) useStore.setState({ catalogue, catalogueLanguage: language });
 }

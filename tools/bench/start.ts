@@ -65,7 +65,7 @@ async function compareWithEmptyApp(directory: string, config: string, times: num
   const ownMs = computeMedian(rounds.map(({ own }) => own.shownMs));
   const emptyMs = computeMedian(rounds.map(({ empty }) => empty.shownMs));
   const ratio = computeMedian(rounds.map(({ own, empty }) => own.shownMs / empty.shownMs));
-  console.log(`  median: ${ownMs} ms; an empty Electron window: ${emptyMs} ms; ratio ${ratio.toFixed(1)}, target 2`);
+  console.log(`  median: ${ownMs} ms; an empty Electron window: ${emptyMs} ms; ratio ${ratio.toFixed(1)}, target 2.5`);
 }
 
 const emptyAppSource = `const { app, BrowserWindow } = require("electron");

@@ -17,9 +17,18 @@ export const applicationRequests = {
     voidSchema,
     z.object({ version: z.string(), electron: z.string(), engines: z.array(engineDescriptionSchema) }),
   ]),
-  /** With `prefixes`, returns only the messages whose codes begin with one of them and a slash. */
+  /**
+   * With `prefixes`, returns only the messages whose codes begin with one of them and a slash. `isForFirstPage` may
+   * leave out the engines that no saved cluster uses, and does not wait for them to load.
+   */
   "catalogue:read": defineRequest(() => [
-    z.object({ language: languageSchema, prefixes: z.array(z.string()).optional() }).strict(),
+    z
+      .object({
+        language: languageSchema,
+        prefixes: z.array(z.string()).optional(),
+        isForFirstPage: z.boolean().optional(),
+      })
+      .strict(),
     catalogueSchema,
   ]),
   "preferences:read": defineRequest(() => [voidSchema, preferencesSchema]),

@@ -1,5 +1,5 @@
 import type { EngineDescription } from "../../../contract/model/inventory";
-import { loadMessages } from "../../catalogue";
+import { catalogues, loadMessages } from "../../catalogue";
 import type { AnyEngine } from "../../engine/api/engine";
 import { loadEngines } from "../../engine/registry";
 import { writeFileAtomically } from "../../store/durable-file";
@@ -25,7 +25,8 @@ export function createApplicationHandlers(deps: HandlerDeps): Pick<IpcRequestHan
       electron: deps.core.electron,
       engines: (await loadEngines()).map(describeEngine),
     }),
-    "catalogue:read": ({ language, prefixes }) => loadMessages(language, prefixes),
+    "catalogue:read": ({ language, prefixes, isForFirstPage }) =>
+      isForFirstPage === true ? Promise.resolve({ ...catalogues[language] }) : loadMessages(language, prefixes),
     "preferences:read": () => Promise.resolve(deps.preferences.read()),
     "preferences:write": ({ readOnlyClusters: _ids, readOnlyEnvironments: _names, thresholds: _limits, ...written }) =>
       updatePreferences(deps, ({ readOnlyClusters, readOnlyEnvironments, thresholds }) => ({
