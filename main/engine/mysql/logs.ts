@@ -25,8 +25,9 @@ export const mysqlLogs: EngineLogs<typeof mysqlSettings> = {
     return [...(path === null ? [] : [{ kind: "file", path } as const]), ...listServiceLogSources(control)];
   },
   parseTime: parseLogTime,
+  // "Invalid (old?)" is logged whenever a client, Evenkeel too, lists the databases beside a directory like lost+found.
   clientErrors:
-    /could not be resolved: |has been resolved to the host name|Sort aborted|Unsafe statement written|Statement may not be safe/,
+    /could not be resolved: |has been resolved to the host name|Sort aborted|Unsafe statement written|Statement may not be safe|Invalid \(old\?\) table or database name/,
   marks: mysqlLogMarks,
   patterns: [
     { code: "mysql/log.fenced", level: "critical", pattern: /ibtmp1' is not a regular (?:InnoDB data )?file/ },

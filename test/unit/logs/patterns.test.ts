@@ -86,6 +86,7 @@ describe("an entry is", () => {
       ["80:M 23 Nov 2026 21:54:59.675 # Possible SECURITY ATTACK detected. Connection aborted."],
     ],
     ["client-error", "mysql", ["2026-11-24  9:58:12 7 [Warning] Access denied for user 'a'@'b' (using password: YES)"]],
+    ["client-error", "mysql", ["2026-11-24  9:58:12 7 [ERROR] Invalid (old?) table or database name 'lost+found'"]],
     ["client-error", "hive", [java("ERROR", "FAILED: SemanticException Table not found")]],
     ["other", "hdfs", [java("INFO", "IPC Server handler 1"), "java.io.FileNotFoundException: File does not exist"]],
     ["other", "hdfs", [java("WARN", "Only one storage directory is configured")]],
