@@ -309,7 +309,7 @@ it("does not rule out an outage while the primary's host was lost, and does not 
   expect(markdown).toContain("The cluster was confirmed available for 75% of");
   expect(markdown).toContain("| 75% | Unknown |");
   expect(renderHtmlReport(report, catalogues.en)).toMatch(
-    /What happened.*whether p1 is accepting writes.*<h2>Current state/s,
+    /What happened.*whether writes are accepted on p1.*<h2>Current state/s,
   );
   expect(formatFleetMarkdown([report], catalogues.en, [])).toContain(
     "An outage cannot be ruled out in 1 of the clusters.",

@@ -16,23 +16,13 @@ import {
 /** Only a later timeline shows that one server has replaced another. */
 export function describeRivalry(snapshot: PostgresClusterSnapshot, member: string): Rivalry {
   const target = findServer(snapshot, member);
-  const describeClaim = (name: string): LeaderClaim => ({
-    member: name,
-    wasLastLeader: findServer(snapshot, name)?.ledLast != null,
-    followers: listStandbys(snapshot)
-      .filter(
-        ({ memberState: { state } }) =>
-          state.receiver?.status === "streaming" && findUpstreamServer(state, snapshot.servers)?.member === name,
-      )
-      .map((standby) => standby.member),
-  });
   const others = new Set([findSurvivingPrimary(snapshot, member) ?? [], snapshot.servers].flat());
   return {
-    target: describeClaim(member),
+    target: describeClaim(snapshot, member),
     rivals: [...others]
       .filter((other) => other !== target)
       .map((other) => ({
-        ...describeClaim(other.member),
+        ...describeClaim(snapshot, other.member),
         history: target !== null && compareTimelines(target, other) < 0 ? "older-term" : "not-older-term",
       })),
     wording: {
@@ -41,6 +31,32 @@ export function describeRivalry(snapshot: PostgresClusterSnapshot, member: strin
       followed: "postgresql/warning.fences-followed",
     },
   };
+}
+
+function describeClaim(snapshot: PostgresClusterSnapshot, member: string): LeaderClaim {
+  return {
+    member,
+    wasLastLeader: findServer(snapshot, member)?.ledLast != null,
+    followers: listStandbys(snapshot)
+      .filter(
+        ({ memberState: { state } }) =>
+          state.receiver?.status === "streaming" && findUpstreamServer(state, snapshot.servers)?.member === member,
+      )
+      .map((standby) => standby.member),
+  };
+}
+
+/**
+ * Orders the primaries by timeline, with the one to fence first. The last sole primary comes last while it alone has
+ * standbys, because a standby that is promoted by mistake also gets a later timeline.
+ */
+export function rankByStaleness(snapshot: PostgresClusterSnapshot): readonly PostgresServerSnapshot[] {
+  const primaries = listPrimaries(snapshot).toSorted(compareTimelines);
+  const [followed, ...alsoFollowed] = primaries.filter(
+    ({ member }) => describeClaim(snapshot, member).followers.length > 0,
+  );
+  if (followed?.ledLast == null || alsoFollowed.length > 0) return primaries;
+  return [...primaries.filter((one) => one !== followed), followed];
 }
 
 /** Returns the primary with the latest timeline, excluding the one to be fenced. */

@@ -21,6 +21,7 @@ import { parseTimelineSwitches } from "../../../../main/engine/postgresql/histor
 import { computePostgresqlTolerance } from "../../../../main/engine/postgresql/tolerance";
 import { replayCase } from "../../../../tools/record/case";
 import { postgresqlSafety } from "../../../../main/engine/postgresql/safety";
+import { rememberPrimary } from "../../../../main/engine/postgresql/safety/rivals";
 import { enforceSafetyRules } from "../../../../main/engine/shared/safety/enforce";
 import { assessRunLoss, describeLoss } from "../../../../contract/logic/data-loss";
 import { assessUnloggedCommits } from "../../../../main/engine/postgresql/recovery/failover-loss";
@@ -331,6 +332,17 @@ it("fences the primary on the older timeline at R2, and the newer one only at R3
   expect(listTargets(fencePrimary, split)).toEqual(["pg-1", "pg-2"]);
   expect(listSteps(plan(fencePrimary, split, "pg-1"))).toEqual(["lock pg-1", "stop pg-1"]);
   expect(["pg-1", "pg-2"].map((target) => mayLoseData(plan(fencePrimary, split, target)))).toEqual([false, true]);
+});
+
+it("first offers to fence a promoted standby while the others still follow the last primary", () => {
+  const split = load("two-primaries").filter(({ memberConfig }) => memberConfig.member !== "pg-3");
+  const receiver = { ...readState(healthy, "pg-3").receiver, senderPort: split[0]!.memberConfig.settings.port };
+  const followed = change(load("two-primaries"), "pg-3", { state: { receiver } });
+  const memory = rememberPrimary(buildPostgresClusterSnapshot(healthy)).value;
+  const findFirst = (members: Members) =>
+    fencePrimary.targets(buildPostgresClusterSnapshot(members.map((one) => ({ ...one, memory }))))[0]!.target;
+  expect([findFirst(followed), findFirst(split)]).toEqual(["pg-2", "pg-1"]);
+  expect(listTargets(fencePrimary, followed)).toEqual(["pg-1", "pg-2"]);
 });
 
 it("warns that fencing leaves commits hanging if the surviving primary lacks its synchronous standby", () => {

@@ -2,13 +2,12 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
 import { listPrimaries, type PostgresClusterSnapshot, type PostgresServerSnapshot } from "../../snapshot";
 import { checkSameSystemId } from "../../history/system-identifiers";
-import { compareTimelines } from "../../history/timelines";
 import { listFileAccessBlockers } from "../rejoining/join-context";
 import { conditions, listUnchangedTopologyPreconditions } from "../conditions";
 import { buildFinalStopStep, planFencingOfReturnedPrimary } from "./deferred-fence";
 import { buildPreventPrimaryRestartStep } from "./start-lock";
 import { planSyncCommitPostcondition } from "../synchronous";
-import { findSurvivingPrimary } from "../../safety/rivals";
+import { findSurvivingPrimary, rankByStaleness } from "../../safety/rivals";
 import { defineMemberAction } from "../../../shared/plans/member-action";
 
 /**
@@ -22,8 +21,7 @@ export const fencePrimary = defineMemberAction<PostgresClusterSnapshot, Postgres
   automatic: { kind: "fence", answers: ["postgresql/TwoPrimaries"] },
 
   blockers: (snapshot) => (listPrimaries(snapshot).length > 1 ? [] : [createMessage("postgresql/no-second-primary")]),
-  listMembers: (snapshot) =>
-    listPrimaries(snapshot).length > 1 ? listPrimaries(snapshot).toSorted(compareTimelines) : [],
+  listMembers: (snapshot) => (listPrimaries(snapshot).length > 1 ? rankByStaleness(snapshot) : []),
   listMemberBlockers: (snapshot, server) => [
     ...listFileAccessBlockers(server),
     ...checkSameSystemId(findSurvivingPrimary(snapshot, server.member) ?? server, server),
