@@ -183,7 +183,7 @@ export function buildAssessment<
       lookUpConsequences((finding.code in host.consequences ? host : engine).consequences, finding),
     firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
   }));
-  const advised = adviseClusterStart(found, engine.recoveries, snapshot, entries.length);
+  const advised = adviseClusterStart(found, engine, snapshot, entries.length);
   const { open, accepted } = separateAccepted(explainSuffering(advised), input.acceptedWarnings ?? []);
   const counted = input.confirmsCriticalFindings ? open.map((one) => requireSecondPoll(input.previous, one)) : open;
   const { findings, setAside } = suppressMaintenanceFindings(counted, maintained, (member) => nodeByMember.get(member));

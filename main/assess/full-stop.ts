@@ -1,10 +1,11 @@
 import type { Finding } from "../../contract/model/health";
 import type { RecoveryAction } from "../engine/api/recovery";
+import type { EngineSafetyFacts, StartFacts } from "../engine/api/safety";
 
 /** An outage's usual remedy assumes a survivor, as a failover does. With every server stopped, the advice is their start. */
 export function adviseClusterStart<S>(
   findings: readonly Finding[],
-  recoveries: readonly RecoveryAction<S>[],
+  { recoveries, safety }: { readonly recoveries: readonly RecoveryAction<S>[]; readonly safety?: EngineSafetyFacts<S> },
   snapshot: S,
   memberCount: number,
 ): readonly Finding[] {
@@ -16,7 +17,12 @@ export function adviseClusterStart<S>(
   if (start === undefined || start.isSuggested?.(snapshot) === false) return findings;
   const isOutage = ({ code, level }: Finding): boolean =>
     level === "critical" && start.answers.some((answered) => answered === code);
-  return findings.map((one) =>
-    isOutage(one) ? { ...one, facts: { ...one.facts, remedy: "assess/start-in-order" } } : one,
-  );
+  const isAllLost = stopped.every((member) => lacksNeededData(safety?.describeStart(snapshot, member) ?? null));
+  const remedy = isAllLost ? "assess/restore-first" : "assess/start-in-order";
+  return findings.map((one) => (isOutage(one) ? { ...one, facts: { ...one.facts, remedy } } : one));
+}
+
+/** A cache without persistence is empty too, but can start. */
+function lacksNeededData(start: StartFacts | null): boolean {
+  return start?.data.kind === "empty" && start.emptyBlocker !== undefined;
 }
