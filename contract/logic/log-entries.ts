@@ -60,6 +60,11 @@ export function splitIntoRuns<L extends PlainLogLine>(log: readonly L[]): readon
   return runs.filter((run) => run.some((line) => !isServiceManagerLine(line) || line.text.includes("process exited")));
 }
 
+/** For a journal without any line of the server itself, which has no runs. */
+export function listSinceUnitStart<L extends PlainLogLine>(log: readonly L[]): readonly L[] {
+  return log.slice(log.findLastIndex(({ text }) => managerStartPattern.test(text)) + 1);
+}
+
 export function splitIntoEntries<L extends PlainLogLine>(run: readonly L[]): readonly LogEntry<L>[] {
   const entries: [L, ...L[]][] = [];
   for (const line of run.filter((one) => !isServiceManagerLine(one))) {

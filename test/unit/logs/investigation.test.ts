@@ -94,3 +94,25 @@ describe("an error near the start of a finding", () => {
     expect((await run(check, [calm, ...lines])).causes).toEqual([]);
   });
 });
+
+it.each([
+  [["Started", "Stopping", "Stopped"], ["investigate/shut-down"]],
+  [["Stopping", "Stopped", "Started"], []],
+])("a journal with only systemd's lines %j has the causes %j", async (verbs, codes) => {
+  const logs = { p1: verbs.map((verb) => `systemd[1]: ${verb} postgresql.service`).join("\n") };
+  const servers = [{ ...createServer("p1"), isStopped: true }];
+  const inquiry = createInquiry(engine, { ...finding, kind: "stopped" }, { servers, logs });
+  const log = await inquiry.readLog(servers[0]);
+  const lines = log.lines.map((one) => ({ ...one, at: finding.firstSeenAt }));
+  const { causes } = await checkExit()({ ...inquiry, readLog: () => Promise.resolve({ ...log, lines }) });
+  expect(causes.map(({ message }) => message.code)).toEqual(codes);
+});
+
+it("blames no split brain on the errors of the failover before it", async () => {
+  const errors = ["11:59:00", "11:59:05"].map((time) => line(time, "FATAL:  could not connect to the primary server"));
+  const logs = { p1: [line("11:00:00", "LOG:  checkpoint starting: time"), ...errors].join("\n") };
+  const countCauses = async (traits) =>
+    (await checkNewLogErrors()(createInquiry(engine, { ...finding, traits }, { servers: [createServer("p1")], logs })))
+      .causes.length;
+  expect([await countCauses([]), await countCauses(["split-brain"])]).toEqual([1, 0]);
+});

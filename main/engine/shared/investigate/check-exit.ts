@@ -1,7 +1,12 @@
 // Says why a server's process ended. It is the default investigation of the kinds `stopped` and `start-failure`.
 import { createMessage } from "../../../../contract/i18n/message";
 import { explainExit } from "../../../../contract/logic/exit-cause";
-import { isServiceManagerLine, isStopRequest, splitIntoRuns } from "../../../../contract/logic/log-entries";
+import {
+  isServiceManagerLine,
+  isStopRequest,
+  listSinceUnitStart,
+  splitIntoRuns,
+} from "../../../../contract/logic/log-entries";
 import type { Cause } from "../../../../contract/model/diagnosis";
 import type { LogLine } from "../../../../contract/model/logs";
 import type { Check, CheckResult, Inquiry, InvestigatedServer } from "../../api/investigation";
@@ -56,7 +61,7 @@ function describeSilentExit(
   { member, isStopped }: InvestigatedServer,
   log: readonly LogLine[],
 ): CheckResult {
-  if (finding.kind === "stopped" && isStopped && log.length > 0)
+  if (finding.kind === "stopped" && isStopped && splitIntoRuns(log).length > 0)
     return { causes: [createCause("investigate/looks-killed", { member }, { certainty: "likely", repair: null })] };
   return { ruledOut: [createMessage("investigate/exit-not-logged", { member })] };
 }
@@ -92,7 +97,7 @@ export function isPlainStop({ message: { code } }: Cause): boolean {
 }
 
 function findRequestedShutdown(log: readonly LogLine[], server: InvestigatedServer): Cause | null {
-  const run = splitIntoRuns(log).at(-1) ?? [];
+  const run = splitIntoRuns(log).at(-1) ?? listSinceUnitStart(log);
   const request = run.findLast(isStopRequest);
   if (request?.at == null || (run.at(-1)?.at ?? 0) - request.at > maxShutdownMs) return null;
   const rest = { quotes: [quoteLine(request)], repair: null };

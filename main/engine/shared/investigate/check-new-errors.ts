@@ -4,6 +4,7 @@ import { listTellingLines } from "../../../../contract/logic/log-errors";
 import { parseLogHead } from "../../../../contract/logic/log-head";
 import { findKnownPattern, isUsualAt, newLogErrorCode } from "../../../../contract/logic/log-memory";
 import { cleanLogLines, getLastEntry, groupLogEntries, type EntryGroup } from "../../../../contract/logic/log-patterns";
+import { hasFindingTrait } from "../../../../contract/logic/traits";
 import type { Cause } from "../../../../contract/model/diagnosis";
 import type { Finding } from "../../../../contract/model/health";
 import type { LogMemory } from "../../../../contract/model/log-patterns";
@@ -26,6 +27,8 @@ export function checkNewLogErrors(recall?: (member: string) => Promise<LogMemory
     checkEach(selectSubject(inquiry), async (server) => {
       // The check of an exit reads the last lines of a stopped server.
       if (server.isStopped) return {};
+      // The errors around a split brain are those of the failover before it.
+      if (hasFindingTrait(inquiry.finding, "split-brain")) return {};
       const { lines, problem } = await inquiry.readLog(server);
       if (problem !== null) return { unread: [problem] };
       const errors = groupLogEntries(cleanLogLines(lines)).filter(({ kind }) => kind === "error");
