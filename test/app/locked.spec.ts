@@ -338,8 +338,9 @@ test("ten thousand malformed requests change nothing", async () => {
         () => Number.NaN,
         () => next(2 ** 31) - 2 ** 30,
         () => 10n ** 30n,
-        () => new Date(0),
-        () => new Map([["__proto__", 1]]),
+        // Alone, these pass for an object without keys, which is a valid argument of some requests.
+        () => ({ clusterId: new Date(0) }),
+        () => ({ login: new Map([["__proto__", 1]]) }),
         () => "\u0000\u001b[31m\u202e../../etc/passwd",
         () => (depth > 3 ? 0 : Array.from({ length: next(5) }, () => made(depth + 1))),
         () =>

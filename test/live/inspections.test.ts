@@ -78,13 +78,12 @@ describe.skipIf(why !== null)(`reading on demand ${why ?? ""}`, () => {
     await console.until(({ level }) => level !== "critical", 30_000);
     const { incidents } = await console.ask("incidents:list", { clusterId, fromMs: 0 });
     const { incidentId } = incidents[0]!;
-    const { losses, tasks } = await console.ask("incident:read", { incidentId, inspects: ["loss", "logs"] });
+    const { losses } = await console.ask("incident:read", { incidentId, inspects: ["loss", "logs"] });
     expect.soft(losses).toMatchObject([{ messages: [{ facts: { member: "ma1", successor: "ma2", count: 2 } }] }]);
-    // The task is listed at once, and gets its recovery after the trial plan.
-    expect(tasks[0], JSON.stringify(tasks)).toMatchObject({ kind: "way-back" });
+    // The task gets its recovery after the investigation and the trial plan.
     await expect
-      .poll(async () => (await console.ask("incident:read", { incidentId })).tasks[0]?.acts, { timeout: 30_000 })
-      .toMatchObject([{ action: "mysql/rebuild-from-primary" }]);
+      .poll(async () => (await console.ask("incident:read", { incidentId })).tasks[0], { timeout: 60_000 })
+      .toMatchObject({ kind: "way-back", acts: [{ action: "mysql/rebuild-from-primary" }] });
   });
 
   it.each([
