@@ -95,7 +95,9 @@ export function listServers<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   { cluster, assessment, snapshot, members }: LastPoll<S>,
 ): readonly InvestigatedServer[] {
-  const stopped = listExitedMembers(assessment.findings.filter(({ kind }) => kind === "stopped"));
+  // Maintenance sets a stopped server's finding aside, and its closed port would then pass for a wrong setting.
+  const findings = [...assessment.findings, ...assessment.setAside];
+  const stopped = listExitedMembers(findings.filter(({ kind }) => kind === "stopped"));
   return cluster.members.map((one) => {
     const memberConfig = buildMemberConfig(engine, one);
     const { member, node, settings } = memberConfig;
