@@ -45,6 +45,7 @@ export const wrongMasterRule: SentinelRule = {
     if (findDataServerByAddress(snapshot, source ?? "") === master) return null;
     if (isChainedReplica(snapshot, server)) return null;
     return {
+      ...(isFedThroughReplica(snapshot, server, master) && { level: "watch", consequences: [] }),
       facts: {
         member: server.member,
         copies: getServerNameByAddress(snapshot, source ?? "?"),
@@ -53,6 +54,20 @@ export const wrongMasterRule: SentinelRule = {
     };
   }),
 };
+
+/**
+ * Such a replica misses no write, and the sentinels will repoint it. A switchover leaves the old master so if they
+ * promote another replica than the expected one.
+ */
+function isFedThroughReplica(
+  snapshot: SentinelSnapshot,
+  server: RedisDataServer,
+  master: RedisDataServer | null,
+): boolean {
+  const findLiveSource = (one: RedisDataServer | null): RedisDataServer | null =>
+    one === null || hasLostLink(one) ? null : findDataServerByAddress(snapshot, getReplicationSource(one) ?? "");
+  return master !== null && findLiveSource(findLiveSource(server)) === master;
+}
 
 export const replicaLinkDownRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLinkDown",

@@ -33,6 +33,20 @@ describe("a replica of a replica", () => {
     expect(listOfferedActions(reported)).toContain(repoint);
   });
 
+  it.each([
+    ["up", "watch"],
+    ["down", "degraded"],
+  ])("whose source's link is %s has the level %s", (link, level) => {
+    const { findings } = assessAltered("redis-sentinel", "healthy", (raw, probe, member) =>
+      chained("100", true)(
+        member === "s2:6379" ? raw.replace("link_status:up", `link_status:${link}`) : raw,
+        probe,
+        member,
+      ),
+    );
+    expect(findings.find(({ code }) => code === "redis-sentinel/ReplicaAstray")?.level).toBe(level);
+  });
+
   it("does not count as a replica that a sentinel could promote", () => {
     expect(listFindingCodes(assessAltered("redis-sentinel", "healthy", chained("0")))).toContain(
       "redis-sentinel/NoGoodReplica",
