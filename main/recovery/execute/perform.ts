@@ -23,6 +23,7 @@ import { OutcomeUnknownError } from "../../probe/wire/service-login";
 import { type ServiceClient } from "../../probe/wire/wire";
 import { readRelayedInput } from "./perform-relay";
 import type { KnownPrograms } from "../../engine/api/programs";
+import { formatCalls, isShownWithoutAddresses } from "./format-calls";
 
 const secretTimeoutMs = 10_000;
 const operationStartTimeoutMs = 60_000;
@@ -73,7 +74,7 @@ export function createRecoveryStepExecutor(deps: {
       case "hbase":
         return formatServiceCall(effect);
       case "calls":
-        return effect.calls.map(formatServiceCall).join(";\n");
+        return formatCalls(effect.calls);
     }
   }
 
@@ -127,7 +128,7 @@ export function createRecoveryStepExecutor(deps: {
             return "\n";
           });
         }
-        if (show(node, effect) !== shown)
+        if (show(node, effect) !== shown && !isShownWithoutAddresses(effect, shown))
           return { kind: "not-sent", reason: createMessage("probe/not-as-shown", { node }) };
         const source = effect.kind === "run" ? effect.relayedInput : undefined;
         relayed = source && (await readRelayedInput(deps.access.node(source.node), source.command, deadlineMs));
