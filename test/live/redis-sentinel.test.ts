@@ -186,6 +186,8 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     const { acknowledged, missing } = await writer.missingOn(next);
     expect(acknowledged).toBeGreaterThan(0);
     expect(missing).toEqual([]);
+    // A connection that is kept between two hosts could be dead by the next failover.
+    for (const peer of others(master)) expect(await cli(peer, "-p 26379 client list")).not.toContain("sentinel|set");
     // Without this line, the old master would restart as a second master.
     expect(await lab.run(master, "cat /etc/redis/redis.conf")).toContain(`replicaof ${lab.host(next).address} 6379`);
   });

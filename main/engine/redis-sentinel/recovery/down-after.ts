@@ -112,5 +112,7 @@ function buildSetCall({ memberConfig }: Sentinel, address: string | null, ms: nu
     kind: "redis",
     login: address === null ? login : { ...login, target: { kind: "tcp", ...parseAddress(address) } },
     command: ["SENTINEL", "SET", memberConfig.settings.masterName, "down-after-milliseconds", String(ms)],
+    // No poll uses a connection between two hosts, so a kept one could have died unnoticed, as in a power failure.
+    ...(address !== null && { endsSession: true }),
   };
 }
