@@ -217,8 +217,11 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("saves a new cluster without a host that refuses the connection, and reports the omission", async () => {
     trouble.configure("Port 1");
     for (const [language, expected] of [
-      ["en", /Added part-en \(PostgreSQL\): keel-1, keel-2\n.*refused the connection.*\npart-en may be incomplete/],
-      ["zh-CN", /已添加 part-zh-CN（PostgreSQL）：keel-1, keel-2\n.*拒绝了端口.*\npart-zh-CN 可能不完整/],
+      [
+        "en",
+        /Added part-en \(PostgreSQL\): keel-1, keel-2\n.*shapes.*\n.*refused the connection.*\npart-en may be incomplete/,
+      ],
+      ["zh-CN", /已添加 part-zh-CN（PostgreSQL）：keel-1, keel-2\n.*shapes.*\n.*拒绝了端口.*\npart-zh-CN 可能不完整/],
     ] as const) {
       const { code, said } = await evenkeel("add", "keel-1", "--name", `part-${language}`, "--language", language);
       expect([code, said]).toEqual([1, expect.stringMatching(expected)]);
