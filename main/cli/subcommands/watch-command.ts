@@ -175,6 +175,8 @@ function printChanges(context: CommandContext, names: Map<string, string>): void
     printedHalves.add(key);
     return true;
   };
+  /** A run in doubt is examined again whenever a host returns, mostly with the same result. */
+  const printedDoubts = new Map<string, string>();
   const printRun = (run: RunRecord): void => {
     const { clusterName: cluster, state, endedAt, verdict, acts, rehearsal } = run;
     if (endedAt === null) return;
@@ -184,6 +186,8 @@ function printChanges(context: CommandContext, names: Map<string, string>): void
     const shown = state === "done" ? findSuccessCaveat(run) : verdict;
     const sentences = [...(shown === null ? [] : [translate(shown)]), ...formatRunNotes(translate, run)];
     const why = sentences.length === 0 ? "" : `: ${sentences.join(" ")}`;
+    if (state === "in-doubt" && printedDoubts.get(run.runId) === why) return;
+    if (state === "in-doubt") printedDoubts.set(run.runId, why);
     const details = { cluster, run: toRunSummaryJson(context, run) };
     printEvent(context, "run", `[${state}] ${cluster}: ${describeAction(translate, run)}${why}`, details);
   };
