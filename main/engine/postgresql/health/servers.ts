@@ -31,7 +31,7 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
       const evidence = snapshot.servers.flatMap((server) => [server.state.evidence.id, server.liveness.evidence.id]);
       const unknown = listMembersInUnknownState(snapshot.servers).filter((one) => !isPrimaryStartingOrStopping(one));
       const downServers = snapshot.servers.filter((one) => isDown(one) || isPrimaryStartingOrStopping(one));
-      const elsewhere = detectUnmonitoredPrimary(snapshot);
+      const elsewhere = downServers.some(isPrimaryStartingOrStopping) ? null : detectUnmonitoredPrimary(snapshot);
       const hasOnlyStandbys =
         unknown.length === 0 && (elsewhere === null ? downServers.length === 0 : downServers.every(isDown));
       const params = {

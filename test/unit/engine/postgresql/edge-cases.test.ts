@@ -155,3 +155,8 @@ it("reports an outage while the primary refuses connections during crash recover
   expect(noPrimary("pg-1")).toEqual([["critical", "pg-1"]]);
   expect(noPrimary("pg-2")).toEqual([]);
 });
+
+it("suspects no other primary while the primary starts and a standby is stopped", () => {
+  const { findings } = assessRefusing("postgresql", "standby-stopped", "pg-1", "wire/starting-up", "starting up");
+  expect(findings.find(({ code }) => code === "postgresql/NoPrimary")?.level).toBe("critical");
+});
