@@ -221,7 +221,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
         "en",
         /Added part-en \(PostgreSQL\): keel-1, keel-2\n.*shapes.*\n.*refused the connection.*\npart-en may be incomplete/,
       ],
-      ["zh-CN", /已添加 part-zh-CN（PostgreSQL）：keel-1, keel-2\n.*shapes.*\n.*拒绝了端口.*\npart-zh-CN 可能不完整/],
+      ["zh-CN", /已添加 part-zh-CN（PostgreSQL）：keel-1、keel-2\n.*shapes.*\n.*拒绝了端口.*\npart-zh-CN 可能不完整/],
     ] as const) {
       const { code, said } = await evenkeel("add", "keel-1", "--name", `part-${language}`, "--language", language);
       expect([code, said]).toEqual([1, expect.stringMatching(expected)]);
