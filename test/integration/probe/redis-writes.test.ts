@@ -3,6 +3,7 @@ import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { engines } from "../../../tools/setup/all-engines";
+import { gradeProblem } from "../../../main/assess/thresholds";
 import { pollClusterMembers } from "../../../main/monitor/gather";
 import { createProbeRunner } from "../../../main/probe/run-probes";
 import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
@@ -86,7 +87,9 @@ describe.skipIf(isMissing)("a real Redis master that responds but completes no w
       const findings = engine.health
         .filter(({ code }: UntypedValue) => writeFindingPattern.test(code))
         .flatMap(({ code, level, find }: UntypedValue) =>
-          find(snapshot).map((one: UntypedValue) => `${one.level ?? level} ${code.split("/")[1]}`),
+          find(snapshot)
+            .flatMap((one) => gradeProblem(one, { settings: [], clusterId: null }) ?? [])
+            .map((one: UntypedValue) => `${one.level ?? level} ${code.split("/")[1]}`),
         );
       return { findings, snapshot, hasListedClients: readings.pausedClients.kind === "value" };
     };
