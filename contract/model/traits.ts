@@ -12,7 +12,10 @@ export type FindingTrait =
   | "delays-writes"
   /** The outage that comes with restarting or replacing a leader. Planned work may cause it for a while. */
   | "interruption"
-  /** A state that the engine's own change of leader passes through while every server runs. The fact `hasError` rules that out. */
+  /**
+   * A state that the engine's own change of leader passes through while every server runs. The fact `hasError` rules
+   * that out, and `isRejoining` extends it to the old leader's return.
+   */
   | "handover"
   /** A setting that the vendor's procedure changes before a server is stopped. Any maintenance window explains it. */
   | "maintenance-step"

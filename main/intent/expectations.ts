@@ -153,11 +153,15 @@ function followsAbsence(finding: Finding, soundSinceMs: number | null): boolean 
   return soundSinceMs === null || finding.firstSeenAt <= soundSinceMs + absenceDelayMs;
 }
 
-/** Every server must have been running before it began. Otherwise a failure, or an old leader's return, is the cause. */
+/**
+ * Every server must have been running before it began, because otherwise a failure is the cause. An old leader's return
+ * counts only if the engine is about to demote it.
+ */
 function expectFromHandover(finding: Finding, { assessment, soundSinceMs }: Circumstances): Expectation {
   if (!hasFindingTrait(finding, "handover") || getAgeMs(finding, assessment) > limitsMs.handover) return undefined;
   if (finding.facts["hasError"] === "yes") return undefined;
-  if (soundSinceMs === null || soundSinceMs >= finding.firstSeenAt) return undefined;
+  const wasSound = soundSinceMs !== null && soundSinceMs < finding.firstSeenAt;
+  if (!wasSound && finding.facts["isRejoining"] !== "yes") return undefined;
   return { during: "handover", work: createMessage("assess/work.handover") };
 }
 

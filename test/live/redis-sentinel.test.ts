@@ -413,6 +413,19 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     expect(summarizeRun(await console.recover("redis-sentinel/start-member", at(sentinels, "s1")))).toBe("done");
   });
 
+  it("live: redis-sentinel / master-returns: expects a second master until the sentinels demote it", async () => {
+    const { master } = await waitForHealthySet();
+    await killAndKeepDown(master, redis);
+    await console.until((now) => masterHost(now) !== "" && has("GhostCounted")(now), 60_000);
+    await lab.faults.revive(master, redis);
+    const splits = [];
+    await console.until((now) => {
+      splits.push(...now.findings.filter(({ code }) => code === "redis-sentinel/SplitView"));
+      return isHealthy(now);
+    }, 60_000);
+    expect(new Set(splits.map(({ expected }) => expected?.during))).toEqual(new Set(["handover"]));
+  });
+
   it("live: redis-sentinel / split-view: reports two masters with the same name within one poll", async () => {
     const { master } = await waitForHealthySet();
     await lab.faults.partition([master], others(master));
@@ -425,6 +438,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     }, 60_000);
     const seen = await console.read();
     expect(summarizeFindings(seen)).toContain("critical redis-sentinel/SplitView");
+    expect(seen.findings.filter(({ facts }) => facts.isRejoining === "yes")).toEqual([]);
     await recordCase("split-view", "The master is cut off with its sentinel, and the others have promoted a replica.");
     await lab.faults.partition(["desktop"], [promoted]);
     const undetermined = await console.until(

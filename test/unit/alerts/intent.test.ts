@@ -164,6 +164,16 @@ it.each([
 });
 
 it.each([
+  [20, false],
+  [31, true],
+])("a restarted master that awaits its demotion for %d s pages: %s", (seconds, pages) => {
+  const seen = see("redis-sentinel/split-view", seconds);
+  const split = seen.findings.find(({ code }) => code === "redis-sentinel/SplitView");
+  const findings = [{ ...split, facts: { ...split.facts, isRejoining: "yes" } }];
+  expect(listSent({ ...seen, findings }).includes("SplitView")).toBe(pages);
+});
+
+it.each([
   [5, "no", []],
   [31, "no", ["ApplierStopped"]],
   [5, "yes", ["ApplierStopped"]],

@@ -15,6 +15,8 @@ import {
   findDataServerByAddress,
   listMasters,
   getServerNameByAddress,
+  hasNoDownFlag,
+  type RedisDataServer,
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
@@ -35,15 +37,34 @@ export const splitBrainRule: SentinelRule = {
     if (masters.length < 2) return [];
     const advertisedName =
       snapshot.advertisedMaster === null ? "?" : getServerNameByAddress(snapshot, snapshot.advertisedMaster.address);
+    const isRejoining = masters.every((one) => one.member === advertisedName || awaitsDemotion(one, snapshot));
     return [
       {
         subject: wholeClusterResource,
-        facts: { members: joinMemberNames(masters), told: advertisedName },
+        facts: { members: joinMemberNames(masters), told: advertisedName, ...(isRejoining && { isRejoining: "yes" }) },
         evidence: masters.map(({ info }) => info.evidence.id),
       },
     ];
   },
 };
+
+/** A sentinel demotes a returning master at its first INFO after 8 seconds, and sends INFO every 10. */
+const demotionSeconds = 30;
+/** A sentinel reconnects and pings once a second, so it still flags a server that has only just started. */
+const reconnectSeconds = 3;
+
+/** A replaced master starts as a master again. No sentinel sends clients to it if all of them list it as a replica. */
+function awaitsDemotion(server: RedisDataServer, snapshot: SentinelSnapshot): boolean {
+  const uptimeSeconds = getServerInfo(server)?.uptimeSeconds ?? Infinity;
+  if (uptimeSeconds > demotionSeconds) return false;
+  const entries = snapshot.sentinels.flatMap(({ replicas }) =>
+    replicas.kind === "value"
+      ? [replicas.value.find(({ address }) => getServerNameByAddress(snapshot, address) === server.member)]
+      : [],
+  );
+  if (!entries.every((entry) => entry !== undefined)) return false;
+  return entries.some(({ flags }) => hasNoDownFlag(flags) || uptimeSeconds <= reconnectSeconds);
+}
 
 export const noMasterRule: SentinelRule = {
   code: "redis-sentinel/NoMaster",
