@@ -43,7 +43,7 @@ const forecastAfterMs = 60_000;
 /** An episode of a flapping finding gets an alert of its own once it has lasted this long. */
 const lastingEpisodeMs = 60_000;
 /** How long a symptom may outlast its cause, while servers start, reconnect and catch up. */
-const outlastMs = { outage: 30_000, other: 60_000 };
+export const outlastMs = { outage: 30_000, other: 60_000 };
 const maxToldSymptoms = 3;
 
 export function listConfirmedAlerts(poll: AlertBasis): readonly Alert[] {

@@ -6,8 +6,10 @@ import type { Assessment } from "../../contract/model/assessment";
 import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
 import type { Finding } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
+import { mayBeOutage } from "../../contract/logic/expected";
+import { hasFindingTrait, hasTrait } from "../../contract/logic/traits";
 import { judgeService } from "../../contract/logic/service";
-import { formatAlertSubject, listConfirmedAlerts, type AlertBasis } from "./confirm";
+import { formatAlertSubject, listConfirmedAlerts, outlastMs, type AlertBasis } from "./confirm";
 import { enqueueAlertEvent, reviseQueuedRemedies } from "./queue";
 import { createAlertEvent, type ActiveAlert, type Alert, type AlertEvent, type AlertState } from "./state";
 
@@ -35,10 +37,11 @@ export function updateAlertsFromPoll(state: AlertState, poll: PollResultForAlert
   // Leave the alerts unchanged if the poll's result is already stale. Do the same if a critical finding has been seen
   // only once: it may be masking other findings, and the next poll will confirm or dismiss it.
   if (assessment.staleAfterMs <= 0 || assessment.findings.some(isFindingSeenOnlyOnce)) return state;
-  const confirmed = listConfirmedAlerts(poll);
   const known = state.active.filter(
     ({ clusterId, remindedAt }) => clusterId === cluster.clusterId && remindedAt === undefined,
   );
+  const sequels = listOutageSequels(known, assessment);
+  const confirmed = listConfirmedAlerts(poll).filter((alert) => !sequels.some((one) => isAbout(alert, one)));
   const events: (readonly [channel: string, event: AlertEvent])[] = [];
   const emit = (channels: readonly string[], alert: Alert, type: AlertEvent["type"]): void =>
     void events.push(
@@ -56,7 +59,8 @@ export function updateAlertsFromPoll(state: AlertState, poll: PollResultForAlert
       emit(alert.channels, alert, "withdrawn");
       return [];
     }
-    const clearPolls = hasCleared(alert, assessment) ? alert.clearPolls + 1 : 0;
+    const isContinued = sequels.length > 0 && isOutagePage(alert, assessment);
+    const clearPolls = !isContinued && hasCleared(alert, assessment) ? alert.clearPolls + 1 : 0;
     if (clearPolls < clearPollsToResolve) return [{ ...alert, clearPolls }];
     emit(alert.channels, { ...alert, title: describeResolution(alert, poll) }, "resolved");
     return [];
@@ -118,6 +122,23 @@ function isDue(
 
 function isAbout(alert: Alert, { code, subject }: Finding): boolean {
   return code === alert.code && formatAlertSubject(subject) === alert.subject;
+}
+
+function isOutagePage({ level, code, subject }: Alert, { traits }: Assessment): boolean {
+  return level === "critical" && subject === "" && hasTrait(traits, code, "interruption");
+}
+
+/**
+ * An open page stands for a new form of its outage for a short time, because a cluster recovers in stages: Kafka has its
+ * quorum back before its partitions accept writes.
+ */
+function listOutageSequels(open: readonly Alert[], assessment: Assessment): readonly Finding[] {
+  const { findings, takenAt } = assessment;
+  const hasEnded = (alert: Alert): boolean => !findings.some((one) => isAbout(alert, one));
+  if (!open.some((alert) => isOutagePage(alert, assessment) && hasEnded(alert))) return [];
+  return findings
+    .filter((one) => mayBeOutage(one) && hasFindingTrait(one, "interruption"))
+    .filter((one) => takenAt - one.firstSeenAt < outlastMs.outage && !open.some((alert) => isAbout(alert, one)));
 }
 
 /** An outage's title can name a lost host. If the cluster got over it without that host, the title would say it is back. */

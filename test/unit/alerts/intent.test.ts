@@ -268,6 +268,23 @@ it.each([
   expect(send([first, { ...later, findings }])).toHaveLength(count);
 });
 
+it.each([
+  [[5, 10, 20], ["firing NoQuorum"]],
+  [
+    [5, 31, 36],
+    ["firing NoQuorum", "firing PartitionsReadOnly", "resolved NoQuorum"],
+  ],
+])("an outage that took another form, polled %j s later, sends %j", (ages, sent) => {
+  const keep = (name, seconds, firstSeenAt) => {
+    const seen = see("kafka/two-brokers-killed", seconds);
+    const finding = seen.findings.find(({ code }) => code === "kafka/PartitionsReadOnly");
+    return { ...seen, findings: [{ ...finding, code: `kafka/${name}`, firstSeenAt }] };
+  };
+  const later = ages.map((age) => keep("PartitionsReadOnly", 100 + age, beganMs + 100_000));
+  const events = send([keep("NoQuorum", 99, beganMs), ...later]);
+  expect(events.map(({ type, code }) => `${type} ${code.split("/")[1]}`)).toEqual(sent);
+});
+
 it("does not page again for a symptom that was hidden for a poll", () => {
   const [first, hidden, later] = [100, 110, 120].map((age) => see("kafka/two-brokers-killed", age));
   const findings = later.findings.filter(({ code }) => code === "kafka/PartitionsReadOnly");
