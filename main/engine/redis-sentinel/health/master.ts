@@ -57,6 +57,9 @@ const reconnectSeconds = 3;
 function awaitsDemotion(server: RedisDataServer, snapshot: SentinelSnapshot): boolean {
   const uptimeSeconds = getServerInfo(server)?.uptimeSeconds ?? Infinity;
   if (uptimeSeconds > demotionSeconds) return false;
+  // Sentinels demote nothing while they miss their own master.
+  if (snapshot.sentinels.some(({ master }) => master.kind === "value" && !hasNoDownFlag(master.value.flags)))
+    return false;
   const entries = snapshot.sentinels.flatMap(({ replicas }) =>
     replicas.kind === "value"
       ? [replicas.value.find(({ address }) => getServerNameByAddress(snapshot, address) === server.member)]
