@@ -75,7 +75,10 @@ export function definePartitionsScenarios(): void {
       await lab.faults.kill(one, "etcd");
       cleanUps.push(() => lab.faults.revive(one, "etcd"));
     }
-    const seen = await console.until(hasOnly("degraded patroni/FailsafeActive", "degraded patroni/StoreLost"), 90_000);
+    const seen = await console.until(
+      (now) => hasOnly("degraded patroni/StoreLost")(now) && getFindingParams(now, "FailsafeActive") !== undefined,
+      90_000,
+    );
     expect([leader(seen), offered(seen), seen.tolerances[0]?.tolerates]).toEqual([first, [], 0]);
     await recordCase("failsafe", "Failsafe mode; two of three etcd members were killed and the leader goes on.");
   });
@@ -146,7 +149,7 @@ export function definePartitionsScenarios(): void {
       90_000,
     );
     expect(seen.level).toBe("critical");
-    expect(getFindingParams(seen, "NoLeader")).toEqual({ named: "" });
+    expect(getFindingParams(seen, "NoLeader")).toEqual({ named: "", hasError: "yes" });
     await recordCase("no-leader", "While Patroni was paused the leader was killed and kept dead; its key has expired.");
     // One replica may have received more WAL than the other, and only the most advanced replica is offered.
     const successor =

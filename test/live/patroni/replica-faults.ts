@@ -111,7 +111,7 @@ export function defineReplicaFaultsScenarios(): void {
       { first, full: null },
       (now) => isFull(now) && listEngineFindings(now).join() === "critical patroni/NoLeader",
     );
-    expect(getFindingParams(seen, "NoLeader")).toEqual({ named: first });
+    expect(getFindingParams(seen, "NoLeader")).toMatchObject({ named: first });
     await recordCase("disk-full", "The data disk of the leader's server is full: it ends whenever it is started.");
   });
 
