@@ -32,6 +32,7 @@ test("the window is locked down: no Node.js access, other origins, new windows o
 
 test("a cluster is added from one host", async () => {
   const { page } = world();
+  await expect(page.getByRole("button", { name: "Add a cluster" })).toBeVisible();
   await saveScreenshot(page, "1-empty-fleet");
   await page.getByRole("button", { name: "Add a cluster" }).click();
   await page.getByLabel("Any host in the cluster").fill("keel-1");
