@@ -22,6 +22,7 @@ import { listDependentWarnings } from "../platform/dependents";
 import type { Cluster } from "../../contract/model/inventory";
 import { hostMonitoringEngine } from "../engine/registry";
 import { findHostScope, isHostScope, listClustersInScope } from "../recovery/host-scope";
+import { warnOfMaintainedStarts } from "../recovery/plan/maintenance-warnings";
 import type { RecoveryRunnerDeps } from "../recovery/runner-deps";
 import { getOperatorName } from "../ipc/caller";
 import { explainReadOnly } from "../../contract/logic/read-only";
@@ -71,6 +72,7 @@ export function startRecoveryRunner(
       const assessment = observer.latest(seen.cluster.clusterId);
       const readLog = createRecentLogReader({ ...context, access }, () => assessment);
       return [
+        ...warnOfMaintainedStarts(assessment, members),
         ...(await listStartObstacles({ access, wire, clock }, seen, members)),
         ...(await listRejectedFiles({ access, wire, clock, assessment, readLog }, seen, members)),
       ];
