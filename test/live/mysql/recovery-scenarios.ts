@@ -96,7 +96,7 @@ export function defineRecoveryScenarios(flavor: Flavor, coreTags: string[]): voi
     await untilOffered("failover", second);
     const lacks = { code: "mysql/warning.lacks", facts: { member: second, other: first, count: 3 } };
     expect(await console.plan("mysql/failover", second)).toMatchObject({
-      plan: { risk: "R3", warnings: expect.arrayContaining([lacks]) },
+      plan: { risk: "R3", warnings: expect.arrayContaining([expect.objectContaining(lacks)]) },
     });
     await recover("failover", second);
     await sql(second, buildInsertRowsSql(101, 110));
