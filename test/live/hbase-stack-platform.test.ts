@@ -18,6 +18,7 @@ describe.skipIf(why !== null)(`HBase and Hive in a platform ${why ?? ""}`, { tim
     });
     expect.soft(answer.state === "planned" && answer.plan.warnings).toContainEqual({
       code: "platform/warning.dependents",
+      consequences: ["some-clients-refused during-run"],
       facts: expect.objectContaining({ names: "yarn, hbase, hive" }),
     });
     await lab.run("hb3", buildHiveSqlScript("hb1", "create database sales"));
