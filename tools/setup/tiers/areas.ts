@@ -19,6 +19,8 @@ const areasByPath: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^main\/engine\/shared\/postgresql-server\//, ["postgresql", "patroni"]],
   [/^main\/engine\/shared\/redis-server\//, ["redis-cluster", "redis-replication", "redis-sentinel"]],
   [/^main\/engine\/shared\/(hadoop|daemons|yarn-applications)\//, ["hdfs", "yarn", "flink", "spark", "hbase", "hive"]],
+  // The template of `npm run new-engine` implements this interface.
+  [/^main\/engine\/api\//, ["engines", "core", "tools"]],
   [/^main\/(engine|assess|backups|discover|investigate|load|logs|verify)\//, ["engines", "core"]],
   [
     /^main\/(recovery|monitor|core|automatic|credentials|inventory|ipc|leaders|maintenance|platform|preflight|team)\//,
