@@ -69,7 +69,7 @@ for (const { title, seed, members } of clusters)
     expect(await findAccessibilityProblems(page)).toEqual([]);
     for (const tab of ["Balance", "Consistency", "Activity", "Metrics", "Servers", "Logs", "Recoveries"]) {
       await page.getByRole("tab", { name: tab }).click();
-      await expect(page.getByRole("tabpanel").locator("h2, figure, [role=log]").first()).toBeVisible();
+      await expect(page.getByRole("tabpanel").locator("h2, figure, table").first()).toBeVisible();
       await saveScreenshot(page, `engine-${seed}-${tab.toLowerCase()}`);
       expect(await findAccessibilityProblems(page)).toEqual([]);
     }

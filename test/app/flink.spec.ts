@@ -85,7 +85,7 @@ async function readEveryPage(page: Page): Promise<void> {
   await capture(page, "health");
   for (const tab of ["Balance", "Consistency", "Activity", "Jobs", "Metrics", "Servers", "Logs", "Recoveries"]) {
     await page.getByRole("tab", { name: tab }).click();
-    await expect(page.getByRole("tabpanel").locator("h2, figure, [role=log]").first()).toBeVisible(patient);
+    await expect(page.getByRole("tabpanel").locator("h2, figure, table").first()).toBeVisible(patient);
     await capture(page, tab.toLowerCase());
   }
 }
