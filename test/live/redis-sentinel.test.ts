@@ -418,7 +418,7 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     await killAndKeepDown(master, redis);
     await console.until((now) => masterHost(now) !== "" && has("GhostCounted")(now), 60_000);
     await lab.faults.revive(master, redis);
-    const splits = [];
+    const splits: Assessment["findings"] = [];
     await console.until((now) => {
       splits.push(...now.findings.filter(({ code }) => code === "redis-sentinel/SplitView"));
       return isHealthy(now);
