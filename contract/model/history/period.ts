@@ -164,8 +164,12 @@ export function listIncidents(
   const critical = episodes.filter(({ told }) => told.kind === "level" && told.level === "critical");
   const downtimes = listDowntimeEpisodes({ episodes });
   const outages = [...critical, ...downtimes, ...alsoDown];
+  // What is expected afterwards, such as the old leader's return, is no incident and would hide the takeover.
+  const standsFor = (outage: TimeInterval, takeover: TimeInterval): boolean =>
+    intervalsOverlap(takeover, outage, incidentGraceMs) &&
+    (outage.fromMs <= takeover.fromMs || findWorkThroughout(history, outage) === undefined);
   const takeovers = listQuickTakeovers(leads, findingSpans, runs).filter(
-    (one) => !outages.some((other) => intervalsOverlap(one, other, incidentGraceMs)),
+    (one) => !outages.some((outage) => standsFor(outage, one)),
   );
   const build = (interval: EndedInterval, nextFromMs = Infinity): Incident => {
     const isOwn = (atMs: number): boolean => isWithinIncident(interval, atMs) && atMs < nextFromMs;

@@ -9,6 +9,7 @@ import { createAlertTranslator, formatAlertText, formatCauseAndRepair } from "..
 import { updateAlertsFromPoll } from "../../../main/alerts/track";
 import { suppressMaintenanceFindings } from "../../../main/assess/maintenance";
 import { traits as hdfsTraits } from "../../../main/engine/hdfs/traits";
+import { listClusterOutages } from "../../../contract/logic/outages";
 import { markExpected } from "../../../main/intent/expectations";
 import { markFenced } from "../../../main/intent/fences";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
@@ -161,6 +162,21 @@ it.each([
   [5, beganMs, true],
 ])("two Sentinel masters for %d s, with all servers up since %d, page: %s", (seconds, soundSinceMs, pages) => {
   expect(listSent(see("redis-sentinel/split-view", seconds), { soundSinceMs }).includes("SplitView")).toBe(pages);
+});
+
+it("keeps a takeover between two polls as an incident, although the old leader's return was expected", () => {
+  const span = (from, until, told) => ({ fromMs: from * 1_000, untilMs: until * 1_000, end: "over", told });
+  const lead = (member) => ({ kind: "role", member, role: "redis-sentinel/role.master", roleTraits: ["leads"] });
+  const stopped = see("redis-sentinel/after-master-killed", 0).findings.find(({ kind }) => kind === "stopped");
+  const plannedWork = { code: "assess/work.handover", facts: {} };
+  const episodes = [
+    span(0, 100, lead(stopped.subject.member)),
+    span(0, 100, { ...lead("successor"), role: "redis-sentinel/role.replica", roleTraits: ["replica"] }),
+    span(100, 130, { kind: "finding", finding: stopped }),
+    span(103, 200, lead("successor")),
+    span(130, 145, { kind: "level", level: "critical", service: "all", plannedWork }),
+  ];
+  expect(listClusterOutages({ episodes }, [])).toMatchObject([{ fromMs: 103_000, severity: "takeover" }]);
 });
 
 it.each([
