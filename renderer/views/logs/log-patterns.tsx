@@ -142,7 +142,7 @@ function PatternRow({ pattern, nowMs }: { readonly pattern: ShownPattern; readon
       <Table.Td w="100%">
         <details open={novelty === "new" && kind === "error"}>
           <Text component="summary" size="xs" ff="monospace" className="log-text" style={{ cursor: "pointer" }}>
-            {escapeInvisibleChars(template)}
+            {template === "" ? "–" : escapeInvisibleChars(template)}
           </Text>
           {example.map((line) => (
             <Text key={line} size="xs" ff="monospace" c="dimmed" className="log-text" pt={4}>
