@@ -18,7 +18,7 @@ describe.skipIf(checkLabRequirements("postgresql") !== null)("failed steps in po
       const { clusterId } = await site.app.read();
       expect(await site.app.ask("rehearsal:plan", { clusterId, target: "p2" })).toMatchObject({
         state: "refused",
-        objections: [{ code: "postgresql/successor.refuses-standbys" }],
+        objections: [{ code: "rehearsal/would-harm" }, { code: "postgresql/successor.refuses-standbys" }],
       });
     } finally {
       await site.lab.run("p2", `cat ${file}.kept >${file}; ${reload}`);
