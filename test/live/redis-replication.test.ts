@@ -195,7 +195,7 @@ describe.skipIf(why !== null)(`Redis replication on the lab ${why ?? ""}`, () =>
     expect(await plan("switchover", first)).toMatchObject(refusal("priority-zero"));
   });
 
-  it("live: redis-replication / B: refuses every recovery once a sentinel manages the servers", async () => {
+  it("live: redis-replication / B: only removes its start check once a sentinel manages the servers", async () => {
     const { master, first } = await findRoles();
     await lab.run(
       first,
@@ -205,7 +205,8 @@ redis-server /tmp/late.conf --sentinel --daemonize yes --dir /tmp >/dev/null`,
     cleanUps.push(() => cli(first, "-p 26379 shutdown"));
     const managed = await waitForFinding("ManagedBySentinel");
     await recordCase("sentinel-added", "A sentinel was started after the cluster had been added.");
-    expect(managed.recoveries.flatMap(({ action }) => listAvailableTargets(managed, action))).toEqual([]);
+    const open = managed.recoveries.filter(({ action }) => listAvailableTargets(managed, action).length > 0);
+    expect(open.map(({ action }) => action)).toEqual([qualify("remove-start-check")]);
   });
 
   it("live: redis-replication / rolling-restart: restarts every server and loses no write", async () => {

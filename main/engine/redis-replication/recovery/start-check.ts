@@ -1,6 +1,7 @@
 import { bindArguments, loadScript } from "../../../ssh/script";
 import { defineStartCheckActions } from "../../shared/start/peer-check/actions";
 import { findSoleMaster, type ReplicationServer, type ReplicationSnapshot } from "../snapshot";
+import { checks, omitNullBlockers } from "./conditions";
 import { getAnnouncedAddress } from "./steps";
 
 const functions = loadScript(new URL("./start-check.sh", import.meta.url));
@@ -11,6 +12,8 @@ export const startCheckActions = defineStartCheckActions<ReplicationSnapshot, Re
   // Debian's unit has NoExecPaths=/, under which the check could not run and the server would never start.
   leavesSandbox: true,
   listMembers: ({ servers }) => (servers.length > 1 ? servers : []),
+  // Sentinel can turn a replaced master into a replica only after it has started.
+  listInstallBlockers: (snapshot) => omitNullBlockers(checks.noSentinel(snapshot)),
   describe: (snapshot, server) => {
     const master = findSoleMaster(snapshot);
     const peers = snapshot.servers.filter((peer) => peer !== server);

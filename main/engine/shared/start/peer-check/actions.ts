@@ -34,6 +34,8 @@ export interface StartCheckEngine<S, M extends StartCheckMember> {
   /** Runs the check without the restrictions of the server's unit, but still as the server's account. */
   readonly leavesSandbox?: true;
   listMembers(snapshot: S): readonly M[];
+  /** These never prevent the removal of the check. */
+  listInstallBlockers?(snapshot: S): readonly Message[];
   /** Returns null unless the member runs in a cluster with one leader and a replica, whose login the check uses. */
   describe(
     snapshot: S,
@@ -97,7 +99,10 @@ export function defineStartCheckActions<S, M extends StartCheckMember>(
       ...common,
       action: `${adapter.engine}/install-start-check`,
       traits: ["start-check"],
-      blockers: (snapshot) => adapter.listMembers(snapshot).flatMap(listUnitBlockers).slice(0, 1),
+      blockers: (snapshot) => [
+        ...(adapter.listInstallBlockers?.(snapshot) ?? []),
+        ...adapter.listMembers(snapshot).flatMap(listUnitBlockers).slice(0, 1),
+      ],
       targets: (snapshot) =>
         adapter.listMembers(snapshot).length > 1 ? [{ target: allMembersTarget, blockers: [] }] : [],
       plan: (snapshot) =>
