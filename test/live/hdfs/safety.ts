@@ -57,7 +57,7 @@ export function defineSafetyScenarios(): void {
     expect(await planAll()).toEqual([
       ["hdfs/start.image-only-in-memory"],
       ["planned", "hdfs/start.directory-empty"],
-      ["planned", "hdfs/start.directory-empty", "hdfs/start.directory-empty"],
+      ["planned", "hdfs/warning.still-redirected", "hdfs/start.directory-empty", "hdfs/start.directory-empty"],
     ]);
     await lab.run(host, "echo '/dev/sdz /srv/new ext4 nofail 0 0' >>/etc/fstab");
     expect(await planAll()).toEqual(Array(3).fill(["safety/start.unmounted"]));
