@@ -99,7 +99,7 @@ export const emergencyFailoverAction = defineMemberAction<SentinelSnapshot, Redi
             ],
             // Wait until the sentinel considers a replica promotable, which can take a few seconds after a hung master is
             // killed.
-            awaited: [conditions.promotable(coordinator.member)],
+            awaited: [conditions.promotable(coordinator.member), conditions.replicaRolesKnown()],
             postconditions: [moved],
           },
         ],

@@ -170,6 +170,21 @@ describe("a failover without a vote", () => {
     expect(emergencyFailoverAction.plan(buildSentinelSnapshot(behind), target).steps.at(-1)?.node).toBe("s3");
   });
 
+  it("waits for a sentinel that last saw a candidate as a master, and would demote it again", () => {
+    const listWaits = (members) => {
+      const snapshot = buildSentinelSnapshot(members);
+      const [{ target }] = emergencyFailoverAction.targets(snapshot);
+      const { awaited } = emergencyFailoverAction.plan(snapshot, target).steps.at(-1);
+      return codes(awaited.flatMap(({ code, facts }) => redisSentinelEvaluators[code](snapshot, facts) ?? []));
+    };
+    // The master of this recording was killed within seconds of a failover.
+    const refreshed = replayCase(parts, "no-quorum-master-killed", (raw, probe) =>
+      probe === "replicas" ? raw.replace(/(role-reported\W+)master/, "$1slave") : raw,
+    );
+    expect(listWaits(refreshed)).toEqual([]);
+    expect(listWaits(recorded("no-quorum-master-killed"))).toEqual(["redis-sentinel/replica-role-outdated"]);
+  });
+
   it("waits for a promotable replica only before the failover step, not when verifying earlier steps", () => {
     const killed = buildSentinelSnapshot(recorded("no-quorum-master-killed"));
     const [target = ""] = emergencyFailoverAction.targets(killed).map((one) => one.target);
