@@ -111,10 +111,10 @@ export async function startRecoveryCluster(flavor: Flavor, { watch = false } = {
         ? answer.objections.map(({ code }) => code)
         : [answer.plan.risk, ...answer.plan.warnings.map(({ code }) => code)];
     },
-    recover: async (action: string, target: string) => {
+    recover: async (action: string, target: string, verdict = "recovery/verified") => {
       const run = await console.recover(`mysql/${action}`, target);
       expect(JSON.stringify(summarizeRun(run)), `${action} ${target}`).toBe('"done"');
-      expect(run.verdict?.code, JSON.stringify(run.verdict)).toBe("recovery/verified");
+      expect(run.verdict?.code, JSON.stringify(run.verdict)).toBe(verdict);
       expect(JSON.stringify(run)).not.toContain(mysqlLogins.replication.password);
       return run;
     },

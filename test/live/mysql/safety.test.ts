@@ -161,7 +161,8 @@ ${isMysql ? "source_auto_position = 1, get_source_public_key = 1" : "master_use_
           ]),
         },
       });
-      await recover("failover", second);
+      // The account `shop` exists only on the old primary.
+      await recover("failover", second, "recovery/done-refuses-clients");
       await sql(second, buildInsertRowsSql(5));
       await untilSql(third, "SELECT MAX(n) FROM lab.t", "5");
       expect(await sql(second, "SELECT @@event_scheduler")).toBe("ON");
