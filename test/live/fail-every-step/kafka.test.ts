@@ -4,19 +4,22 @@ import { createKafkaProducer } from "../kafka-producer";
 import { createRetryingClient } from "./clients";
 import { failEveryStep, useSite } from "./harness";
 
+const topics = "/opt/kafka/bin/kafka-topics.sh --bootstrap-server m3:9092";
+
 function writeToEveryPartition(lab, host: string) {
   const producer = createKafkaProducer(host, (broker) => lab.host(broker).address);
   return Promise.all([0, 1, 2].map((partition) => producer.write("payments", partition, 1)));
 }
 
-async function restartBroker({ lab }) {
-  await lab.run("m2", "systemctl restart kafka");
+/** A broker that an earlier scenario has demoted is preferred for no partition. */
+async function restartPreferredLeader({ lab }) {
+  const [, brokerId] = /Replicas: (\d)/.exec(await lab.run("m3", `${topics} --describe --topic payments`));
+  await lab.run(`m${brokerId}`, "systemctl restart kafka");
   return () => Promise.resolve();
 }
 
 /** Leaves a partition with only a replica that is out of sync. */
 async function killLastCopy({ lab }) {
-  const topics = "/opt/kafka/bin/kafka-topics.sh --bootstrap-server m3:9092";
   await lab.run("m3", `${topics} --create --topic notes --replica-assignment 1:2 --config min.insync.replicas=1`);
   await lab.run("m2", "systemctl stop kafka");
   await createKafkaProducer("m3", (broker) => lab.host(broker).address).write("notes", 0, 3);
@@ -37,7 +40,7 @@ describe.skipIf(checkLabRequirements("kafka-combined") !== null)("failed steps i
     failEveryStep(site, { action: "kafka/restart-server" }));
 
   it("live: kafka / elect-preferred: survives the failure of each step", () =>
-    failEveryStep(site, { action: "kafka/elect-preferred", causeOutage: restartBroker }));
+    failEveryStep(site, { action: "kafka/elect-preferred", causeOutage: restartPreferredLeader }));
 
   it("live: kafka / elect-unclean: survives the failure of each step", () =>
     failEveryStep(site, { action: "kafka/elect-unclean", causeOutage: killLastCopy }));
