@@ -6,9 +6,11 @@ read -r ek_self _ 2>/dev/null </proc/self/stat
   printf %s "$2"
   cat
   {
-    # An idle shell exits meanwhile. The PIDs differ if /proc shows another PID namespace.
+    # An idle shell exits meanwhile, but stays a zombie until init reaps it. The PIDs differ if /proc shows another PID
+    # namespace.
     sleep 1
-    kill -s 0 $$ && [ "$ek_self" = $$ ] && eval "$1" && ek_end_tree $$
+    # shellcheck disable=SC2154 # ek_stat sets ek_state.
+    [ "$ek_self" = $$ ] && eval "$1" && ek_stat /proc/$$/stat && [ "$ek_state" != Z ] && ek_end_tree $$
   } >/dev/null &
 } 2>/dev/null | {
   /bin/sh -s
