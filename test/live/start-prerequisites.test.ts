@@ -57,6 +57,38 @@ until [ "$(systemctl show -P SubState ${unit})" = start-post ]; do sleep 0.2; do
     expect(settings.control).toBe(`systemd:${unit}.service`);
   });
 
+  it("live: redis-cluster / start-node: waits for a short start limit, and is refused for a long one", async () => {
+    const { lab, console } = await startDedicatedCluster("redis-cluster");
+    const { members } = await console.until((now) => now.level !== "unknown" && now.ifGone.length > 0);
+    const { member, node } = members.find(({ role }) => String(role.value).includes("replica"));
+    const start = "redis-cluster/start-node";
+    async function crashUntilLimit(interval: string) {
+      await lab.run(node, "systemctl stop redis-server");
+      await console.until((now) => listAvailableTargets(now, start).includes(member));
+      await lab.run(
+        node,
+        `mkdir -p /run/systemd/system/redis-server.service.d && cd /run/systemd/system/redis-server.service.d
+printf '[Unit]\\nStartLimitIntervalSec=${interval}\\nStartLimitBurst=3\\n[Service]\\nRestart=always\\n' >zz-limit.conf
+echo no-such-setting >>/etc/redis/redis.conf
+systemctl daemon-reload && systemctl start --no-block redis-server
+until systemctl is-failed redis-server; do sleep 0.2; done
+sed -i /no-such-setting/d /etc/redis/redis.conf
+! systemctl start redis-server`,
+      );
+    }
+
+    await crashUntilLimit("10s");
+    expect(summarizeRun(await console.recover(start, member))).toBe("done");
+
+    await crashUntilLimit("10min");
+    const refused = await console.plan(start, member);
+    expect(refused).toMatchObject(refusedWith("control/start-limit"));
+    const { command, waitMs } = refused.objections[0].facts;
+    expect(waitMs / 60_000).toBeCloseTo(10, 0);
+    await lab.run(node, command);
+    expect(summarizeRun(await console.recover(start, member))).toBe("done");
+  });
+
   it("live: redis-cluster / start-node: is refused while the host is cut off from the masters", async () => {
     const { lab, console } = await startDedicatedCluster("redis-cluster");
     const { members } = await console.until((now) => now.level !== "unknown" && now.ifGone.length > 0);

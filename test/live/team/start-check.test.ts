@@ -1,4 +1,3 @@
-import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { allMembersTarget } from "../../../main/engine/shared/plans/rolling-restart";
 import { listProblems } from "../../../tools/drill/operator";
@@ -10,7 +9,6 @@ import { startDedicatedCluster } from "../own-cluster";
 import { startWriter } from "../../../tools/drill/writer";
 
 const patient = { timeout: 120_000, interval: 500 };
-const startLimitIntervalMs = 10_000;
 
 const redis = {
   ...redisReplication,
@@ -54,8 +52,6 @@ describe.each([
       const count = writer.writes.length;
       await lab.faults.switchOn(first);
       await expect.poll(readUnitLog, patient).toContain("Evenkeel: not starting");
-      // systemd's retries use up the unit's start limit, which a recovery does not reset.
-      await pause(startLimitIntervalMs);
       await app.until((now) => listAvailableTargets(now, rejoin).length > 0);
       expect.soft(summarizeRun(await app.recover(rejoin, findMember(first)))).toBe("done");
       expect(writer.writes.slice(count).filter(({ host }) => host === first)).toEqual([]);

@@ -3,7 +3,7 @@ import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 import { staysFencedAfterReboot } from "./container-commands";
-import { buildShowUnitCommand } from "./systemd";
+import { buildShowUnitCommand, parseTimeSpanMs } from "./systemd";
 import { canFence, buildFenceCommand } from "./service";
 import { parseServiceControl, type ServiceControl } from "./service-control";
 
@@ -98,21 +98,4 @@ export function parseServiceManagerState(kind: ServiceControl["kind"], text: str
     isMasked: properties.get("UnitFileState")?.startsWith("masked") === true,
     mayStop,
   };
-}
-
-const msPerTimeUnit: Readonly<Record<string, number>> = {
-  us: 0.001,
-  ms: 1,
-  s: 1_000,
-  min: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
-
-/** Parses a systemd time span such as `1min 30s 200ms`. */
-function parseTimeSpanMs(text: string): number | "unknown" {
-  const parts = text.split(" ").map((part) => /^([\d.]+)([a-z]+)$/.exec(part));
-  const known = parts.map((part) => Number(part?.[1]) * (msPerTimeUnit[part?.[2] ?? ""] ?? Number.NaN));
-  const sum = known.reduce((one, other) => one + other, 0);
-  return Number.isFinite(sum) ? sum : "unknown";
 }

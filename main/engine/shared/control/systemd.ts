@@ -72,3 +72,20 @@ export function findCgroupUnit(cgroup: string, account: string): SystemdUnit | n
   const uid = /\/user@(\d+)\.service\/.*\.service/.exec(cgroup)?.[1];
   return { unit, ...(uid !== undefined && { user: { account, uid: Number(uid) } }) };
 }
+
+const msPerTimeUnit: Readonly<Record<string, number>> = {
+  us: 0.001,
+  ms: 1,
+  s: 1_000,
+  min: 60_000,
+  h: 3_600_000,
+  d: 86_400_000,
+};
+
+/** Parses a systemd time span such as `1min 30s 200ms`. */
+export function parseTimeSpanMs(text: string): number | "unknown" {
+  const parts = text.split(" ").map((part) => /^([\d.]+)([a-z]+)$/.exec(part));
+  const known = parts.map((part) => Number(part?.[1]) * (msPerTimeUnit[part?.[2] ?? ""] ?? Number.NaN));
+  const sum = known.reduce((one, other) => one + other, 0);
+  return Number.isFinite(sum) ? sum : "unknown";
+}

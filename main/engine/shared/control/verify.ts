@@ -4,6 +4,7 @@ import { removeDuplicates } from "../../api/plan-parts";
 import type { RecoveryStepCommand } from "../../api/recovery";
 import type { HostCheckResult, RoleCheck } from "../../api/start-checks";
 import { readUnitGraph } from "../start/next-start/read-start";
+import { waitForStartLimit } from "../start/next-start/start-limit";
 import { assessUnitGraph } from "../start/next-start/unit-graph";
 import { verifyNextStart } from "../start/next-start/verify-start";
 import { listUnsupportedStopStartReasons } from "./blockers";
@@ -143,5 +144,7 @@ async function verifyMember(
     return [...blockers, ...nextStart.filter(({ isWarning }) => blockers.length === 0 || isWarning !== true)];
   // The unit's own check sees only direct dependents. It counts where sudo does not allow reading a user's other units.
   const others = blockers.filter(({ code }) => code !== "control/unit-required");
-  return [...others, ...assessUnitGraph(graph, unit.unit, intent, startedUnits), ...nextStart];
+  const isStarted = intent.needsStart && !intent.isOnlyFenced;
+  const atLimit = isStarted ? await waitForStartLimit(access, unit, graph.get(unit.unit)) : [];
+  return [...others, ...atLimit, ...assessUnitGraph(graph, unit.unit, intent, startedUnits), ...nextStart];
 }
