@@ -1,5 +1,4 @@
 // After a crash loop, systemd refuses even a manual start until the unit's StartLimitIntervalSec has passed.
-import { setTimeout as pause } from "node:timers/promises";
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import type { CommandLimits, HostSshClient } from "../../../../ssh/access";
 import type { SystemdUnit } from "../../control/service-control";
@@ -20,7 +19,10 @@ export async function waitForStartLimit(
   const limit = properties && findReachedStartLimit(properties);
   if (!limit) return [];
   const waitMs = limit.intervalMs + timestampPrecisionMs - (await readAgeMs(access, limit.since));
-  if (waitMs <= maxWaitMs) return pause(Math.max(waitMs, 0), []);
+  if (waitMs <= maxWaitMs) {
+    await new Promise((resolve) => setTimeout(resolve, Math.max(waitMs, 0)));
+    return [];
+  }
   const command = access.shown(buildSystemctlCommand(unit, "reset-failed", unit.unit));
   const facts = { node: access.node, unit: unit.unit, command };
   if (waitMs === Infinity) return [createMessage("control/start-limit-endless", facts)];
