@@ -31,8 +31,10 @@ describe.skipIf(why !== null)(`readiness of a platform ${why ?? ""}`, { timeout:
     await lab?.stop();
   });
 
-  // Without sudo, the configuration files cannot be compared.
-  const isUnread = ({ level, question }) => level === "unknown" && question !== "settings";
+  // Without sudo, the configuration files cannot be compared, nor can the next start be predicted.
+  const needsSudo = ({ question, reasons }) =>
+    question === "settings" || reasons.some(({ code }) => code === "safety/start.files-unread");
+  const isUnread = (risk) => risk.level === "unknown" && !needsSudo(risk);
 
   /** Checks one cluster at a time, because all hosts share two processors, and again if a probe timed out. */
   async function check(isSettled = () => true) {
