@@ -1,5 +1,5 @@
 import { defineConfig } from "vitest/config";
-import { bundleSources } from "./tools/setup/bundled-sources";
+import { bundleSources, labImporters, unitImporters } from "./tools/setup/bundled-sources";
 import { SummaryLineReporter } from "./tools/setup/closing-line-reporter";
 import { isolatedPool } from "./tools/setup/isolation/isolated-pool";
 import { findLabFiles, findLinuxUnitFiles, findMockingFiles } from "./tools/setup/test-files";
@@ -12,6 +12,7 @@ const unrunnableFiles = process.platform === "linux" ? [] : findLinuxUnitFiles()
 
 /** Set while the test runner lists the scenarios. Nothing runs then, so nothing needs to be built or isolated. */
 const isListing = process.env.EVENKEEL_LIST_ONLY === "true";
+const isQuickRun = process.env.EVENKEEL_QUICK_RUN === "true";
 
 export default defineConfig({
   test: {
@@ -28,14 +29,11 @@ export default defineConfig({
     projects: [
       {
         extends: true,
+        plugins: isQuickRun ? [bundleSources(unitImporters)] : [],
         test: {
           name: "pure",
           include: ["test/unit/**/*.test.{ts,tsx}"],
-          exclude: [
-            ...mockingFiles,
-            ...unrunnableFiles,
-            ...(process.env.EVENKEEL_QUICK_RUN === "true" ? exhaustiveFiles : []),
-          ],
+          exclude: [...mockingFiles, ...unrunnableFiles, ...(isQuickRun ? exhaustiveFiles : [])],
           maxWorkers: 2,
           // Most files import every engine. Sharing the modules loads them once per worker instead of once per file.
           isolate: false,
@@ -82,7 +80,7 @@ export default defineConfig({
       },
       {
         extends: true,
-        plugins: [bundleSources()],
+        plugins: [bundleSources(labImporters)],
         test: {
           name: "live on the lab",
           include: labFiles,

@@ -1,4 +1,5 @@
-// Lab tests load `main` and `contract` as a bundle. Module by module, each test file would spend over ten seconds on them.
+// Lab tests and `npm test` load `main` and `contract` as a bundle. Module by module, each process would spend over ten
+// seconds on them.
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
@@ -7,7 +8,8 @@ import { inlineScripts } from "../../packaging/inline-scripts";
 import { listImports } from "./test-files";
 
 const sourceDirectories = ["main", "contract"];
-const importerDirectories = ["test/live", "test/integration", "test/app", "test/support", "tools"];
+export const labImporters = ["test/live", "test/integration", "test/app", "test/support", "tools"];
+export const unitImporters = [...labImporters, "test/unit", "renderer", "packaging"];
 /** Stays outside the bundle, so that a test can spy on the parts that it assembles. */
 const coreFile = "main/core/core.ts";
 /** Vitest leaves files under node_modules to Node, which finds the bundle's packages from there. */
@@ -15,8 +17,8 @@ const cacheDirectory = resolve("node_modules/.cache/bundled-sources");
 /** Longer than any test file runs. */
 const keptForMs = 24 * 3_600_000;
 
-/** Replaces each source module that a test imports with its counterpart in the bundle. */
-export function bundleSources(): Plugin {
+/** Replaces each source module that a file in these directories imports with its counterpart in the bundle. */
+export function bundleSources(importerDirectories: readonly string[]): Plugin {
   let bundle: Promise<string> | undefined;
   return {
     name: "bundle-sources",
@@ -28,7 +30,7 @@ export function bundleSources(): Plugin {
     async load(id) {
       const path = relative(".", id);
       if (!isBundled(path)) return null;
-      bundle ??= ensureBundle();
+      bundle ??= ensureBundle(importerDirectories);
       return `export * from ${JSON.stringify(join(await bundle, `${path}.mjs`))};`;
     },
   };
@@ -46,8 +48,8 @@ function listFiles(directories: readonly string[]): readonly string[] {
 }
 
 /** Returns the directory of a bundle of the current sources. */
-async function ensureBundle(): Promise<string> {
-  const importers = [coreFile, ...listFiles(importerDirectories).filter((path) => path.endsWith(".ts"))];
+async function ensureBundle(importerDirectories: readonly string[]): Promise<string> {
+  const importers = [coreFile, ...listFiles(importerDirectories).filter((path) => /\.tsx?$/.test(path))];
   const entries = [...new Set(importers.flatMap((file) => listImports(file)))].filter(isBundled);
   const changeTimes = listFiles(sourceDirectories).map((path) => [path, statSync(path).ctimeMs]);
   const digest = createHash("sha256").update(JSON.stringify([entries, changeTimes]));
