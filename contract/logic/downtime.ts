@@ -151,9 +151,11 @@ function markCritical(
   return [...cutLevels(episodes, intervals), ...critical].sort((one, other) => one.fromMs - other.fromMs);
 }
 
-function cutLevels(episodes: readonly EventActivePeriod[], holes: readonly TimeInterval[]): EventActivePeriod[] {
-  const cut = (one: EventActivePeriod, hole: TimeInterval): readonly EventActivePeriod[] => {
-    const isInside = one.fromMs >= hole.fromMs && one.untilMs <= hole.untilMs && one.fromMs < hole.untilMs;
+function cutLevels(episodes: readonly EventActivePeriod[], holes: readonly EndedInterval[]): EventActivePeriod[] {
+  const cut = (one: EventActivePeriod, hole: EndedInterval): readonly EventActivePeriod[] => {
+    // A state that one poll saw has no length. At the end of a hole, it follows the hole only if that poll ended it.
+    const follows = hole.end === "over" && one.fromMs >= hole.untilMs;
+    const isInside = one.fromMs >= hole.fromMs && one.untilMs <= hole.untilMs && !follows;
     if (one.told.kind !== "level" || !intervalsOverlap(one, hole, isInside ? 0 : -1)) return [one];
     return [
       ...(one.fromMs < hole.fromMs ? [{ ...one, untilMs: hole.fromMs, end: "over" as const }] : []),

@@ -329,6 +329,14 @@ describe("an approved stop", () => {
     expect(measureAvailability(period, 99)).toMatchObject({ stoppedMs: 60_000, downMs: 0, verdict: "met" });
   });
 
+  it("is no incident if only one poll saw it", () => {
+    expect(describeAll([replay({ 25: stopped })])).toEqual([]);
+  });
+
+  it("does not hide an outage that follows it", () => {
+    expect(describeAll([replay({ 15: sound, 25: stopped, 40: lost })])).toMatchObject([{ severity: "critical" }]);
+  });
+
   it("does not end an outage that began before it", () => {
     const past = replay({ 0: sound, 10: lost, 25: stopped, 80: sound, 100: sound });
     expect(summarizePeriod(past.history, [])).toMatchObject({ stops: [], incidents: [{ criticalMs: 70_000 }] });
