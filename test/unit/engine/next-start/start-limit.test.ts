@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
-import { findReachedStartLimit } from "../../../../main/engine/shared/start/next-start/start-limit";
+import { findReachedStartLimit, waitForStartLimit } from "../../../../main/engine/shared/start/next-start/start-limit";
 import { parseUnitGraph } from "../../../../main/engine/shared/start/next-start/unit-graph";
+import { buildCommandLine } from "../../../../main/ssh/shell/launch";
 
 it.each([
   ["a crash loop", "NRestarts=5,StartLimitIntervalUSec=1min 30s", 90_000],
@@ -15,4 +16,17 @@ it.each([
   const text = `${own},ActiveState=failed,Result=exit-code,StartLimitBurst=5`.replaceAll(",", "\n");
   const properties = parseUnitGraph(["db.service"], text).get("db.service");
   expect(findReachedStartLimit(properties)?.intervalMs).toBe(intervalMs);
+});
+
+it("names the time left, and a command that can ask for the sudo password", async () => {
+  const text = "ActiveState=failed\nNRestarts=5\nStartLimitBurst=5\nStartLimitIntervalUSec=10min";
+  const properties = parseUnitGraph(["db.service"], text).get("db.service");
+  const access = {
+    node: "a1",
+    run: () => Promise.resolve({ stdout: "1000\n1060\n" }),
+    shown: (command) => buildCommandLine(command, { account: "admin", isRoot: false }),
+  };
+  expect(await waitForStartLimit(access, { unit: "db.service" }, properties)).toMatchObject([
+    { facts: { waitMs: 541_000, command: "sudo -u root -- systemctl reset-failed db.service" } },
+  ]);
 });

@@ -23,7 +23,8 @@ export async function waitForStartLimit(
     await new Promise((resolve) => setTimeout(resolve, Math.max(waitMs, 0)));
     return [];
   }
-  const command = access.shown(buildSystemctlCommand(unit, "reset-failed", unit.unit));
+  // The operator runs this command, so sudo may ask for a password.
+  const command = access.shown(buildSystemctlCommand(unit, "reset-failed", unit.unit)).replace(/^sudo -n /, "sudo ");
   const facts = { node: access.node, unit: unit.unit, command };
   if (waitMs === Infinity) return [createMessage("control/start-limit-endless", facts)];
   return [createMessage("control/start-limit", { ...facts, waitMs })];
