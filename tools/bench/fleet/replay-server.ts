@@ -5,17 +5,17 @@
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
-import type { Duplex } from "node:stream";
 import { setTimeout as pause } from "node:timers/promises";
 import ssh2, { type Client, type ClientChannel, type Connection, type ServerChannel } from "ssh2";
 import { corkUntilNextTick } from "../../../main/cork";
 import { buildGuardedShellScript, shellLauncherCommand } from "../../../main/ssh/shell/launch";
+import { waitForPostgresResults, waitForQuiet } from "./response-end";
 
 type Response = readonly { readonly afterMs: number; readonly text: string; readonly isError: boolean }[];
 
 /** Shorter than the interval between polls, so that no poll sees the counters of its previous one. */
 const maxAgeMs = 30_000;
-const quietMs = 400;
+const postgresTargetPattern = /[.:]5432$/;
 const noncePattern = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?=[ +=-])/;
 /** PostgreSQL's Parse message, with a length, the statement's name and its text. */
 const prepareStatementPattern = /P[^]{4}(evenkeel_\d+)\0([^\0]*)/g;
@@ -39,14 +39,6 @@ async function record(channel: ClientChannel, ended: () => Promise<unknown>): Pr
   await ended();
   channel.close();
   return packets;
-}
-
-async function waitForQuiet(channel: Duplex): Promise<void> {
-  await once(channel, "data");
-  await new Promise((resolve) => {
-    const timer = setTimeout(resolve, quietMs);
-    channel.on("data", () => timer.refresh());
-  });
 }
 
 function openChannel(
@@ -135,7 +127,11 @@ function createHost(real: Client): (connection: Connection) => void {
         const all = [...earlier];
         const history = earlier.has(request) ? all.slice(0, all.indexOf(request)) : all;
         const stream = await dial();
-        const send = (text: string): Promise<void> => (stream.write(text, "latin1"), waitForQuiet(stream));
+        const send = (text: string): Promise<void> => {
+          const bytes = Buffer.from(text, "latin1");
+          stream.write(bytes);
+          return postgresTargetPattern.test(target) ? waitForPostgresResults(stream, bytes) : waitForQuiet(stream);
+        };
         for (const text of history) await send(text);
         return record(stream, () => send(request));
       });
