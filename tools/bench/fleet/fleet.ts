@@ -1,6 +1,7 @@
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { groupBy } from "../../../contract/logic/lists";
 import type { Cluster } from "../../../contract/model/inventory";
 import { writeFileAtomically } from "../../../main/store/durable-file";
 import { startLab, type Lab } from "../../lab/start-lab";
@@ -119,20 +120,24 @@ async function measureSteadyState(watch: BuiltWatch, seconds: number): Promise<s
   let longestGapMs = 0;
   for (; ; await pause(sampleMs)) {
     const fleet = await watch.ask("fleet:read", undefined);
-    for (const { name, takenAt } of fleet) {
-      const atMs = takenAt ?? 0;
+    for (const { name, takenAt: atMs } of fleet) {
+      if (atMs === null) continue;
       longestGapMs = Math.max(longestGapMs, Date.now() - atMs, atMs - (polledAt.get(name) ?? atMs));
       polledAt.set(name, atMs);
     }
-    const codes = fleet.filter(({ level }) => !isHealthy(level)).map(({ worstFinding }) => worstFinding?.code);
+    const codes = fleet
+      .filter(({ level }) => !isHealthy(level))
+      .map(({ level, worstFinding }) => `${level} ${worstFinding?.code ?? "without readings"}`);
+    const counts = groupBy(codes, (code) => code).map((same) => `${same.length} ${same[0]}`);
     console.log(
-      `  load ${loadavg()[0]?.toFixed(1)}, ${watch.readUsage().cpuMs} ms of CPU, ${codes.length} not healthy ${[...new Set(codes)].join(" ")}`,
+      `  load ${loadavg()[0]?.toFixed(1)}, ${watch.readUsage().cpuMs} ms of CPU, ${counts.join(", ") || "all healthy"}`,
     );
     if (codes.length > fleet.length / 2) throw new Error("this machine cannot serve so many hosts");
     if (Date.now() - fromMs >= seconds * 1_000) break;
   }
   const { cpuMs, mostMB } = watch.readUsage();
   return [
+    ["Clusters that were never polled", String(watch.levels.size - polledAt.size)],
     ["Longest time between two polls of a cluster, at most", formatSeconds(longestGapMs)],
     ["Use of one processor", `${((100 * (cpuMs - before.cpuMs)) / (Date.now() - fromMs)).toFixed(1)}%`],
     ["Peak memory", `${((mostMB * 1e6) / 2 ** 20).toFixed(0)} MiB`],
