@@ -132,6 +132,9 @@ async function measureSteadyState(watch: BuiltWatch, seconds: number): Promise<s
     console.log(
       `  load ${loadavg()[0]?.toFixed(1)}, ${watch.readUsage().cpuMs} ms of CPU, ${counts.join(", ") || "all healthy"}`,
     );
+    for (const { name, level, worstFinding } of fleet)
+      if (name !== "victim" && (level === "degraded" || level === "critical"))
+        console.log(`    ${name}: ${JSON.stringify(worstFinding?.facts)}`);
     if (codes.length > fleet.length / 2) throw new Error("this machine cannot serve so many hosts");
     if (Date.now() - fromMs >= seconds * 1_000) break;
   }
