@@ -270,13 +270,14 @@ export function joinMemberNames(servers: readonly { readonly member: string }[])
 }
 
 /**
- * Returns a counter's increase since the previous reading. Returns null if there is no previous reading or the server
- * has restarted.
+ * Returns a counter's increase since the previous reading. Returns null if there is no previous reading, or if a restart or
+ * CONFIG RESETSTAT has reset the counter.
  */
 export function getCounterIncrease(server: RedisServer, counter: (info: RedisInfo) => number): number | null {
   const now = getServerInfo(server);
   if (now === null || server.before === null || server.before.info.runId !== now.runId) return null;
-  return counter(now) - counter(server.before.info);
+  const increase = counter(now) - counter(server.before.info);
+  return increase < 0 ? null : increase;
 }
 
 export type ReplicaState = Extract<RedisReplicationInfo, { readonly role: "replica" }>;
