@@ -7,7 +7,7 @@ import { formatNameList } from "../verdicts";
 export function nameOutage(outage: Incident, has: (code: string) => boolean): Message {
   const { cause, confirmedBy, lostHosts = [], takeovers } = outage;
   if (cause?.level === "critical" || confirmedBy === undefined)
-    return cause === null ? createMessage("report/level.critical") : getShortFindingMessage(cause, has);
+    return cause === null ? createMessage("incident/what.no-cause") : getShortFindingMessage(cause, has);
   const names = lostHosts.length > 0 ? lostHosts : takeovers.flatMap(({ before }) => before?.member ?? []);
   return names.length === 0
     ? createMessage("incident/what.leader-replaced")

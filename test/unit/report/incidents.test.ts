@@ -316,6 +316,14 @@ it.each([
   expect(incident?.clusters.map(({ name }) => name).join()).toBe(names);
 });
 
+it("does not call a partial outage critical for lack of a cause", () => {
+  const down = buildCaseAssessment("postgresql/standby-stopped", startMs - 1);
+  const partial = { ...down, findings: [], members: down.members.map((one) => ({ ...one, isAwaited: true })) };
+  expect(describeAll([replay({ 0: healthy, 10: partial, 20: partial, 30: healthy })])).toMatchObject([
+    { severity: "partial", title: { code: "incident/what.no-cause" } },
+  ]);
+});
+
 describe("an approved stop", () => {
   const [sound, lost] = ["zookeeper/healthy", "zookeeper/quorum-lost"];
   const stop = { clusterId: "", operator: "ana", at: at(20), members: [], savepoints: {} };
