@@ -143,6 +143,13 @@ describe("the stage of a file", () => {
   });
 });
 
+it("runs a lab that needs every processor once, and alone", () => {
+  const files = ["patch/hadoop", "hdfs"].flatMap((name) => defineFile(name, "hdfs", listRows(1)));
+  const phases = arrangeFiles(defineFileStages(files, files));
+  expect(listStages(phases).map(getStageId)).toEqual(["test/live/hdfs.test.ts", "test/live/patch/hadoop.test.ts"]);
+  expect(phases.at(-1)).toEqual(runInSequence(listStages(phases)[1]));
+});
+
 describe("shards", () => {
   const files = Array.from({ length: 60 }, (_, index) =>
     defineFile(`etcd-${index}`, "etcd", listRows(1 + index)),

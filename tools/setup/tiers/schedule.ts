@@ -14,7 +14,10 @@ export type TestPhase = readonly TestLane[];
 
 const concurrentLabs = 2;
 /** These files keep every processor busy. Beside them, a lab's clusters would time out and fail over. */
-const exclusiveFiles: readonly string[] = ["test/integration/ssh/connection-limits.test.ts"];
+const exclusiveFiles: readonly string[] = [
+  "test/integration/ssh/connection-limits.test.ts",
+  "test/live/patch/hadoop.test.ts",
+];
 
 export function runInSequence(...stages: readonly TestStage[]): TestPhase {
   return [{ width: 1, stages }];
@@ -33,13 +36,14 @@ function estimateStageSeconds(stage: TestStage | undefined): number {
  * they share this machine's accounts and lease files. The longest labs start first, so that none runs alone at the end.
  */
 export function arrangeFiles(files: readonly TestStage[]): readonly TestPhase[] {
-  const labs = files
+  const exclusive = files.filter((stage) => exclusiveFiles.includes(getStageId(stage)));
+  const shared = files.filter((stage) => !exclusive.includes(stage));
+  const labs = shared
     .filter(({ tests = [] }) => tests.some(needsLab))
     .toSorted((one, other) => estimateStageSeconds(other) - estimateStageSeconds(one));
-  const exclusive = files.filter((stage) => exclusiveFiles.includes(getStageId(stage)));
   return [
     [
-      { width: 1, stages: files.filter((stage) => !labs.includes(stage) && !exclusive.includes(stage)) },
+      { width: 1, stages: shared.filter((stage) => !labs.includes(stage)) },
       { width: concurrentLabs, stages: labs.filter(({ name }) => name !== "heavy-lab") },
     ],
     [{ width: concurrentLabs, stages: labs.filter(({ name }) => name === "heavy-lab") }],
