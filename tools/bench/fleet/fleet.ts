@@ -127,7 +127,7 @@ async function measureSteadyState(watch: BuiltWatch, seconds: number): Promise<s
     }
     const codes = fleet
       .filter(({ level }) => !isHealthy(level))
-      .map(({ level, worstFinding }) => `${level} ${worstFinding?.code ?? "without readings"}`);
+      .map(({ level, worstFinding }) => `${level} ${worstFinding?.code ?? "without a finding"}`);
     const counts = groupBy(codes, (code) => code).map((same) => `${same.length} ${same[0]}`);
     console.log(
       `  load ${loadavg()[0]?.toFixed(1)}, ${watch.readUsage().cpuMs} ms of CPU, ${counts.join(", ") || "all healthy"}`,
