@@ -2,7 +2,7 @@ import type { AnyEngine } from "./api/engine";
 import { mergePrograms, type KnownPrograms } from "./api/programs";
 import { linuxEngine } from "./linux";
 
-export { hostInvestigations } from "./linux/investigations";
+export { hostInvestigations } from "./linux/findings";
 
 /** The engine that monitors the hosts themselves. It runs alongside every cluster's own engine. */
 export const hostMonitoringEngine: AnyEngine = linuxEngine;

@@ -15,7 +15,7 @@ export function createUnsupportedEnginePlaceholder(id: string): AnyEngine {
     settings: {},
     messages: { en: {}, "zh-CN": {} },
     traits: {},
-    consequences: {},
+    findings: {},
     discovery: null,
     probes: () => ({}),
     snapshot: (members: readonly MemberProbeResults<SettingFields, Record<string, never>>[]) => members,
@@ -29,7 +29,6 @@ export function createUnsupportedEnginePlaceholder(id: string): AnyEngine {
     health: [
       {
         code: "assess/EngineUnknown",
-        level: "unknown",
         find: () => [{ subject: { kind: "cluster" }, facts: { engine: id }, evidence: [], unconfirmedReason: reason }],
       },
     ],

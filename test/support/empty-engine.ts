@@ -4,7 +4,7 @@ export const emptyEngineDefaults = {
   settings: {},
   messages: { en: {}, "zh-CN": {} },
   traits: {},
-  consequences: {},
+  findings: {},
   discovery: null,
   probes: () => ({}),
   snapshot: () => ({}),

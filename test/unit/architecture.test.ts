@@ -102,8 +102,8 @@ const openSharedFolders = [
 
 /** The modules that engines may import from its other folders. A module that is not listed is internal. */
 const openSharedModules = {
-  ".": ["login-failure", "majority", "memoize", "merge-discovery-results", "messages", "paths", "versions"],
-  "client-routing": ["consequences", "postgresql", "redis", "routing", "settings", "with-client-routing"],
+  ".": ["findings", "login-failure", "majority", "memoize", "merge-discovery-results", "messages", "paths", "versions"],
+  "client-routing": ["findings", "postgresql", "redis", "routing", "settings", "with-client-routing"],
   control: [
     "configuration-manager",
     "container",
@@ -134,7 +134,6 @@ const openSharedModules = {
     "check-process",
     "check-server-disk",
     "check-tls",
-    "declare",
     "disk-usage",
     "locate-tool",
     "path-state",

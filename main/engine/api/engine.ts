@@ -8,18 +8,27 @@ import type { TopologyLayout } from "../../../contract/model/topology";
 import type { RecoveryTrait, TraitTable } from "../../../contract/model/traits";
 import type { GreetingProtocol, Probes } from "../../probe/probe";
 import { customStopStartCommandSettings } from "../shared/control/service-control";
+import { commonFindings } from "../shared/findings";
 import type { EnginePreflightConfig } from "../shared/plans/preflight";
 import { createVersionRule, addVersionChecksToRecovery, type EngineVersionPolicy } from "../shared/versions";
 import { dataDiffersRule, heedDataDifferences } from "../shared/verify/known-differences";
 import type { EngineComparison } from "../shared/verify/api";
 import type { HostActivity, ServerActivity } from "./activity";
-import type { EngineDiagnostics } from "./investigation";
+import {
+  collectConsequences,
+  collectInvestigations,
+  collectTraits,
+  joinRule,
+  mergeFindings,
+  type FindingTable,
+} from "./findings";
+import type { EngineDiagnostics, InvestigationTable } from "./investigation";
 import type { LoadReader } from "./load-reader";
 import type { SettingFields, MemberConfig, MemberProbeResults, EngineMember, ReplicationConnection } from "./member";
 import type { EngineBackups } from "./backups";
 import type { ConsequenceTable } from "./consequences";
 import type { EngineLogs } from "./logs";
-import type { HealthRule } from "./rules";
+import type { FindingRule, HealthRule } from "./rules";
 import type { Condition, PlanLookup, RecoveryAction } from "./recovery";
 import type { EngineDiscovery } from "./discovery";
 import type { EngineSafetyFacts } from "./safety";
@@ -40,14 +49,14 @@ export { applyCustomStopStartCommands } from "../shared/control/service-control"
  * The interface that every engine implements. `F` is its settings, `P` the probes run on each member, and `S` the
  * cluster snapshot built from all readings.
  */
-export interface Engine<F extends SettingFields, P extends Probes, S> {
+export interface EngineDefinition<F extends SettingFields, P extends Probes, S> {
   readonly id: string;
   readonly settings: F;
   readonly messages: Readonly<Record<Language, Catalogue>>;
-  /** What the engine's findings, roles, metrics and tables mean. Create it with `declareTraits`. */
+  /** What the engine's roles, metrics and tables mean. Create it with `declareTraits`. */
   readonly traits: TraitTable;
-  /** What each finding leads to. Create it with `declareConsequences`. */
-  readonly consequences: ConsequenceTable;
+  /** The level, traits, consequences and checks of each finding. Create it with `declareFindings`. */
+  readonly findings: FindingTable<S>;
   /**
    * Orders the clusters of a platform where no dependency does: lower ranks start first and stop last. The default is that
    * of a database. Engines that run jobs come after it, because their settings do not name the databases that the jobs use.
@@ -98,8 +107,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   readonly provides?: string;
   /** Lists the names that other clusters' settings may use in place of this cluster's hosts, such as an HDFS nameservice. */
   aliases?(memberConfig: MemberConfig<F>): readonly string[];
-  readonly health: readonly HealthRule<S>[];
-  /** How the causes of the findings are found. Absent only for an engine that has no servers. */
+  readonly health: readonly FindingRule<S>[];
+  /** What the checks of the findings need to know of the servers. Absent only for an engine that has no servers. */
   readonly diagnostics?: EngineDiagnostics<F, S>;
   /**
    * Returns true if nothing in a first poll could become a finding or change a verdict in a second one, a second later.
@@ -161,6 +170,18 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   evaluateCondition(snapshot: S, condition: Condition): Message | null;
 }
 
+/** An engine as the rest of Evenkeel sees it, with the declarations of its findings joined in. */
+export interface Engine<F extends SettingFields, P extends Probes, S> extends Omit<
+  EngineDefinition<F, P, S>,
+  "findings"
+> {
+  /** Includes the traits of the findings. */
+  readonly traits: TraitTable;
+  readonly consequences: ConsequenceTable;
+  readonly health: readonly HealthRule<S>[];
+  readonly diagnostics?: EngineDiagnostics<F, S> & { readonly investigations: InvestigationTable<S> };
+}
+
 /**
  * Maps an engine's ID to the addresses at which a member uses that service, such as `z1:2181,z2:2181/kafka`. With an
  * empty string, the addresses are unknown and any cluster of that engine on the same hosts is assumed.
@@ -198,8 +219,10 @@ export interface AnyEngine {
   open<R>(use: <F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>) => R): R;
 }
 
-export function defineEngine<const F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>): AnyEngine {
-  const gated = addVersionChecks(addSafetyRules(engine));
+export function defineEngine<const F extends SettingFields, P extends Probes, S>(
+  engine: EngineDefinition<F, P, S>,
+): AnyEngine {
+  const gated = joinFindings(addVersionChecks(addSafetyRules(engine)));
   return {
     id: engine.id,
     settings:
@@ -214,7 +237,25 @@ export function defineEngine<const F extends SettingFields, P extends Probes, S>
   };
 }
 
-function addSafetyRules<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>): Engine<F, P, S> {
+function joinFindings<F extends SettingFields, P extends Probes, S>({
+  findings,
+  diagnostics,
+  ...engine
+}: EngineDefinition<F, P, S>): Engine<F, P, S> {
+  const declared = mergeFindings<S>(commonFindings, findings);
+  return {
+    ...engine,
+    health: engine.health.map((rule) => joinRule(declared, rule)),
+    traits: { ...engine.traits, ...collectTraits(declared) },
+    consequences: collectConsequences(declared),
+    // `findInvestigation` adds the checks of the common findings.
+    ...(diagnostics && { diagnostics: { ...diagnostics, investigations: collectInvestigations(findings) } }),
+  };
+}
+
+function addSafetyRules<F extends SettingFields, P extends Probes, S>(
+  engine: EngineDefinition<F, P, S>,
+): EngineDefinition<F, P, S> {
   if (engine.safety === undefined) return engine;
   const { safety } = engine;
   const facts = {
@@ -238,7 +279,9 @@ function addSafetyRules<F extends SettingFields, P extends Probes, S>(engine: En
   };
 }
 
-function addVersionChecks<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>): Engine<F, P, S> {
+function addVersionChecks<F extends SettingFields, P extends Probes, S>(
+  engine: EngineDefinition<F, P, S>,
+): EngineDefinition<F, P, S> {
   const { versions } = engine;
   if (versions === undefined) return engine;
   return {

@@ -8,8 +8,6 @@ import type { LogSource } from "./logs";
 import type { MemberConfig, SettingFields } from "./member";
 
 export interface EngineDiagnostics<F extends SettingFields, S> {
-  /** Every finding that can be degraded or critical needs an entry, except those of the kinds that have a default. */
-  readonly investigations: InvestigationTable<S>;
   /** Lists a server's directories and files, as it sees them. The snapshot may lack a stopped server's readings. */
   listFiles(memberConfig: MemberConfig<F>, snapshot: S): ServerFiles;
   /** Lists the client ports of the running servers, if no reading would show that one is closed to other hosts. */

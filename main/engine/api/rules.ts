@@ -6,14 +6,8 @@ import type { Measurements } from "../../../contract/model/thresholds";
 
 type ConfirmedLevel = Exclude<HealthLevel, "ok" | "unknown">;
 
-interface BaseRule<S, D> {
-  /** Decides which views count the finding. The default is `other`. */
-  readonly kind?: FindingKind;
-  /**
-   * The codes of the findings that are consequences of this rule's finding. The UI nests the consequences under their
-   * cause.
-   */
-  readonly explains?: readonly FindingCode[];
+interface BaseRule<S, Code, D> {
+  readonly code: Code;
   /** Marks a rule that reports cluster members that Evenkeel does not monitor. Set it with `markAsUnmonitoredMemberRule`. */
   readonly findsUnmonitored?: true;
   /**
@@ -24,31 +18,28 @@ interface BaseRule<S, D> {
 }
 
 /** A rule that reports only confirmed findings. */
-interface ConfirmedRule<S> extends BaseRule<S, DetectedProblem> {
-  readonly code: FindingCode;
-  readonly level: ConfirmedLevel;
-}
+type ConfirmedRule<S> = BaseRule<S, FindingCode, DetectedProblem>;
 
 /**
  * A health rule that can report a suspected problem when the data needed to confirm it could not be read. For such a
  * finding, the UI shows the `<code>.doubt` messages, which advise no change to the cluster.
  */
-interface PossiblyUnconfirmedRule<S> extends BaseRule<S, ConfirmedOrSuspectedProblem> {
-  readonly code: SuspectedProblemCode;
-  readonly level: ConfirmedLevel;
-}
+type PossiblyUnconfirmedRule<S> = BaseRule<S, SuspectedProblemCode, ConfirmedOrSuspectedProblem>;
 
 /** A health rule whose findings only say that some data could not be read. Their level is always "unknown". */
-interface MissingReadingRule<S> extends BaseRule<S, SuspectedProblem> {
-  readonly code: FindingCode;
-  readonly level: "unknown";
-}
+type MissingReadingRule<S> = BaseRule<S, FindingCode, SuspectedProblem>;
 
 /**
- * A health rule that detects one kind of problem. If it can report unconfirmed findings, the type requires
+ * An engine's rule, which detects one kind of problem. If it can report unconfirmed findings, the type requires
  * `<code>.doubt` messages for that case.
  */
-export type HealthRule<S> = ConfirmedRule<S> | PossiblyUnconfirmedRule<S> | MissingReadingRule<S>;
+export type FindingRule<S> = ConfirmedRule<S> | PossiblyUnconfirmedRule<S> | MissingReadingRule<S>;
+
+/** A rule with the parts of its finding's declaration that an assessment needs. `defineEngine` joins the two. */
+export type HealthRule<S> = { readonly kind?: FindingKind; readonly explains?: readonly FindingCode[] } & (
+  | ((ConfirmedRule<S> | PossiblyUnconfirmedRule<S>) & { readonly level: ConfirmedLevel })
+  | (MissingReadingRule<S> & { readonly level: "unknown" })
+);
 
 /** The codes of findings that have messages for the unconfirmed case: `<code>.doubt` and `<code>.doubt.remedy`. */
 export type SuspectedProblemCode = {
@@ -61,7 +52,7 @@ export interface DetectedProblem {
   readonly facts: Readonly<Record<string, MessageParam>>;
   readonly evidence: readonly EvidenceId[];
   /**
-   * The health level of this occurrence, if it differs from the rule's default level, for example because a higher
+   * The health level of this occurrence, if it differs from the declared level, for example because a higher
    * threshold was exceeded.
    */
   readonly level?: ConfirmedLevel;
@@ -83,8 +74,3 @@ export interface ConfirmedOrSuspectedProblem extends Omit<DetectedProblem, "unco
   readonly unconfirmedReason?: Message;
 }
 export type SuspectedProblem = ConfirmedOrSuspectedProblem & { readonly unconfirmedReason: Message };
-
-/** Declares the kind of a rule that a factory has built. */
-export function withKind<S>(kind: FindingKind, rule: HealthRule<S>): HealthRule<S> {
-  return { ...rule, kind };
-}

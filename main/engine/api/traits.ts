@@ -1,18 +1,17 @@
 import type { MessageCode } from "../../../contract/i18n/message";
-import type { RecoveryTrait, Trait, TraitTable } from "../../../contract/model/traits";
+import type { FindingTrait, RecoveryTrait, Trait, TraitTable } from "../../../contract/model/traits";
 import type { EngineMember } from "./member";
 
-/** The codes that have each trait. A recovery declares its own, in `traits`. */
+/** The codes that have each trait. A finding or a recovery declares its own, in `traits`. */
 export type TraitDeclarations<Code extends string = MessageCode> = {
-  readonly [T in Exclude<Trait, RecoveryTrait>]?: readonly (T extends "link-up" ? string : Code)[];
+  readonly [T in Exclude<Trait, FindingTrait | RecoveryTrait>]?: readonly (T extends "link-up" ? string : Code)[];
 };
 
 /** For the codes that several engines share. They are written without the engine's prefix, as in the shared message files. */
 export type SharedTraits = TraitDeclarations<string>;
 
-/** The traits of the codes in `shared/messages.en.json`, and of the findings about the client address. */
+/** The traits of the codes in `shared/messages.en.json`. */
 const commonTraits: SharedTraits = {
-  interruption: ["ClientAddressOnReplica", "ClientAddressReadOnly", "ClientAddressUnreachable"],
   leads: ["role.leader", "role.primary"],
   replica: ["role.replica"],
   stopped: ["role.stopped"],
@@ -32,8 +31,6 @@ const commonTraits: SharedTraits = {
   leadership: ["tolerance.service"],
 };
 
-const safetyTraits: SharedTraits = { "absence-effect": ["FailoverBlocked"] };
-
 /** Merges an engine's declarations with the shared ones. */
 export function declareTraits(engine: string, own: TraitDeclarations, ...shared: readonly SharedTraits[]): TraitTable {
   const table: TraitTable = {};
@@ -42,7 +39,6 @@ export function declareTraits(engine: string, own: TraitDeclarations, ...shared:
       for (const code of codes) (table[prefix + code] ??= []).push(trait);
   };
   for (const declarations of [commonTraits, ...shared]) add(declarations, `${engine}/`);
-  add(safetyTraits, "safety/");
   add(own, "");
   return table;
 }

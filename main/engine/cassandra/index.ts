@@ -3,7 +3,7 @@ import { defineEngine } from "../api/engine";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { listCassandraActivity } from "./activity";
 import { listCassandraLimits } from "./limits";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { assessCassandraBalance } from "./views/balance";
 import { assessCassandraConsistency } from "./views/consistency";
 import { cassandraDiagnostics } from "./diagnostics";
@@ -51,7 +51,7 @@ export const cassandra = defineEngine(
     settings: cassandraSettings,
     messages,
     traits,
-    consequences,
+    findings,
     discovery: cassandraDiscovery,
     keyMetrics: ["figure.requests", "figure.readLatency", "figure.hintFiles", "figure.compactionsWaiting"],
     versions: cassandraVersions,

@@ -1,10 +1,6 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("cassandra", {
-  "split-brain": ["cassandra/Split", "cassandra/RingOfItsOwn"],
-  // A drain stops gossip and closes the client port, and a node that starts opens that port last.
-  interruption: ["cassandra/NobodyServes"],
-  "run-effect": ["cassandra/GossipStopped", "cassandra/ClientPortClosed", "cassandra/NodeNotHeard"],
   peer: ["cassandra/role.normal"],
   "lag-chart": ["cassandra/figure.hintFiles"],
   additive: ["cassandra/figure.load"],

@@ -1,7 +1,7 @@
 import { listSearchActivity } from "./activity";
 import { listSearchLimits } from "./limits";
 import { listHttpPorts } from "./client-ports";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { defineEngine } from "../api/engine";
@@ -47,7 +47,7 @@ export const elasticsearch = defineEngine({
   settings: searchSettings,
   messages: mergeWithSharedMessages("elasticsearch", { en, "zh-CN": zhCN }),
   traits,
-  consequences,
+  findings,
   discovery: searchDiscovery,
   keyMetrics: ["figure.requests", "figure.heap", "figure.disk", "figure.queued"],
   versions: {

@@ -2,18 +2,6 @@ import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("elasticsearch", {
   "no-verification": ["elasticsearch/title"],
-  "split-brain": ["elasticsearch/TwoMasters"],
-  "absence-effect": ["elasticsearch/ReplicasUnassigned"],
-  interruption: ["elasticsearch/NoMaster", "elasticsearch/PrimariesUnassigned", "elasticsearch/StateNotRecovered"],
-  "maintenance-step": ["elasticsearch/AllocationDisabled", "elasticsearch/VotersExcluded"],
-  "run-effect": [
-    "elasticsearch/ReplicasUnassigned",
-    "elasticsearch/ShardsRecovering",
-    "elasticsearch/AllocationDisabled",
-    "elasticsearch/VotersExcluded",
-    "elasticsearch/NodeOutsideCluster",
-    "elasticsearch/NodeLeft",
-  ],
   leads: ["elasticsearch/role.master"],
   replica: ["elasticsearch/role.eligible"],
   utilisation: ["elasticsearch/figure.heap", "elasticsearch/figure.cpu", "elasticsearch/figure.disk"],

@@ -2,7 +2,7 @@ import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
 import { compareBackupsWithCounter } from "../api/backups";
 import { listEtcdActivity } from "./activity";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { computeEtcdBalance } from "./balance";
 import { assessEtcdConsistency } from "./consistency";
 import { etcdDiagnostics } from "./diagnostics";
@@ -48,7 +48,7 @@ export const etcd = defineEngine(
     settings: etcdSettings,
     messages,
     traits,
-    consequences,
+    findings,
     startRank: 20,
     discovery: etcdDiscovery,
     keyMetrics: ["figure.requests", "column.behind", "figure.quotaUsed", "figure.fsync"],

@@ -1,9 +1,6 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("etcd", {
-  "split-brain": ["etcd/TwoLeaders"],
-  interruption: ["etcd/NoLeader", "etcd/QuorumLost"],
-  "run-effect": ["etcd/MemberBehind"],
   utilisation: ["etcd/figure.quotaUsed", "etcd/figure.filesUsed"],
   column: ["etcd/figure.requests", "etcd/figure.quotaUsed"],
   "in-duration": ["etcd/figure.fsync"],

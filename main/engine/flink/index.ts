@@ -2,7 +2,7 @@ import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
 import { addressCheckMessages, withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { mergeWithSharedMessages } from "../shared/messages";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { assessFlinkBalance } from "./views/balance";
 import { assessFlinkConsistency } from "./views/consistency";
 import { listFlinkDependencies } from "./dependencies";
@@ -41,7 +41,7 @@ export const flink = defineEngine(
     settings: flinkSettings,
     messages,
     traits,
-    consequences,
+    findings,
     startRank: 90,
     discovery: flinkDiscovery,
     keyMetrics: ["figure.records", "figure.checkpointAge", "figure.backpressure", "figure.runningJobs"],

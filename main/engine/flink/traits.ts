@@ -2,15 +2,6 @@ import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("flink", {
   "no-data": ["flink/title"],
-  "absence-effect": ["flink/NoStandby"],
-  interruption: ["flink/NoLeader", "flink/NoTaskManagers", "flink/JobNotRunning"],
-  "run-effect": [
-    "flink/NoStandby",
-    "flink/TaskManagerNotRegistered",
-    "flink/NoFreeSlots",
-    "flink/JobNotRunning",
-    "flink/JobScaledDown",
-  ],
   replica: ["flink/role.standby"],
   plain: ["flink/role.running"],
   service: ["flink/figure.service"],

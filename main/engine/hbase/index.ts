@@ -1,6 +1,6 @@
 import { listHbaseActivity } from "./activity";
 import { listRegionServerPorts } from "./client-ports";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { defineEngine } from "../api/engine";
@@ -35,7 +35,7 @@ export const hbase = defineEngine({
   settings: hbaseSettings,
   messages: mergeWithSharedMessages("hbase", { en, "zh-CN": zhCN }, daemonMessages),
   traits,
-  consequences,
+  findings,
   startRank: 60,
   discovery: hbaseDiscovery,
   keyMetrics: ["figure.requests", "figure.inTransition", "figure.compactionQueue"],

@@ -4,17 +4,6 @@ import { daemonTraits } from "../shared/daemons/traits";
 const own: TraitDeclarations = {
   "no-data": ["hbase/title"],
   "needs-backup": ["hbase/title"],
-  "split-brain": ["hbase/TwoActiveMasters"],
-  "absence-effect": ["hbase/RegionsRecovering"],
-  interruption: ["hbase/NoActiveMaster", "hbase/MasterStarting", "hbase/NoRegionServer", "hbase/RegionsRecovering"],
-  "run-effect": [
-    "hbase/MasterStarting",
-    "hbase/RegionServerNotRegistered",
-    "hbase/RegionServerDraining",
-    "hbase/RegionsRecovering",
-    "hbase/RegionsUneven",
-    "hbase/BalancerOff",
-  ],
   column: ["hbase/figure.regions"],
   additive: ["hbase/figure.regions", "hbase/figure.storeBytes"],
   utilisation: ["hbase/figure.heap"],

@@ -8,7 +8,7 @@ import { addressCheckMessages, withAddressCheck } from "../shared/advertised-add
 import { daemonMessages } from "../shared/daemons/messages";
 import { listHdfsActivity } from "./activity";
 import { listHdfsLimits } from "./limits";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { assessHdfsBalance, listRunningHdfsBalancerJobs } from "./views/balance";
 import { assessHdfsConsistency } from "./views/consistency";
 import { hdfsDiagnostics } from "./diagnostics";
@@ -73,7 +73,7 @@ export const hdfs = defineEngine(
     settings: hdfsSettings,
     messages,
     traits,
-    consequences,
+    findings,
     startRank: 30,
     discovery: hdfsDiscovery,
     keyMetrics: ["figure.traffic", "figure.used", "blocks/under-replicated", "blocks/missing"],

@@ -1,36 +1,9 @@
+import { collectTraits } from "../api/findings";
 import { declareTraits, type TraitDeclarations } from "../api/traits";
 import { daemonTraits } from "../shared/daemons/traits";
+import { findings } from "./findings";
 
 const own: TraitDeclarations = {
-  "split-brain": ["hdfs/TwoActiveNameNodes"],
-  "absence-effect": [
-    "hdfs/JournalNodesSkipped",
-    "hdfs/BlocksUnderReplicated",
-    "hdfs/LastReplicas",
-    "hdfs/StandbyLacksDataNodes",
-  ],
-  interruption: [
-    "hdfs/NoActiveNameNode",
-    "hdfs/NobodyTookOver",
-    "hdfs/NoDataNode",
-    "hdfs/JournalQuorumLost",
-    "hdfs/SafeModeOn",
-  ],
-  handover: ["hdfs/NoActiveNameNode"],
-  "run-effect": [
-    "hdfs/StillStarting",
-    "hdfs/StandbyNotReady",
-    "hdfs/StandbyLacksDataNodes",
-    "hdfs/StandbyBehind",
-    "hdfs/JournalNodesSkipped",
-    "hdfs/DataNodeSilent",
-    "hdfs/DataNodeNotRegistered",
-    "hdfs/DataNodeInMaintenance",
-    "hdfs/DataNodeEmptying",
-    "hdfs/BlocksUnderReplicated",
-    // The exclude files are edited one after the other.
-    "safety/SuccessorDiffers",
-  ],
   lag: ["hdfs/figure.lag"],
   "lag-title": ["hdfs/figure.lag"],
   "cluster-wide": ["hdfs/figure.used"],
@@ -52,4 +25,5 @@ const own: TraitDeclarations = {
   ],
 };
 
-export const traits = declareTraits("hdfs", own, daemonTraits);
+// `defineEngine` adds the traits of the findings anyway, but the alert tests read them from this table.
+export const traits = { ...declareTraits("hdfs", own, daemonTraits), ...collectTraits(findings) };

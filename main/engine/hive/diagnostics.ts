@@ -6,8 +6,6 @@ import { createCause } from "../shared/investigate/causes";
 import { checkExit } from "../shared/investigate/check-exit";
 import { checkLinks, type Link } from "../shared/investigate/check-link";
 import { checkLogs, type LogSign } from "../shared/investigate/check-logs";
-import { checkProcess } from "../shared/investigate/check-process";
-import { declareInvestigations } from "../shared/investigate/declare";
 import { listExitChecks } from "../shared/process/exit-checks";
 import { isFailed } from "./health";
 import { knownErrors } from "./logs";
@@ -85,7 +83,7 @@ function listBackendLinks(inquiry: HiveInquiry): readonly Link[] {
   ];
 }
 
-function listRegistryLinks(inquiry: HiveInquiry): readonly Link[] {
+export function listRegistryLinks(inquiry: HiveInquiry): readonly Link[] {
   const own = findSubject(inquiry);
   return own === null ? [] : listZooKeeperLinks(own.member, own.memberConfig.settings.zooKeepers);
 }
@@ -103,7 +101,7 @@ const checkLastAttempt: Check<HiveSnapshot> = (inquiry) => {
   return checkLogs<HiveSnapshot>({ signs: [heapSign, ...signs], failure })({ ...inquiry, readLog });
 };
 
-const serviceChecks: readonly Check<HiveSnapshot>[] = [
+export const serviceChecks: readonly Check<HiveSnapshot>[] = [
   checkResponse,
   checkMetastoresServe,
   checkLinks(listBackendLinks),
@@ -111,7 +109,7 @@ const serviceChecks: readonly Check<HiveSnapshot>[] = [
 ];
 
 /** Investigates the first daemon of a kind that runs, since a fault that stops them all is the same on each. */
-function checkKind(kind: DaemonKind): readonly Check<HiveSnapshot>[] {
+export function checkKind(kind: DaemonKind): readonly Check<HiveSnapshot>[] {
   const checkAllStopped = ({ snapshot }: HiveInquiry): Promise<CheckResult> =>
     listOfKind(snapshot, kind).every(({ memberState }) => memberState.kind === "stopped")
       ? state("hive/cause.all-stopped", { kind }, { repair: null })
@@ -132,7 +130,7 @@ function checkKind(kind: DaemonKind): readonly Check<HiveSnapshot>[] {
   return [checkAllStopped, ...serviceChecks.map(onFirstRunning)];
 }
 
-function checkCompactionError({ snapshot: { compactions } }: HiveInquiry): Promise<CheckResult> {
+export function checkCompactionError({ snapshot: { compactions } }: HiveInquiry): Promise<CheckResult> {
   const failed = compactions?.last.findLast((one) => isFailed(one) && one.error !== "");
   if (compactions === null || failed === undefined) return Promise.resolve({});
   const quotes = [{ member: compactions.from.member, at: null, text: failed.error }];
@@ -140,12 +138,12 @@ function checkCompactionError({ snapshot: { compactions } }: HiveInquiry): Promi
 }
 
 /** The number of worker threads is 0 by default. */
-function checkWorkers({ snapshot: { compactions } }: HiveInquiry): Promise<CheckResult> {
+export function checkWorkers({ snapshot: { compactions } }: HiveInquiry): Promise<CheckResult> {
   const count = compactions?.last.filter((one) => one.state === "working").length ?? 0;
   return count === 0 ? state("hive/cause.no-worker", {}) : state("hive/cause.workers-busy", { count });
 }
 
-async function checkOpenTransaction({
+export async function checkOpenTransaction({
   snapshot: { compactions },
   finding,
   read,
@@ -162,30 +160,17 @@ async function checkOpenTransaction({
     : state("hive/cause.no-cleaner", {});
 }
 
-const exitChecks = listExitChecks<HiveSnapshot>("hive", [checkExit()]);
+export const exitChecks = listExitChecks<HiveSnapshot>("hive", [checkExit()]);
+
+export const notRegisteredChecks: readonly Check<HiveSnapshot>[] = [
+  checkLinks(listRegistryLinks),
+  checkLogs({ failure: /de-registered from ZooKeeper|Unable to create a znode/ }),
+];
 
 export const hiveDiagnostics: EngineDiagnostics<typeof hiveSettings, HiveSnapshot> = {
   listFiles: ({ settings }) => ({
     directories: listLogDirectory(settings),
     configuration:
       settings.configFile === "" ? [] : [settings.configFile, settings.configFile.replace(/[^/]*$/, "hive-env.sh")],
-  }),
-  investigations: declareInvestigations<HiveSnapshot>("hive", {
-    DaemonStopped: exitChecks,
-    KeepsRestarting: exitChecks,
-    NoMetastore: checkKind("metastore"),
-    NoHiveServer: checkKind("hiveserver2"),
-    RequestsFail: [...serviceChecks, checkProcess],
-    NotListening: serviceChecks,
-    NotRegistered: [
-      checkLinks(listRegistryLinks),
-      checkLogs({ failure: /de-registered from ZooKeeper|Unable to create a znode/ }),
-    ],
-    NoZooKeeper: [checkLinks(listRegistryLinks)],
-    CompactionsFail: [checkCompactionError],
-    CompactionsWait: [checkWorkers],
-    CleanerWaits: [checkOpenTransaction],
-    HeapFull: "states-its-cause",
-    DatabasesDiffer: "states-its-cause",
   }),
 };

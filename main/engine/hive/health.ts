@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { formatNameList } from "../../../contract/logic/verdicts";
-import { withKind, type ConfirmedOrSuspectedProblem, type DetectedProblem, type HealthRule } from "../api/rules";
+import type { ConfirmedOrSuspectedProblem, DetectedProblem, FindingRule } from "../api/rules";
 import { createDaemonHealthRules } from "../shared/daemons/health";
 import { splitCommaList } from "../shared/hadoop/configuration";
 import { createDisagreementRule, createProbeFailureRule } from "../shared/health/member-rule";
@@ -43,16 +43,15 @@ function detectNoneServing(snapshot: HiveSnapshot, kind: DaemonKind): readonly C
 }
 
 /** The next poll tells whether a server that has just registered was only missed. */
-const notRegistered = each("hive/NotRegistered", "degraded", (one) => {
+const notRegistered = each("hive/NotRegistered", (one) => {
   const [registry, { zooKeepers, namespace }] = [one.readings.registry, one.memberConfig.settings];
   const isRecent =
     (registry?.evidence.takenAt ?? 0) >= one.answer.evidence.takenAt - 1_000 || one.uptimeMs > slowStartMs;
   return one.isRegistered === false && isServing(one) && isRecent ? { facts: { zooKeepers, namespace } } : null;
 });
 
-const notTried: HealthRule<HiveSnapshot> = {
+const notTried: FindingRule<HiveSnapshot> = {
   code: "hive/RequestsNotTried",
-  level: "watch",
   find: ({ daemons }) => {
     const dismissalCode = "not-tried";
     const untried = daemons.filter(({ readings }) => readings.request === undefined);
@@ -101,70 +100,54 @@ function listUnmonitored(snapshot: HiveSnapshot): readonly UnmonitoredMember[] {
   return [...new Map(found).values()];
 }
 
-export const hiveRules: readonly HealthRule<HiveSnapshot>[] = [
+export const hiveRules: readonly FindingRule<HiveSnapshot>[] = [
   {
     code: "hive/NoMetastore",
-    level: "critical",
-    explains: ["hive/NoHiveServer"],
     find: (snapshot: HiveSnapshot) => detectNoneServing(snapshot, "metastore"),
   },
   {
     code: "hive/NoHiveServer",
-    level: "critical",
     find: (snapshot: HiveSnapshot) => detectNoneServing(snapshot, "hiveserver2"),
   },
-  withKind(
-    "stopped",
-    each("hive/DaemonStopped", "degraded", ({ memberState, kind }) =>
-      memberState.kind === "stopped" ? { facts: { kind }, of: "liveness" } : null,
-    ),
+  each("hive/DaemonStopped", ({ memberState, kind }) =>
+    memberState.kind === "stopped" ? { facts: { kind }, of: "liveness" } : null,
   ),
-  each(
-    "hive/RequestsFail",
-    "degraded",
-    ({ failure }) => failure && { facts: { how: failure.error === "" ? "timeout" : "error" } },
-  ),
-  each("hive/NotListening", "watch", ({ memberState, uptimeMs, memberConfig }) =>
+  each("hive/RequestsFail", ({ failure }) => failure && { facts: { how: failure.error === "" ? "timeout" : "error" } }),
+  each("hive/NotListening", ({ memberState, uptimeMs, memberConfig }) =>
     memberState.kind === "starting"
       ? { facts: { port: String(memberConfig.settings.port) }, level: uptimeMs < slowStartMs ? "watch" : "degraded" }
       : null,
   ),
   notRegistered,
-  each("hive/NoZooKeeper", "degraded", ({ readings, memberConfig, liveness }) =>
+  each("hive/NoZooKeeper", ({ readings, memberConfig, liveness }) =>
     // A host that does not answer says nothing about ZooKeeper.
     liveness.kind !== "failed" && getValue(readings.registry)?.kind === "outage"
       ? { facts: { zooKeepers: memberConfig.settings.zooKeepers } }
       : null,
   ),
-  each("hive/HeapFull", "degraded", (one) => {
+  each("hive/HeapFull", (one) => {
     const heap = one.memberState.kind === "stopped" ? null : getValue(one.readings.heap);
     return heap !== null && heap.ratio >= fullHeapRatio ? { facts: { ...heap } } : null;
   }),
   {
     code: "hive/CompactionsFail",
-    level: "degraded",
     find: (snapshot: HiveSnapshot) => detectCompactions(snapshot, isFailed),
   },
   {
     code: "hive/CompactionsWait",
-    level: "degraded",
     find: (snapshot: HiveSnapshot) => detectCompactions(snapshot, isOverdueIn("initiated")),
   },
   {
     code: "hive/CleanerWaits",
-    level: "degraded",
     find: (snapshot: HiveSnapshot) => detectCompactions(snapshot, isOverdueIn("ready for cleaning")),
   },
-  withKind(
-    "data",
-    createDisagreementRule<HiveSnapshot>("hive/DatabasesDiffer", "critical", ({ daemons }) =>
-      daemons.flatMap(({ member, readings, answer, memberConfig }) => {
-        const says = getValue(readings.request)?.databaseId;
-        return says == null
-          ? []
-          : [{ member, says, shown: memberConfig.settings.database, evidence: answer.evidence.id }];
-      }),
-    ),
+  createDisagreementRule<HiveSnapshot>("hive/DatabasesDiffer", ({ daemons }) =>
+    daemons.flatMap(({ member, readings, answer, memberConfig }) => {
+      const says = getValue(readings.request)?.databaseId;
+      return says == null
+        ? []
+        : [{ member, says, shown: memberConfig.settings.database, evidence: answer.evidence.id }];
+    }),
   ),
   hung,
   keepsRestarting,

@@ -1,4 +1,4 @@
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { defineEngine } from "../api/engine";
@@ -22,8 +22,6 @@ import { assessHiveBalance, assessHiveConsistency, listHiveMembers } from "./vie
 
 const traits = declareTraits("hive", {
   "no-data": ["hive/title"],
-  interruption: ["hive/NoHiveServer", "hive/NoMetastore"],
-  "run-effect": ["hive/NotListening", "hive/NotRegistered"],
   column: ["hive/figure.responseTime"],
   peer: ["hive/role.running", "hive/role.starting", "hive/role.failing"],
   plain: ["hive/role.running"],
@@ -38,7 +36,7 @@ export const hive = defineEngine({
   settings: hiveSettings,
   messages: mergeWithSharedMessages("hive", { en, "zh-CN": zhCN }, daemonMessages),
   traits,
-  consequences,
+  findings,
   startRank: 70,
   discovery: hiveDiscovery,
   keyMetrics: ["figure.connections", "figure.responseTime", "figure.heap"],

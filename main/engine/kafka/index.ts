@@ -3,7 +3,7 @@ import { defineEngine } from "../api/engine";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { listKafkaPeerLinks } from "./peer-links";
 import { listKafkaActivity } from "./activity";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { assessKafkaBalance, listRunningKafkaReassignments } from "./views/balance";
 import { assessKafkaConsistency } from "./views/consistency";
 import { kafkaDiagnostics } from "./diagnostics";
@@ -53,7 +53,7 @@ export const kafka = defineEngine(
     settings: kafkaSettings,
     messages,
     traits,
-    consequences,
+    findings,
     startRank: 50,
     discovery: kafkaDiscovery,
     keyMetrics: ["figure.messages", "column.waiting", "partitions/under-replicated", "partitions/offline"],

@@ -1,15 +1,6 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("kafka", {
-  "absence-effect": ["kafka/PartitionsLackReplicas", "kafka/PartitionsAtMinimum", "kafka/ControllersBehind"],
-  interruption: [
-    "kafka/NoBroker",
-    "kafka/NoQuorum",
-    "kafka/PartitionsOffline",
-    "kafka/PartitionsReadOnly",
-    "kafka/HasLastCopies",
-  ],
-  "run-effect": ["kafka/PartitionsLackReplicas", "kafka/PartitionsAtMinimum", "kafka/LeadersNotPreferred"],
   leads: ["kafka/role.combined-leader"],
   throughput: [
     "kafka/figure.messages",

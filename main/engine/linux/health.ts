@@ -1,6 +1,6 @@
 import type { FindingCode, AffectedResource } from "../../../contract/model/health";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
-import type { ConfirmedOrSuspectedProblem, HealthRule, DetectedProblem } from "../api/rules";
+import type { ConfirmedOrSuspectedProblem, FindingRule, DetectedProblem } from "../api/rules";
 import type { FileSystem, KernelState } from "./probes";
 import {
   getClockOffsetMs,
@@ -44,10 +44,12 @@ export function isBootPartition(mountedOn: string): boolean {
 }
 
 /** Creates a rule that checks the usage ratio (space or inodes) of every data file system. */
-function createUsageRule(code: FindingCode, usedRatio: (system: FileSystem) => number): HealthRule<LinuxHostsSnapshot> {
+function createUsageRule(
+  code: FindingCode,
+  usedRatio: (system: FileSystem) => number,
+): FindingRule<LinuxHostsSnapshot> {
   return {
     code,
-    level: "watch",
     find: detectPerHost((host) =>
       (host.facts.kind === "value" ? host.facts.value.fileSystems : []).flatMap(
         (system): readonly DetectedProblem[] => {
@@ -71,12 +73,10 @@ function createUsageRule(code: FindingCode, usedRatio: (system: FileSystem) => n
  */
 function createKernelRule(
   code: FindingCode,
-  level: "watch" | "degraded" | "critical",
   detect: (kernel: KernelState) => readonly Readonly<Record<string, MessageParam>>[],
-): HealthRule<LinuxHostsSnapshot> {
+): FindingRule<LinuxHostsSnapshot> {
   return {
     code,
-    level,
     find: detectPerHost((host) =>
       (host.kernel.kind === "value" ? detect(host.kernel.value) : []).map((event): DetectedProblem => {
         const object = event["mountedOn"] ?? event["array"];
@@ -90,10 +90,9 @@ function createKernelRule(
   };
 }
 
-export const linuxHealthRules: readonly HealthRule<LinuxHostsSnapshot>[] = [
+export const linuxHealthRules: readonly FindingRule<LinuxHostsSnapshot>[] = [
   {
     code: "linux/NodeUnreachable",
-    level: "unknown",
     find: detectPerHost((host) =>
       host.reachability.state === "unreachable"
         ? [
@@ -109,7 +108,6 @@ export const linuxHealthRules: readonly HealthRule<LinuxHostsSnapshot>[] = [
   },
   {
     code: "linux/HostNotRead",
-    level: "unknown",
     find: detectPerHost((host) =>
       host.reachability.state !== "unreachable" && findReadFailure(host) !== null
         ? [
@@ -125,7 +123,6 @@ export const linuxHealthRules: readonly HealthRule<LinuxHostsSnapshot>[] = [
   },
   {
     code: "linux/LoginCertificateEnds",
-    level: "watch",
     find: detectPerHost((host) => {
       const until = host.reachability.state === "reachable" ? host.reachability.certifiedUntil : null;
       const { id, takenAt } = host.pulse.evidence;
@@ -135,7 +132,6 @@ export const linuxHealthRules: readonly HealthRule<LinuxHostsSnapshot>[] = [
   },
   {
     code: "linux/MemoryLow",
-    level: "watch",
     find: detectPerHost((host) => {
       if (host.pulse.kind !== "value") return [];
       const { memoryAvailableBytes, memoryTotalBytes } = host.pulse.value;
@@ -154,7 +150,6 @@ export const linuxHealthRules: readonly HealthRule<LinuxHostsSnapshot>[] = [
   },
   {
     code: "linux/OutOfMemoryKill",
-    level: "degraded",
     find: detectPerHost((host) =>
       host.oomKillsSinceLast !== null && host.oomKillsSinceLast > 0
         ? [
@@ -169,7 +164,6 @@ export const linuxHealthRules: readonly HealthRule<LinuxHostsSnapshot>[] = [
   },
   {
     code: "linux/LoadHigh",
-    level: "watch",
     find: detectPerHost((host) => {
       if (host.pulse.kind !== "value" || host.pulse.value.cpuCount === 0) return [];
       const perProcessor = host.pulse.value.load15 / host.pulse.value.cpuCount;
@@ -184,24 +178,17 @@ export const linuxHealthRules: readonly HealthRule<LinuxHostsSnapshot>[] = [
     ({ usedBytes, availableBytes }) => usedBytes / Math.max(1, usedBytes + availableBytes),
   ),
   createUsageRule("linux/InodesFew", ({ inodesUsedRatio }) => inodesUsedRatio ?? 0),
-  createKernelRule("linux/FileSystemReadOnly", "critical", ({ readOnly }) =>
-    readOnly.map((mountedOn) => ({ mountedOn })),
-  ),
-  createKernelRule("linux/RaidDegraded", "degraded", ({ degradedArrays }) =>
-    degradedArrays.map((array) => ({ array })),
-  ),
-  createKernelRule("linux/RaidInactive", "degraded", ({ inactiveArrays }) =>
-    inactiveArrays.map((array) => ({ array })),
-  ),
-  createKernelRule("linux/IoStalled", "watch", ({ stalled: { io } }) =>
+  createKernelRule("linux/FileSystemReadOnly", ({ readOnly }) => readOnly.map((mountedOn) => ({ mountedOn }))),
+  createKernelRule("linux/RaidDegraded", ({ degradedArrays }) => degradedArrays.map((array) => ({ array }))),
+  createKernelRule("linux/RaidInactive", ({ inactiveArrays }) => inactiveArrays.map((array) => ({ array }))),
+  createKernelRule("linux/IoStalled", ({ stalled: { io } }) =>
     io !== null && io >= ioStalledRatio ? [{ ratio: io }] : [],
   ),
-  createKernelRule("linux/MemoryStalled", "watch", ({ stalled: { memory } }) =>
+  createKernelRule("linux/MemoryStalled", ({ stalled: { memory } }) =>
     memory !== null && memory >= memoryStalledRatio ? [{ ratio: memory }] : [],
   ),
   {
     code: "linux/TrackedConnectionsNearLimit",
-    level: "watch",
     find: detectPerHost((host) => {
       const tracked = host.facts.kind === "value" ? host.facts.value.tracked : null;
       if (tracked === null || tracked.count < conntrackWatchRatio * tracked.most) return [];
@@ -218,7 +205,6 @@ export const linuxHealthRules: readonly HealthRule<LinuxHostsSnapshot>[] = [
   },
   {
     code: "linux/ClockOff",
-    level: "watch",
     find: (snapshot) => {
       const sharedMs = getMajorityClockOffsetMs(snapshot);
       const than = `linux/clock.${sharedMs === null ? "desktop" : "hosts"}`;
@@ -238,7 +224,6 @@ export const linuxHealthRules: readonly HealthRule<LinuxHostsSnapshot>[] = [
   },
   {
     code: "linux/DesktopClockOff",
-    level: "watch",
     find: (snapshot) => {
       const offsetMs = getMajorityClockOffsetMs(snapshot);
       if (offsetMs === null) return [];

@@ -9,7 +9,7 @@ import {
   createMissingMetric,
   createNotApplicableValue,
 } from "../shared/views/metric-values";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { isBootPartition, linuxHealthRules } from "./health";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
@@ -25,7 +25,7 @@ export const linuxEngine = defineEngine({
   settings: {},
   messages,
   traits,
-  consequences,
+  findings,
   discovery: null,
   probes: () => linuxProbes,
   snapshot: buildHostsSnapshot,

@@ -1,22 +1,14 @@
 import type { Check, EngineDiagnostics, Inquiry, InvestigatedServer } from "../api/investigation";
 import { selectNamedIn } from "../shared/investigate/causes";
-import { checkBackupJob } from "../shared/investigate/check-backup";
 import { checkExit } from "../shared/investigate/check-exit";
 import { checkLinks } from "../shared/investigate/check-link";
 import { checkLogs } from "../shared/investigate/check-logs";
 import { checkDirectories } from "../shared/investigate/check-paths";
-import { declareInvestigations } from "../shared/investigate/declare";
 import { refineCauses } from "../shared/investigate/refine";
 import { listExitChecks } from "../shared/process/exit-checks";
 import { explainBinaryLogs, listMysqlFiles } from "./investigate/disk";
-import {
-  checkApplierWork,
-  checkConnectionHolders,
-  checkOldTransaction,
-  checkStatementHolders,
-} from "./investigate/sessions";
 import { explainUnknownOption } from "./investigate/start-refusal";
-import { checkApplierError, checkReceiverError, listSubjectLinks, toTestedLink } from "./investigate/threads";
+import { listSubjectLinks, toTestedLink } from "./investigate/threads";
 import { listLinks } from "./lag";
 import type { mysqlSettings } from "./settings";
 import { findSolePrimary, type MysqlSnapshot } from "./snapshot";
@@ -26,7 +18,7 @@ type MysqlCheck = Check<MysqlSnapshot>;
 const checkSourceLink = checkLinks<MysqlSnapshot>((inquiry) => listSubjectLinks(inquiry).map(toTestedLink));
 
 /** Whatever keeps a replica from an address that is not the primary's own, following the primary may cure it. */
-const checkLostSource: MysqlCheck = async (inquiry) => {
+export const checkLostSource: MysqlCheck = async (inquiry) => {
   const result = await checkSourceLink(inquiry);
   const [link] = listSubjectLinks(inquiry);
   const primary = findSolePrimary(inquiry.snapshot);
@@ -39,17 +31,17 @@ function selectReplicas({ servers }: Inquiry<unknown>): readonly InvestigatedSer
   return servers.filter(({ leads, isStopped }) => !leads && !isStopped);
 }
 
-const exitChecks = listExitChecks<MysqlSnapshot>("mysql", [
+export const exitChecks = listExitChecks<MysqlSnapshot>("mysql", [
   refineCauses(checkExit({ "mysql/log.cannot-load": ["mysql/rebuild-from-primary"] }), {
     "mysql/log.bad-configuration": explainUnknownOption,
   }),
 ]);
-const acknowledgementChecks: readonly MysqlCheck[] = [
+export const acknowledgementChecks: readonly MysqlCheck[] = [
   checkLinks(({ snapshot }) => listLinks(snapshot).map(toTestedLink)),
   checkDirectories(selectReplicas),
 ];
-const receiverChecks: readonly MysqlCheck[] = [checkSourceLink, checkDirectories(selectNamedIn("source"))];
-const memberChecks: readonly MysqlCheck[] = [
+export const receiverChecks: readonly MysqlCheck[] = [checkSourceLink, checkDirectories(selectNamedIn("source"))];
+export const memberChecks: readonly MysqlCheck[] = [
   checkDirectories(),
   checkLogs({
     signs: [
@@ -68,46 +60,4 @@ const memberChecks: readonly MysqlCheck[] = [
 export const mysqlDiagnostics: EngineDiagnostics<typeof mysqlSettings, MysqlSnapshot> = {
   listFiles: listMysqlFiles,
   explainContent: explainBinaryLogs,
-  investigations: {
-    "backup/Failed": [checkBackupJob],
-    ...declareInvestigations<MysqlSnapshot>("mysql", {
-      ServerStopped: exitChecks,
-      KeepsRestarting: exitChecks,
-      ReceiverStopped: [checkReceiverError, checkLostSource],
-      ApplierStopped: [checkApplierError],
-      ReplicaSilent: receiverChecks,
-      ReceiverBehind: receiverChecks,
-      ReplicaLagging: [checkApplierWork],
-      ConnectionsUsedUp: [checkConnectionHolders],
-      ConnectionsNearLimit: [checkConnectionHolders],
-      UndoHistoryLong: [checkOldTransaction],
-      WritesStalled: [checkDirectories(), checkLogs({ failure: /Disk is full|Disk full/ })],
-      CommitsHang: acknowledgementChecks,
-      SemiSyncFellBack: acknowledgementChecks,
-      SemiSyncReplicasMissing: acknowledgementChecks,
-      MemberCutOff: memberChecks,
-      MemberNotSynced: memberChecks,
-      NoWriter: memberChecks,
-      FlowControl: [checkDirectories(selectNamedIn("members"))],
-      BinaryLogsPurged: "states-its-cause",
-      ClusterSplit: "states-its-cause",
-      ConflictsHidden: "states-its-cause",
-      DuplicateServerId: "states-its-cause",
-      ErrantTransactions: "states-its-cause",
-      FollowsAnother: "states-its-cause",
-      InnodbRestricted: "states-its-cause",
-      LockQueue: "states-its-cause",
-      NoPrimary: "states-its-cause",
-      NoQuorum: "states-its-cause",
-      OfflineMode: "states-its-cause",
-      PreparedStatementsUsedUp: [checkStatementHolders],
-      PrimaryReadOnly: "states-its-cause",
-      ReplicaAhead: "states-its-cause",
-      ReplicaDetached: "states-its-cause",
-      SourceDoesNotForward: "states-its-cause",
-      TwoPrimaries: "states-its-cause",
-      WriterOutsideCluster: [checkLogs()],
-      WritesLocked: "states-its-cause",
-    }),
-  },
 };

@@ -1,6 +1,6 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { mysqlBackups } from "./backups";
 import { addressCheckMessages, withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { clientRoutingMessages, withClientRouting } from "../shared/client-routing/with-client-routing";
@@ -62,7 +62,7 @@ export const mysql = defineEngine(
         settings: mysqlSettings,
         messages,
         traits,
-        consequences,
+        findings,
         greeting: "mysql",
         discovery: mysqlDiscovery,
         keyMetrics: ["figure.requests", "figure.lagTime", "figure.queue", "figure.connections", "figure.commits"],

@@ -2,18 +2,6 @@ import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("mysql", {
   "cannot-follow": ["mysql/warning.newer-version"],
-  "split-brain": ["mysql/TwoPrimaries", "mysql/ClusterSplit", "mysql/WriterOutsideCluster"],
-  "delays-writes": ["mysql/SemiSyncReplicasMissing"],
-  "absence-effect": ["mysql/SemiSyncReplicasMissing", "mysql/SemiSyncFellBack", "mysql/NoCandidate"],
-  interruption: [
-    "mysql/NoPrimary",
-    "mysql/NoWriter",
-    "mysql/NoQuorum",
-    "mysql/SemiSyncReplicasMissing",
-    "mysql/CommitsHang",
-  ],
-  "backup-effect": ["mysql/ApplierStopped", "mysql/ReplicaLagging"],
-  "run-effect": ["mysql/ReceiverStopped", "mysql/ApplierStopped", "mysql/ReplicaDetached", "mysql/ReplicaLagging"],
   peer: ["mysql/role.synced"],
   lag: ["mysql/figure.lagTime", "mysql/figure.lagTransactions"],
   "lag-time": ["mysql/figure.lagTime"],

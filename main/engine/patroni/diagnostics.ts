@@ -1,24 +1,17 @@
 import { quoteShellArgs } from "../../ssh/quote";
 import type { Check, EngineDiagnostics, Inquiry } from "../api/investigation";
-import { createCause, selectNamedIn, selectSubject } from "../shared/investigate/causes";
+import { createCause, selectSubject } from "../shared/investigate/causes";
 import { checkExit } from "../shared/investigate/check-exit";
-import { checkHostReachable } from "../shared/investigate/check-host";
 import { checkLinks, type Link } from "../shared/investigate/check-link";
 import { checkLogs } from "../shared/investigate/check-logs";
 import { checkDirectories } from "../shared/investigate/check-paths";
-import { declareInvestigations } from "../shared/investigate/declare";
 import { listHostPaths } from "../shared/investigate/path-state";
 import { refineCauses, type Refiner } from "../shared/investigate/refine";
 import { checkPortConflict } from "../shared/network/port-conflict";
 import type { PostgresTopology, Upstream } from "../shared/postgresql-server/investigate/server";
 import { explainStartRefusal } from "../shared/postgresql-server/investigate/start-refusal";
 import { checkUpstreamLink } from "../shared/postgresql-server/investigate/streaming";
-import {
-  createBackupInvestigations,
-  createPostgresInvestigations,
-  listStreamingChecks,
-  selectStandbys,
-} from "../shared/postgresql-server/investigate/table";
+import { selectStandbys } from "../shared/postgresql-server/investigate/checks";
 import { explainWal, listDataDirectories } from "../shared/postgresql-server/investigate/wal";
 import type { PausedStandby } from "../shared/postgresql-server/resume-replay";
 import { listExitChecks } from "../shared/process/exit-checks";
@@ -72,7 +65,7 @@ function withServerLog(inquiry: Inquiry<PatroniSnapshot>): Inquiry<PatroniSnapsh
   return { ...inquiry, readLog };
 }
 
-const topology: PostgresTopology<PatroniSnapshot> = {
+export const topology: PostgresTopology<PatroniSnapshot> = {
   engine: "patroni",
   findDetails: (snapshot, name) => {
     const member = findMember(snapshot, name);
@@ -121,14 +114,14 @@ const exitRefiners = {
   "patroni/log.system-id": explainForeignData,
 };
 const checkPatroniExit = refineCauses(checkExit<PatroniSnapshot>(exitCures), exitRefiners);
-const checkServerExit: Check<PatroniSnapshot> = (inquiry) => checkPatroniExit(withServerLog(inquiry));
+export const checkServerExit: Check<PatroniSnapshot> = (inquiry) => checkPatroniExit(withServerLog(inquiry));
 const checkPort = checkPortConflict<PatroniSnapshot>("patroni");
-const checkServerPort: Check<PatroniSnapshot> = (inquiry) => checkPort(withServerLog(inquiry));
+export const checkServerPort: Check<PatroniSnapshot> = (inquiry) => checkPort(withServerLog(inquiry));
 /** Patroni cannot reinitialize a member while it does not run itself, so these name no recovery. */
-const ownExitChecks = listExitChecks<PatroniSnapshot>("patroni", [refineCauses(checkExit(), exitRefiners)]);
+export const ownExitChecks = listExitChecks<PatroniSnapshot>("patroni", [refineCauses(checkExit(), exitRefiners)]);
 
 /** Patroni keeps trying to start a server, so the reason is repeated in its current run. */
-const checkStartAttempts: Check<PatroniSnapshot> = (inquiry) =>
+export const checkStartAttempts: Check<PatroniSnapshot> = (inquiry) =>
   checkLogs<PatroniSnapshot>({
     signs: [
       {
@@ -147,20 +140,20 @@ const checkStartAttempts: Check<PatroniSnapshot> = (inquiry) =>
     failure: /pg_basebackup: |PANIC: |FATAL: {2}(?:could not|data directory)/,
   })(inquiry);
 
-const checkCandidates: Check<PatroniSnapshot> = ({ snapshot }) => {
+export const checkCandidates: Check<PatroniSnapshot> = ({ snapshot }) => {
   const reasons = describeTakeoverGroup(snapshot).candidates.flatMap(({ shortfalls }) => shortfalls.slice(0, 1));
   return Promise.resolve({
     causes: reasons.map(({ message }) => ({ message, repair: null, quotes: [], commands: [] })),
   });
 };
 
-const storeChecks = [
+export const storeChecks = [
   checkLinks(listStoreLinks),
   checkLogs<PatroniSnapshot>({
     failure: /Error communicating with DCS|Failed to get list of machines|Request to server .{1,200} failed/,
   }),
 ];
-const synchronousChecks = [
+export const synchronousChecks = [
   checkUpstreamLink(topology, selectStandbys),
   checkDirectories<PatroniSnapshot>(selectStandbys),
 ];
@@ -174,29 +167,4 @@ export const patroniDiagnostics: EngineDiagnostics<typeof patroniSettings, Patro
     ],
   }),
   explainContent: (inquiry, content) => explainWal(topology, inquiry, content),
-  investigations: {
-    ...createBackupInvestigations(topology),
-    ...declareInvestigations<PatroniSnapshot>("patroni", createPostgresInvestigations(topology), {
-      NotStreaming: listStreamingChecks(topology),
-      TimelineBehind: listStreamingChecks(topology),
-      StandbyClusterUnfed: listStreamingChecks(topology, selectNamedIn("leader")),
-      PatroniStopped: ownExitChecks,
-      KeepsRestarting: ownExitChecks,
-      ServerNotRunning: [checkDirectories(), checkStartAttempts, checkServerPort, checkServerExit],
-      ReplicaBeingCreated: [checkLogs({ failure: /pg_basebackup: (?:error|could not)/ })],
-      CommitsWaiting: synchronousChecks,
-      SynchronousMissing: synchronousChecks,
-      StoreLost: storeChecks,
-      StoreNotSeen: storeChecks,
-      StoreUnwell: storeChecks,
-      FailsafeActive: storeChecks,
-      NotListed: [checkHostReachable, ...storeChecks],
-      WatchdogFailed: [checkLogs({ failure: /watchdog/i, isLoggedOnce: true })],
-      NoLeader: [checkLogs({ failure: /not the healthiest|exceeds maximum replication lag|not allowed to promote/ })],
-      LeaderViewsDiffer: storeChecks,
-      MembersShareAddress: "states-its-cause",
-      NoCandidate: [checkCandidates],
-      PrimaryUnguarded: "states-its-cause",
-    }),
-  },
 };

@@ -1,6 +1,6 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { patroniBackups } from "./backups";
 import { readPostgresqlLoad } from "../shared/load/postgresql";
 import { computePatroniBalance } from "./views/balance";
@@ -70,7 +70,7 @@ export const patroni = defineEngine(
       settings: patroniSettings,
       messages,
       traits,
-      consequences,
+      findings,
       startRank: 60,
       discovery: patroniDiscovery,
       keyMetrics: ["figure.transactions", "figure.lag", "figure.connections", "figure.lockWaits"],

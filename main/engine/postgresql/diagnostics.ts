@@ -1,23 +1,14 @@
 import type { Check, EngineDiagnostics } from "../api/investigation";
 import { createCause, selectSubject } from "../shared/investigate/causes";
 import { checkExit } from "../shared/investigate/check-exit";
-import { checkDirectories } from "../shared/investigate/check-paths";
-import { declareInvestigations } from "../shared/investigate/declare";
 import { refineCauses } from "../shared/investigate/refine";
 import type { PostgresTopology, Upstream } from "../shared/postgresql-server/investigate/server";
 import { explainStartRefusal } from "../shared/postgresql-server/investigate/start-refusal";
-import { checkUpstreamLink } from "../shared/postgresql-server/investigate/streaming";
-import {
-  createBackupInvestigations,
-  createPostgresInvestigations,
-  listStreamingChecks,
-  selectStandbys,
-} from "../shared/postgresql-server/investigate/table";
+import { listStreamingChecks } from "../shared/postgresql-server/investigate/checks";
 import { explainWal, listDataDirectories } from "../shared/postgresql-server/investigate/wal";
 import type { PausedStandby } from "../shared/postgresql-server/resume-replay";
 import { listExitChecks, type OutputFile } from "../shared/process/exit-checks";
 import { parseConninfo } from "./conninfo";
-import { checkSynchronousStandbys } from "./investigate-commits";
 import { findServer } from "./server-lookup";
 import { buildPostgresLogin, type postgresqlSettings } from "./settings";
 import {
@@ -54,7 +45,7 @@ function findUpstream({ servers }: Snapshot, { memberState }: PostgresServerSnap
   return { host, port: Number(options.get("port")) || 5432, member };
 }
 
-const topology: PostgresTopology<Snapshot> = {
+export const topology: PostgresTopology<Snapshot> = {
   engine: "postgresql",
   findDetails: (snapshot, member) => {
     const server = findServer(snapshot, member);
@@ -124,8 +115,8 @@ function findOutputFile(snapshot: Snapshot, member: string): OutputFile | null {
   return path === null ? null : { path, logPath: `${findHostDataDirectory(memberConfig)}/current_logfiles` };
 }
 
-const exitChecks = listExitChecks("postgresql", [checkServerExit], { findOutputFile });
-const streamingChecks = [checkHasUpstream, ...listStreamingChecks(topology).map(offerRepointing)];
+export const exitChecks = listExitChecks("postgresql", [checkServerExit], { findOutputFile });
+export const streamingChecks = [checkHasUpstream, ...listStreamingChecks(topology).map(offerRepointing)];
 
 export const postgresqlDiagnostics: EngineDiagnostics<typeof postgresqlSettings, Snapshot> = {
   listFiles: ({ settings: { dataDirectory, configFile } }) => ({
@@ -133,20 +124,4 @@ export const postgresqlDiagnostics: EngineDiagnostics<typeof postgresqlSettings,
     configuration: [configFile, configFile.replace(/[^/]+$/, "pg_hba.conf"), `${dataDirectory}/postgresql.auto.conf`],
   }),
   explainContent: (inquiry, content) => explainWal(topology, inquiry, content),
-  investigations: {
-    ...createBackupInvestigations(topology),
-    ...declareInvestigations<Snapshot>("postgresql", createPostgresInvestigations(topology), {
-      ServerStopped: exitChecks,
-      KeepsRestarting: exitChecks,
-      StandbyNotStreaming: streamingChecks,
-      TimelineDiffers: streamingChecks,
-      CommitsHang: [checkUpstreamLink(topology, selectStandbys), checkDirectories(selectStandbys)],
-      FollowsAnother: "states-its-cause",
-      NoPrimary: "states-its-cause",
-      RepmgrRecordsWrong: "states-its-cause",
-      RepmgrdNotRunning: "states-its-cause",
-      ServerWillNotStart: "states-its-cause",
-      SynchronousStandbyMissing: [checkSynchronousStandbys],
-    }),
-  },
 };

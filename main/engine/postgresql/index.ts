@@ -1,6 +1,6 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { postgresqlBackups } from "./backups";
 import { readPostgresqlLoad } from "../shared/load/postgresql";
 import { createSlotAction } from "./recovery/create-slot";
@@ -71,7 +71,7 @@ export const postgresql = defineEngine(
     settings: postgresqlSettings,
     messages,
     traits,
-    consequences,
+    findings,
     discovery: postgresqlDiscovery,
     listFailoverTools: ({ servers }) => listHaManagers(servers),
     keyMetrics: ["figure.transactions", "figure.lagBytes", "figure.connections", "figure.longestTransaction"],

@@ -1,7 +1,6 @@
 import type { EngineDiagnostics, Inquiry } from "../api/investigation";
 import { checkLinks, leadsToRunningPeer, type Link } from "../shared/investigate/check-link";
-import { declareInvestigations } from "../shared/investigate/declare";
-import { createRedisInvestigations, listRedisFiles } from "../shared/redis-server/investigations";
+import { listRedisFiles, type RedisTopology } from "../shared/redis-server/investigations";
 import type { redisClusterSettings } from "./settings";
 import { findNodeById, type ClusterSnapshot } from "./snapshot";
 
@@ -29,35 +28,14 @@ function listBrokenBusLinks(inquiry: Inquiry<ClusterSnapshot>): readonly Link[] 
   return own.filter((link) => own.find(({ to }) => to === link.to) === link).slice(0, 2);
 }
 
-const busChecks = [checkLinks(listBrokenBusLinks)];
+export const busChecks = [checkLinks(listBrokenBusLinks)];
+
+export const topology: RedisTopology<ClusterSnapshot> = {
+  engine,
+  listServers: ({ nodes }) => nodes,
+  findMemberAt: ({ nodes }, { host, port }) => nodes.find(({ own }) => own?.host === host && own.port === port)?.member,
+};
 
 export const clusterDiagnostics: EngineDiagnostics<typeof redisClusterSettings, ClusterSnapshot> = {
   listFiles: (memberConfig) => listRedisFiles(engine, memberConfig),
-  investigations: declareInvestigations<ClusterSnapshot>(
-    engine,
-    createRedisInvestigations<ClusterSnapshot>({
-      engine,
-      listServers: ({ nodes }) => nodes,
-      findMemberAt: ({ nodes }, { host, port }) =>
-        nodes.find(({ own }) => own?.host === host && own.port === port)?.member,
-    }),
-    {
-      SplitView: busChecks,
-      ClusterDown: busChecks,
-      ShardNotServed: busChecks,
-      NodeCutOff: busChecks,
-      PeerFailed: busChecks,
-      PeerSuspected: busChecks,
-      AllNodesDown: "states-its-cause",
-      ShardWithoutMaster: "states-its-cause",
-      MasterBack: "states-its-cause",
-      SlotsUnowned: "states-its-cause",
-      NodeOutside: "states-its-cause",
-      NodeForgotten: "states-its-cause",
-      SlotOpen: "states-its-cause",
-      RedirectsToLoopback: "states-its-cause",
-      ShardWithoutReplica: "states-its-cause",
-      FailoverOff: "states-its-cause",
-    },
-  ),
 };

@@ -5,7 +5,7 @@ import { mergeWithSharedMessages } from "../shared/messages";
 import { redisServerMessages } from "../shared/redis-server/messages";
 import { addressCheckMessages, withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { createRedisVersionPolicy } from "../shared/redis-server/version";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { assessRedisClusterBalance } from "./balance";
 import { assessRedisClusterConsistency } from "./consistency";
 import { redisClusterDiscovery } from "./discovery";
@@ -60,7 +60,7 @@ export const redisClusterEngine = defineEngine(
     settings: redisClusterSettings,
     messages,
     traits,
-    consequences,
+    findings,
     versions: createRedisVersionPolicy<ClusterSnapshot>(
       ({ nodes }) => nodes,
       "redis-cluster/start-node",

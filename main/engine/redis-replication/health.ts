@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import type { DetectedProblem, HealthRule } from "../api/rules";
+import type { DetectedProblem, FindingRule } from "../api/rules";
 import { getMetricNumber } from "../shared/views/metric-values";
 import { formatAddress } from "../shared/redis-server/address";
 import { toAffectedMember, createRedisServerRules } from "../shared/redis-server/health";
@@ -30,7 +30,7 @@ import {
   type ReplicationServer,
 } from "./snapshot";
 
-type Rule = HealthRule<ReplicationSnapshot>;
+type Rule = FindingRule<ReplicationSnapshot>;
 type Detect = (
   server: ReplicationServer,
   snapshot: ReplicationSnapshot,
@@ -72,8 +72,6 @@ export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: R
 
 const noMasterRule: Rule = {
   code: "redis-replication/NoMaster",
-  level: "critical",
-  explains: ["redis-replication/NodeStopped", "redis-replication/NodeHung", "redis-replication/ReplicaLinkDown"],
   find: (snapshot) => {
     const { servers } = snapshot;
     if (listMasters(snapshot).length > 0) return [];
@@ -99,8 +97,6 @@ const noMasterRule: Rule = {
 
 const multipleMastersRule: Rule = {
   code: "redis-replication/SeveralMasters",
-  kind: "data",
-  level: "critical",
   find: (snapshot) => {
     const masters = listMasters(snapshot);
     if (masters.length < 2) return [];
@@ -111,7 +107,6 @@ const multipleMastersRule: Rule = {
 
 const noCandidateRule: Rule = {
   code: "redis-replication/NoCandidate",
-  level: "watch",
   find: (snapshot) => {
     const master = findSoleMaster(snapshot);
     const replicas = listReplicas(snapshot);
@@ -160,20 +155,14 @@ export const replicationHealthRules: readonly Rule[] = [
   multipleMastersRule,
   {
     code: "redis-replication/ReplicaAstray",
-    kind: "data",
-    level: "degraded",
-    explains: ["redis-replication/ReplicaLinkDown"],
     find: checkEachServer(detectWrongMaster),
   },
   {
     code: "redis-replication/ServerFenced",
-    level: "degraded",
     find: checkEachServer((server) => (isFenced(server) ? { facts: { member: server.member } } : null)),
   },
   {
     code: "redis-replication/ReplicaLinkDown",
-    kind: "data",
-    level: "degraded",
     find: checkEachServer((server, snapshot) =>
       isFenced(server)
         ? null
@@ -182,16 +171,12 @@ export const replicationHealthRules: readonly Rule[] = [
   },
   {
     code: "redis-replication/ReplicaLagging",
-    kind: "data",
-    level: "watch",
     find: checkEachServer((server, snapshot) =>
       detectReplicaLag("redis-replication", server, getMetricNumber(measureReplicaLagBytes(snapshot, server))),
     ),
   },
   {
     code: "redis-replication/SwitchoverPending",
-    level: "critical",
-    explains: ["redis-replication/WritesPaused"],
     find: checkEachServer((server) => {
       // FAILOVER normally takes milliseconds, so it is reported only if it was also in progress at the previous poll.
       const states = [getReplicationInfo(server), server.before?.info.replication];
@@ -201,14 +186,13 @@ export const replicationHealthRules: readonly Rule[] = [
   memberNotMonitoredRule,
   {
     code: "redis-replication/ManagedBySentinel",
-    level: "watch",
     find: checkEachServer(({ member, sentinelCount }) =>
       sentinelCount.kind === "value" && sentinelCount.value > 0
         ? { facts: { member, count: sentinelCount.value } }
         : null,
     ),
   },
-  { code: "redis-replication/MasterWithoutPersistence", level: "watch", find: checkEachServer(detectUnsavedMaster) },
+  { code: "redis-replication/MasterWithoutPersistence", find: checkEachServer(detectUnsavedMaster) },
   noCandidateRule,
   ...createRedisServerRules<ReplicationSnapshot>(
     "redis-replication",

@@ -7,7 +7,7 @@ import { addressCheckMessages, withAddressCheck } from "../shared/advertised-add
 import { createReplicaAddressCheck } from "../shared/redis-server/own-addresses";
 import { createRedisVersionPolicy } from "../shared/redis-server/version";
 import { clientRoutingMessages, withClientRouting } from "../shared/client-routing/with-client-routing";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { replicationDiscovery } from "./discovery";
 import { replicationHealthRules } from "./health";
 import { redisLogSourcesAndPatterns } from "./logs";
@@ -56,7 +56,7 @@ export const redisReplicationEngine = defineEngine(
       settings: replicationSettings,
       messages,
       traits,
-      consequences,
+      findings,
       versions: createRedisVersionPolicy<ReplicationSnapshot>(
         ({ servers }) => servers,
         "redis-replication/start-server",

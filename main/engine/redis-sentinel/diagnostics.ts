@@ -3,13 +3,10 @@ import { parseClientList } from "../../probe/parse/redis-lists";
 import type { CheckResult, EngineDiagnostics, Inquiry } from "../api/investigation";
 import { createCause } from "../shared/investigate/causes";
 import { checkLinks, leadsToRunningPeer, type Link } from "../shared/investigate/check-link";
-import { checkLogs } from "../shared/investigate/check-logs";
-import { declareInvestigations } from "../shared/investigate/declare";
 import { formatAddress, parseAddress } from "../shared/redis-server/address";
-import { createRedisInvestigations, listRedisFiles } from "../shared/redis-server/investigations";
+import { listRedisFiles, type RedisTopology } from "../shared/redis-server/investigations";
 import { createRedisCommandProbe, getServerInfo } from "../shared/redis-server/server";
 import { findAclUser } from "../shared/redis-server/takeover/access";
-import { stateUnderSummary } from "../shared/health/hidden-findings";
 import type { redisSentinelSettings } from "./settings";
 import { findDataServerByAddress, hasNoDownFlag, type Sentinel, type SentinelSnapshot } from "./snapshot";
 
@@ -37,7 +34,7 @@ function listBrokenLinks(inquiry: Inquiry<SentinelSnapshot>): readonly Link[] {
 }
 
 /** A sentinel names its connection after it has logged in, so a master that has only unnamed ones from it rejects its login. */
-async function checkSentinelLogin(inquiry: Inquiry<SentinelSnapshot>): Promise<CheckResult> {
+export async function checkSentinelLogin(inquiry: Inquiry<SentinelSnapshot>): Promise<CheckResult> {
   const { snapshot, read } = inquiry;
   const blind = selectSentinels(inquiry).find(
     ({ master }) => master.kind === "value" && !hasNoDownFlag(master.value.flags),
@@ -62,36 +59,14 @@ async function checkSentinelLogin(inquiry: Inquiry<SentinelSnapshot>): Promise<C
   return { causes: [createCause("redis-sentinel/cause.sentinel-login", facts, { recoveries: [] })] };
 }
 
-const sentinelChecks = [checkLinks(listBrokenLinks), checkSentinelLogin];
+export const sentinelChecks = [checkLinks(listBrokenLinks), checkSentinelLogin];
+
+export const topology: RedisTopology<SentinelSnapshot> = {
+  engine,
+  listServers: ({ members }) => members,
+  findMemberAt: ({ membersByAddress }, address) => membersByAddress.get(formatAddress(address)),
+};
 
 export const sentinelDiagnostics: EngineDiagnostics<typeof redisSentinelSettings, SentinelSnapshot> = {
   listFiles: (memberConfig) => listRedisFiles(engine, memberConfig),
-  investigations: declareInvestigations<SentinelSnapshot>(
-    engine,
-    createRedisInvestigations<SentinelSnapshot>({
-      engine,
-      listServers: ({ members }) => members,
-      findMemberAt: ({ membersByAddress }, address) => membersByAddress.get(formatAddress(address)),
-    }),
-    {
-      SplitView: sentinelChecks,
-      SentinelsDisagree: sentinelChecks,
-      SentinelsUnknown: sentinelChecks,
-      MasterUntold: sentinelChecks,
-      NoQuorum: sentinelChecks,
-      ObjectivelyDown: sentinelChecks,
-      SubjectivelyDown: sentinelChecks,
-      GhostCounted: [checkSentinelLogin],
-      ReplicaNeverReached: sentinelChecks,
-      ReplicaInfoStale: sentinelChecks,
-      Tilt: [checkLogs({ failure: /\+tilt/ })],
-      NoMaster: "states-its-cause",
-      MasterOnLoopback: "states-its-cause",
-      ReplicaOnLoopback: "states-its-cause",
-      MasterNotAsTold: "states-its-cause",
-      NobodyWatches: "states-its-cause",
-      ReplicaAstray: "states-its-cause",
-      NoGoodReplica: [stateUnderSummary],
-    },
-  ),
 };

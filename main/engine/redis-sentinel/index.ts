@@ -7,7 +7,7 @@ import { redisServerMessages } from "../shared/redis-server/messages";
 import { addressCheckMessages, withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { createReplicaAddressCheck } from "../shared/redis-server/own-addresses";
 import { createRedisVersionPolicy } from "../shared/redis-server/version";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { assessSentinelBalance } from "./balance";
 import { assessSentinelConsistency } from "./consistency";
 import { redisSentinelDiscovery } from "./discovery";
@@ -58,7 +58,7 @@ export const redisSentinelEngine = defineEngine(
       settings: redisSentinelSettings,
       messages,
       traits,
-      consequences,
+      findings,
       versions: createRedisVersionPolicy<SentinelSnapshot>(
         ({ members }) => members,
         "redis-sentinel/start-member",

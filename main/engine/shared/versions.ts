@@ -89,7 +89,6 @@ export function listVersionBlockers<S>(support: EngineVersionPolicy<S>, snapshot
 export function createVersionRule<S>(support: EngineVersionPolicy<S>) {
   return {
     code: "discover/VersionUnsupported",
-    level: "watch",
     find: (snapshot: S) =>
       findOutOfRange(support, snapshot, "reads").map(({ facts, evidence }) => ({
         subject: { kind: "object", object: `${facts.product} ${facts.version}`, member: facts.members } as const,

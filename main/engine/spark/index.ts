@@ -1,4 +1,4 @@
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { defineEngine } from "../api/engine";
@@ -35,7 +35,7 @@ export const spark = defineEngine({
   settings: sparkSettings,
   messages,
   traits,
-  consequences,
+  findings,
   startRank: 80,
   discovery: sparkDiscovery,
   keyMetrics: ["figure.tasks", "figure.running", "figure.waiting", "figure.freeCores"],

@@ -3,14 +3,6 @@ import { daemonTraits } from "../shared/daemons/traits";
 
 const own: TraitDeclarations = {
   "no-data": ["spark/title"],
-  "split-brain": ["spark/TwoActiveMasters"],
-  interruption: ["spark/NoActiveMaster", "spark/NoWorker"],
-  "run-effect": [
-    "spark/WorkerNotRegistered",
-    "spark/WorkerHeartbeatOld",
-    "spark/WorkerDecommissioned",
-    "spark/ExecutorsLost",
-  ],
   column: ["spark/figure.usedMemory"],
   jobs: ["spark/table.applications", "spark/table.streams", "spark/table.stages"],
   history: ["spark/column.inputRate", "spark/column.processingRate"],

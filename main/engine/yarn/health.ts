@@ -1,6 +1,6 @@
 import type { FindingCode, AffectedResource } from "../../../contract/model/health";
 import { formatNameList } from "../../../contract/logic/verdicts";
-import { withKind, type DetectedProblem, type HealthRule } from "../api/rules";
+import type { DetectedProblem, FindingRule } from "../api/rules";
 import {
   createDaemonHealthRules,
   createIncompleteStatusRule,
@@ -43,7 +43,7 @@ const waitDegradedMs = 15 * 60_000;
  */
 const fullRatio = 0.95;
 
-type Rule = HealthRule<YarnSnapshot>;
+type Rule = FindingRule<YarnSnapshot>;
 
 const clusterSubject: AffectedResource = { kind: "cluster" };
 
@@ -56,12 +56,10 @@ const { each, hung, notRead, keepsRestarting } = createDaemonHealthRules<YarnSna
 /** Creates a rule that checks the cluster status reported by the active ResourceManager. */
 function createClusterRule(
   code: FindingCode,
-  level: NonNullable<DetectedProblem["level"]>,
   detect: (view: ResourceManagerStatus, snapshot: YarnSnapshot) => DetectedProblem["facts"] | null,
 ): Rule {
   return {
     code,
-    level,
     find: (snapshot) => {
       const [active, view] = [findActiveResourceManager(snapshot), getActiveResourceManagerStatus(snapshot)];
       const params = view === null ? null : detect(view, snapshot);
@@ -78,12 +76,10 @@ function createClusterRule(
  */
 function createNodeManagerRule(
   code: FindingCode,
-  level: NonNullable<DetectedProblem["level"]>,
   detect: (node: NodeManagerReport, isDown: boolean, snapshot: YarnSnapshot) => DetectedProblem["facts"] | null,
 ): Rule {
   return {
     code,
-    level,
     find: (snapshot) => {
       const active = findActiveResourceManager(snapshot);
       return (listKnownNodeManagers(snapshot) ?? []).flatMap((node): readonly DetectedProblem[] => {
@@ -106,43 +102,28 @@ function createNodeManagerRule(
 const rules: readonly Rule[] = [
   {
     code: "yarn/NoActiveResourceManager",
-    level: "critical",
-    explains: ["yarn/ResourceManagerStopped", "yarn/NoZooKeeper"],
     find: (snapshot) =>
       detectNoActiveMaster("yarn", snapshot.resourceManagers, () => listUnmonitoredResourceManagers(snapshot)),
   },
   createTwoActiveRule("yarn/TwoActiveResourceManagers", listActiveResourceManagers),
-  {
-    ...createClusterRule("yarn/NoNodeManager", "critical", ({ nodeManagers, applications }, snapshot) =>
-      nodeManagers.some((one) => isNodeManagerServing(snapshot, one) && one.hasNoMemory !== true)
-        ? null
-        : {
-            count: nodeManagers.length,
-            ...(applications.waiting > 0 && { headline: "yarn/NoNodeManager.waiting", waiting: applications.waiting }),
-            ...(nodeManagers.some((one) => isNodeManagerServing(snapshot, one)) && { cause: "memory" }),
-            ...(nodeManagers.some(({ state }) => state === "UNHEALTHY") && { cause: "unhealthy" }),
-          },
-    ),
-    explains: [
-      "yarn/NodeManagerNotRegistered",
-      "yarn/NodeManagerStopped",
-      "yarn/NodeManagerLost",
-      "yarn/NodeManagerUnhealthy",
-      "yarn/ApplicationsWait",
-    ],
-  },
-  withKind(
-    "stopped",
-    each("yarn/ResourceManagerStopped", "degraded", ({ kind, memberState }) =>
-      kind === "resourcemanager" && memberState.kind === "stopped" ? { of: "liveness" } : null,
-    ),
+  createClusterRule("yarn/NoNodeManager", ({ nodeManagers, applications }, snapshot) =>
+    nodeManagers.some((one) => isNodeManagerServing(snapshot, one) && one.hasNoMemory !== true)
+      ? null
+      : {
+          count: nodeManagers.length,
+          ...(applications.waiting > 0 && { headline: "yarn/NoNodeManager.waiting", waiting: applications.waiting }),
+          ...(nodeManagers.some((one) => isNodeManagerServing(snapshot, one)) && { cause: "memory" }),
+          ...(nodeManagers.some(({ state }) => state === "UNHEALTHY") && { cause: "unhealthy" }),
+        },
   ),
-  each("yarn/NoZooKeeper", "degraded", (daemon) =>
+  each("yarn/ResourceManagerStopped", ({ kind, memberState }) =>
+    kind === "resourcemanager" && memberState.kind === "stopped" ? { of: "liveness" } : null,
+  ),
+  each("yarn/NoZooKeeper", (daemon) =>
     daemon.kind === "resourcemanager" && hasZooKeeperSession(daemon) === false ? {} : null,
   ),
   {
     code: "yarn/ApplicationsNotKept",
-    level: "watch",
     find: (snapshot) =>
       listActiveResourceManagers(snapshot).flatMap(({ member, info }) =>
         info.kind === "value" && !info.value.keepsApplications
@@ -151,15 +132,12 @@ const rules: readonly Rule[] = [
       ),
   },
   // A NodeManager that is stopped or hung has its own finding, so it is not also reported as lost.
-  createNodeManagerRule("yarn/NodeManagerLost", "degraded", ({ state }, isDown) =>
-    state === "LOST" && !isDown ? {} : null,
-  ),
-  createNodeManagerRule("yarn/NodeManagerUnhealthy", "degraded", ({ state, report }, isDown) =>
+  createNodeManagerRule("yarn/NodeManagerLost", ({ state }, isDown) => (state === "LOST" && !isDown ? {} : null)),
+  createNodeManagerRule("yarn/NodeManagerUnhealthy", ({ state, report }, isDown) =>
     state === "UNHEALTHY" && !isDown ? { said: report } : null,
   ),
   {
     code: "yarn/NodeManagerNotRegistered",
-    level: "degraded",
     find: (snapshot) => {
       const [master, known] = [findActiveResourceManager(snapshot), listKnownNodeManagers(snapshot)];
       if (master === null || known === null) return [];
@@ -175,26 +153,21 @@ const rules: readonly Rule[] = [
       });
     },
   },
-  createNodeManagerRule("yarn/AdvertisesLoopback", "degraded", ({ state, host }, _, { daemons }) =>
+  createNodeManagerRule("yarn/AdvertisesLoopback", ({ state, host }, _, { daemons }) =>
     state === "RUNNING" && isLoopback(host) && daemons.some(({ node }) => node !== daemons[0]?.node)
       ? { address: host }
       : null,
   ),
-  createNodeManagerRule("yarn/NodeManagerEmptying", "watch", ({ state, containers }) =>
+  createNodeManagerRule("yarn/NodeManagerEmptying", ({ state, containers }) =>
     state === "DECOMMISSIONING" ? { count: containers } : null,
   ),
-  withKind(
-    "stopped",
-    each("yarn/NodeManagerStopped", "degraded", ({ kind, memberState, member }, snapshot) => {
-      // A decommissioned NodeManager is expected to shut down.
-      const isDecommissioned = findNodeManagerReport(snapshot, member)?.state === "DECOMMISSIONED";
-      return kind === "nodemanager" && memberState.kind === "stopped" && !isDecommissioned ? { of: "liveness" } : null;
-    }),
-  ),
+  each("yarn/NodeManagerStopped", ({ kind, memberState, member }, snapshot) => {
+    // A decommissioned NodeManager is expected to shut down.
+    const isDecommissioned = findNodeManagerReport(snapshot, member)?.state === "DECOMMISSIONED";
+    return kind === "nodemanager" && memberState.kind === "stopped" && !isDecommissioned ? { of: "liveness" } : null;
+  }),
   {
     code: "yarn/WritesStalled",
-    level: "critical",
-    explains: ["yarn/ApplicationsWait"],
     find: (snapshot) =>
       listActiveResourceManagers(snapshot).flatMap(({ member, storeStall, waiting }): readonly DetectedProblem[] =>
         storeStall === null
@@ -210,7 +183,6 @@ const rules: readonly Rule[] = [
   },
   {
     code: "yarn/ApplicationsWait",
-    level: "watch",
     find: (snapshot) => {
       const waiting = findActiveResourceManager(snapshot)?.waiting;
       if (waiting?.kind !== "value") return [];
@@ -239,7 +211,6 @@ const rules: readonly Rule[] = [
   },
   {
     code: "yarn/QueuesRejectApplications",
-    level: "degraded",
     find: (snapshot) => {
       const loaded = findActiveResourceManager(snapshot)?.loadedQueues;
       if (loaded?.kind !== "value") return [];
@@ -254,25 +225,22 @@ const rules: readonly Rule[] = [
       ];
     },
   },
-  createClusterRule("yarn/QueueFull", "watch", ({ queues }) => {
+  createClusterRule("yarn/QueueFull", ({ queues }) => {
     const full = queues.filter(
       ({ pendingMb, usedMb, maxMb }) => pendingMb > 0 && maxMb !== null && maxMb > 0 && usedMb >= maxMb * fullRatio,
     );
     return full.length === 0 ? null : { queues: full.map(({ name }) => name).join(", "), count: full.length };
   }),
-  withKind(
-    "placement",
-    createClusterRule("yarn/QueueStarved", "watch", ({ queues }) => {
-      const over = queues.filter(({ usedMb, shareMb }) => shareMb !== null && usedMb > shareMb);
-      const starved = queues.filter(
-        ({ pendingMb, usedMb, shareMb }) => pendingMb > 0 && shareMb !== null && usedMb < shareMb,
-      );
-      if (over.length === 0 || starved.length === 0) return null;
-      return { queues: starved.map(({ name }) => name).join(", "), over: over.map(({ name }) => name).join(", ") };
-    }),
-  ),
+  createClusterRule("yarn/QueueStarved", ({ queues }) => {
+    const over = queues.filter(({ usedMb, shareMb }) => shareMb !== null && usedMb > shareMb);
+    const starved = queues.filter(
+      ({ pendingMb, usedMb, shareMb }) => pendingMb > 0 && shareMb !== null && usedMb < shareMb,
+    );
+    if (over.length === 0 || starved.length === 0) return null;
+    return { queues: starved.map(({ name }) => name).join(", "), over: over.map(({ name }) => name).join(", ") };
+  }),
   hung,
-  each("yarn/StillStarting", "degraded", ({ memberState, liveness }) => {
+  each("yarn/StillStarting", ({ memberState, liveness }) => {
     const ageMs = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.ageMs : null;
     return memberState.kind !== "starting" || ageMs === null || ageMs < startWatchMs ? null : { facts: { ageMs } };
   }),

@@ -5,7 +5,7 @@ import { hadoopMessages } from "../shared/hadoop/messages";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { addressCheckMessages, withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { daemonMessages } from "../shared/daemons/messages";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { assessYarnBalance } from "./balance";
 import { assessYarnConsistency } from "./consistency";
 import { yarnDiagnostics } from "./diagnostics";
@@ -63,7 +63,7 @@ export const yarn = defineEngine(
     settings: yarnSettings,
     messages,
     traits,
-    consequences,
+    findings,
     startRank: 40,
     discovery: yarnDiscovery,
     keyMetrics: ["figure.allocations", "figure.running", "figure.applicationsWaiting", "figure.memoryUsed"],

@@ -3,16 +3,6 @@ import { daemonTraits } from "../shared/daemons/traits";
 
 const own: TraitDeclarations = {
   "no-data": ["yarn/title"],
-  "split-brain": ["yarn/TwoActiveResourceManagers"],
-  interruption: ["yarn/NoActiveResourceManager", "yarn/NoNodeManager"],
-  handover: ["yarn/NoActiveResourceManager"],
-  "run-effect": [
-    "yarn/StillStarting",
-    "yarn/NodeManagerNotRegistered",
-    "yarn/NodeManagerEmptying",
-    // The exclude files are edited one after the other.
-    "safety/SuccessorDiffers",
-  ],
   workload: ["yarn/figure.allocations"],
   "first-column": ["yarn/figure.containers", "yarn/figure.heap"],
   "in-bytes": ["yarn/figure.memoryUsed"],

@@ -3,7 +3,7 @@ import { createConditionEvaluator } from "../api/recovery";
 import { listZookeeperActivity } from "./activity";
 import { listZookeeperLimits } from "./limits";
 import { listClientPorts } from "./client-ports";
-import { consequences } from "./consequences";
+import { findings } from "./findings";
 import { assessZookeeperBalance } from "./balance";
 import { assessZookeeperConsistency } from "./consistency";
 import { zookeeperDiagnostics } from "./diagnostics";
@@ -45,7 +45,7 @@ export const zookeeper = defineEngine(
     settings: zookeeperSettings,
     messages,
     traits,
-    consequences,
+    findings,
     startRank: 10,
     discovery: zookeeperDiscovery,
     keyMetrics: ["figure.requests", "figure.latency", "figure.waiting", "figure.connections"],

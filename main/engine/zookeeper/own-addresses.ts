@@ -1,4 +1,4 @@
-import type { HealthRule } from "../api/rules";
+import type { FindingRule } from "../api/rules";
 import { isForeignAddress, isIpv4Address } from "../shared/advertised-addresses/foreign-address";
 import type { AddressCheckAdapter } from "../shared/advertised-addresses/with-address-check";
 import type { ZookeeperProbes } from "./probes";
@@ -20,9 +20,8 @@ export const zookeeperAddressCheck: AddressCheckAdapter<typeof zookeeperSettings
  * Reports a server that knows a peer by an IP address that the peer's host does not have. If no other server lists the
  * peer at an address of that host, the address is taken to be the peer's NAT address.
  */
-export const peerAddressOutdatedRule: HealthRule<EnsembleSnapshot> = {
+export const peerAddressOutdatedRule: FindingRule<EnsembleSnapshot> = {
   code: "zookeeper/PeerAddressOutdated",
-  level: "watch",
   find: ({ servers }) =>
     servers.flatMap((peer) => {
       const { hostAddresses, serverId, memberConfig } = peer;

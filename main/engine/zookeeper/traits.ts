@@ -1,10 +1,6 @@
 import { declareTraits } from "../api/traits";
 
 export const traits = declareTraits("zookeeper", {
-  "split-brain": ["zookeeper/TwoLeaders", "zookeeper/ServesAlone"],
-  "absence-effect": ["zookeeper/FollowersNotSynced"],
-  interruption: ["zookeeper/NoLeader", "zookeeper/QuorumLost", "zookeeper/OnlyServerDown"],
-  "run-effect": ["zookeeper/ServerBehind"],
   column: ["zookeeper/figure.latency"],
   "in-duration": ["zookeeper/figure.latency"],
   "in-count": ["zookeeper/figure.connections"],

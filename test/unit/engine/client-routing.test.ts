@@ -4,6 +4,7 @@ import {
   checkClientsReachLeader,
   createClientAddressRules,
 } from "../../../main/engine/shared/client-routing/client-address";
+import { clientRoutingFindings } from "../../../main/engine/shared/client-routing/findings";
 import { addClientRoutingSteps } from "../../../main/engine/shared/client-routing/promotion";
 
 const evidence = { id: "e" };
@@ -28,9 +29,10 @@ function cluster(answers, overrides = {}) {
 }
 
 const listFindings = (clientRouting) =>
-  createClientAddressRules("postgresql").flatMap((rule) =>
-    rule.find({ clientRouting }).map((seen) => `${seen.level ?? rule.level} ${rule.code.split("/ClientAddress")[1]}`),
-  );
+  createClientAddressRules("postgresql").flatMap((rule) => {
+    const { level } = clientRoutingFindings[rule.code.split("/")[1]];
+    return rule.find({ clientRouting }).map((seen) => `${seen.level ?? level} ${rule.code.split("/ClientAddress")[1]}`);
+  });
 
 describe("the client address", () => {
   const holdsAddress = { hostAddresses: value(["192.0.2.9"]) };

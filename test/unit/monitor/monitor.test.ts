@@ -74,10 +74,10 @@ function engineThatSees(isLost: () => boolean): AnyEngine {
   return createFakeEngine([]).open((engine) =>
     defineEngine({
       ...engine,
+      findings: { "fake/Lost": { level: "critical", consequences: [] } },
       health: [
         {
           code: "fake/Lost",
-          level: "critical",
           find: () => (isLost() ? [{ subject: { kind: "cluster" }, facts: {}, evidence: [] }] : []),
         },
       ],

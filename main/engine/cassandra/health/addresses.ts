@@ -1,4 +1,4 @@
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import type { RingNodeDetails } from "../readings/parsers";
@@ -33,10 +33,9 @@ function mapConfirmedAddresses({
 }
 
 /** Health rules that check the addresses that drivers take from the tables of peers. */
-export const clientAddressHealthRules: readonly HealthRule<CassandraSnapshot>[] = [
+export const clientAddressHealthRules: readonly FindingRule<CassandraSnapshot>[] = [
   {
     code: "cassandra/NodesShareAddress",
-    level: "degraded",
     find: (snapshot) =>
       detectDuplicateAddresses(
         [...mapConfirmedAddresses(snapshot).values()].map(({ node, address }) => ({
@@ -48,7 +47,6 @@ export const clientAddressHealthRules: readonly HealthRule<CassandraSnapshot>[] 
   },
   {
     code: "cassandra/PeerAddressOutdated",
-    level: "watch",
     find: (snapshot) => {
       const confirmed = mapConfirmedAddresses(snapshot);
       return snapshot.nodes.filter(isServingClients).flatMap((node): readonly DetectedProblem[] => {

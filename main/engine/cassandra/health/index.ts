@@ -1,7 +1,7 @@
-import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
+import type { AffectedResource } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import { isTimeoutMessage } from "../../../probe/probe";
-import { withKind, type DetectedProblem, type ConfirmedOrSuspectedProblem, type HealthRule } from "../../api/rules";
+import type { DetectedProblem, ConfirmedOrSuspectedProblem, FindingRule } from "../../api/rules";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import {
   createMemberHealthRuleFactory,
@@ -42,7 +42,7 @@ import {
 } from "../snapshot";
 import { refusedRequestRules } from "./refused-requests";
 
-type Rule = HealthRule<CassandraSnapshot>;
+type Rule = FindingRule<CassandraSnapshot>;
 
 const cluster: AffectedResource = { kind: "cluster" };
 /** Cassandra's default `max_hint_window`, used if no node reports the setting. */
@@ -61,18 +61,9 @@ const defineNodeRule = createMemberHealthRuleFactory<"local" | "liveness", Cassa
   "local",
 );
 
-const nodeFindingCodes: readonly FindingCode[] = [
-  "cassandra/NodeStopped",
-  "cassandra/NodeHung",
-  "cassandra/GossipStopped",
-  "cassandra/NodeNotHeard",
-];
-
 export const cassandraHealthRules: readonly Rule[] = [
   {
     code: "cassandra/NobodyServes",
-    level: "critical",
-    explains: [...nodeFindingCodes, "cassandra/ClientPortClosed"],
     find: (snapshot) => {
       const { nodes } = snapshot;
       if (
@@ -99,9 +90,6 @@ export const cassandraHealthRules: readonly Rule[] = [
   },
   {
     code: "cassandra/RowsRefused",
-    kind: "data",
-    level: "critical",
-    explains: nodeFindingCodes,
     find: (snapshot) =>
       snapshot.nodes.some(isServingClients)
         ? listKeyspacesUsedByClients(snapshot).flatMap((keyspace) =>
@@ -152,9 +140,6 @@ export const cassandraHealthRules: readonly Rule[] = [
   },
   {
     code: "cassandra/Split",
-    kind: "data",
-    level: "degraded",
-    explains: ["cassandra/NodeNotHeard"],
     find: (snapshot) => {
       const cut = snapshot.ringMembers.filter(
         ({ node, missedBy }) => node !== null && isServingClients(node) && missedBy.length > 0,
@@ -168,45 +153,30 @@ export const cassandraHealthRules: readonly Rule[] = [
   },
   // Detects a node that has formed a separate ring. Such a node accepts reads and writes independently, yet every node
   // reports itself as healthy.
-  withKind(
-    "data",
-    defineNodeRule(
-      "cassandra/RingOfItsOwn",
-      "critical",
-      (node, { nodes }) => {
-        const others = nodes.filter((one) => one.member !== node.member && isServingClients(one));
-        if (!isServingClients(node) || others.length === 0 || node.readings.peers.kind !== "value") return null;
-        const known = new Set(node.readings.peers.value.map(({ hostId }) => hostId));
-        const isAmongThem = others.some(({ local }) => local.kind === "value" && known.has(local.value.hostId));
-        if (isAmongThem) return null;
-        // If every node is alone, there is no ring to rejoin, and advising each node to start empty would leave no data.
-        const hasRing = others.some(({ readings: { peers } }) => peers.kind === "value" && peers.value.length > 0);
-        return { facts: { others: joinNodeNames(others), ...(!hasRing && { cause: "all" }) } };
-      },
-      ["cassandra/RowsRefused", "cassandra/TooFewNodes"],
-    ),
+  defineNodeRule("cassandra/RingOfItsOwn", (node, { nodes }) => {
+    const others = nodes.filter((one) => one.member !== node.member && isServingClients(one));
+    if (!isServingClients(node) || others.length === 0 || node.readings.peers.kind !== "value") return null;
+    const known = new Set(node.readings.peers.value.map(({ hostId }) => hostId));
+    const isAmongThem = others.some(({ local }) => local.kind === "value" && known.has(local.value.hostId));
+    if (isAmongThem) return null;
+    // If every node is alone, there is no ring to rejoin, and advising each node to start empty would leave no data.
+    const hasRing = others.some(({ readings: { peers } }) => peers.kind === "value" && peers.value.length > 0);
+    return { facts: { others: joinNodeNames(others), ...(!hasRing && { cause: "all" }) } };
+  }),
+  defineNodeRule("cassandra/NodeStopped", (node, snapshot) =>
+    node.memberState.kind === "stopped" && !isRemovedFromRing(snapshot, node) ? { of: "liveness" } : null,
   ),
-  withKind(
-    "stopped",
-    defineNodeRule("cassandra/NodeStopped", "degraded", (node, snapshot) =>
-      node.memberState.kind === "stopped" && !isRemovedFromRing(snapshot, node) ? { of: "liveness" } : null,
-    ),
-  ),
-  defineNodeRule("cassandra/NodeRemoved", "watch", (node, snapshot) =>
+  defineNodeRule("cassandra/NodeRemoved", (node, snapshot) =>
     node.memberState.kind === "stopped" && isRemovedFromRing(snapshot, node) ? { of: "liveness" } : null,
   ),
-  withKind(
-    "unresponsive",
-    defineNodeRule("cassandra/NodeHung", "degraded", ({ memberState }) =>
-      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-    ),
+  defineNodeRule("cassandra/NodeHung", ({ memberState }) =>
+    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
-  defineNodeRule("cassandra/GossipStopped", "degraded", ({ memberState }) =>
+  defineNodeRule("cassandra/GossipStopped", ({ memberState }) =>
     memberState.kind === "withdrawn" ? { of: "local" } : null,
   ),
   {
     code: "cassandra/NodeNotHeard",
-    level: "degraded",
     find: ({ ringMembers }) =>
       ringMembers
         .filter(({ node, missedBy, state }) => missedBy.length > 0 && state === "down" && !isConfirmedDown(node))
@@ -221,7 +191,6 @@ export const cassandraHealthRules: readonly Rule[] = [
   },
   {
     code: "cassandra/NodeNotRead",
-    level: "unknown",
     find: ({ nodes }) =>
       listMembersInUnknownState(nodes).map((node) => ({
         subject: toMemberSubject(node),
@@ -259,7 +228,6 @@ export const cassandraHealthRules: readonly Rule[] = [
   ),
   markAsUnmonitoredMemberRule<CassandraSnapshot>({
     code: "cassandra/NodeUnknownHere",
-    level: "watch",
     find: ({ ringMembers }) =>
       ringMembers
         .filter(({ node }) => node === null)
@@ -270,27 +238,22 @@ export const cassandraHealthRules: readonly Rule[] = [
         })),
   }),
   // A schema change takes time to propagate, so report a disagreement only if it appears in two consecutive polls.
-  withKind(
-    "data",
-    createDisagreementRule("cassandra/SchemasDiffer", "degraded", ({ nodes }) => {
-      const reported = nodes.flatMap(({ member, local, previous }) => {
-        const before = previous?.local;
-        return local.kind === "value" && local.value.schema !== null && before?.kind === "value"
-          ? [{ member, says: local.value.schema, before: before.value.schema, evidence: local.evidence.id }]
-          : [];
-      });
-      return new Set(reported.map(({ before }) => before)).size > 1 ? reported : [];
-    }),
-  ),
-  createDisagreementRule("cassandra/VersionsDiffer", "watch", ({ nodes }) =>
+  createDisagreementRule("cassandra/SchemasDiffer", ({ nodes }) => {
+    const reported = nodes.flatMap(({ member, local, previous }) => {
+      const before = previous?.local;
+      return local.kind === "value" && local.value.schema !== null && before?.kind === "value"
+        ? [{ member, says: local.value.schema, before: before.value.schema, evidence: local.evidence.id }]
+        : [];
+    });
+    return new Set(reported.map(({ before }) => before)).size > 1 ? reported : [];
+  }),
+  createDisagreementRule("cassandra/VersionsDiffer", ({ nodes }) =>
     nodes.flatMap(({ member, local }) =>
       local.kind === "value" ? [{ member, says: local.value.release, evidence: local.evidence.id }] : [],
     ),
   ),
   {
     code: "cassandra/HintsOld",
-    kind: "data",
-    level: "watch",
     find: ({ nodes, ringMembers, options }) => {
       const windowMs = options?.hintWindowMs ?? defaultHintWindowMs;
       return nodes.flatMap((node) => {
@@ -319,8 +282,6 @@ export const cassandraHealthRules: readonly Rule[] = [
   stalledWritesRule,
   {
     code: "cassandra/RepairOverdue",
-    kind: "data",
-    level: "degraded",
     find: (snapshot) =>
       listRepairableTables(snapshot).flatMap((table): readonly ConfirmedOrSuspectedProblem[] => {
         const { keyspace, table: name, graceMs, createdAt } = table;
@@ -344,7 +305,6 @@ export const cassandraHealthRules: readonly Rule[] = [
   },
   {
     code: "cassandra/OneCopy",
-    level: "watch",
     find: (snapshot) =>
       snapshot.ringMembers.length < 2
         ? []
@@ -358,7 +318,6 @@ export const cassandraHealthRules: readonly Rule[] = [
   },
   {
     code: "cassandra/TooFewNodes",
-    level: "watch",
     find: (snapshot) =>
       listKeyspacesUsedByClients(snapshot)
         .filter((keyspace) => listDataCentresWithoutNodes(snapshot, keyspace).length === 0)
@@ -374,12 +333,7 @@ export const cassandraHealthRules: readonly Rule[] = [
           ];
         }),
   },
-  withKind(
-    "start-failure",
-    defineNodeRule("cassandra/KeepsRestarting", "degraded", ({ keepsRestarting }) =>
-      keepsRestarting ? { of: "liveness" } : null,
-    ),
-  ),
+  defineNodeRule("cassandra/KeepsRestarting", ({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
 ];
 
 function toMemberSubject({ member }: CassandraNode): AffectedResource {

@@ -1,4 +1,4 @@
-import type { HealthRule } from "../../api/rules";
+import type { FindingRule } from "../../api/rules";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
 import { computeGcPauseShare } from "../readings/jvm";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
@@ -29,8 +29,8 @@ const defineNodeRule = createMemberHealthRuleFactory<
 );
 
 /** Health rules that detect an overloaded node. */
-export const overloadHealthRules: readonly HealthRule<CassandraSnapshot>[] = [
-  defineNodeRule("cassandra/MessagesDropped", "watch", (node, { ringMembers }) => {
+export const overloadHealthRules: readonly FindingRule<CassandraSnapshot>[] = [
+  defineNodeRule("cassandra/MessagesDropped", (node, { ringMembers }) => {
     const { inbound, outbound } = node.readings;
     const before = node.previous;
     if (inbound.kind !== "value" || before?.inbound.kind !== "value") return null;
@@ -61,7 +61,6 @@ export const overloadHealthRules: readonly HealthRule<CassandraSnapshot>[] = [
   }),
   {
     code: "cassandra/TasksWaiting",
-    level: "watch",
     find: ({ nodes }) =>
       nodes.flatMap(({ member, readings: { pools } }) =>
         pools.kind !== "value"
@@ -75,7 +74,7 @@ export const overloadHealthRules: readonly HealthRule<CassandraSnapshot>[] = [
               })),
       ),
   },
-  defineNodeRule("cassandra/CompactionsBehind", "watch", ({ jvm }) =>
+  defineNodeRule("cassandra/CompactionsBehind", ({ jvm }) =>
     jvm.kind === "value" && jvm.value.pendingCompactions > maxPendingCompactions
       ? {
           facts: { count: jvm.value.pendingCompactions },
@@ -83,11 +82,11 @@ export const overloadHealthRules: readonly HealthRule<CassandraSnapshot>[] = [
         }
       : null,
   ),
-  defineNodeRule("cassandra/HeapFull", "watch", ({ jvm }) => {
+  defineNodeRule("cassandra/HeapFull", ({ jvm }) => {
     const share = jvm.kind === "value" ? jvm.value.retainedRatio : null;
     return share !== null && share > fullHeapShare ? { facts: { share } } : null;
   }),
-  defineNodeRule("cassandra/PausesLong", "watch", (node) => {
+  defineNodeRule("cassandra/PausesLong", (node) => {
     const share = computeGcPauseShare(node.previous?.jvm, node.jvm);
     if (share === null || share < gcPauseThresholds.watch) return null;
     return { facts: { share }, level: share < gcPauseThresholds.degraded ? "watch" : "degraded" };

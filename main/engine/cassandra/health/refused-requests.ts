@@ -1,4 +1,4 @@
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { findGossipState } from "../peer-status";
 import { computeRequestsBetween } from "../readings/jvm";
 import { isServingClients, type CassandraSnapshot } from "../snapshot";
@@ -8,11 +8,10 @@ const minFailedRequests = 10;
 const minFailedShare = 0.05;
 
 /** Rules for nodes that are up and refuse requests. */
-export const refusedRequestRules: readonly HealthRule<CassandraSnapshot>[] = [
+export const refusedRequestRules: readonly FindingRule<CassandraSnapshot>[] = [
   {
     // Coordinators reject a write if any of its replicas is FULL, whatever the consistency level.
     code: "cassandra/DiskGuardrailReached",
-    level: "critical",
     find: ({ nodes }) =>
       nodes.flatMap(({ member, address, readings: { gossip, options } }): readonly DetectedProblem[] =>
         findGossipState(address, gossip)?.diskUsage === "FULL"
@@ -30,7 +29,6 @@ export const refusedRequestRules: readonly HealthRule<CassandraSnapshot>[] = [
   },
   {
     code: "cassandra/RequestsFail",
-    level: "degraded",
     // While a node is down, that finding names the cause.
     find: ({ nodes }) =>
       (nodes.every(isServingClients) ? nodes : []).flatMap(

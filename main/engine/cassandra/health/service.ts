@@ -1,4 +1,4 @@
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { isLoopback } from "../../shared/network/loopback";
 import { findGossipState } from "../peer-status";
 import { cassandraSettings } from "../settings";
@@ -73,11 +73,9 @@ function findLocalClientAddress({ nodes }: CassandraSnapshot, { local }: Cassand
   return [clientAddress, ...listed.map((peer) => peer.clientAddress)].find(isLoopback) ?? null;
 }
 
-export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] = [
+export const clientAccessHealthRules: readonly FindingRule<CassandraSnapshot>[] = [
   {
     code: "cassandra/LoginsUnavailable",
-    level: "critical",
-    explains: ["cassandra/NodeNotRead"],
     find: (snapshot) => {
       if (!areAuthReplicasDown(snapshot)) return [];
       const down = snapshot.nodes
@@ -95,7 +93,6 @@ export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] =
   },
   {
     code: "cassandra/DataCentreUnknown",
-    level: "degraded",
     find: (snapshot) =>
       listKeyspacesUsedByClients(snapshot).flatMap((keyspace): readonly DetectedProblem[] => {
         const unknown = listDataCentresWithoutNodes(snapshot, keyspace);
@@ -113,7 +110,6 @@ export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] =
   },
   {
     code: "cassandra/AdvertisesLoopback",
-    level: "degraded",
     find: (snapshot) => {
       const { nodes } = snapshot;
       if (new Set(nodes.map(({ node }) => node)).size < 2) return [];
@@ -128,8 +124,6 @@ export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] =
   },
   {
     code: "cassandra/ClientPortClosed",
-    level: "degraded",
-    explains: ["cassandra/NodeNotHeard"],
     find: (snapshot) =>
       snapshot.nodes
         .filter((node) => isClientPortClosed(snapshot, node))
@@ -141,7 +135,6 @@ export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] =
   },
   {
     code: "cassandra/LoginsFailOnNodes",
-    level: "degraded",
     find: (snapshot) => {
       const failing = snapshot.nodes.filter(lacksAuthReplicas);
       if (failing.length === 0 || areAuthReplicasDown(snapshot)) return [];
@@ -153,7 +146,6 @@ export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] =
     // Detects a node whose peer list still contains a removed node. Drivers that connect to this node receive the
     // outdated list.
     code: "cassandra/StalePeer",
-    level: "watch",
     find: ({ nodes, ringMembers }) => {
       const known = new Set([
         ...ringMembers.map(({ details }) => details.address),

@@ -1,14 +1,12 @@
 import type { Reading, Readings } from "../../../probe/probe";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import type { CassandraProbes } from "../readings/probes";
 import type { CassandraNode, CassandraSnapshot } from "../snapshot";
 import { mutationPool, type WriteProgress } from "../write-progress";
 
 /** Reports a node that completes no writes. Gossip needs no disk, so the other nodes still count it as up. */
-export const stalledWritesRule: HealthRule<CassandraSnapshot> = {
+export const stalledWritesRule: FindingRule<CassandraSnapshot> = {
   code: "cassandra/WritesStalled",
-  level: "critical",
-  explains: ["cassandra/TasksWaiting", "cassandra/MessagesDropped"],
   find: ({ nodes }) => nodes.flatMap(detectStall),
 };
 

@@ -1,7 +1,7 @@
 // Rules about the nodes' processes, the master and the voters.
 import { createMessage } from "../../../../contract/i18n/message";
 import { formatNameList } from "../../../../contract/logic/verdicts";
-import { type ConfirmedOrSuspectedProblem, withKind } from "../../api/rules";
+import type { ConfirmedOrSuspectedProblem } from "../../api/rules";
 import { explainUnknownState, hasReadingFailed } from "../../shared/health/failed-readings";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
 import { createUnmonitoredMemberRule } from "../../shared/health/unmonitored";
@@ -22,8 +22,6 @@ import {
   quorumAdapter,
 } from "../snapshot";
 import { type SearchRule, createClusterRule, createNodeRule } from "./common";
-
-const effectsOfLostNode = ["elasticsearch/ReplicasUnassigned", "elasticsearch/ShardsRecovering"] as const;
 
 function findMissingMaster(snapshot: SearchSnapshot): readonly ConfirmedOrSuspectedProblem[] {
   const { nodes, view } = snapshot;
@@ -48,16 +46,11 @@ function findMissingMaster(snapshot: SearchSnapshot): readonly ConfirmedOrSuspec
 
 const noMaster: SearchRule = {
   code: "elasticsearch/NoMaster",
-  level: "critical",
-  explains: ["elasticsearch/NodeStopped", "elasticsearch/NodeHung"],
   find: findMissingMaster,
 };
 
 const twoMasters: SearchRule = {
   code: "elasticsearch/TwoMasters",
-  level: "critical",
-  kind: "data",
-  explains: ["elasticsearch/NodeOutsideCluster"],
   find: ({ masters }) => {
     if (masters.length < 2) return [];
     const facts = { members: masters.map(({ member }) => member).join(", ") };
@@ -68,8 +61,6 @@ const twoMasters: SearchRule = {
 /** The master then lists no index at all, so no other rule finds a fault. */
 const stateNotRecovered: SearchRule = {
   code: "elasticsearch/StateNotRecovered",
-  level: "critical",
-  explains: ["elasticsearch/NodePartlyRead"],
   find: ({ master, view }) =>
     master !== null && view?.blockIds.includes(blockIds.stateNotRecovered) === true
       ? [{ subject: { kind: "cluster" }, facts: { member: master.member }, evidence: [master.view.evidence.id] }]
@@ -78,7 +69,6 @@ const stateNotRecovered: SearchRule = {
 
 const nodeNotRead: SearchRule = {
   code: "elasticsearch/MemberNotRead",
-  level: "unknown",
   find: ({ nodes }) =>
     listMembersInUnknownState(nodes).flatMap((node) => {
       const { member, view, liveness, memberState } = node;
@@ -95,7 +85,6 @@ const nodeNotRead: SearchRule = {
 
 const clusterNotRead: SearchRule = {
   code: "elasticsearch/ClusterNotRead",
-  level: "unknown",
   find: (snapshot) => {
     const { nodes, layout, settings } = snapshot;
     if (!nodes.some(isInCluster) || (layout !== null && settings !== null)) return [];
@@ -115,14 +104,14 @@ const partlyRead = createProbeFailureRule<SearchSnapshot>("elasticsearch/NodePar
 );
 
 /** With fewer than three master-eligible nodes the server keeps a single voter, whatever else is running. */
-const tooFewVoters = createClusterRule("elasticsearch/TooFewVoters", "watch", ({ nodes }, snapshot) => {
+const tooFewVoters = createClusterRule("elasticsearch/TooFewVoters", ({ nodes }, snapshot) => {
   const { view, master } = snapshot;
   if (view === null || view.voterIds.length > 2 || view.exclusions.length > 0 || nodes.size < 2) return null;
   const voters = view.voterIds.map((id) => nameNode(snapshot, id)).join(", ");
   return { facts: { voters }, evidence: master?.view.evidence.id };
 });
 
-const votersExcluded = createClusterRule("elasticsearch/VotersExcluded", "watch", (_layout, { view, master }) => {
+const votersExcluded = createClusterRule("elasticsearch/VotersExcluded", (_layout, { view, master }) => {
   if (view === null || view.exclusions.length === 0) return null;
   const members = view.exclusions.map(({ id, name }) => (name === "_absent_" ? id : name)).join(", ");
   const level = view.voterIds.length < 3 ? "degraded" : "watch";
@@ -132,53 +121,28 @@ const votersExcluded = createClusterRule("elasticsearch/VotersExcluded", "watch"
 export const availabilityRules: readonly SearchRule[] = [
   noMaster,
   twoMasters,
-  withKind("data", stateNotRecovered),
-  withKind(
-    "stopped",
-    createNodeRule(
-      "elasticsearch/NodeStopped",
-      "degraded",
-      ({ memberState }) => (memberState.kind === "stopped" ? { of: "liveness" } : null),
-      effectsOfLostNode,
-    ),
+  stateNotRecovered,
+  createNodeRule("elasticsearch/NodeStopped", ({ memberState }) =>
+    memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  withKind(
-    "unresponsive",
-    createNodeRule(
-      "elasticsearch/NodeHung",
-      "degraded",
-      ({ memberState }) => (memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null),
-      effectsOfLostNode,
-    ),
+  createNodeRule("elasticsearch/NodeHung", ({ memberState }) =>
+    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
-  withKind(
-    "start-failure",
-    createNodeRule("elasticsearch/KeepsRestarting", "degraded", (one) =>
-      one.keepsRestarting ? { of: "liveness" } : null,
-    ),
+  createNodeRule("elasticsearch/KeepsRestarting", (one) => (one.keepsRestarting ? { of: "liveness" } : null)),
+  createNodeRule("elasticsearch/NodeOutsideCluster", (node, { nodes }) =>
+    node.memberState.kind === "outside" && nodes.some(isInCluster) ? { of: "view" } : null,
   ),
-  createNodeRule(
-    "elasticsearch/NodeOutsideCluster",
-    "degraded",
-    (node, { nodes }) => (node.memberState.kind === "outside" && nodes.some(isInCluster) ? { of: "view" } : null),
-    effectsOfLostNode,
-  ),
-  createNodeRule(
-    "elasticsearch/NodeLeft",
-    "degraded",
-    (node, { layout }) => {
-      if (layout === null || isDown(node) || node.view.kind === "value" || node.id === "") return null;
-      const isListed = [...layout.nodes.values()].some(({ id, name }) => id === node.id || name === node.name);
-      return isListed ? null : { of: "view" };
-    },
-    effectsOfLostNode,
-  ),
+  createNodeRule("elasticsearch/NodeLeft", (node, { layout }) => {
+    if (layout === null || isDown(node) || node.view.kind === "value" || node.id === "") return null;
+    const isListed = [...layout.nodes.values()].some(({ id, name }) => id === node.id || name === node.name);
+    return isListed ? null : { of: "view" };
+  }),
   nodeNotRead,
   clusterNotRead,
   partlyRead,
   tooFewVoters,
   votersExcluded,
-  createDisagreementRule<SearchSnapshot>("elasticsearch/VersionsDiffer", "watch", ({ nodes }) =>
+  createDisagreementRule<SearchSnapshot>("elasticsearch/VersionsDiffer", ({ nodes }) =>
     nodes.flatMap(({ member, identity }) => {
       const says = getValue(identity)?.version;
       return says === undefined ? [] : [{ member, says, evidence: identity.evidence.id }];

@@ -8,21 +8,18 @@ import { type SearchRule, createClusterRule } from "./common";
 
 type Layout = NonNullable<SearchSnapshot["layout"]>;
 
-const clusterReadOnly = createClusterRule("elasticsearch/ClusterReadOnly", "critical", (_layout, { view, master }) => {
+const clusterReadOnly = createClusterRule("elasticsearch/ClusterReadOnly", (_layout, { view, master }) => {
   const has = (id: string): boolean => view?.blockIds.includes(id) === true;
   if (!has(blockIds.clusterReadOnly) && !has(blockIds.clusterReadOnlyAllowDelete)) return null;
   const setting = `cluster.blocks.${has(blockIds.clusterReadOnly) ? "read_only" : "read_only_allow_delete"}`;
   return { facts: { setting }, evidence: master?.view.evidence.id };
 });
 
-const creationBlocked = createClusterRule(
-  "elasticsearch/IndexCreationBlocked",
-  "degraded",
-  (_layout, { view, master }) =>
-    view?.blockIds.includes(blockIds.createIndex) === true ? { facts: {}, evidence: master?.view.evidence.id } : null,
+const creationBlocked = createClusterRule("elasticsearch/IndexCreationBlocked", (_layout, { view, master }) =>
+  view?.blockIds.includes(blockIds.createIndex) === true ? { facts: {}, evidence: master?.view.evidence.id } : null,
 );
 
-const blockedByDisk = createClusterRule("elasticsearch/IndicesBlockedByDisk", "critical", (layout) => {
+const blockedByDisk = createClusterRule("elasticsearch/IndicesBlockedByDisk", (layout) => {
   const indices = listBlockedIndices(layout, blockIds.diskFull);
   return indices.length === 0 ? null : { facts: { count: indices.length, indices: formatNameList(indices) } };
 });
@@ -52,7 +49,7 @@ function splitByRotation(layout: Layout): { readonly rotated: readonly string[];
   return { rotated: blocked.filter(isRotated), current: blocked.filter((index) => !isRotated(index)) };
 }
 
-const writeBlocked = createClusterRule("elasticsearch/IndicesWriteBlocked", "degraded", (layout) => {
+const writeBlocked = createClusterRule("elasticsearch/IndicesWriteBlocked", (layout) => {
   const indices = splitByRotation(layout).current;
   if (indices.length === 0) return null;
   // A block on a further index is reported again.
@@ -60,8 +57,7 @@ const writeBlocked = createClusterRule("elasticsearch/IndicesWriteBlocked", "deg
   return { facts: { count: indices.length, indices: formatNameList(indices), dismissalCode } };
 });
 
-/** A numbered name does not prove a rotation, so it is a warning until it is accepted for those patterns. */
-const rotatedBlocked = createClusterRule("elasticsearch/OldIndicesWriteBlocked", "watch", (layout) => {
+const rotatedBlocked = createClusterRule("elasticsearch/OldIndicesWriteBlocked", (layout) => {
   const patterns = [...new Set(splitByRotation(layout).rotated.map(getSeriesPattern))].sort();
   return patterns.length === 0 ? null : { facts: { patterns: formatNameList(patterns) } };
 });

@@ -1,11 +1,11 @@
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { FindingCode } from "../../../../contract/model/health";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
 import type { ManagedLayout } from "../probes";
 import { type SearchNode, type SearchSnapshot, getLayoutEvidence } from "../snapshot";
 
-export type SearchRule = HealthRule<SearchSnapshot>;
+export type SearchRule = FindingRule<SearchSnapshot>;
 type Level = NonNullable<DetectedProblem["level"]>;
 
 export const createNodeRule = createMemberHealthRuleFactory<"view" | "stats" | "liveness", SearchNode, SearchSnapshot>(
@@ -23,14 +23,10 @@ interface ClusterDetection {
 /** Creates a rule about the whole cluster. Without the shard list it finds nothing, and `ClusterNotRead` says so. */
 export function createClusterRule(
   code: FindingCode,
-  level: Level,
   detect: (layout: ManagedLayout, snapshot: SearchSnapshot) => ClusterDetection | null,
-  explains: readonly FindingCode[] = [],
 ): SearchRule {
   return {
     code,
-    level,
-    explains,
     find: (snapshot) => {
       const found = snapshot.layout && detect(snapshot.layout, snapshot);
       if (found === null) return [];

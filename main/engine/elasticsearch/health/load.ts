@@ -1,5 +1,4 @@
 // Rules about each node's disk, heap and work.
-import { withKind } from "../../api/rules";
 import { computeMinFreeBytes, findExceededWatermark, getSetting, watermarks } from "../readings/cluster-settings";
 import { getValue } from "../readings/response";
 import { recentEventMs, type RecentEvents } from "../recent-events";
@@ -22,13 +21,13 @@ export function findFullDisk({ settings }: SearchSnapshot, node: SearchNode) {
   return disks.sort((one, other) => watermarks.indexOf(one.watermark) - watermarks.indexOf(other.watermark))[0] ?? null;
 }
 
-const diskWatermark = createNodeRule("elasticsearch/DiskWatermark", "watch", (node, snapshot) => {
+const diskWatermark = createNodeRule("elasticsearch/DiskWatermark", (node, snapshot) => {
   const facts = findFullDisk(snapshot, node);
   return facts && { facts, level: watermarkLevels[facts.watermark] };
 });
 
 /** One sample may catch the old generation just before its collection. */
-const heapPressure = createNodeRule("elasticsearch/HeapPressure", "watch", (node) => {
+const heapPressure = createNodeRule("elasticsearch/HeapPressure", (node) => {
   const [now, before] = [getValue(node.stats), getValue(node.previous?.stats)];
   if (now === null || before === null) return null;
   const ratio = Math.min(now.heapPressure, before.heapPressure);
@@ -44,12 +43,12 @@ function describeEvents({ count, names }: RecentEvents) {
     : { facts: { count, names: names.join(", "), name: names[0] ?? "", withinMs: recentEventMs } };
 }
 
-const filesNearLimit = createNodeRule("elasticsearch/FilesNearLimit", "degraded", ({ stats }) => {
+const filesNearLimit = createNodeRule("elasticsearch/FilesNearLimit", ({ stats }) => {
   const { openFiles = 0, maxFiles = 0 } = getValue(stats) ?? {};
   return maxFiles > 0 && openFiles > 0.9 * maxFiles ? { facts: { openFiles, maxFiles } } : null;
 });
 
-const scrollsNearLimit = createNodeRule("elasticsearch/ScrollsNearLimit", "watch", ({ stats }, { settings }) => {
+const scrollsNearLimit = createNodeRule("elasticsearch/ScrollsNearLimit", ({ stats }, { settings }) => {
   const count = getValue(stats)?.scrollCount ?? 0;
   const limit = settings === null ? 0 : Number(getSetting(settings, "search.max_open_scroll_context"));
   return limit > 0 && count >= 0.9 * limit
@@ -61,7 +60,7 @@ function computeMean(numbers: readonly number[]): number {
   return numbers.reduce((sum, one) => sum + one, 0) / numbers.length;
 }
 
-const hotNode = createNodeRule("elasticsearch/HotNode", "watch", (node, snapshot) => {
+const hotNode = createNodeRule("elasticsearch/HotNode", (node, snapshot) => {
   const ratio = Math.min(getValue(node.stats)?.cpuRatio ?? 0, getValue(node.previous?.stats)?.cpuRatio ?? 0);
   if (ratio < 0.75) return null;
   const peerRatio = computeMean(
@@ -71,7 +70,7 @@ const hotNode = createNodeRule("elasticsearch/HotNode", "watch", (node, snapshot
 });
 
 /** The server itself tolerates a difference of a few shards, and since version 8.6 also weighs their size and load. */
-const shardsUneven = createNodeRule("elasticsearch/ShardsUneven", "watch", (node, snapshot) => {
+const shardsUneven = createNodeRule("elasticsearch/ShardsUneven", (node, snapshot) => {
   const { layout, master } = snapshot;
   if (layout === null || getValue(master?.readings.health)?.movingCount !== 0) return null;
   const count = listShardsOn(layout, node.id).length;
@@ -85,10 +84,10 @@ const shardsUneven = createNodeRule("elasticsearch/ShardsUneven", "watch", (node
 export const loadRules: readonly SearchRule[] = [
   diskWatermark,
   heapPressure,
-  createNodeRule("elasticsearch/BreakerTripped", "degraded", ({ breakerTrips }) => describeEvents(breakerTrips)),
-  createNodeRule("elasticsearch/WorkRejected", "degraded", ({ rejections }) => describeEvents(rejections)),
+  createNodeRule("elasticsearch/BreakerTripped", ({ breakerTrips }) => describeEvents(breakerTrips)),
+  createNodeRule("elasticsearch/WorkRejected", ({ rejections }) => describeEvents(rejections)),
   filesNearLimit,
   scrollsNearLimit,
-  withKind("placement", hotNode),
-  withKind("placement", shardsUneven),
+  hotNode,
+  shardsUneven,
 ];

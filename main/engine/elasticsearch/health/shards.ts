@@ -1,6 +1,5 @@
 // Rules about the shards' copies and their allocation.
 import { formatNameList } from "../../../../contract/logic/verdicts";
-import { withKind } from "../../api/rules";
 import { getDetailValue } from "../../shared/rest/details";
 import type { CopyProgress } from "../readings/activity";
 import { getAllocationMode, getSetting, listExclusions } from "../readings/cluster-settings";
@@ -12,7 +11,7 @@ import { type SearchSnapshot, getTier, listDataNodes, nameNode } from "../snapsh
 import { blockRules } from "./blocks";
 import { type SearchRule, createClusterRule, createNodeRule, getSettingsEvidence } from "./common";
 
-const primariesUnassigned = createClusterRule("elasticsearch/PrimariesUnassigned", "critical", (layout) => {
+const primariesUnassigned = createClusterRule("elasticsearch/PrimariesUnassigned", (layout) => {
   const shards = summarizeShards(layout).unassignedPrimaries;
   return shards.length === 0 ? null : { facts: describeShards(shards) };
 });
@@ -24,7 +23,7 @@ function isQueued({ copies }: Shard): boolean {
   );
 }
 
-const replicasUnassigned = createClusterRule("elasticsearch/ReplicasUnassigned", "degraded", (layout, { nodes }) => {
+const replicasUnassigned = createClusterRule("elasticsearch/ReplicasUnassigned", (layout, { nodes }) => {
   const { unassignedReplicas: shards } = summarizeShards(layout);
   if (shards.length === 0) return null;
   const isCopying = layout.shards.some(({ copies }) => copies.some(({ state }) => state === "INITIALIZING"));
@@ -35,7 +34,7 @@ const replicasUnassigned = createClusterRule("elasticsearch/ReplicasUnassigned",
   };
 });
 
-const shardsRecovering = createClusterRule("elasticsearch/ShardsRecovering", "watch", (layout) => {
+const shardsRecovering = createClusterRule("elasticsearch/ShardsRecovering", (layout) => {
   const { startingPrimaries, startingReplicas } = summarizeShards(layout);
   if (startingPrimaries.length > 0)
     return { facts: { ...describeShards(startingPrimaries), copy: "primary" }, level: "degraded" };
@@ -45,7 +44,7 @@ const shardsRecovering = createClusterRule("elasticsearch/ShardsRecovering", "wa
   return shards.length === 0 ? null : { facts: { ...describeShards(shards), copy: "replica" } };
 });
 
-const noReplica = createClusterRule("elasticsearch/IndicesWithoutReplica", "watch", (layout, snapshot) => {
+const noReplica = createClusterRule("elasticsearch/IndicesWithoutReplica", (layout, snapshot) => {
   const managed = layout.managedIndices && getDetailValue(layout.managedIndices);
   const shards = summarizeShards(layout)
     .unreplicated.filter(({ index }) => !(layout.blocks.has(index) && managed?.has(index) === true))
@@ -71,25 +70,25 @@ function listStuckCopies({ master }: SearchSnapshot): readonly CopyProgress[] {
   });
 }
 
-const checkpointStuck = createClusterRule("elasticsearch/CheckpointStuck", "degraded", (_layout, snapshot) => {
+const checkpointStuck = createClusterRule("elasticsearch/CheckpointStuck", (_layout, snapshot) => {
   const copies = listStuckCopies(snapshot).map(({ shard, nodeId }) => `${shard} (${nameNode(snapshot, nodeId)})`);
   const evidence = snapshot.master?.readings.copies.evidence.id;
   return copies.length === 0 ? null : { facts: { copies: formatNameList(copies) }, evidence };
 });
 
-const allocationDisabled = createClusterRule("elasticsearch/AllocationDisabled", "degraded", (_layout, snapshot) => {
+const allocationDisabled = createClusterRule("elasticsearch/AllocationDisabled", (_layout, snapshot) => {
   const mode = snapshot.settings === null ? "all" : getAllocationMode(snapshot.settings);
   return mode === "all" ? null : { facts: { mode }, evidence: getSettingsEvidence(snapshot) };
 });
 
-const nodeExcluded = createNodeRule("elasticsearch/NodeExcluded", "watch", (node, { layout, settings }) => {
+const nodeExcluded = createNodeRule("elasticsearch/NodeExcluded", (node, { layout, settings }) => {
   const identity = getValue(node.identity);
   if (layout === null || settings === null || identity === null || getTier(node) === "") return null;
   const [exclusion] = listExclusions(settings, identity);
   return exclusion === undefined ? null : { facts: { ...exclusion, count: listShardsOn(layout, node.id).length } };
 });
 
-const shardLimit = createClusterRule("elasticsearch/ShardLimitNear", "watch", (layout, snapshot) => {
+const shardLimit = createClusterRule("elasticsearch/ShardLimitNear", (layout, snapshot) => {
   const { settings, nodesById } = snapshot;
   const perNode = settings === null ? 0 : Number(getSetting(settings, "cluster.max_shards_per_node"));
   // Frozen nodes and their shards have a limit of their own.
@@ -114,7 +113,7 @@ const shardLimit = createClusterRule("elasticsearch/ShardLimitNear", "watch", (l
 
 const maxTaskWaitMs = 30_000;
 
-const tasksPending = createClusterRule("elasticsearch/TasksPending", "degraded", (_layout, { master }) => {
+const tasksPending = createClusterRule("elasticsearch/TasksPending", (_layout, { master }) => {
   const health = getValue(master?.readings.health);
   if (master === null || health === null || health.oldestTaskMs < maxTaskWaitMs) return null;
   const facts = { member: master.member, count: health.pendingTaskCount, waitedMs: health.oldestTaskMs };
@@ -122,12 +121,10 @@ const tasksPending = createClusterRule("elasticsearch/TasksPending", "degraded",
 });
 
 export const shardRules: readonly SearchRule[] = [
-  ...[primariesUnassigned, replicasUnassigned, shardsRecovering, noReplica, checkpointStuck].map((rule) =>
-    withKind("data", rule),
-  ),
+  ...[primariesUnassigned, replicasUnassigned, shardsRecovering, noReplica, checkpointStuck],
   ...blockRules,
   allocationDisabled,
-  withKind("placement", nodeExcluded),
+  nodeExcluded,
   shardLimit,
   tasksPending,
 ];

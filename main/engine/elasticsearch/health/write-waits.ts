@@ -1,7 +1,7 @@
 import { describeShards, isServing } from "../shards";
 import { createClusterRule } from "./common";
 
-export const writeWaitRule = createClusterRule("elasticsearch/WritesAwaitCopies", "critical", (layout, snapshot) => {
+export const writeWaitRule = createClusterRule("elasticsearch/WritesAwaitCopies", (layout, snapshot) => {
   if (layout.writeWaits?.kind !== "value") return null;
   const waits = layout.writeWaits.value;
   const waiting = layout.shards.filter(({ index, copies }) => {

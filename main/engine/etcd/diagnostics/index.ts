@@ -1,17 +1,13 @@
-// How etcd's findings are investigated.
+// The server's files, and the checks that `findings.ts` uses.
 import type { EngineDiagnostics, ServerFiles } from "../../api/investigation";
 import { checkExit } from "../../shared/investigate/check-exit";
 import { checkLinks } from "../../shared/investigate/check-link";
 import { checkLogs } from "../../shared/investigate/check-logs";
-import { checkDirectories } from "../../shared/investigate/check-paths";
 import { checkProcesses } from "../../shared/investigate/check-peers";
-import { declareInvestigations } from "../../shared/investigate/declare";
 import { listExitChecks } from "../../shared/process/exit-checks";
 import type { EtcdMemberConfig, etcdSettings } from "../settings";
 import type { EtcdSnapshot } from "../snapshot";
 import { checkOwnClusterId, checkPeerLogs, listPeerLinks } from "./peers";
-import { checkQuotaHolder } from "./quota";
-import { checkRefusedCalls } from "./requests";
 
 function listFiles({ settings: { dataDirectory, walDirectory } }: EtcdMemberConfig): ServerFiles {
   const inData = (path: string): string => (dataDirectory === "" ? "" : `${dataDirectory}/${path}`);
@@ -36,43 +32,14 @@ const exitCheck = checkExit({
   "etcd/log.corrupt": replace,
   "etcd/log.removed": replace,
 });
-const exitChecks = listExitChecks<EtcdSnapshot>("etcd", [exitCheck]);
+export const exitChecks = listExitChecks<EtcdSnapshot>("etcd", [exitCheck]);
 
-const processCheck = checkProcesses<EtcdSnapshot>(({ members }) => members);
-const peerChecks = [checkLinks(listPeerLinks), checkPeerLogs, checkOwnClusterId];
-const slowDiskCheck = checkLogs({
+export const processCheck = checkProcesses<EtcdSnapshot>(({ members }) => members);
+export const peerChecks = [checkLinks(listPeerLinks), checkPeerLogs, checkOwnClusterId];
+export const slowDiskCheck = checkLogs({
   signs: [{ code: "etcd/cause.slow-disk", pattern: /slow fdatasync|sync duration of [\d.]+m?s, expected less than/ }],
 });
 
 export const etcdDiagnostics: EngineDiagnostics<typeof etcdSettings, EtcdSnapshot> = {
   listFiles,
-  investigations: declareInvestigations<EtcdSnapshot>("etcd", {
-    "assess/RequestsFailing": [checkRefusedCalls],
-    MemberStopped: exitChecks,
-    KeepsRestarting: exitChecks,
-    // A member that has just started answers no request until it has reached a quorum.
-    MemberHung: [processCheck, ...peerChecks],
-    MemberNotJoined: [processCheck, ...peerChecks],
-    MemberCutOff: peerChecks,
-    NoLeader: [...peerChecks, processCheck],
-    TwoLeaders: peerChecks,
-    LeaderViewsDiffer: peerChecks,
-    MemberListsDiffer: peerChecks,
-    MemberBehind: [processCheck, slowDiskCheck, ...peerChecks],
-    WritesStalled: [processCheck, checkDirectories(), slowDiskCheck],
-    ApplyBehind: [processCheck, slowDiskCheck],
-    LeaderChanging: [slowDiskCheck, ...peerChecks],
-    QuorumLost: "states-its-cause",
-    AddedVoterMissing: "states-its-cause",
-    ClusterIdDiffers: "states-its-cause",
-    MemberRemoved: "states-its-cause",
-    MemberNeverStarted: "states-its-cause",
-    PeerUrlIsLoopback: "states-its-cause",
-    AlarmNoSpace: [checkQuotaHolder],
-    AlarmCorrupt: "states-its-cause",
-    KeysDiffer: "states-its-cause",
-    RevisionsDiffer: "states-its-cause",
-    QuotaNear: [checkQuotaHolder],
-    FsyncSlow: "states-its-cause",
-  }),
 };

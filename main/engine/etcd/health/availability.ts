@@ -1,6 +1,4 @@
-import type { FindingCode } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import { withKind } from "../../api/rules";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
 import type { EtcdMemberListEntry } from "../probes";
@@ -19,18 +17,9 @@ import { type Rule, cluster, joinMemberNames, createMemberRule } from "./common"
 const listStatusEvidence = ({ members }: EtcdSnapshot): readonly string[] =>
   members.flatMap(({ status, liveness }) => [status.evidence.id, liveness.evidence.id]);
 
-const memberFindingCodes: readonly FindingCode[] = [
-  "etcd/MemberStopped",
-  "etcd/MemberHung",
-  "etcd/MemberCutOff",
-  "etcd/MemberPartlyRead",
-];
-
 export const availabilityRules: readonly Rule[] = [
   {
     code: "etcd/QuorumLost",
-    level: "critical",
-    explains: [...memberFindingCodes, "etcd/MemberNeverStarted"],
     find: (snapshot) => {
       if (!isClusterLeaderless(snapshot) || !isMajorityLost(snapshot, 0)) return [];
       const params = {
@@ -43,8 +32,6 @@ export const availabilityRules: readonly Rule[] = [
   },
   {
     code: "etcd/AddedVoterMissing",
-    level: "critical",
-    explains: [...memberFindingCodes, "etcd/MemberNeverStarted"],
     find: (snapshot) => {
       if (!isClusterLeaderless(snapshot) || isMajorityLost(snapshot, 0) || !isMajorityLost(snapshot)) return [];
       const awaited = listUnstartedVoters(snapshot);
@@ -58,8 +45,6 @@ export const availabilityRules: readonly Rule[] = [
   },
   {
     code: "etcd/NoLeader",
-    level: "critical",
-    explains: memberFindingCodes,
     find: (snapshot) => {
       if (!isClusterLeaderless(snapshot) || isMajorityLost(snapshot)) return [];
       const params = { members: joinMemberNames(listRespondingMembers(snapshot)) };
@@ -71,9 +56,6 @@ export const availabilityRules: readonly Rule[] = [
   },
   {
     code: "etcd/TwoLeaders",
-    kind: "data",
-    level: "critical",
-    explains: ["etcd/LeaderViewsDiffer", "etcd/MemberCutOff"],
     find: (snapshot) => {
       const leaders = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.kind === "leader");
       if (leaders.length < 2) return [];
@@ -85,59 +67,40 @@ export const availabilityRules: readonly Rule[] = [
       return [{ subject: cluster, facts: params, evidence: leaders.map(({ status }) => status.evidence.id) }];
     },
   },
-  withKind(
-    "data",
-    createDisagreementRule(
-      "etcd/LeaderViewsDiffer",
-      "degraded",
-      (snapshot) =>
-        listRespondingMembers(snapshot).flatMap(({ member, memberState, status: { evidence } }) =>
-          memberState.status.leaderId === null
-            ? []
-            : [
-                {
-                  member,
-                  says: memberState.status.leaderId,
-                  shown: getMemberNameById(snapshot, memberState.status.leaderId),
-                  evidence: evidence.id,
-                },
-              ],
-        ),
-      { fact: "views" },
-    ),
+  createDisagreementRule(
+    "etcd/LeaderViewsDiffer",
+    (snapshot) =>
+      listRespondingMembers(snapshot).flatMap(({ member, memberState, status: { evidence } }) =>
+        memberState.status.leaderId === null
+          ? []
+          : [
+              {
+                member,
+                says: memberState.status.leaderId,
+                shown: getMemberNameById(snapshot, memberState.status.leaderId),
+                evidence: evidence.id,
+              },
+            ],
+      ),
+    { fact: "views" },
   ),
-  createMemberRule(
-    "etcd/WritesStalled",
-    "critical",
-    ({ stalledMs }) => (stalledMs === null ? null : { facts: { forMs: stalledMs }, of: "quorumRead" }),
-    ["etcd/NoLeader", "etcd/TwoLeaders", "etcd/LeaderViewsDiffer", "etcd/MemberPartlyRead"],
+  createMemberRule("etcd/WritesStalled", ({ stalledMs }) =>
+    stalledMs === null ? null : { facts: { forMs: stalledMs }, of: "quorumRead" },
   ),
-  withKind(
-    "stopped",
-    createMemberRule("etcd/MemberStopped", "degraded", ({ memberState }) =>
-      memberState.kind === "stopped" ? { of: "liveness" } : null,
-    ),
+  createMemberRule("etcd/MemberStopped", ({ memberState }) =>
+    memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  withKind(
-    "unresponsive",
-    createMemberRule("etcd/MemberHung", "degraded", ({ memberState }) =>
-      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-    ),
+  createMemberRule("etcd/MemberHung", ({ memberState }) =>
+    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
-  createMemberRule(
-    "etcd/MemberNotJoined",
-    "degraded",
-    (member, snapshot) => {
-      const leader = findEtcdLeader(snapshot);
-      return leader !== null && isRunningOutside(member, leader)
-        ? { facts: { leader: leader.member }, of: "liveness" }
-        : null;
-    },
-    ["etcd/MemberNotRead"],
-  ),
+  createMemberRule("etcd/MemberNotJoined", (member, snapshot) => {
+    const leader = findEtcdLeader(snapshot);
+    return leader !== null && isRunningOutside(member, leader)
+      ? { facts: { leader: leader.member }, of: "liveness" }
+      : null;
+  }),
   {
     code: "etcd/MemberNotRead",
-    level: "unknown",
     find: (snapshot) =>
       listMembersInUnknownState(snapshot.members).map(({ member, memberState, status }) => ({
         subject: { kind: "member", member },
@@ -155,18 +118,10 @@ export const availabilityRules: readonly Rule[] = [
       readings: [members, metrics, liveness, ...(memberState.kind === "learner" ? [] : [quorumRead])],
     })),
   ),
-  withKind(
-    "data",
-    createMemberRule("etcd/MemberCutOff", "degraded", (member, snapshot) =>
-      member.memberState.kind === "leaderless" && !isClusterLeaderless(snapshot) ? {} : null,
-    ),
+  createMemberRule("etcd/MemberCutOff", (member, snapshot) =>
+    member.memberState.kind === "leaderless" && !isClusterLeaderless(snapshot) ? {} : null,
   ),
-  withKind(
-    "start-failure",
-    createMemberRule("etcd/KeepsRestarting", "degraded", (member) =>
-      member.keepsRestarting ? { of: "liveness" } : null,
-    ),
-  ),
+  createMemberRule("etcd/KeepsRestarting", (member) => (member.keepsRestarting ? { of: "liveness" } : null)),
 ];
 
 /** A member connects to its peers within seconds of loading its data. */

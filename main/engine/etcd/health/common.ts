@@ -1,9 +1,9 @@
 import type { AffectedResource } from "../../../../contract/model/health";
-import { type HealthRule } from "../../api/rules";
+import { type FindingRule } from "../../api/rules";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
 import { type EtcdMember, type EtcdSnapshot } from "../snapshot";
 
-export type Rule = HealthRule<EtcdSnapshot>;
+export type Rule = FindingRule<EtcdSnapshot>;
 
 export const cluster: AffectedResource = { kind: "cluster" };
 export const joinMemberNames = (members: readonly EtcdMember[]): string =>

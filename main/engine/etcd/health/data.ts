@@ -1,4 +1,4 @@
-import { withKind, type DetectedProblem } from "../../api/rules";
+import type { DetectedProblem } from "../../api/rules";
 import { findHashesAtSameRevision, listHashMismatches, findRevisionMismatch } from "../consistency";
 import {
   listAlarms,
@@ -20,12 +20,10 @@ const lagWatchEntries = 1_000;
 const unappliedDegradedEntries = 5_000;
 
 export const dataRules: readonly Rule[] = [
-  { code: "etcd/AlarmNoSpace", level: "critical", find: (snapshot) => detectAlarms(snapshot, "NOSPACE") },
-  { code: "etcd/AlarmCorrupt", kind: "data", level: "critical", find: (snapshot) => detectAlarms(snapshot, "CORRUPT") },
+  { code: "etcd/AlarmNoSpace", find: (snapshot) => detectAlarms(snapshot, "NOSPACE") },
+  { code: "etcd/AlarmCorrupt", find: (snapshot) => detectAlarms(snapshot, "CORRUPT") },
   {
     code: "etcd/KeysDiffer",
-    kind: "data",
-    level: "critical",
     find: (snapshot) => {
       const compared = findHashesAtSameRevision(snapshot);
       if (compared === null || new Set(compared.map(({ hash }) => hash.hash)).size < 2) return [];
@@ -49,8 +47,6 @@ export const dataRules: readonly Rule[] = [
   },
   {
     code: "etcd/RevisionsDiffer",
-    kind: "data",
-    level: "critical",
     find: (snapshot) => {
       const seen = findRevisionMismatch(snapshot);
       if (seen === null) return [];
@@ -63,7 +59,7 @@ export const dataRules: readonly Rule[] = [
       return [{ subject: cluster, facts: params, evidence: responding.map(({ status }) => status.evidence.id) }];
     },
   },
-  createMemberRule("etcd/QuotaNear", "watch", (member) => {
+  createMemberRule("etcd/QuotaNear", (member) => {
     const quotaBytes = getQuotaBytes(member);
     if (member.status.kind !== "value" || quotaBytes === null || quotaBytes === 0) return null;
     const { dbBytes } = member.status.value;
@@ -71,29 +67,23 @@ export const dataRules: readonly Rule[] = [
     if (ratio < quotaWatchRatio) return null;
     return { facts: { dbBytes, quotaBytes }, level: ratio >= quotaDegradedRatio ? "degraded" : "watch" };
   }),
-  createMemberRule("etcd/Fragmented", "watch", ({ status }) => {
+  createMemberRule("etcd/Fragmented", ({ status }) => {
     if (status.kind !== "value" || status.value.dbBytes < fragmentedBytes) return null;
     const { dbBytes, dbInUseBytes } = status.value;
     return dbInUseBytes / dbBytes < fragmentedRatio ? { facts: { dbBytes, dbInUseBytes } } : null;
   }),
-  withKind(
-    "data",
-    createMemberRule("etcd/MemberBehind", "watch", (member, snapshot) => {
-      const leader = findEtcdLeader(snapshot);
-      if (leader === null || !("status" in member.memberState)) return null;
-      const behind = leader.memberState.status.index - member.memberState.status.index;
-      return behind > lagWatchEntries ? { facts: { behind, leader: leader.member } } : null;
-    }),
-  ),
-  withKind(
-    "data",
-    createMemberRule("etcd/ApplyBehind", "watch", ({ status }) => {
-      if (status.kind !== "value") return null;
-      const unapplied = status.value.index - status.value.appliedIndex;
-      if (unapplied <= lagWatchEntries) return null;
-      return { facts: { unapplied }, level: unapplied > unappliedDegradedEntries ? "degraded" : "watch" };
-    }),
-  ),
+  createMemberRule("etcd/MemberBehind", (member, snapshot) => {
+    const leader = findEtcdLeader(snapshot);
+    if (leader === null || !("status" in member.memberState)) return null;
+    const behind = leader.memberState.status.index - member.memberState.status.index;
+    return behind > lagWatchEntries ? { facts: { behind, leader: leader.member } } : null;
+  }),
+  createMemberRule("etcd/ApplyBehind", ({ status }) => {
+    if (status.kind !== "value") return null;
+    const unapplied = status.value.index - status.value.appliedIndex;
+    if (unapplied <= lagWatchEntries) return null;
+    return { facts: { unapplied }, level: unapplied > unappliedDegradedEntries ? "degraded" : "watch" };
+  }),
 ];
 
 function detectAlarms(snapshot: EtcdSnapshot, kind: string): readonly DetectedProblem[] {

@@ -13,7 +13,7 @@ const maxPendingProposals = 100;
 const maxFailedPerSecond = 5;
 
 export const loadRules: readonly Rule[] = [
-  createMemberRule("etcd/FsyncSlow", "watch", (member) => {
+  createMemberRule("etcd/FsyncSlow", (member) => {
     const upToMs = member.since?.fsyncMs ?? null;
     if (upToMs === null || upToMs < fsyncWatchMs) return null;
     return {
@@ -22,33 +22,33 @@ export const loadRules: readonly Rule[] = [
       of: "metrics",
     };
   }),
-  createMemberRule("etcd/CommitSlow", "watch", (member) => {
+  createMemberRule("etcd/CommitSlow", (member) => {
     const upToMs = member.since?.commitMs ?? null;
     return upToMs === null || upToMs < commitWatchMs
       ? null
       : { facts: toDurationParams(upToMs, member, "commit"), of: "metrics" };
   }),
-  createMemberRule("etcd/LeaderChanging", "watch", ({ elections }) =>
+  createMemberRule("etcd/LeaderChanging", ({ elections }) =>
     elections !== null && elections.changes >= leaderChangesThreshold
       ? { facts: { changes: elections.changes, withinMs: elections.withinMs }, of: "metrics" }
       : null,
   ),
-  createMemberRule("etcd/PeersSlow", "watch", (member) => {
+  createMemberRule("etcd/PeersSlow", (member) => {
     const upToMs = member.elections?.roundTripMs ?? null;
     return upToMs === null || upToMs <= roundTripWatchMs
       ? null
       : { facts: toDurationParams(upToMs, member, "roundTrip"), of: "metrics" };
   }),
-  createMemberRule("etcd/ProposalsFailing", "watch", ({ since }) =>
+  createMemberRule("etcd/ProposalsFailing", ({ since }) =>
     since !== null && since.proposalsFailed / since.seconds > maxFailedPerSecond
       ? { facts: { failed: since.proposalsFailed, seconds: Math.round(since.seconds) }, of: "metrics" }
       : null,
   ),
-  createMemberRule("etcd/ProposalsPending", "watch", ({ metrics }) => {
+  createMemberRule("etcd/ProposalsPending", ({ metrics }) => {
     const pending = metrics.kind === "value" ? metrics.value.proposalsPending : null;
     return pending !== null && pending > maxPendingProposals ? { facts: { pending }, of: "metrics" } : null;
   }),
-  createMemberRule("etcd/FilesNearLimit", "watch", ({ metrics }) => {
+  createMemberRule("etcd/FilesNearLimit", ({ metrics }) => {
     if (metrics.kind !== "value") return null;
     const { openFiles, maxFiles } = metrics.value;
     if (openFiles === null || maxFiles === null || openFiles / maxFiles < filesWatchRatio) return null;

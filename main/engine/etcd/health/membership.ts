@@ -1,4 +1,4 @@
-import { withKind, type DetectedProblem } from "../../api/rules";
+import type { DetectedProblem } from "../../api/rules";
 import { detectOutdatedPeerAddresses } from "../../shared/advertised-addresses/outdated-views";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
@@ -9,15 +9,12 @@ import { listRespondingMembers, findMemberWithConflictingId, type EtcdSnapshot }
 import { type Rule, joinMemberNames, createMemberRule } from "./common";
 
 export const membershipRules: readonly Rule[] = [
-  withKind(
-    "data",
-    createMemberRule("etcd/ClusterIdDiffers", "critical", ({ memberState }, snapshot) =>
-      memberState.kind === "elsewhere"
-        ? { facts: { clusterId: memberState.clusterId, others: joinMemberNames(listRespondingMembers(snapshot)) } }
-        : null,
-    ),
+  createMemberRule("etcd/ClusterIdDiffers", ({ memberState }, snapshot) =>
+    memberState.kind === "elsewhere"
+      ? { facts: { clusterId: memberState.clusterId, others: joinMemberNames(listRespondingMembers(snapshot)) } }
+      : null,
   ),
-  createMemberRule("etcd/MemberRemoved", "degraded", (member, snapshot) => {
+  createMemberRule("etcd/MemberRemoved", (member, snapshot) => {
     const { listed } = snapshot;
     if (member.memberState.kind === "elsewhere") return null;
     if (listed === null || listed.some(({ id }) => id === member.id)) return null;
@@ -27,34 +24,28 @@ export const membershipRules: readonly Rule[] = [
   }),
   {
     code: "etcd/MemberNeverStarted",
-    level: "degraded",
     find: (snapshot) => detectUnmonitoredMembers(snapshot, ({ name }) => name === ""),
   },
   markAsUnmonitoredMemberRule({
     code: "etcd/MemberUnknownHere",
-    level: "watch",
     find: (snapshot: EtcdSnapshot) => detectUnmonitoredMembers(snapshot, ({ name }) => name !== ""),
   }),
-  withKind(
-    "data",
-    createDisagreementRule("etcd/MemberListsDiffer", "degraded", ({ members }) =>
-      members.flatMap(({ member, memberState, members: { evidence, ...list } }) =>
-        list.kind === "value" && memberState.kind !== "elsewhere"
-          ? [
-              {
-                member,
-                says: JSON.stringify(list.value.map(({ id }) => id)),
-                shown: list.value.length,
-                evidence: evidence.id,
-              },
-            ]
-          : [],
-      ),
+  createDisagreementRule("etcd/MemberListsDiffer", ({ members }) =>
+    members.flatMap(({ member, memberState, members: { evidence, ...list } }) =>
+      list.kind === "value" && memberState.kind !== "elsewhere"
+        ? [
+            {
+              member,
+              says: JSON.stringify(list.value.map(({ id }) => id)),
+              shown: list.value.length,
+              evidence: evidence.id,
+            },
+          ]
+        : [],
     ),
   ),
   {
     code: "etcd/PeerAddressOutdated",
-    level: "watch",
     find: ({ members: all }) =>
       detectOutdatedPeerAddresses(
         all.map(({ member, id, members, membersBefore }) => ({
@@ -67,13 +58,13 @@ export const membershipRules: readonly Rule[] = [
           new Map(list.map(({ id, clientUrls, peerUrls }) => [id, [...clientUrls, ...peerUrls].toSorted().join(", ")])),
       ),
   },
-  createMemberRule("etcd/AdvertisesLoopback", "degraded", ({ id, node }, { listed, members }) => {
+  createMemberRule("etcd/AdvertisesLoopback", ({ id, node }, { listed, members }) => {
     const urls = listed?.find((one) => one.id === id)?.clientUrls ?? [];
     return areAllLocal(urls) && members.some((other) => other.node !== node)
       ? { facts: { address: urls.join(", ") }, of: "members" }
       : null;
   }),
-  createMemberRule("etcd/PeerUrlIsLoopback", "degraded", ({ id, node }, { listed, members }) => {
+  createMemberRule("etcd/PeerUrlIsLoopback", ({ id, node }, { listed, members }) => {
     const urls = listed?.find((one) => one.id === id)?.peerUrls ?? [];
     // If all peer URLs are local, the members share one machine or talk through local proxies.
     const isOdd = areAllLocal(urls) && listed?.some(({ peerUrls }) => !areAllLocal(peerUrls)) === true;
@@ -82,9 +73,7 @@ export const membershipRules: readonly Rule[] = [
       : null;
   }),
   {
-    // The level is low, because all members may advertise a load balancer on purpose.
     code: "etcd/MembersShareAddress",
-    level: "watch",
     find: ({ listed, members }) =>
       detectDuplicateAddresses(
         (listed ?? []).flatMap(({ id, clientUrls }) => {
@@ -94,9 +83,7 @@ export const membershipRules: readonly Rule[] = [
         }),
       ),
   },
-  createDisagreementRule("etcd/VersionsDiffer", "watch", (snapshot) =>
-    listStatusValues(snapshot, ({ version }) => version),
-  ),
+  createDisagreementRule("etcd/VersionsDiffer", (snapshot) => listStatusValues(snapshot, ({ version }) => version)),
 ];
 
 /** Extracts one value from each responding member's status. */

@@ -1,23 +1,15 @@
 import type { CheckResult, EngineDiagnostics, Inquiry, InvestigatedServer, ServerFiles } from "../../api/investigation";
 import { listLogDirectory, listZooKeeperLinks } from "../../shared/hadoop/investigations";
 import { checkEach, createCause, selectSubject } from "../../shared/investigate/causes";
-import { checkLinks, type Link } from "../../shared/investigate/check-link";
+import type { Link } from "../../shared/investigate/check-link";
 import { checkLogs } from "../../shared/investigate/check-logs";
 import { checkMasterAddress } from "../../shared/investigate/check-master-address";
 import { checkServerDisk } from "../../shared/investigate/check-server-disk";
-import { declareInvestigations } from "../../shared/investigate/declare";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import type { FlinkSnapshot } from "../model";
 import { toLocalPath } from "../recovery/paths";
 import { getMemberKind, type FlinkMemberConfig, type flinkSettings } from "../settings";
-import {
-  checkCheckpoints,
-  checkFailedJob,
-  checkLastException,
-  checkSlots,
-  selectEndpoint,
-  withoutRecords,
-} from "./jobs";
+import { selectEndpoint, withoutRecords } from "./jobs";
 import { checkExit } from "../../shared/investigate/check-exit";
 import { findOutputBesideLog, listExitChecks } from "../../shared/process/exit-checks";
 
@@ -43,7 +35,7 @@ function listFlinkFiles(memberConfig: FlinkMemberConfig, { configuration }: Flin
 }
 
 /** The configuration that comes with Flink 1.15 and later binds a JobManager to localhost. */
-function checkLeaderAddress(inquiry: FlinkInquiry): Promise<CheckResult> {
+export function checkLeaderAddress(inquiry: FlinkInquiry): Promise<CheckResult> {
   const { endpoint, configuration } = inquiry.snapshot;
   if (endpoint === null || !configuration?.rpcAddress) return Promise.resolve({});
   const address = { host: null, port: configuration.rpcAddress.port };
@@ -60,7 +52,7 @@ function checkLeaderAddress(inquiry: FlinkInquiry): Promise<CheckResult> {
   );
 }
 
-function checkTaskManagerLog(inquiry: FlinkInquiry): Promise<CheckResult> {
+export function checkTaskManagerLog(inquiry: FlinkInquiry): Promise<CheckResult> {
   const { endpoint } = inquiry.snapshot;
   const check = checkLogs<FlinkSnapshot>({
     signs: [
@@ -80,41 +72,41 @@ function checkTaskManagerLog(inquiry: FlinkInquiry): Promise<CheckResult> {
   return withoutRecords(check)(inquiry);
 }
 
-function listLeaderLinks(inquiry: FlinkInquiry): readonly Link[] {
+export function listLeaderLinks(inquiry: FlinkInquiry): readonly Link[] {
   const { endpoint, configuration } = inquiry.snapshot;
   const address = configuration?.rpcAddress ?? null;
   if (endpoint === null || address === null || isLocalOnlyAddress(address.host)) return [];
   return selectSubject(inquiry).map(({ member }) => ({ from: member, to: endpoint.member, ...address }));
 }
 
-function listElectionLinks({ snapshot, finding }: FlinkInquiry): readonly Link[] {
+export function listElectionLinks({ snapshot, finding }: FlinkInquiry): readonly Link[] {
   const from = finding.subject.kind === "member" ? finding.subject.member : snapshot.members[0]?.member;
   const settings = snapshot.members.find(({ member }) => member === from)?.memberConfig.settings;
   return from === undefined ? [] : listZooKeeperLinks(from, settings?.zooKeepers ?? "");
 }
 
-function selectJobManagers({ snapshot, servers }: FlinkInquiry): readonly InvestigatedServer[] {
+export function selectJobManagers({ snapshot, servers }: FlinkInquiry): readonly InvestigatedServer[] {
   const workers = new Set(snapshot.taskManagers.map(({ member }) => member));
   return servers.filter(({ member, isStopped }) => !isStopped && !workers.has(member));
 }
 
-function selectTaskManagers({ snapshot, servers }: FlinkInquiry): readonly InvestigatedServer[] {
+export function selectTaskManagers({ snapshot, servers }: FlinkInquiry): readonly InvestigatedServer[] {
   return servers.filter(({ member }) => snapshot.taskManagers.some((one) => one.member === member));
 }
 
-function checkJobManagersRun({ snapshot: { jobManagers } }: FlinkInquiry): Promise<CheckResult> {
+export function checkJobManagersRun({ snapshot: { jobManagers } }: FlinkInquiry): Promise<CheckResult> {
   const areStopped = jobManagers.length > 0 && jobManagers.every(({ memberState }) => memberState.kind === "stopped");
   return Promise.resolve(
     areStopped ? { causes: [createCause("flink/cause.jobmanagers-stopped", {}, { repair: null })] } : {},
   );
 }
 
-function checkCheckpointDisk(inquiry: FlinkInquiry): Promise<CheckResult> {
+export function checkCheckpointDisk(inquiry: FlinkInquiry): Promise<CheckResult> {
   const paths = [toLocalPath(String(inquiry.finding.facts["directory"])) ?? ""];
   return checkEach(selectEndpoint(inquiry), (server) => checkServerDisk(inquiry, server, paths));
 }
 
-const exitChecks = listExitChecks<FlinkSnapshot>("flink", [checkExit()], {
+export const exitChecks = listExitChecks<FlinkSnapshot>("flink", [checkExit()], {
   announcements: ["flink/log.fatal"],
   findOutputFile: ({ members }, member) =>
     findOutputBesideLog(members.find((one) => one.member === member)?.memberConfig.settings.logFile),
@@ -122,32 +114,4 @@ const exitChecks = listExitChecks<FlinkSnapshot>("flink", [checkExit()], {
 
 export const flinkDiagnostics: EngineDiagnostics<typeof flinkSettings, FlinkSnapshot> = {
   listFiles: listFlinkFiles,
-  investigations: declareInvestigations<FlinkSnapshot>("flink", {
-    JobManagerStopped: exitChecks,
-    TaskManagerStopped: exitChecks,
-    KeepsRestarting: exitChecks,
-    NoLeader: [checkJobManagersRun, withoutRecords(checkLogs({ of: selectJobManagers }))],
-    ZooKeeperUnavailable: [checkLinks(listElectionLinks)],
-    TaskManagerNotRegistered: [checkLeaderAddress, checkTaskManagerLog, checkLinks(listLeaderLinks)],
-    JobFailed: [checkFailedJob],
-    RestartLoop: [checkLastException],
-    RestartsOften: [checkLastException],
-    JobNotRunning: [checkSlots, checkLastException, withoutRecords(checkLogs({ of: selectEndpoint }))],
-    NoRecords: [withoutRecords(checkLogs({ of: selectTaskManagers }))],
-    CheckpointsFailing: [checkCheckpoints],
-    CheckpointsRestartJob: [checkCheckpoints],
-    CheckpointOverdue: [checkCheckpoints],
-    CheckpointStorageLow: [checkCheckpointDisk],
-    ApplicationEnded: "states-its-cause",
-    Backpressure: "states-its-cause",
-    DuplicateApplications: "states-its-cause",
-    DuplicateJobs: "states-its-cause",
-    GarbageCollectionHigh: "states-its-cause",
-    JobsNotRead: "states-its-cause",
-    JobVanished: "states-its-cause",
-    NoTaskManagers: "states-its-cause",
-    RecoveryFilesDamaged: "states-its-cause",
-    SharedClusterId: "states-its-cause",
-    StartedWithoutState: "states-its-cause",
-  }),
 };

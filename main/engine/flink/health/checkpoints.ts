@@ -1,4 +1,4 @@
-import { withKind, type HealthRule } from "../../api/rules";
+import type { FindingRule } from "../../api/rules";
 import { getDetailValue } from "../../shared/rest/details";
 import {
   computeCheckpointAgeMs,
@@ -24,42 +24,36 @@ const slowShareOfTimeout = 0.5;
 const lostStateReportedMs = { degraded: 3_600_000, watch: 24 * 3_600_000 };
 
 /** The time is counted from the job's last state change, so that a job that has just restarted gets time to checkpoint. */
-const checkpointOverdue = withKind(
-  "data",
-  createJobRule("flink/CheckpointOverdue", "degraded", (job) => {
-    if (job.periodic === null || !areAllTasksRunning(job)) return null;
-    const { configuration, statistics, takenAtMs } = job.periodic;
-    const { intervalMs, minPauseMs, timeoutMs } = configuration;
-    const periodMs = Math.max(intervalMs, minPauseMs + (statistics.completed?.durationMs ?? 0));
-    const waitedMs = takenAtMs - Math.max(statistics.completed?.triggeredAtMs ?? 0, job.changedAtMs);
-    const limitMs = Math.max(3 * periodMs, minOverdueMs);
-    if (waitedMs <= limitMs) return null;
-    const facts = {
-      ageMs: computeCheckpointAgeMs(job) ?? waitedMs,
-      intervalMs,
-      error: job.tasks.finished > 0 && statistics.inProgressCount === 0 ? "flink/tasks-finished" : "",
-    };
-    return { facts, ...(waitedMs > Math.max(2 * limitMs, 2 * timeoutMs) && { level: "critical" }) };
-  }),
-);
+const checkpointOverdue = createJobRule("flink/CheckpointOverdue", (job) => {
+  if (job.periodic === null || !areAllTasksRunning(job)) return null;
+  const { configuration, statistics, takenAtMs } = job.periodic;
+  const { intervalMs, minPauseMs, timeoutMs } = configuration;
+  const periodMs = Math.max(intervalMs, minPauseMs + (statistics.completed?.durationMs ?? 0));
+  const waitedMs = takenAtMs - Math.max(statistics.completed?.triggeredAtMs ?? 0, job.changedAtMs);
+  const limitMs = Math.max(3 * periodMs, minOverdueMs);
+  if (waitedMs <= limitMs) return null;
+  const facts = {
+    ageMs: computeCheckpointAgeMs(job) ?? waitedMs,
+    intervalMs,
+    error: job.tasks.finished > 0 && statistics.inProgressCount === 0 ? "flink/tasks-finished" : "",
+  };
+  return { facts, ...(waitedMs > Math.max(2 * limitMs, 2 * timeoutMs) && { level: "critical" }) };
+});
 
 /** Checkpoints that are triggered before all tasks run fail harmlessly, so failures count only once the job has settled. */
-const checkpointsFailing = withKind(
-  "data",
-  createJobRule("flink/CheckpointsFailing", "degraded", (job) => {
-    if (job.periodic === null || !areAllTasksRunning(job)) return null;
-    const { statistics, takenAtMs } = job.periodic;
-    const hasSettled =
-      (statistics.completed?.triggeredAtMs ?? 0) > job.changedAtMs || takenAtMs - job.changedAtMs > minOverdueMs;
-    if (!hasSettled || statistics.consecutiveFailures < minConsecutiveFailures) return null;
-    return { facts: { count: statistics.consecutiveFailures, error: statistics.lastFailure ?? "" } };
-  }),
-);
+const checkpointsFailing = createJobRule("flink/CheckpointsFailing", (job) => {
+  if (job.periodic === null || !areAllTasksRunning(job)) return null;
+  const { statistics, takenAtMs } = job.periodic;
+  const hasSettled =
+    (statistics.completed?.triggeredAtMs ?? 0) > job.changedAtMs || takenAtMs - job.changedAtMs > minOverdueMs;
+  if (!hasSettled || statistics.consecutiveFailures < minConsecutiveFailures) return null;
+  return { facts: { count: statistics.consecutiveFailures, error: statistics.lastFailure ?? "" } };
+});
 
 /** By default one failed checkpoint restarts the job, which then never runs long enough for the rules above. */
-const checkpointsRestartJob = withKind(
-  "data",
-  createJobRule("flink/CheckpointsRestartJob", "degraded", ({ failures, periodic, remembered }, { configuration }) => {
+const checkpointsRestartJob = createJobRule(
+  "flink/CheckpointsRestartJob",
+  ({ failures, periodic, remembered }, { configuration }) => {
     const completedAtMs = periodic?.statistics.completed?.triggeredAtMs ?? remembered.checkpoint?.triggeredAtMs ?? 0;
     const since = (getDetailValue(failures) ?? []).filter(
       ({ atMs, cause }) =>
@@ -68,67 +62,55 @@ const checkpointsRestartJob = withKind(
     if (periodic === null || since.length < 2) return null;
     const directory = findCheckpointDirectory(remembered.checkpoint?.path) ?? configuration?.checkpointDirectory ?? "";
     return { facts: { directory, error: since[0]?.cause ?? "" } };
-  }),
+  },
 );
 
 const storageUsedRatios = { watch: 0.85, degraded: 0.95 };
 
 /** A full checkpoint is written before the previous one is deleted, so it needs its size in free space. */
-const checkpointStorageLow = withKind(
-  "data",
-  createClusterRule("flink/CheckpointStorageLow", "watch", (snapshot) => {
-    const leader = snapshot.jobManagers.find(({ member }) => member === snapshot.endpoint?.member);
-    if (leader?.storageSpace?.kind !== "value") return null;
-    const { value: fileSystems, evidence } = leader.storageSpace;
-    const found = listActiveJobsWithMemory(snapshot).flatMap(({ remembered, periodic }) => {
-      const directory = findOwnCheckpointDirectory(remembered) ?? snapshot.configuration?.checkpointDirectory ?? "";
-      const space = findFileSystem(fileSystems, leader.memberConfig, directory);
-      if (space === null || periodic === null) return [];
-      const { usedBytes, freeBytes } = space;
-      const ratio = usedBytes / (usedBytes + freeBytes);
-      const nextBytes = remembered.isIncremental === false ? (periodic.statistics.completed?.sizeBytes ?? 0) : 0;
-      const isUrgent = ratio >= storageUsedRatios.degraded || nextBytes > freeBytes;
-      return isUrgent || ratio >= storageUsedRatios.watch ? [{ isUrgent, facts: { directory, ratio, freeBytes } }] : [];
-    });
-    const worst = found.find(({ isUrgent }) => isUrgent) ?? found[0];
-    if (worst === undefined) return null;
-    return { facts: worst.facts, level: worst.isUrgent ? "degraded" : "watch", evidence: [evidence.id] };
-  }),
-);
+const checkpointStorageLow = createClusterRule("flink/CheckpointStorageLow", (snapshot) => {
+  const leader = snapshot.jobManagers.find(({ member }) => member === snapshot.endpoint?.member);
+  if (leader?.storageSpace?.kind !== "value") return null;
+  const { value: fileSystems, evidence } = leader.storageSpace;
+  const found = listActiveJobsWithMemory(snapshot).flatMap(({ remembered, periodic }) => {
+    const directory = findOwnCheckpointDirectory(remembered) ?? snapshot.configuration?.checkpointDirectory ?? "";
+    const space = findFileSystem(fileSystems, leader.memberConfig, directory);
+    if (space === null || periodic === null) return [];
+    const { usedBytes, freeBytes } = space;
+    const ratio = usedBytes / (usedBytes + freeBytes);
+    const nextBytes = remembered.isIncremental === false ? (periodic.statistics.completed?.sizeBytes ?? 0) : 0;
+    const isUrgent = ratio >= storageUsedRatios.degraded || nextBytes > freeBytes;
+    return isUrgent || ratio >= storageUsedRatios.watch ? [{ isUrgent, facts: { directory, ratio, freeBytes } }] : [];
+  });
+  const worst = found.find(({ isUrgent }) => isUrgent) ?? found[0];
+  if (worst === undefined) return null;
+  return { facts: worst.facts, level: worst.isUrgent ? "degraded" : "watch", evidence: [evidence.id] };
+});
 
-const checkpointsSlow = withKind(
-  "data",
-  createJobRule("flink/CheckpointsSlow", "watch", ({ periodic }) => {
-    const [durationMs = 0, timeoutMs = 0] = [
-      periodic?.statistics.completed?.durationMs,
-      periodic?.configuration.timeoutMs,
-    ];
-    return durationMs > slowShareOfTimeout * timeoutMs ? { facts: { durationMs, timeoutMs } } : null;
-  }),
-);
+const checkpointsSlow = createJobRule("flink/CheckpointsSlow", ({ periodic }) => {
+  const [durationMs = 0, timeoutMs = 0] = [
+    periodic?.statistics.completed?.durationMs,
+    periodic?.configuration.timeoutMs,
+  ];
+  return durationMs > slowShareOfTimeout * timeoutMs ? { facts: { durationMs, timeoutMs } } : null;
+});
 
-const checkpointingOff = withKind(
-  "data",
-  createJobRule("flink/CheckpointingOff", "watch", (job) => {
-    const { checkpointConfiguration: configuration, graph, state } = job;
-    const isOff = configuration.kind === "value" && (configuration.value?.intervalMs ?? null) === null;
-    return isOff &&
-      state === "RUNNING" &&
-      getDetailValue(graph)?.vertices.length !== 0 &&
-      graph.kind === "value" &&
-      isStreaming(job)
-      ? {}
-      : null;
-  }),
-);
+const checkpointingOff = createJobRule("flink/CheckpointingOff", (job) => {
+  const { checkpointConfiguration: configuration, graph, state } = job;
+  const isOff = configuration.kind === "value" && (configuration.value?.intervalMs ?? null) === null;
+  return isOff &&
+    state === "RUNNING" &&
+    getDetailValue(graph)?.vertices.length !== 0 &&
+    graph.kind === "value" &&
+    isStreaming(job)
+    ? {}
+    : null;
+});
 
-const checkpointsNotRetained = withKind(
-  "data",
-  createJobRule("flink/CheckpointsNotRetained", "watch", ({ periodic }) =>
-    periodic !== null && !periodic.configuration.isRetainedOnCancellation
-      ? { facts: { deletedOn: periodic.configuration.isRetainedOnFailure ? "cancel" : "any" } }
-      : null,
-  ),
+const checkpointsNotRetained = createJobRule("flink/CheckpointsNotRetained", ({ periodic }) =>
+  periodic !== null && !periodic.configuration.isRetainedOnCancellation
+    ? { facts: { deletedOn: periodic.configuration.isRetainedOnFailure ? "cancel" : "any" } }
+    : null,
 );
 
 /** Returns true if the job's checkpoints exist only in the JobManager's heap. */
@@ -138,20 +120,17 @@ export function hasCheckpointsInHeap({ periodic }: ActiveJob): boolean {
   );
 }
 
-const checkpointsNotShared = withKind(
-  "data",
-  createJobRule("flink/CheckpointsNotShared", "watch", (job, snapshot) => {
-    if (hasCheckpointsInHeap(job)) return { facts: { place: "flink/place.heap" } };
-    const path = job.periodic?.statistics.completed?.path ?? null;
-    return path !== null && classifyStorage(snapshot, path) === "local"
-      ? { facts: { place: "flink/place.local", path: path.replace(/\/chk-\d+$/, "") } }
-      : null;
-  }),
-);
+const checkpointsNotShared = createJobRule("flink/CheckpointsNotShared", (job, snapshot) => {
+  if (hasCheckpointsInHeap(job)) return { facts: { place: "flink/place.heap" } };
+  const path = job.periodic?.statistics.completed?.path ?? null;
+  return path !== null && classifyStorage(snapshot, path) === "local"
+    ? { facts: { place: "flink/place.local", path: path.replace(/\/chk-\d+$/, "") } }
+    : null;
+});
 
-const startedWithoutState = withKind(
-  "data",
-  createJobRule("flink/StartedWithoutState", "degraded", ({ id, remembered: { lostState } }, snapshot) => {
+const startedWithoutState = createJobRule(
+  "flink/StartedWithoutState",
+  ({ id, remembered: { lostState } }, snapshot) => {
     if (lostState === null) return null;
     const [ageMs, dismissalCode] = [
       snapshot.nowMs - lostState.lostAtMs,
@@ -162,14 +141,12 @@ const startedWithoutState = withKind(
       facts: { path: lostState.path, dismissalCode },
       ...(ageMs > lostStateReportedMs.degraded && { level: "watch" }),
     };
-  }),
+  },
 );
 
 /** Reports a job that restored the state of another running job, or the same state as an older one. */
-const duplicateJobs: HealthRule<FlinkSnapshot> = {
+const duplicateJobs: FindingRule<FlinkSnapshot> = {
   code: "flink/DuplicateJobs",
-  kind: "data",
-  level: "degraded",
   find: (snapshot: FlinkSnapshot) => {
     const running = listActiveJobsWithMemory(snapshot)
       .filter(({ state }) => state === "RUNNING")
@@ -190,15 +167,12 @@ const duplicateJobs: HealthRule<FlinkSnapshot> = {
   },
 };
 
-const recoveryFilesDamaged = withKind(
-  "data",
-  createClusterRule("flink/RecoveryFilesDamaged", "degraded", (snapshot) => {
-    const fault = findStorageFault(snapshot);
-    return fault && { facts: { ...fault.facts, fault: fault.code }, evidence: getJobManagerGroup(snapshot).evidence };
-  }),
-);
+const recoveryFilesDamaged = createClusterRule("flink/RecoveryFilesDamaged", (snapshot) => {
+  const fault = findStorageFault(snapshot);
+  return fault && { facts: { ...fault.facts, fault: fault.code }, evidence: getJobManagerGroup(snapshot).evidence };
+});
 
-export const checkpointRules: readonly HealthRule<FlinkSnapshot>[] = [
+export const checkpointRules: readonly FindingRule<FlinkSnapshot>[] = [
   duplicateJobs,
   recoveryFilesDamaged,
   startedWithoutState,

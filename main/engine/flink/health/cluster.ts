@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { EvidenceId } from "../../../../contract/model/metric";
-import { withKind, type HealthRule } from "../../api/rules";
+import type { FindingRule } from "../../api/rules";
 import { formatAddress } from "../../shared/hadoop/configuration";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
 import { getDetailValue } from "../../shared/rest/details";
@@ -23,24 +23,19 @@ function hasApplicationEnded({ yarn }: FlinkSnapshot): boolean {
   return yarn?.applications.kind === "value" && yarn.application?.hasEnded !== false;
 }
 
-const zooKeeperUnavailable = createClusterRule(
-  "flink/ZooKeeperUnavailable",
-  "critical",
-  (snapshot) => {
-    const { zooKeeperOutage: outage, report, members } = snapshot;
-    if (outage === null || hasApplicationEnded(snapshot)) return null;
-    const zooKeepers =
-      members.map(({ memberConfig }) => memberConfig.settings.zooKeepers).find((one) => one !== "") ?? "";
-    return {
-      facts: { outage, zooKeepers },
-      evidence: listElectionEvidence(snapshot),
-      ...(report.kind === "value" && { level: "degraded" }),
-    };
-  },
-  ["flink/NoLeader", "flink/LeaderUnknown", "flink/JobsNotRead"],
-);
+const zooKeeperUnavailable = createClusterRule("flink/ZooKeeperUnavailable", (snapshot) => {
+  const { zooKeeperOutage: outage, report, members } = snapshot;
+  if (outage === null || hasApplicationEnded(snapshot)) return null;
+  const zooKeepers =
+    members.map(({ memberConfig }) => memberConfig.settings.zooKeepers).find((one) => one !== "") ?? "";
+  return {
+    facts: { outage, zooKeepers },
+    evidence: listElectionEvidence(snapshot),
+    ...(report.kind === "value" && { level: "degraded" }),
+  };
+});
 
-const noLeader = createClusterRule("flink/NoLeader", "critical", (snapshot) => {
+const noLeader = createClusterRule("flink/NoLeader", (snapshot) => {
   if (snapshot.leadership.kind !== "none" || hasApplicationEnded(snapshot)) return null;
   const topology =
     snapshot.deployment.on === "yarn" ? "yarn" : snapshot.highAvailability === "none" ? "single" : "standby";
@@ -52,7 +47,7 @@ const noLeader = createClusterRule("flink/NoLeader", "critical", (snapshot) => {
   };
 });
 
-const noStandby = createClusterRule("flink/NoStandby", "watch", (snapshot) => {
+const noStandby = createClusterRule("flink/NoStandby", (snapshot) => {
   const { deployment, highAvailability, leadership, jobManagers } = snapshot;
   if (deployment.on === "yarn" || highAvailability !== "zookeeper" || leadership.kind !== "known") return null;
   const mayHaveStandby = jobManagers.some(
@@ -61,42 +56,35 @@ const noStandby = createClusterRule("flink/NoStandby", "watch", (snapshot) => {
   return mayHaveStandby ? null : { facts: { leader: leadership.member }, evidence: listElectionEvidence(snapshot) };
 });
 
-const noHighAvailability = createClusterRule("flink/NoHighAvailability", "watch", ({ highAvailability, report }) =>
+const noHighAvailability = createClusterRule("flink/NoHighAvailability", ({ highAvailability, report }) =>
   highAvailability === "none" && report.kind === "value" ? {} : null,
 );
 
-const tooFewAttempts = createClusterRule("flink/TooFewAttempts", "watch", ({ deployment, configuration }) =>
+const tooFewAttempts = createClusterRule("flink/TooFewAttempts", ({ deployment, configuration }) =>
   deployment.on === "yarn" && configuration?.highAvailability !== "none" && configuration?.yarnAttempts === 1
     ? {}
     : null,
 );
 
 /** An application that shares its election with another one becomes a standby of that one's JobManager. */
-const sharedClusterId = withKind(
-  "data",
-  createClusterRule("flink/SharedClusterId", "critical", (snapshot) => {
-    const election = selectElection(snapshot.observers.map((one) => one.election));
-    const leader = election?.kind === "value" && election.value.kind === "read" ? election.value.leader : null;
-    const own = snapshot.configuration?.rpcAddress ?? null;
-    if (leader === null || own === null || isSameAddress(leader, own)) return null;
-    const facts = { clusterId: snapshot.configuration?.clusterId ?? "", leader: formatAddress(leader) };
-    return { facts, evidence: [snapshot.reportEvidence, ...listElectionEvidence(snapshot)] };
-  }),
-);
+const sharedClusterId = createClusterRule("flink/SharedClusterId", (snapshot) => {
+  const election = selectElection(snapshot.observers.map((one) => one.election));
+  const leader = election?.kind === "value" && election.value.kind === "read" ? election.value.leader : null;
+  const own = snapshot.configuration?.rpcAddress ?? null;
+  if (leader === null || own === null || isSameAddress(leader, own)) return null;
+  const facts = { clusterId: snapshot.configuration?.clusterId ?? "", leader: formatAddress(leader) };
+  return { facts, evidence: [snapshot.reportEvidence, ...listElectionEvidence(snapshot)] };
+});
 
-const duplicateApplications = withKind(
-  "data",
-  createClusterRule("flink/DuplicateApplications", "degraded", ({ yarn }) => {
-    const active =
-      yarn?.applications.kind === "value" ? yarn.applications.value.filter(({ hasEnded }) => !hasEnded) : [];
-    if (yarn === null || active.length < 2) return null;
-    const facts = { name: active[0]?.name ?? "", applications: active.map(({ id }) => id).join(", ") };
-    return { facts, evidence: [yarn.applications.evidence.id] };
-  }),
-);
+const duplicateApplications = createClusterRule("flink/DuplicateApplications", ({ yarn }) => {
+  const active = yarn?.applications.kind === "value" ? yarn.applications.value.filter(({ hasEnded }) => !hasEnded) : [];
+  if (yarn === null || active.length < 2) return null;
+  const facts = { name: active[0]?.name ?? "", applications: active.map(({ id }) => id).join(", ") };
+  return { facts, evidence: [yarn.applications.evidence.id] };
+});
 
 /** A cluster without an application is never green, but one that was ended on purpose is no outage. */
-const applicationEnded = createClusterRule("flink/ApplicationEnded", "critical", (snapshot) => {
+const applicationEnded = createClusterRule("flink/ApplicationEnded", (snapshot) => {
   const { yarn, memory, members } = snapshot;
   if (yarn === null || !hasApplicationEnded(snapshot)) return null;
   const last = yarn.application ?? memory.application;
@@ -114,7 +102,7 @@ const applicationEnded = createClusterRule("flink/ApplicationEnded", "critical",
 });
 
 /** YARN starts TaskManagers when a job needs them, and an application cluster has no use for free slots. */
-const noFreeSlots = createClusterRule("flink/NoFreeSlots", "watch", ({ deployment, slots }) =>
+const noFreeSlots = createClusterRule("flink/NoFreeSlots", ({ deployment, slots }) =>
   deployment.on === "standalone" &&
   deployment.mode === "session" &&
   slots !== null &&
@@ -125,7 +113,7 @@ const noFreeSlots = createClusterRule("flink/NoFreeSlots", "watch", ({ deploymen
 );
 
 /** The leader goes on listing a dead TaskManager until its heartbeat times out. */
-const noTaskManagers = createClusterRule("flink/NoTaskManagers", "degraded", (snapshot) => {
+const noTaskManagers = createClusterRule("flink/NoTaskManagers", (snapshot) => {
   if (snapshot.deployment.on === "yarn" || listWorkingTaskManagers(snapshot)?.length !== 0) return null;
   return listActiveJobs(snapshot).length > 0 ? { level: "critical" } : {};
 });
@@ -134,10 +122,9 @@ function createUnknownRule(
   code: "flink/LeaderUnknown" | "flink/JobsNotRead" | "flink/ClusterPartlyRead" | "flink/YarnNotRead",
   findReason: (snapshot: FlinkSnapshot) => Message | null,
   listEvidence = ({ reportEvidence }: FlinkSnapshot): readonly EvidenceId[] => [reportEvidence],
-): HealthRule<FlinkSnapshot> {
+): FindingRule<FlinkSnapshot> {
   return {
     code,
-    level: "unknown",
     find: (snapshot: FlinkSnapshot) => {
       const unconfirmedReason = findReason(snapshot);
       return unconfirmedReason === null
@@ -153,10 +140,8 @@ const leaderUnknown = createUnknownRule(
   listElectionEvidence,
 );
 
-/** If no JobManager can be read, the jobs may have stopped, so this counts as a possible outage. */
-const jobsNotRead: HealthRule<FlinkSnapshot> = {
+const jobsNotRead: FindingRule<FlinkSnapshot> = {
   code: "flink/JobsNotRead",
-  level: "critical",
   find: ({ report, leadership, reportEvidence }: FlinkSnapshot) =>
     report.kind === "value" || leadership.kind === "none"
       ? []
@@ -188,7 +173,7 @@ const yarnNotRead = createUnknownRule(
   ({ observers }) => observers.map(({ applications }) => applications.evidence.id),
 );
 
-export const clusterRules: readonly HealthRule<FlinkSnapshot>[] = [
+export const clusterRules: readonly FindingRule<FlinkSnapshot>[] = [
   zooKeeperUnavailable,
   applicationEnded,
   noLeader,

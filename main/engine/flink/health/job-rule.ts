@@ -1,10 +1,9 @@
 import type { FindingCode } from "../../../../contract/model/health";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { listActiveJobsWithMemory, nameJobInFinding, type ActiveJob } from "../jobs";
 import type { FlinkSnapshot, Job } from "../model";
 
 export type Detection = Partial<Pick<DetectedProblem, "facts" | "level">>;
-type Level = NonNullable<DetectedProblem["level"]>;
 
 /**
  * Builds a finding about a job. It names no member, because the job outlives its leader, and maintenance on the leader's
@@ -26,14 +25,10 @@ export function describeJobProblem(
 /** Creates a rule that checks each job that has not ended. */
 export function createJobRule(
   code: FindingCode,
-  level: Level,
   detect: (job: ActiveJob, snapshot: FlinkSnapshot) => Detection | null,
-  explains: readonly FindingCode[] = [],
-): HealthRule<FlinkSnapshot> {
+): FindingRule<FlinkSnapshot> {
   return {
     code,
-    level,
-    explains,
     find: (snapshot) =>
       listActiveJobsWithMemory(snapshot).flatMap((job) => {
         const seen = detect(job, snapshot);
@@ -45,14 +40,10 @@ export function createJobRule(
 /** Creates a rule about the whole cluster. */
 export function createClusterRule(
   code: FindingCode,
-  level: Level,
   detect: (snapshot: FlinkSnapshot) => (Detection & Partial<Pick<DetectedProblem, "evidence">>) | null,
-  explains: readonly FindingCode[] = [],
-): HealthRule<FlinkSnapshot> {
+): FindingRule<FlinkSnapshot> {
   return {
     code,
-    level,
-    explains,
     find: (snapshot) => {
       const seen = detect(snapshot);
       return seen === null

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { withKind, type DetectedProblem, type HealthRule, type SuspectedProblem } from "../../api/rules";
+import type { DetectedProblem, FindingRule, SuspectedProblem } from "../../api/rules";
 import { type Detail, getDetailValue } from "../../shared/rest/details";
 import { isStreaming, listActiveJobsWithMemory, type ActiveJob } from "../jobs";
 import type { RememberedJob } from "../memory";
@@ -20,9 +20,8 @@ const restartLimits = { loop: 3, often: 5, loopEndsAfterMs: 2 * minute };
 
 function createEndedJobRule(
   code: "flink/JobFailed" | "flink/JobVanished" | "flink/JobCanceled",
-  level: NonNullable<Detection["level"]>,
   detect: (job: RememberedJob, nowMs: number) => Detection | null,
-): HealthRule<FlinkSnapshot> {
+): FindingRule<FlinkSnapshot> {
   const find = (snapshot: FlinkSnapshot): readonly DetectedProblem[] =>
     snapshot.rememberedJobs.flatMap((job) => {
       const seen = job.outcome === "active" ? null : detect(job, snapshot.nowMs);
@@ -35,7 +34,7 @@ function createEndedJobRule(
       };
       return [describeJobProblem(snapshot, job, { ...seen, facts })];
     });
-  return { code, level, find };
+  return { code, find };
 }
 
 function classifySavedState(job: RememberedJob): "kept" | "deleted" | "none" {
@@ -49,25 +48,19 @@ function isRecentAndOpen({ endedAtMs, replacedBy, isDismissed }: RememberedJob, 
   return nowMs - (endedAtMs ?? 0) < endedJobListedMs && replacedBy === null && !isDismissed;
 }
 
-const jobFailed = withKind(
-  "data",
-  createEndedJobRule("flink/JobFailed", "critical", (job, nowMs) => {
-    if (job.outcome !== "failed" || !(isJobLost(job) || isRecentAndOpen(job, nowMs))) return null;
-    return { facts: { error: job.lastFailure?.cause ?? "" }, ...(!isJobLost(job) && { level: "degraded" }) };
-  }),
-);
+const jobFailed = createEndedJobRule("flink/JobFailed", (job, nowMs) => {
+  if (job.outcome !== "failed" || !(isJobLost(job) || isRecentAndOpen(job, nowMs))) return null;
+  return { facts: { error: job.lastFailure?.cause ?? "" }, ...(!isJobLost(job) && { level: "degraded" }) };
+});
 
 /** After a long gap between polls, the job may have ended in good order and then expired from Flink's list. */
-const jobVanished = withKind(
-  "data",
-  createEndedJobRule("flink/JobVanished", "critical", (job) => {
-    if (job.outcome !== "vanished" || !isJobLost(job)) return null;
-    const mayHaveExpired = (job.endedAtMs ?? 0) - job.lastActiveAtMs > endedJobListedMs;
-    return { facts: { seenAt: job.lastActiveAtMs }, ...(mayHaveExpired && { level: "degraded" }) };
-  }),
-);
+const jobVanished = createEndedJobRule("flink/JobVanished", (job) => {
+  if (job.outcome !== "vanished" || !isJobLost(job)) return null;
+  const mayHaveExpired = (job.endedAtMs ?? 0) - job.lastActiveAtMs > endedJobListedMs;
+  return { facts: { seenAt: job.lastActiveAtMs }, ...(mayHaveExpired && { level: "degraded" }) };
+});
 
-const jobCanceled = createEndedJobRule("flink/JobCanceled", "watch", (job, nowMs) => {
+const jobCanceled = createEndedJobRule("flink/JobCanceled", (job, nowMs) => {
   const hasState = job.checkpoint !== null && !job.isBatch;
   return job.outcome === "canceled" && hasState && isRecentAndOpen(job, nowMs) ? {} : null;
 });
@@ -91,11 +84,11 @@ const describeRestarts = ({ remembered }: ActiveJob): Detection => ({
   },
 });
 
-const restartLoop = createJobRule("flink/RestartLoop", "critical", (job, { nowMs }) =>
+const restartLoop = createJobRule("flink/RestartLoop", (job, { nowMs }) =>
   isInRestartLoop(job, nowMs) ? describeRestarts(job) : null,
 );
 
-const restartsOften = createJobRule("flink/RestartsOften", "watch", (job, { nowMs }) =>
+const restartsOften = createJobRule("flink/RestartsOften", (job, { nowMs }) =>
   job.remembered.restartsAtMs.length >= restartLimits.often && !isInRestartLoop(job, nowMs)
     ? describeRestarts(job)
     : null,
@@ -105,22 +98,19 @@ export function areAllTasksRunning({ state, tasks }: ActiveJob): boolean {
   return state === "RUNNING" && tasks.running + tasks.finished === tasks.total;
 }
 
-const jobNotRunning = withKind(
-  "start-failure",
-  createJobRule("flink/JobNotRunning", "critical", (job, { nowMs }) => {
-    if (areAllTasksRunning(job) || isInRestartLoop(job, nowMs) || (!isStreaming(job) && job.state === "RUNNING"))
-      return null;
-    const { state, tasks, changedAtMs } = job;
-    const durationMs = nowMs - changedAtMs;
-    const waitsFor = (state === "RUNNING" && tasks.waiting > 0) || state === "CREATED" ? "slots" : "other";
-    // Tasks that have their slots and are not running yet are restoring their state, which can take long.
-    const isRestoring = state === "RUNNING" && tasks.waiting === 0;
-    const level = durationMs < startGraceMs ? "watch" : isRestoring || !isStreaming(job) ? "degraded" : "critical";
-    return { level, facts: { state, running: tasks.running, total: tasks.total, durationMs, waitsFor } };
-  }),
-);
+const jobNotRunning = createJobRule("flink/JobNotRunning", (job, { nowMs }) => {
+  if (areAllTasksRunning(job) || isInRestartLoop(job, nowMs) || (!isStreaming(job) && job.state === "RUNNING"))
+    return null;
+  const { state, tasks, changedAtMs } = job;
+  const durationMs = nowMs - changedAtMs;
+  const waitsFor = (state === "RUNNING" && tasks.waiting > 0) || state === "CREATED" ? "slots" : "other";
+  // Tasks that have their slots and are not running yet are restoring their state, which can take long.
+  const isRestoring = state === "RUNNING" && tasks.waiting === 0;
+  const level = durationMs < startGraceMs ? "watch" : isRestoring || !isStreaming(job) ? "degraded" : "critical";
+  return { level, facts: { state, running: tasks.running, total: tasks.total, durationMs, waitsFor } };
+});
 
-const backpressure = createJobRule("flink/Backpressure", "degraded", (job, { memory }) => {
+const backpressure = createJobRule("flink/Backpressure", (job, { memory }) => {
   const state = findLastingState(memory, "backpressure", job.id, lastingMs.backpressure);
   const blocked = state && findHighestVertex(job, ({ backpressureRatio }) => backpressureRatio);
   if (state === null || blocked === null) return null;
@@ -135,7 +125,7 @@ const backpressure = createJobRule("flink/Backpressure", "degraded", (job, { mem
   };
 });
 
-const noRecords = createJobRule("flink/NoRecords", "watch", (job, { memory }) => {
+const noRecords = createJobRule("flink/NoRecords", (job, { memory }) => {
   const state = findLastingState(memory, "idle", job.id, lastingMs.progress);
   return (
     state && {
@@ -148,25 +138,22 @@ const noRecords = createJobRule("flink/NoRecords", "watch", (job, { memory }) =>
 /** A source that keeps up still has some records pending, so the lag must have grown by at least this many. */
 const minLagGrowth = 10_000;
 
-const sourceLagGrowing = createJobRule("flink/SourceLagGrowing", "watch", (job, { memory }) => {
+const sourceLagGrowing = createJobRule("flink/SourceLagGrowing", (job, { memory }) => {
   const state = findLastingState(memory, "lag", job.id, lastingMs.progress);
   const pending = state && sumPendingRecords(job);
   if (state === null || pending === null || pending < 2 * state.value + minLagGrowth) return null;
   return { facts: { pending, before: state.value, durationMs: state.durationMs } };
 });
 
-const watermarkStalled = createJobRule("flink/WatermarkStalled", "watch", (job, { memory }) => {
+const watermarkStalled = createJobRule("flink/WatermarkStalled", (job, { memory }) => {
   const state = findLastingState(memory, "watermark", job.id, lastingMs.progress);
   return state && { facts: { durationMs: state.durationMs } };
 });
 
-const subtasksSkewed = withKind(
-  "placement",
-  createJobRule("flink/SubtasksSkewed", "watch", (job, { memory }) => {
-    const skew = findLastingState(memory, "skew", job.id, lastingMs.skew) && findHarmfulSkew(job);
-    return skew && { facts: { vertex: skew.vertex.name, skew: Math.round(skew.value * 10) / 10 } };
-  }),
-);
+const subtasksSkewed = createJobRule("flink/SubtasksSkewed", (job, { memory }) => {
+  const skew = findLastingState(memory, "skew", job.id, lastingMs.skew) && findHarmfulSkew(job);
+  return skew && { facts: { vertex: skew.vertex.name, skew: Math.round(skew.value * 10) / 10 } };
+});
 
 /** Flink has no graph and no statistics for a job that is still initializing, which `JobNotRunning` reports. */
 function findMissingDetail(job: ActiveJob): Extract<Detail<unknown>, { kind: "missing" }> | undefined {
@@ -189,9 +176,8 @@ function listEndedJobsWithUnreadState(snapshot: FlinkSnapshot): readonly Suspect
   );
 }
 
-const jobPartlyRead: HealthRule<FlinkSnapshot> = {
+const jobPartlyRead: FindingRule<FlinkSnapshot> = {
   code: "flink/JobPartlyRead",
-  level: "unknown",
   find: (snapshot) => [
     ...listActiveJobsWithMemory(snapshot).flatMap((job) => {
       const lacksMetrics = findLastingState(snapshot.memory, "no-metrics", job.id, lastingMs.metrics) !== null;
@@ -204,7 +190,7 @@ const jobPartlyRead: HealthRule<FlinkSnapshot> = {
 };
 
 /** The adaptive scheduler fits a job into the slots that exist, and then reports all its tasks as running. */
-const jobScaledDown = createJobRule("flink/JobScaledDown", "watch", (job, { configuration, slots }) => {
+const jobScaledDown = createJobRule("flink/JobScaledDown", (job, { configuration, slots }) => {
   if (!shrinksJobsToFit(configuration?.options) || slots?.free !== 0 || !areAllTasksRunning(job)) return null;
   const [parallelism, wanted] = [getDetailValue(job.graph)?.parallelism, getDetailValue(job.execution)?.parallelism];
   return parallelism !== undefined && wanted !== undefined && parallelism < wanted
@@ -212,7 +198,7 @@ const jobScaledDown = createJobRule("flink/JobScaledDown", "watch", (job, { conf
     : null;
 });
 
-export const jobRules: readonly HealthRule<FlinkSnapshot>[] = [
+export const jobRules: readonly FindingRule<FlinkSnapshot>[] = [
   jobFailed,
   jobVanished,
   restartLoop,

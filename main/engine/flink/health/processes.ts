@@ -1,4 +1,4 @@
-import { withKind, type HealthRule, type SuspectedProblem } from "../../api/rules";
+import type { FindingRule, SuspectedProblem } from "../../api/rules";
 import { formatAddress } from "../../shared/hadoop/configuration";
 import { explainUnknownState, hasReadingFailed } from "../../shared/health/failed-readings";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
@@ -22,46 +22,25 @@ const forEachProcess = createMemberHealthRuleFactory<"liveness", JobManager | Ta
   "liveness",
 );
 
-const jobManagerStopped = withKind(
-  "stopped",
-  forEachProcess(
-    "flink/JobManagerStopped",
-    "degraded",
-    ({ kind, memberState }) => (kind === "jobmanager" && memberState.kind === "stopped" ? {} : null),
-    ["flink/NoStandby"],
-  ),
+const jobManagerStopped = forEachProcess("flink/JobManagerStopped", ({ kind, memberState }) =>
+  kind === "jobmanager" && memberState.kind === "stopped" ? {} : null,
 );
 
-const taskManagerStopped = withKind(
-  "stopped",
-  forEachProcess(
-    "flink/TaskManagerStopped",
-    "degraded",
-    ({ kind, memberState }) => (kind === "taskmanager" && memberState.kind === "stopped" ? {} : null),
-    ["flink/NoFreeSlots"],
-  ),
+const taskManagerStopped = forEachProcess("flink/TaskManagerStopped", ({ kind, memberState }) =>
+  kind === "taskmanager" && memberState.kind === "stopped" ? {} : null,
 );
 
-const memberHung = withKind(
-  "unresponsive",
-  forEachProcess(
-    "flink/MemberHung",
-    "degraded",
-    ({ memberState }) => (memberState.kind === "hung" ? { facts: { pid: memberState.pid } } : null),
-    ["flink/NoStandby"],
-  ),
+const memberHung = forEachProcess("flink/MemberHung", ({ memberState }) =>
+  memberState.kind === "hung" ? { facts: { pid: memberState.pid } } : null,
 );
 
-const keepsRestarting = withKind(
-  "start-failure",
-  forEachProcess("flink/KeepsRestarting", "degraded", (one) => (one.keepsRestarting ? {} : null)),
-);
+const keepsRestarting = forEachProcess("flink/KeepsRestarting", (one) => (one.keepsRestarting ? {} : null));
 
 /** The time that a TaskManager may take to register after its start. */
 const registrationGraceMs = 60_000;
 
 /** With the leader's list at hand, the state `running` means that a host has more TaskManagers than the list shows. */
-const taskManagerNotRegistered = forEachProcess("flink/TaskManagerNotRegistered", "degraded", (one, snapshot) => {
+const taskManagerNotRegistered = forEachProcess("flink/TaskManagerNotRegistered", (one, snapshot) => {
   const { kind, memberState, liveness } = one;
   const isAmongOthers = memberState.kind === "running" && listRegistrations(snapshot) !== null;
   if (kind !== "taskmanager" || (memberState.kind !== "unregistered" && !isAmongOthers)) return null;
@@ -76,10 +55,9 @@ const jvmRatios = { heap: "heapRatio", metaspace: "metaspaceRatio", collecting: 
 function createJvmRule(
   code: "flink/HeapHigh" | "flink/MetaspaceHigh" | "flink/GarbageCollectionHigh",
   kind: keyof typeof jvmRatios,
-): HealthRule<FlinkSnapshot> {
+): FindingRule<FlinkSnapshot> {
   return {
     code,
-    level: kind === "collecting" ? "degraded" : "watch",
     find: (snapshot: FlinkSnapshot) => {
       const report = getDetailValue(snapshot.report);
       if (report === null) return [];
@@ -106,7 +84,7 @@ function createJvmRule(
   };
 }
 
-const versionsDiffer = createDisagreementRule<FlinkSnapshot>("flink/VersionsDiffer", "watch", ({ jobManagers }) =>
+const versionsDiffer = createDisagreementRule<FlinkSnapshot>("flink/VersionsDiffer", ({ jobManagers }) =>
   jobManagers.flatMap(({ member, answer }) =>
     answer.kind === "value" && answer.value !== null
       ? [{ member, says: answer.value, evidence: answer.evidence.id }]
@@ -153,9 +131,8 @@ function hasJustStarted({ liveness }: TaskManager): boolean {
   );
 }
 
-const memberNotRead: HealthRule<FlinkSnapshot> = {
+const memberNotRead: FindingRule<FlinkSnapshot> = {
   code: "flink/MemberNotRead",
-  level: "unknown",
   find: (snapshot) =>
     listProcesses(snapshot).flatMap((one): readonly SuspectedProblem[] => {
       const { member, memberState } = one;
@@ -181,7 +158,7 @@ const memberPartlyRead = createProbeFailureRule<FlinkSnapshot>("flink/MemberPart
     })),
 );
 
-export const processRules: readonly HealthRule<FlinkSnapshot>[] = [
+export const processRules: readonly FindingRule<FlinkSnapshot>[] = [
   jobManagerStopped,
   taskManagerStopped,
   memberHung,

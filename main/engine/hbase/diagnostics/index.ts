@@ -1,12 +1,11 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { CheckResult, EngineDiagnostics, Inquiry, InvestigatedServer } from "../../api/investigation";
+import type { Check, CheckResult, EngineDiagnostics, Inquiry, InvestigatedServer } from "../../api/investigation";
 import { listLogDirectory, listZooKeeperLinks } from "../../shared/hadoop/investigations";
 import { createCause, selectLeaders, selectNamedIn } from "../../shared/investigate/causes";
 import { checkExit } from "../../shared/investigate/check-exit";
 import { checkHostReachable } from "../../shared/investigate/check-host";
 import { checkLinks, type Link } from "../../shared/investigate/check-link";
 import { checkLogs, type LogSign } from "../../shared/investigate/check-logs";
-import { declareInvestigations } from "../../shared/investigate/declare";
 import { checkPortConflict } from "../../shared/network/port-conflict";
 import { findOutputBesideLog, listExitChecks } from "../../shared/process/exit-checks";
 import { abortReasons, hdfsErrors, longPausePattern } from "../logs";
@@ -22,7 +21,7 @@ const state = (...causes: Parameters<typeof createCause>): Promise<CheckResult> 
   Promise.resolve({ causes: [createCause(...causes)] });
 
 /** No recovery of HBase helps until HDFS works again. */
-const hdfsSigns = hdfsErrors.map((sign): LogSign => ({ ...sign, describe: () => ({ recoveries: [] }) }));
+export const hdfsSigns = hdfsErrors.map((sign): LogSign => ({ ...sign, describe: () => ({ recoveries: [] }) }));
 const openingSigns: readonly LogSign[] = [
   ...hdfsSigns,
   {
@@ -40,12 +39,12 @@ const openingSigns: readonly LogSign[] = [
   ...abortReasons.filter(({ code }) => /coprocessor|corrupt-file|codec|class-missing/.test(code)),
 ];
 
-function selectRunning(kind: "master" | "regionserver") {
+export function selectRunning(kind: "master" | "regionserver") {
   return ({ snapshot, servers }: HbaseInquiry): readonly InvestigatedServer[] =>
     servers.filter(({ member, isStopped }) => !isStopped && findDaemon(snapshot, member)?.kind === kind);
 }
 
-function checkAllStopped(daemons: "masters" | "servers") {
+export function checkAllStopped(daemons: "masters" | "servers") {
   return ({ snapshot }: HbaseInquiry): Promise<CheckResult> =>
     snapshot[daemons].every(({ memberState }) => memberState.kind === "stopped")
       ? state(`hbase/cause.${daemons}-stopped`, {}, { repair: null })
@@ -53,7 +52,7 @@ function checkAllStopped(daemons: "masters" | "servers") {
 }
 
 /** A backup takes over only when the session of the Master that died has expired. */
-function checkElectionWait({ snapshot: { masters }, finding, nowMs }: HbaseInquiry): Promise<CheckResult> {
+export function checkElectionWait({ snapshot: { masters }, finding, nowMs }: HbaseInquiry): Promise<CheckResult> {
   const backup = masters.find(({ memberState }) => memberState.kind === "standby");
   const timeoutMs = backup?.memberConfig.settings.sessionTimeoutMs ?? 0;
   const isWaiting =
@@ -64,7 +63,7 @@ function checkElectionWait({ snapshot: { masters }, finding, nowMs }: HbaseInqui
     : Promise.resolve({});
 }
 
-function listZooKeeperLinksOfSubject({ snapshot, finding }: HbaseInquiry): readonly Link[] {
+export function listZooKeeperLinksOfSubject({ snapshot, finding }: HbaseInquiry): readonly Link[] {
   const daemon = findDaemon(snapshot, String(finding.facts["member"]));
   return daemon === null ? [] : listZooKeeperLinks(daemon.member, daemon.memberConfig.settings.zooKeepers);
 }
@@ -102,7 +101,7 @@ const startSigns: readonly LogSign[] = [
   },
 ];
 
-function checkSessionWait({ snapshot }: HbaseInquiry): Promise<CheckResult> {
+export function checkSessionWait({ snapshot }: HbaseInquiry): Promise<CheckResult> {
   const lost = snapshot.servers.filter(isLostUnnoticed);
   const [first] = lost;
   if (first === undefined) return Promise.resolve({});
@@ -111,7 +110,7 @@ function checkSessionWait({ snapshot }: HbaseInquiry): Promise<CheckResult> {
 }
 
 /** A recovery that has logged no known error and is not overdue needs no other explanation. */
-function checkReplayInTime({ finding }: HbaseInquiry): Promise<CheckResult> {
+export function checkReplayInTime({ finding }: HbaseInquiry): Promise<CheckResult> {
   return finding.level === "critical" ? Promise.resolve({}) : state("hbase/cause.replaying", {}, { repair: null });
 }
 
@@ -122,7 +121,7 @@ function listProcedures({ snapshot: { procedures } }: HbaseInquiry): Promise<Che
   return Promise.resolve({ unread });
 }
 
-function checkStoreFiles({ snapshot, finding }: HbaseInquiry): Promise<CheckResult> {
+export function checkStoreFiles({ snapshot, finding }: HbaseInquiry): Promise<CheckResult> {
   const server = findDaemon(snapshot, String(finding.facts["member"]));
   const [files, limit] = [
     getValue(server?.readings.server)?.maxStoreFiles ?? 0,
@@ -131,7 +130,7 @@ function checkStoreFiles({ snapshot, finding }: HbaseInquiry): Promise<CheckResu
   return files > limit ? state("hbase/cause.store-files", { ...finding.facts, files, limit }) : Promise.resolve({});
 }
 
-const exitChecks = [
+export const exitChecks = [
   checkAbort,
   ...listExitChecks<HbaseSnapshot>("hbase", [checkExit()], {
     findOutputFile: (snapshot, member) =>
@@ -139,7 +138,7 @@ const exitChecks = [
   }),
 ];
 
-const regionChecks = [
+export const regionChecks = [
   checkLogs({
     of: selectRunning("regionserver"),
     signs: openingSigns,
@@ -149,76 +148,65 @@ const regionChecks = [
   listProcedures,
 ];
 
+export const masterStartingChecks: readonly Check<HbaseSnapshot>[] = [
+  checkLogs({
+    signs: startSigns,
+    endedBy:
+      /Finished waiting on RegionServer count|Starting the Region procedure store|Recovered RegionProcedureStore/,
+  }),
+  checkLogs({ of: selectRunning("regionserver"), signs: openingSigns }),
+  reportStartupStage,
+];
+
+export const regionServerDeadChecks: readonly Check<HbaseSnapshot>[] = [
+  checkHostReachable,
+  checkPortConflict("hbase"),
+  checkAbort,
+  checkLinks(listZooKeeperLinksOfSubject),
+];
+
+export const regionServerNotRegisteredChecks: readonly Check<HbaseSnapshot>[] = [
+  checkLinks(listZooKeeperLinksOfSubject),
+  checkLinks(listMasterLink),
+  checkLogs({
+    signs: [...hdfsSigns, ...abortReasons],
+    failure: /error telling master we are up|reportForDuty failed/,
+  }),
+];
+
+export const longPauseChecks: readonly Check<HbaseSnapshot>[] = [
+  checkLogs({
+    signs: [
+      { code: "hbase/cause.paused", pattern: longPausePattern, within: /GC pool '.{1,60}' had collection/ },
+      { code: "hbase/cause.host-paused", pattern: longPausePattern, within: /No GCs detected/ },
+    ],
+    failure: longPausePattern,
+    isLoggedOnce: true,
+  }),
+];
+
+export const replicationBehindChecks: readonly Check<HbaseSnapshot>[] = [
+  checkLogs({
+    of: selectNamedIn("members"),
+    signs: [
+      {
+        code: "hbase/cause.peer-table-missing",
+        pattern: /(?:TableNotFound|NoSuchColumnFamily)Exception/,
+        within: /[Rr]eplicat/,
+      },
+      {
+        code: "hbase/cause.peer-zookeeper",
+        pattern:
+          /replicationSource.{0,400}(?:Connection refused|ConnectionLoss|Could not connect to Peer ZK|Unable to (?:read|get) .{0,40}cluster)/,
+      },
+    ],
+    failure: /Can't replicate|replicationSource/,
+  }),
+];
+
 export const hbaseDiagnostics: EngineDiagnostics<typeof hbaseSettings, HbaseSnapshot> = {
   listFiles: (memberConfig) => ({
     directories: listLogDirectory(memberConfig.settings),
     configuration: [getSiteFile(memberConfig), `${memberConfig.settings.configurationDirectory}/hbase-env.sh`],
-  }),
-  investigations: declareInvestigations<HbaseSnapshot>("hbase", {
-    DaemonStopped: exitChecks,
-    KeepsRestarting: exitChecks,
-    NoActiveMaster: [checkAllStopped("masters"), checkElectionWait, checkLogs({ of: selectRunning("master") })],
-    MasterStarting: [
-      checkLogs({
-        signs: startSigns,
-        endedBy:
-          /Finished waiting on RegionServer count|Starting the Region procedure store|Recovered RegionProcedureStore/,
-      }),
-      checkLogs({ of: selectRunning("regionserver"), signs: openingSigns }),
-      reportStartupStage,
-    ],
-    NoZooKeeper: [checkLinks(listZooKeeperLinksOfSubject)],
-    NoRegionServer: [checkAllStopped("servers"), checkLogs({ of: selectRunning("regionserver") })],
-    RegionServerDead: [
-      checkHostReachable,
-      checkPortConflict("hbase"),
-      checkAbort,
-      checkLinks(listZooKeeperLinksOfSubject),
-    ],
-    RegionServerNotRegistered: [
-      checkLinks(listZooKeeperLinksOfSubject),
-      checkLinks(listMasterLink),
-      checkLogs({
-        signs: [...hdfsSigns, ...abortReasons],
-        failure: /error telling master we are up|reportForDuty failed/,
-      }),
-    ],
-    RegionsRecovering: [checkSessionWait, ...regionChecks, checkReplayInTime],
-    RegionsStuck: regionChecks,
-    LongPause: [
-      checkLogs({
-        signs: [
-          { code: "hbase/cause.paused", pattern: longPausePattern, within: /GC pool '.{1,60}' had collection/ },
-          { code: "hbase/cause.host-paused", pattern: longPausePattern, within: /No GCs detected/ },
-        ],
-        failure: longPausePattern,
-        isLoggedOnce: true,
-      }),
-    ],
-    WritesBlocked: [checkLogs({ signs: hdfsSigns, failure: /Over memstore limit|Blocking updates/ }), checkStoreFiles],
-    CallsRejected: [checkLogs({ signs: hdfsSigns, failure: /responseTooSlow/ })],
-    ReplicationBehind: [
-      checkLogs({
-        of: selectNamedIn("members"),
-        signs: [
-          {
-            code: "hbase/cause.peer-table-missing",
-            pattern: /(?:TableNotFound|NoSuchColumnFamily)Exception/,
-            within: /[Rr]eplicat/,
-          },
-          {
-            code: "hbase/cause.peer-zookeeper",
-            pattern:
-              /replicationSource.{0,400}(?:Connection refused|ConnectionLoss|Could not connect to Peer ZK|Unable to (?:read|get) .{0,40}cluster)/,
-          },
-        ],
-        failure: /Can't replicate|replicationSource/,
-      }),
-    ],
-    RegionsClosed: "states-its-cause",
-    RegionHoles: [checkLogs({ of: selectLeaders, failure: /CatalogJanitor: .{0,40}hole=/ })],
-    RegionOverlaps: [checkLogs({ of: selectLeaders, failure: /CatalogJanitor: .{0,2000}overlap=/ })],
-    RegionsOnUnknownServers: "states-its-cause",
-    TwoActiveMasters: "states-its-cause",
   }),
 };

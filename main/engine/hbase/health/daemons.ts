@@ -1,5 +1,5 @@
 // The rules about the Masters and the RegionServers' processes.
-import { withKind, type HealthRule } from "../../api/rules";
+import type { FindingRule } from "../../api/rules";
 import {
   createDaemonHealthRules,
   createIncompleteStatusRule,
@@ -34,82 +34,60 @@ export const eachServer = createMemberHealthRuleFactory<"answer", RegionServer, 
 /** A start takes seconds on a small cluster, and minutes with tens of thousands of regions. */
 const slowStartMs = 3 * 60_000;
 
-const masterRules: readonly HealthRule<HbaseSnapshot>[] = [
+const masterRules: readonly FindingRule<HbaseSnapshot>[] = [
   {
     code: "hbase/NoActiveMaster",
-    level: "critical",
     find: (snapshot: HbaseSnapshot) =>
       snapshot.starting === null
         ? detectNoActiveMaster("hbase", snapshot.masters, () => listUnmonitoredMasters(snapshot))
         : [],
   },
   createTwoActiveRule("hbase/TwoActiveMasters", ({ masters }) => listActiveMasters(masters)),
-  each("hbase/MasterStarting", "degraded", (one, { starting }) => {
+  each("hbase/MasterStarting", (one, { starting }) => {
     if (starting?.master !== one) return null;
     return { level: starting.forMs > slowStartMs ? "critical" : "degraded" };
   }),
-  each(
-    "hbase/NoZooKeeper",
-    "critical",
-    ({ readings, memberConfig, liveness }) =>
-      // A host that does not answer says nothing about ZooKeeper.
-      liveness.kind !== "failed" && getValue(readings.backups)?.kind === "outage"
-        ? { facts: { servers: memberConfig.settings.zooKeepers } }
-        : null,
-    ["hbase/NoActiveMaster", "hbase/MasterStarting"],
+  each("hbase/NoZooKeeper", ({ readings, memberConfig, liveness }) =>
+    // A host that does not answer says nothing about ZooKeeper.
+    liveness.kind !== "failed" && getValue(readings.backups)?.kind === "outage"
+      ? { facts: { servers: memberConfig.settings.zooKeepers } }
+      : null,
   ),
 ];
 
-const serverRules: readonly HealthRule<HbaseSnapshot>[] = [
-  each(
-    "hbase/NoRegionServer",
-    "critical",
-    (one, { leader, starting, servers, status, metrics }) => {
-      const areAllDown = servers.length > 0 && servers.every(isDown);
-      if (one === starting?.master) return areAllDown ? {} : null;
-      const live = (status ?? metrics)?.live ?? [];
-      return one === leader && (live.length === 0 || (areAllDown && selectUnmonitored(servers, live).length === 0))
-        ? {}
-        : null;
-    },
-    ["hbase/RegionsRecovering", "hbase/RegionsStuck", "hbase/MasterStarting"],
-  ),
+const serverRules: readonly FindingRule<HbaseSnapshot>[] = [
+  each("hbase/NoRegionServer", (one, { leader, starting, servers, status, metrics }) => {
+    const areAllDown = servers.length > 0 && servers.every(isDown);
+    if (one === starting?.master) return areAllDown ? {} : null;
+    const live = (status ?? metrics)?.live ?? [];
+    return one === leader && (live.length === 0 || (areAllDown && selectUnmonitored(servers, live).length === 0))
+      ? {}
+      : null;
+  }),
   // Its process is not known to have ended.
-  withKind(
-    "other",
-    eachServer("hbase/RegionServerDead", "degraded", ({ isListedDead, memberState }) =>
-      isListedDead && isMemberStateUnknown(memberState) ? {} : null,
-    ),
+  eachServer("hbase/RegionServerDead", ({ isListedDead, memberState }) =>
+    isListedDead && isMemberStateUnknown(memberState) ? {} : null,
   ),
-  withKind(
-    "data",
-    eachServer(
-      "hbase/RegionServerNotRegistered",
-      "degraded",
-      ({ memberState: { kind }, isServing, liveName, uptimeMs }, { leader }) => {
-        // Its bean is missing for a moment. The entry of an earlier process would have expired.
-        if (kind === "starting" && liveName !== null && uptimeMs >= startupMs) return null;
-        if (leader === null || isServing || (kind !== "running" && kind !== "starting")) return null;
-        return { facts: { leader: leader.member }, level: uptimeMs < startupMs ? "watch" : "degraded" };
-      },
-    ),
+  eachServer(
+    "hbase/RegionServerNotRegistered",
+    ({ memberState: { kind }, isServing, liveName, uptimeMs }, { leader }) => {
+      // Its bean is missing for a moment. The entry of an earlier process would have expired.
+      if (kind === "starting" && liveName !== null && uptimeMs >= startupMs) return null;
+      if (leader === null || isServing || (kind !== "running" && kind !== "starting")) return null;
+      return { facts: { leader: leader.member }, level: uptimeMs < startupMs ? "watch" : "degraded" };
+    },
   ),
-  eachServer("hbase/RegionServerDraining", "watch", ({ isDraining, isServing }) =>
-    isDraining && isServing ? {} : null,
-  ),
-  eachServer("hbase/LongPause", "degraded", ({ lately, memberConfig }) =>
+  eachServer("hbase/RegionServerDraining", ({ isDraining, isServing }) => (isDraining && isServing ? {} : null)),
+  eachServer("hbase/LongPause", ({ lately, memberConfig }) =>
     lately.paused ? { facts: { timeoutMs: memberConfig.settings.sessionTimeoutMs } } : null,
   ),
 ];
 
-export const daemonRules: readonly HealthRule<HbaseSnapshot>[] = [
+export const daemonRules: readonly FindingRule<HbaseSnapshot>[] = [
   ...masterRules,
   ...serverRules,
-  withKind(
-    "stopped",
-    each("hbase/DaemonStopped", "degraded", ({ memberState, kind }) =>
-      memberState.kind === "stopped" ? { facts: { kind }, of: "liveness" } : null,
-    ),
+  each("hbase/DaemonStopped", ({ memberState, kind }) =>
+    memberState.kind === "stopped" ? { facts: { kind }, of: "liveness" } : null,
   ),
   hung,
   keepsRestarting,

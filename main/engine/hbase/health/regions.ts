@@ -1,7 +1,7 @@
 // The rules about regions, writes and replication.
 import type { FindingCode } from "../../../../contract/model/health";
 import { formatNameList } from "../../../../contract/logic/verdicts";
-import { withKind, type DetectedProblem, type HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { compareVersionToBound } from "../../shared/versions";
 import { getValue } from "../probes";
 import type { ReplicationQueue } from "../readings/beans";
@@ -16,16 +16,13 @@ import {
 import { assessRegionCounts } from "../views/balance";
 import { eachDaemon, eachServer } from "./daemons";
 
-type Level = NonNullable<DetectedProblem["level"]>;
 type Detection = Omit<DetectedProblem, "subject" | "evidence"> & { readonly object?: string };
 
 /** Creates a rule on what the active Master reports. A detection with an `object` is about that table or peer. */
 function ofCluster(
   code: FindingCode,
-  level: Level,
   detect: (snapshot: HbaseSnapshot, leader: Daemon) => readonly Detection[],
-  explains: readonly FindingCode[] = [],
-): HealthRule<HbaseSnapshot> {
+): FindingRule<HbaseSnapshot> {
   const find = (snapshot: HbaseSnapshot): readonly DetectedProblem[] => {
     const { leader } = snapshot;
     if (leader === null) return [];
@@ -36,7 +33,7 @@ function ofCluster(
       evidence,
     }));
   };
-  return { code, level, explains, find };
+  return { code, find };
 }
 
 /** Replaying a server's logs and opening its regions normally take less than this. */
@@ -47,16 +44,14 @@ const longTransitionMs = 5 * 60_000;
 const stuckAfterMs = 60_000;
 
 const availabilityRules = [
-  ofCluster("hbase/RegionsRecovering", "degraded", ({ recoveringMs }, { memberConfig }) => {
+  ofCluster("hbase/RegionsRecovering", ({ recoveringMs }, { memberConfig }) => {
     if (recoveringMs === null) return [];
     const timeoutMs = memberConfig.settings.sessionTimeoutMs;
     const facts = { timeoutMs };
     return [recoveringMs > timeoutMs + replayMs ? { facts, level: "critical" } : { facts, isBriefOutage: true }];
   }),
-  ofCluster("hbase/RegionsClosed", "critical", ({ closed }) =>
-    closed.map((one) => ({ object: one.table, facts: { ...one } })),
-  ),
-  ofCluster("hbase/RegionsStuck", "degraded", ({ metrics, status, transitionsMs }) => {
+  ofCluster("hbase/RegionsClosed", ({ closed }) => closed.map((one) => ({ object: one.table, facts: { ...one } }))),
+  ofCluster("hbase/RegionsStuck", ({ metrics, status, transitionsMs }) => {
     const lasting = transitionsMs.filter((ms) => ms > stuckAfterMs);
     const overdue = Math.max(lasting.length, metrics?.inTransition?.overdue ?? 0);
     const oldestMs = lasting.reduce((one, other) => Math.max(one, other), metrics?.inTransition?.oldestMs ?? 0);
@@ -78,13 +73,13 @@ const availabilityRules = [
       },
     ];
   }),
-  ofCluster("hbase/RegionsNotChecked", "watch", (_snapshot, { memberConfig }) =>
+  ofCluster("hbase/RegionsNotChecked", (_snapshot, { memberConfig }) =>
     memberConfig.settings.kerberos ? [{ facts: {} }] : [],
   ),
 ];
 
-function createReportRule(code: FindingCode, level: Level, name: "holes" | "overlaps"): HealthRule<HbaseSnapshot> {
-  return ofCluster(code, level, ({ metrics }, { memberConfig }) => {
+function createReportRule(code: FindingCode, name: "holes" | "overlaps"): FindingRule<HbaseSnapshot> {
+  return ofCluster(code, ({ metrics }, { memberConfig }) => {
     const count = metrics?.report[name] ?? 0;
     return count === 0 ? [] : [{ facts: { count, everyMs: memberConfig.settings.catalogScanMs } }];
   });
@@ -104,50 +99,43 @@ function detectUnknownServers(snapshot: HbaseSnapshot, master: Daemon): boolean 
 }
 
 const consistencyRules = [
-  createReportRule("hbase/RegionHoles", "critical", "holes"),
-  createReportRule("hbase/RegionOverlaps", "degraded", "overlaps"),
-  eachDaemon(
-    "hbase/RegionsOnUnknownServers",
-    "critical",
-    (one, snapshot) => {
-      if (!detectUnknownServers(snapshot, one)) return null;
-      const servers = listUnknownServers(snapshot).slice(0, 5).join("; ");
-      // The RPC of HBase 2.4 and older has no such list.
-      return { facts: servers === "" ? { servers, headline: "hbase/RegionsOnUnknownServers.unnamed" } : { servers } };
-    },
-    ["hbase/MasterStarting"],
-  ),
-].map((rule) => withKind("data", rule));
+  createReportRule("hbase/RegionHoles", "holes"),
+  createReportRule("hbase/RegionOverlaps", "overlaps"),
+  eachDaemon("hbase/RegionsOnUnknownServers", (one, snapshot) => {
+    if (!detectUnknownServers(snapshot, one)) return null;
+    const servers = listUnknownServers(snapshot).slice(0, 5).join("; ");
+    // The RPC of HBase 2.4 and older has no such list.
+    return { facts: servers === "" ? { servers, headline: "hbase/RegionsOnUnknownServers.unnamed" } : { servers } };
+  }),
+];
 
 /** HBase's guide advises up to 200 regions for a server. */
 const maxRegions = 1_000;
 const hotPerSecond = 1_000;
 
 const loadRules = [
-  eachServer("hbase/WritesBlocked", "degraded", ({ lately }) =>
+  eachServer("hbase/WritesBlocked", ({ lately }) =>
     lately.refusedWrites || lately.blockedWrites
       ? { facts: { scope: lately.refusedWrites ? "region" : "server" } }
       : null,
   ),
-  eachServer("hbase/CallsRejected", "degraded", ({ lately }) => (lately.rejectedCalls ? {} : null)),
-  eachServer("hbase/CompactionBehind", "watch", ({ readings, memberConfig }) => {
+  eachServer("hbase/CallsRejected", ({ lately }) => (lately.rejectedCalls ? {} : null)),
+  eachServer("hbase/CompactionBehind", ({ readings, memberConfig }) => {
     const [files, limit] = [getValue(readings.server)?.maxStoreFiles ?? 0, memberConfig.settings.blockingStoreFiles];
     return files > limit ? { facts: { files, limit } } : null;
   }),
-  eachServer("hbase/TooManyRegions", "watch", ({ readings }) => {
+  eachServer("hbase/TooManyRegions", ({ readings }) => {
     const count = getValue(readings.server)?.regionCount ?? 0;
     return count > maxRegions ? { facts: { count } } : null;
   }),
 ];
 
 const balanceRules = [
-  ofCluster("hbase/BalancerOff", "watch", (snapshot) => (isBalancerOn(snapshot) === false ? [{ facts: {} }] : []), [
-    "hbase/RegionsUneven",
-  ]),
-  ofCluster("hbase/RegionsUneven", "watch", (snapshot) =>
+  ofCluster("hbase/BalancerOff", (snapshot) => (isBalancerOn(snapshot) === false ? [{ facts: {} }] : [])),
+  ofCluster("hbase/RegionsUneven", (snapshot) =>
     assessRegionCounts(snapshot).verdict === "skewed" ? [{ facts: {} }] : [],
   ),
-  ofCluster("hbase/HotRegion", "watch", ({ servers }) => {
+  ofCluster("hbase/HotRegion", ({ servers }) => {
     const total = servers.reduce((sum, { busiestRegion }) => sum + (busiestRegion?.perSecond ?? 0), 0);
     return servers.flatMap(({ member, busiestRegion }) => {
       if (busiestRegion === null || busiestRegion.perSecond < Math.max(hotPerSecond, 0.8 * total)) return [];
@@ -155,7 +143,7 @@ const balanceRules = [
       return [{ object: table, facts: { member, table, region, perSecond: Math.round(busiestRegion.perSecond) } }];
     });
   }),
-].map((rule) => withKind("placement", rule));
+];
 
 /** A log is rolled every hour, so a queue that is shipped never holds one that is much older. */
 function isBehind({ walCount, oldestWalMs, isConnecting }: ReplicationQueue): boolean {
@@ -176,47 +164,39 @@ export function listQueuesByPeer({
 const maxOldWalBytes = 10 * 2 ** 30;
 
 const replicationRules = [
-  ofCluster(
-    "hbase/ReplicationBehind",
-    "degraded",
-    (snapshot, { readings }) =>
-      [...listQueuesByPeer(snapshot)].flatMap(([peer, queues]) => {
-        const behind = queues.filter(isBehind);
-        if (behind.length === 0 || getValue(readings.disabledPeers)?.includes(peer) === true) return [];
-        const count = queues.reduce((sum, { walCount }) => sum + walCount, 0);
-        return [
-          {
-            object: peer,
-            facts: {
-              peer,
-              count,
-              members: behind
-                .slice(0, 3)
-                .map(({ member }) => member)
-                .join(", "),
-            },
+  ofCluster("hbase/ReplicationBehind", (snapshot, { readings }) =>
+    [...listQueuesByPeer(snapshot)].flatMap(([peer, queues]) => {
+      const behind = queues.filter(isBehind);
+      if (behind.length === 0 || getValue(readings.disabledPeers)?.includes(peer) === true) return [];
+      const count = queues.reduce((sum, { walCount }) => sum + walCount, 0);
+      return [
+        {
+          object: peer,
+          facts: {
+            peer,
+            count,
+            members: behind
+              .slice(0, 3)
+              .map(({ member }) => member)
+              .join(", "),
           },
-        ];
-      }),
-    ["hbase/OldWalsLarge"],
+        },
+      ];
+    }),
   ),
-  ofCluster(
-    "hbase/PeerDisabled",
-    "watch",
-    (_snapshot, { readings }) =>
-      (getValue(readings.disabledPeers) ?? []).map((peer) => ({ object: peer, facts: { peer } })),
-    ["hbase/OldWalsLarge"],
+  ofCluster("hbase/PeerDisabled", (_snapshot, { readings }) =>
+    (getValue(readings.disabledPeers) ?? []).map((peer) => ({ object: peer, facts: { peer } })),
   ),
   // They are kept for ten minutes, so a busy cluster always has some.
-  ofCluster("hbase/OldWalsLarge", "watch", ({ metrics, servers }) => {
+  ofCluster("hbase/OldWalsLarge", ({ metrics, servers }) => {
     const bytes = metrics?.oldWalBytes ?? 0;
     return bytes > maxOldWalBytes * Math.max(1, servers.length / 2) ? [{ facts: { bytes } }] : [];
   }),
 ];
 
-export const regionRules: readonly HealthRule<HbaseSnapshot>[] = [
+export const regionRules: readonly FindingRule<HbaseSnapshot>[] = [
   ...availabilityRules,
-  ofCluster("hbase/DeadServerListed", "watch", ({ servers, status, metrics }) =>
+  ofCluster("hbase/DeadServerListed", ({ servers, status, metrics }) =>
     selectUnmonitored(servers, (status ?? metrics)?.dead ?? []).map((address) => ({
       object: address,
       facts: { name: address.replace(",", ":") },

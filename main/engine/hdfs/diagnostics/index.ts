@@ -8,28 +8,15 @@ import {
 } from "../../shared/hadoop/investigations";
 import { createCause, selectLeaders, selectSubject, type ServerSelector } from "../../shared/investigate/causes";
 import { checkExit } from "../../shared/investigate/check-exit";
-import { checkHostReachable } from "../../shared/investigate/check-host";
 import { checkLinks, type Link } from "../../shared/investigate/check-link";
 import { checkLogs } from "../../shared/investigate/check-logs";
 import { checkDirectories } from "../../shared/investigate/check-paths";
-import { declareInvestigations } from "../../shared/investigate/declare";
 import { refineCauses, type Refiner } from "../../shared/investigate/refine";
 import type { HdfsMemberConfig, hdfsSettings } from "../settings";
 import { findActiveNameNode, findDaemon, hasSingleNameNode, type HdfsDaemon, type HdfsSnapshot } from "../snapshot";
 import { isAutoFailoverEnabled } from "../takeover";
-import {
-  checkAbsentReplicas,
-  checkDataNodeDisk,
-  checkLostBlocks,
-  checkReplicationFactor,
-  checkReservedSpace,
-  checkSafeMode,
-} from "./blocks";
 import { findOutputBesideLog, listExitChecks } from "../../shared/process/exit-checks";
-import { stateUnderSummary } from "../../shared/health/hidden-findings";
-import { checkClusterIds, checkFailedDirectories, checkRegistration, checkReportsToStandby } from "./data-nodes";
-import { checkObjectHolder } from "./objects";
-import { checkRefusedCalls } from "./refusals";
+import { checkFailedDirectories } from "./data-nodes";
 
 type HdfsInquiry = Inquiry<HdfsSnapshot>;
 
@@ -85,11 +72,11 @@ const exitOptions = {
   findOutputFile: (snapshot: HdfsSnapshot, member: string) =>
     findOutputBesideLog(findDaemon(snapshot, member)?.memberConfig.settings.logFile),
 };
-const storageExitChecks = listExitChecks("hdfs", [checkDaemonExit], exitOptions);
-const exitChecks = listExitChecks("hdfs", [checkExit()], exitOptions);
+export const storageExitChecks = listExitChecks("hdfs", [checkDaemonExit], exitOptions);
+export const exitChecks = listExitChecks("hdfs", [checkExit()], exitOptions);
 
 /** Finds a state in which nothing would make a NameNode active. */
-function checkElection({ snapshot }: HdfsInquiry): Promise<CheckResult> {
+export function checkElection({ snapshot }: HdfsInquiry): Promise<CheckResult> {
   const { nameNodes, controllers } = snapshot;
   const loading = nameNodes.find(({ memberState }) => memberState.kind === "starting");
   if (!nameNodes.some(({ memberState }) => memberState.kind === "standby"))
@@ -100,21 +87,21 @@ function checkElection({ snapshot }: HdfsInquiry): Promise<CheckResult> {
   return Promise.resolve(areStopped ? { causes: [createCause("hdfs/cause.no-controller", {})] } : {});
 }
 
-const checkControllerLogs = checkLogs<HdfsSnapshot>({
+export const checkControllerLogs = checkLogs<HdfsSnapshot>({
   of: selectRunning(({ kind }) => kind === "zkfc"),
   signs: [{ code: "hdfs/log.fencing-failed", pattern: /Unable to fence service by any configured method/ }],
   failure: /Exception handling the winning of election|Couldn't make .{1,200} active|Unable to fence/,
   endedBy: /Successfully transitioned NameNode .{1,200} to active state/,
 });
 
-function listControllerLinks({ snapshot, finding }: HdfsInquiry): readonly Link[] {
+export function listControllerLinks({ snapshot, finding }: HdfsInquiry): readonly Link[] {
   const named = String(finding.facts["members"] ?? "").split(", ");
   const controller = snapshot.controllers.find(({ member }) => named.includes(member));
   return controller ? listZooKeeperLinks(controller.member, controller.memberConfig.settings.zooKeepers) : [];
 }
 
 /** Lists the links to the JournalNodes from the finding's NameNode, or else from the active one. */
-function listJournalLinks(inquiry: HdfsInquiry): readonly Link[] {
+export function listJournalLinks(inquiry: HdfsInquiry): readonly Link[] {
   const { snapshot, finding } = inquiry;
   const from = finding.subject.kind === "member" ? finding.subject.member : findActiveNameNode(snapshot)?.member;
   if (from === undefined) return [];
@@ -133,7 +120,7 @@ function checkCheckpointer(inquiry: HdfsInquiry): Promise<CheckResult> {
   return Promise.resolve({ causes: [createCause("hdfs/cause.no-checkpointer", facts)] });
 }
 
-const checkpointChecks: readonly Check<HdfsSnapshot>[] = [
+export const checkpointChecks: readonly Check<HdfsSnapshot>[] = [
   checkCheckpointer,
   checkLogs({
     of: selectCheckpointers,
@@ -143,7 +130,7 @@ const checkpointChecks: readonly Check<HdfsSnapshot>[] = [
   }),
 ];
 
-const checkCorruptionReports = checkLogs<HdfsSnapshot>({
+export const checkCorruptionReports = checkLogs<HdfsSnapshot>({
   of: selectLeaders,
   signs: [
     { code: "hdfs/cause.corrupt-replica", pattern: /reportBadBlocks for block: \S+ on datanode: (?<address>[\w.:-]+)/ },
@@ -152,7 +139,7 @@ const checkCorruptionReports = checkLogs<HdfsSnapshot>({
   isLoggedOnce: true,
 });
 
-const failedDirectoryChecks = [
+export const failedDirectoryChecks = [
   checkFailedDirectories,
   checkLogs({
     failure: /DiskErrorException|Removing failed volume|failed volumes?: |Error reported on storage directory/,
@@ -160,70 +147,23 @@ const failedDirectoryChecks = [
   }),
 ];
 
-const checkStartingMaster = checkLogs<HdfsSnapshot>({
+export const checkStartingMaster = checkLogs<HdfsSnapshot>({
   of: (inquiry) =>
     selectSubject(inquiry).filter(({ member }) => findDaemon(inquiry.snapshot, member)?.kind !== "datanode"),
 });
+
+export const journalNodesSkippedChecks: readonly Check<HdfsSnapshot>[] = [
+  checkLinks(listJournalLinks),
+  checkLogs({ of: selectLeaders, failure: /Remote journal \S+ failed to write txns/ }),
+];
+
+export const handlersBusyChecks: readonly Check<HdfsSnapshot>[] = [
+  checkLogs({ failure: /lock held (?:for|at) \d+|Detected pause in JVM|Waited \d+ ms .{0,60}for a response/ }),
+];
 
 export const hdfsDiagnostics: EngineDiagnostics<typeof hdfsSettings, HdfsSnapshot> = {
   listFiles: (memberConfig) => ({
     directories: listDirectories(memberConfig),
     configuration: listConfigurationFiles("hdfs", memberConfig),
-  }),
-  investigations: declareInvestigations<HdfsSnapshot>("hdfs", {
-    "assess/RequestsFailing": [checkRefusedCalls],
-    NameNodeStopped: storageExitChecks,
-    DataNodeStopped: storageExitChecks,
-    KeepsRestarting: storageExitChecks,
-    FailoverControllerStopped: exitChecks,
-    JournalNodeStopped: exitChecks,
-    SecondaryStopped: exitChecks,
-    NoImage: [stateUnderSummary],
-    StandbyNotReady: [stateUnderSummary],
-    NoActiveNameNode: [checkElection, checkControllerLogs],
-    TwoActiveNameNodes: [checkControllerLogs],
-    NoZooKeeper: [checkLinks(listControllerLinks), checkControllerLogs],
-    JournalNodesSkipped: [
-      checkLinks(listJournalLinks),
-      checkLogs({ of: selectLeaders, failure: /Remote journal \S+ failed to write txns/ }),
-    ],
-    StandbyBehind: [checkLinks(listJournalLinks), checkLogs({ failure: /EditLogTailer: (?:Error|Unable|Unknown)/ })],
-    StandbyLacksDataNodes: [checkReportsToStandby],
-    StillStarting: [checkRegistration, checkStartingMaster],
-    NoDataNode: [checkClusterIds, checkRegistration],
-    DataNodeNotRegistered: [checkRegistration],
-    DataNodeDead: [checkHostReachable, checkRegistration],
-    DataNodeSilent: [checkHostReachable, checkRegistration],
-    SafeModeOn: [checkSafeMode],
-    BlocksMissing: [checkAbsentReplicas, checkLostBlocks],
-    LastReplicas: [checkAbsentReplicas, checkReplicationFactor],
-    BlocksUnderReplicated: [checkAbsentReplicas, checkReplicationFactor],
-    BlocksCorrupt: [checkCorruptionReports],
-    SpaceShort: [checkDataNodeDisk],
-    NoSpaceForBlocks: [checkReservedSpace, checkDataNodeDisk],
-    DataNodeFull: [checkDataNodeDisk],
-    VolumeFailed: failedDirectoryChecks,
-    DirectoryFailed: failedDirectoryChecks,
-    CheckpointOld: checkpointChecks,
-    EditsPileUp: checkpointChecks,
-    HandlersBusy: [
-      checkLogs({ failure: /lock held (?:for|at) \d+|Detected pause in JVM|Waited \d+ ms .{0,60}for a response/ }),
-    ],
-    BlocksUnavailable: "states-its-cause",
-    ConfigurationInvalid: "states-its-cause",
-    DataNodeOfOtherCluster: "states-its-cause",
-    FencingCannotWork: "states-its-cause",
-    FencingKeyMissing: "states-its-cause",
-    FencingKeyNotListed: "states-its-cause",
-    HeapShort: "states-its-cause",
-    JournalEmpty: "states-its-cause",
-    JournalQuorumLost: "states-its-cause",
-    NobodyTookOver: "states-its-cause",
-    DataPortBlocked: "states-its-cause",
-    ObjectLimitReached: [checkObjectHolder],
-    OfAnotherCluster: "states-its-cause",
-    UpgradeNotFinalized: "states-its-cause",
-    WritesStalled: "states-its-cause",
-    ZooKeeperQuorumLost: "states-its-cause",
   }),
 };

@@ -5,11 +5,10 @@ import { createDataNodeHealthRule } from "./rules";
 
 /**
  * The NameNode gives clients the IP address from which a DataNode registered, and keeps that address for as long as
- * heartbeats arrive from anywhere. The level is low, because the address may belong to a NAT gateway.
+ * heartbeats arrive from anywhere.
  */
 export const dataNodeAddressOutdatedRule = createDataNodeHealthRule(
   "hdfs/DataNodeAddressOutdated",
-  "watch",
   (listed, isDown, _active, snapshot) => {
     const daemon = findDaemon(snapshot, findDataNodeMemberName(snapshot, listed) ?? "");
     if (isDown || listed.isDead || daemon?.kind !== "datanode") return null;

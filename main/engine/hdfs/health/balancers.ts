@@ -9,7 +9,6 @@ import { each, type HdfsHealthRule } from "./rules";
 export const balancerProgressRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/BalancerRunning",
-    level: "watch",
     find: (snapshot) => {
       const [balancers, active] = [listRunningBalancers(snapshot), findActiveNameNode(snapshot)];
       const leftBytes = balancers.length === 0 ? null : estimateBytesToMove(snapshot, balancers[0]?.points);
@@ -21,7 +20,7 @@ export const balancerProgressRules: readonly HdfsHealthRule[] = [
       }));
     },
   },
-  each("hdfs/DiskBalancerRunning", "watch", (daemon) => {
+  each("hdfs/DiskBalancerRunning", (daemon) => {
     const plan = getDiskBalancerPlan(daemon);
     return plan?.isRunning === true ? { facts: { movedBytes: plan.movedBytes, totalBytes: plan.totalBytes } } : null;
   }),

@@ -12,8 +12,6 @@ const minProcessAgeMs = 60_000;
 /** Two tests in a row must fail while the DataNode sends heartbeats, because a restart closes the port too. */
 export const dataPortBlockedRule: HdfsHealthRule = {
   code: "hdfs/DataPortBlocked",
-  level: "degraded",
-  explains: ["hdfs/AdvertisedAddressUnreachable", "access/PortUnreachable"],
   find: (snapshot) => {
     const active = findActiveNameNode(snapshot);
     const { now, before } = active?.dataPorts ?? {};

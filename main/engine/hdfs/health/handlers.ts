@@ -15,7 +15,7 @@ const waitingDegradedPerHandler = 50;
  * Reports a NameNode whose RPC handler threads are overloaded. Only the client RPC port is checked, because
  * `dfs.namenode.handler.count` does not apply to the service ports.
  */
-export const rpcHandlersBusyRule = each("hdfs/HandlersBusy", "watch", (daemon) => {
+export const rpcHandlersBusyRule = each("hdfs/HandlersBusy", (daemon) => {
   if (daemon.kind !== "namenode" || daemon.answer.kind !== "value" || daemon.fencing.kind !== "value") return null;
   const { handlers } = daemon.fencing.value;
   const calls = daemon.answer.value.ports.find(({ port }) => port === daemon.memberConfig.settings.port);

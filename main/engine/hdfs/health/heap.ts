@@ -8,7 +8,7 @@ const fullRatio = 0.9;
 const pausedWatchRatio = 0.1;
 const pausedDegradedRatio = 0.3;
 
-export const heapPressureRule = each("hdfs/HeapShort", "watch", (daemon) => {
+export const heapPressureRule = each("hdfs/HeapShort", (daemon) => {
   if (daemon.kind !== "namenode" || daemon.answer.kind !== "value") return null;
   const { heapRatio: usedRatio, pausedRatio } = daemon.answer.value;
   if (usedRatio === null || pausedRatio === null || pausedRatio < pausedWatchRatio || usedRatio < fullRatio)

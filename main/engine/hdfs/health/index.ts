@@ -1,4 +1,3 @@
-import { withKind } from "../../api/rules";
 import { rewordRuleForSingleMaster } from "../../shared/hadoop/single-master";
 import { createIncompleteStatusRule, createUnmonitoredDaemonRule } from "../../shared/daemons/health";
 import { createDiffersFromMajorityRule } from "../../shared/health/member-rule";
@@ -69,27 +68,19 @@ function computeUsedRatio({ totalBytes, remainingBytes }: NameNodeStatus["capaci
 const rules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/NoActiveNameNode",
-    level: "critical",
-    explains: ["hdfs/NameNodeStopped", "hdfs/NoImage", "hdfs/StandbyNotReady", "hdfs/NoZooKeeper"],
     find: (snapshot) =>
       detectNoActiveMaster("hdfs", snapshot.nameNodes, () => listUnmonitoredNameNodes(snapshot, true)),
   },
-  withKind(
-    "data",
-    createDiffersFromMajorityRule("hdfs/OfAnotherCluster", "critical", ({ nameNodes, journalNodes, dataNodes }) =>
-      [...nameNodes, ...journalNodes, ...dataNodes].flatMap(({ member, answer }) =>
-        answer.kind === "value" && answer.value.clusterId !== ""
-          ? [{ member, says: answer.value.clusterId, evidence: answer.evidence.id }]
-          : [],
-      ),
+  createDiffersFromMajorityRule("hdfs/OfAnotherCluster", ({ nameNodes, journalNodes, dataNodes }) =>
+    [...nameNodes, ...journalNodes, ...dataNodes].flatMap(({ member, answer }) =>
+      answer.kind === "value" && answer.value.clusterId !== ""
+        ? [{ member, says: answer.value.clusterId, evidence: answer.evidence.id }]
+        : [],
     ),
   ),
   createTwoActiveRule("hdfs/TwoActiveNameNodes", listActiveNameNodes),
   {
     code: "hdfs/JournalQuorumLost",
-    kind: "data",
-    level: "critical",
-    explains: ["hdfs/JournalNodeStopped", "hdfs/NoActiveNameNode"],
     find: (snapshot) => {
       const lost = listFailedJournalNodes(snapshot);
       const needs = getJournalQuorumSize(snapshot);
@@ -101,8 +92,6 @@ const rules: readonly HdfsHealthRule[] = [
   },
   {
     code: "hdfs/JournalNodesSkipped",
-    kind: "data",
-    level: "watch",
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
       const written = countWritableJournalNodes(snapshot);
@@ -112,163 +101,110 @@ const rules: readonly HdfsHealthRule[] = [
       return [{ subject: wholeClusterResource, facts: { written, count }, evidence: [active.answer.evidence.id] }];
     },
   },
-  createFileSystemHealthRule("hdfs/SafeModeOn", "critical", (view, _takenAt, snapshot) => {
+  createFileSystemHealthRule("hdfs/SafeModeOn", (view, _takenAt, snapshot) => {
     const facts = describeSafeMode(snapshot, view);
     return facts && { facts };
   }),
-  withKind(
-    "data",
-    createFileSystemHealthRule("hdfs/BlocksMissing", "critical", ({ blocks, corruptFiles }) =>
-      blocks.missing === 0
-        ? null
-        : {
-            facts: {
-              count: blocks.missing,
-              files: corruptFiles
-                .slice(0, 5)
-                .map(({ path }) => path)
-                .join(", "),
-              fileCount: corruptFiles.length,
-            },
+  createFileSystemHealthRule("hdfs/BlocksMissing", ({ blocks, corruptFiles }) =>
+    blocks.missing === 0
+      ? null
+      : {
+          facts: {
+            count: blocks.missing,
+            files: corruptFiles
+              .slice(0, 5)
+              .map(({ path }) => path)
+              .join(", "),
+            fileCount: corruptFiles.length,
           },
-    ),
+        },
   ),
-  withKind(
-    "data",
-    createFileSystemHealthRule("hdfs/LastReplicas", "degraded", ({ blocks }) =>
-      blocks.lastReplica === null || blocks.lastReplica === 0 ? null : { facts: { count: blocks.lastReplica } },
-    ),
+  createFileSystemHealthRule("hdfs/LastReplicas", ({ blocks }) =>
+    blocks.lastReplica === null || blocks.lastReplica === 0 ? null : { facts: { count: blocks.lastReplica } },
   ),
-  withKind(
-    "data",
-    createFileSystemHealthRule("hdfs/BlocksUnderReplicated", "watch", ({ blocks }) => {
-      // The NameNode also counts the blocks that have no replica at all, which have a finding of their own.
-      const count = blocks.lowRedundancy - blocks.missing;
-      return count <= 0 ? null : { facts: { count, total: blocks.total } };
-    }),
+  createFileSystemHealthRule("hdfs/BlocksUnderReplicated", ({ blocks }) => {
+    // The NameNode also counts the blocks that have no replica at all, which have a finding of their own.
+    const count = blocks.lowRedundancy - blocks.missing;
+    return count <= 0 ? null : { facts: { count, total: blocks.total } };
+  }),
+  createFileSystemHealthRule("hdfs/BlocksMisplaced", ({ blocks: { misplaced } }) =>
+    misplaced === null || misplaced === 0 ? null : { facts: { count: misplaced } },
   ),
-  withKind(
-    "placement",
-    createFileSystemHealthRule("hdfs/BlocksMisplaced", "watch", ({ blocks: { misplaced } }) =>
-      misplaced === null || misplaced === 0 ? null : { facts: { count: misplaced } },
-    ),
+  createFileSystemHealthRule("hdfs/BlocksCorrupt", ({ blocks }) =>
+    blocks.corrupt === 0 ? null : { facts: { count: blocks.corrupt } },
   ),
-  withKind(
-    "data",
-    createFileSystemHealthRule("hdfs/BlocksCorrupt", "degraded", ({ blocks }) =>
-      blocks.corrupt === 0 ? null : { facts: { count: blocks.corrupt } },
-    ),
+  createFileSystemHealthRule("hdfs/SpaceShort", ({ capacity }) => {
+    const [{ remainingBytes }, ratio] = [capacity, computeUsedRatio(capacity)];
+    if (ratio <= usedWatchRatio) return null;
+    return {
+      facts: { percent: Math.round(ratio * 100), remainingBytes },
+      level: ratio > usedDegradedRatio ? "degraded" : "watch",
+    };
+  }),
+  createFileSystemHealthRule("hdfs/UpgradeNotFinalized", ({ isUpgradeOpen, capacity }) =>
+    isUpgradeOpen ? { facts: {}, level: computeUsedRatio(capacity) > usedDegradedRatio ? "degraded" : "watch" } : null,
   ),
-  createFileSystemHealthRule(
-    "hdfs/SpaceShort",
-    "watch",
-    ({ capacity }) => {
-      const [{ remainingBytes }, ratio] = [capacity, computeUsedRatio(capacity)];
-      if (ratio <= usedWatchRatio) return null;
-      return {
-        facts: { percent: Math.round(ratio * 100), remainingBytes },
-        level: ratio > usedDegradedRatio ? "degraded" : "watch",
-      };
-    },
-    ["hdfs/DataNodeFull"],
-  ),
-  createFileSystemHealthRule(
-    "hdfs/UpgradeNotFinalized",
-    "watch",
-    ({ isUpgradeOpen, capacity }) =>
-      isUpgradeOpen
-        ? { facts: {}, level: computeUsedRatio(capacity) > usedDegradedRatio ? "degraded" : "watch" }
-        : null,
-    // Deleting files frees no space until the upgrade is finalized.
-    ["hdfs/SpaceShort"],
-  ),
-  createFileSystemHealthRule("hdfs/CheckpointOld", "watch", ({ checkpointAt }, takenAt) =>
+  createFileSystemHealthRule("hdfs/CheckpointOld", ({ checkpointAt }, takenAt) =>
     takenAt - checkpointAt > checkpointWatchMs ? { facts: { ageMs: takenAt - checkpointAt } } : null,
   ),
   // Skips a DataNode whose process is known to be stopped or hung, because another health rule already reports that.
-  withKind(
-    "unresponsive",
-    createDataNodeHealthRule("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isDown) =>
-      isDead && !isDown && !isSafeToShutDown(state) ? { silentMs } : null,
-    ),
+  createDataNodeHealthRule("hdfs/DataNodeDead", ({ isDead, state, silentMs }, isDown) =>
+    isDead && !isDown && !isSafeToShutDown(state) ? { silentMs } : null,
   ),
-  createDataNodeHealthRule("hdfs/DataNodeSilent", "watch", ({ isDead, silentMs, state }, isDown, { memberConfig }) =>
+  createDataNodeHealthRule("hdfs/DataNodeSilent", ({ isDead, silentMs, state }, isDown, { memberConfig }) =>
     !isDead && !isDown && silentMs >= dataNodeHeartbeatWarningMs && !isSafeToShutDown(state)
       ? { silentMs, leftMs: Math.max(0, memberConfig.settings.deadAfterMs - silentMs) }
       : null,
   ),
-  createDataNodeHealthRule("hdfs/DataNodeInMaintenance", "watch", ({ state }) => (state === inMaintenance ? {} : null)),
-  withKind(
-    "placement",
-    createDataNodeHealthRule("hdfs/DataNodeFull", "watch", ({ space, state }) => {
-      if (space === null || space.capacityBytes === 0 || state !== "In Service") return null;
-      const ratio = 1 - space.remainingBytes / space.capacityBytes;
-      return ratio < fullDataNodeRatio
-        ? null
-        : { percent: Math.floor(ratio * 100), remainingBytes: space.remainingBytes };
-    }),
-  ),
-  createDataNodeHealthRule("hdfs/DataNodeEmptying", "watch", ({ state, blocksToCopy }) =>
+  createDataNodeHealthRule("hdfs/DataNodeInMaintenance", ({ state }) => (state === inMaintenance ? {} : null)),
+  createDataNodeHealthRule("hdfs/DataNodeFull", ({ space, state }) => {
+    if (space === null || space.capacityBytes === 0 || state !== "In Service") return null;
+    const ratio = 1 - space.remainingBytes / space.capacityBytes;
+    return ratio < fullDataNodeRatio
+      ? null
+      : { percent: Math.floor(ratio * 100), remainingBytes: space.remainingBytes };
+  }),
+  createDataNodeHealthRule("hdfs/DataNodeEmptying", ({ state, blocksToCopy }) =>
     state === "Decommission In Progress" ? { count: blocksToCopy } : null,
   ),
-  withKind(
-    "data",
-    createDataNodeHealthRule("hdfs/VolumeFailed", "degraded", ({ failedVolumes }) =>
-      failedVolumes !== null && failedVolumes > 0 ? { count: failedVolumes } : null,
-    ),
+  createDataNodeHealthRule("hdfs/VolumeFailed", ({ failedVolumes }) =>
+    failedVolumes !== null && failedVolumes > 0 ? { count: failedVolumes } : null,
   ),
-  each("hdfs/NoImage", "degraded", (daemon) =>
+  each("hdfs/NoImage", (daemon) =>
     daemon.kind === "namenode" && isStoppedWithoutFsImage(daemon) ? { of: "liveness" } : null,
   ),
-  withKind(
-    "stopped",
-    each("hdfs/NameNodeStopped", "degraded", (daemon, snapshot) => {
-      if (daemon.kind !== "namenode" || daemon.memberState.kind !== "stopped" || isStoppedWithoutFsImage(daemon))
-        return null;
-      const active = joinMemberNames(listActiveNameNodes(snapshot));
-      const serving = active === "" ? "hdfs/none-seen-active" : "hdfs/active-now";
-      return {
-        of: "liveness",
-        facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving },
-      };
-    }),
+  each("hdfs/NameNodeStopped", (daemon, snapshot) => {
+    if (daemon.kind !== "namenode" || daemon.memberState.kind !== "stopped" || isStoppedWithoutFsImage(daemon))
+      return null;
+    const active = joinMemberNames(listActiveNameNodes(snapshot));
+    const serving = active === "" ? "hdfs/none-seen-active" : "hdfs/active-now";
+    return {
+      of: "liveness",
+      facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving },
+    };
+  }),
+  each("hdfs/FailoverControllerStopped", ({ kind, memberState }, snapshot) =>
+    // A stopped failover controller is not reported if automatic failover is disabled, because it cannot start in that
+    // configuration.
+    kind === "zkfc" && memberState.kind === "stopped" && isAutoFailoverEnabled(snapshot) !== false
+      ? { of: "liveness" }
+      : null,
   ),
-  withKind(
-    "stopped",
-    each("hdfs/FailoverControllerStopped", "degraded", ({ kind, memberState }, snapshot) =>
-      // A stopped failover controller is not reported if automatic failover is disabled, because it cannot start in that
-      // configuration.
-      kind === "zkfc" && memberState.kind === "stopped" && isAutoFailoverEnabled(snapshot) !== false
-        ? { of: "liveness" }
-        : null,
-    ),
+  each("hdfs/JournalNodeStopped", ({ kind, memberState }) =>
+    kind === "journalnode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  withKind(
-    "stopped",
-    each("hdfs/JournalNodeStopped", "degraded", ({ kind, memberState }) =>
-      kind === "journalnode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
-    ),
-  ),
-  withKind(
-    "data",
-    each("hdfs/JournalEmpty", "degraded", (daemon) =>
-      daemon.kind === "journalnode" && isJournalUnformatted(daemon) ? {} : null,
-    ),
-  ),
-  withKind(
-    "stopped",
-    each("hdfs/DataNodeStopped", "degraded", (daemon, snapshot) => {
-      const { kind, memberState, member } = daemon;
-      if (kind !== "datanode" || memberState.kind !== "stopped" || findMismatchedClusterId(snapshot, daemon) !== null)
-        return null;
-      const isIntentional = getActiveNameNodeStatus(snapshot)?.dataNodes.some(
-        (one) => isSafeToShutDown(one.state) && findDataNodeMemberName(snapshot, one) === member,
-      );
-      return isIntentional === true ? null : { of: "liveness" };
-    }),
-  ),
+  each("hdfs/JournalEmpty", (daemon) => (daemon.kind === "journalnode" && isJournalUnformatted(daemon) ? {} : null)),
+  each("hdfs/DataNodeStopped", (daemon, snapshot) => {
+    const { kind, memberState, member } = daemon;
+    if (kind !== "datanode" || memberState.kind !== "stopped" || findMismatchedClusterId(snapshot, daemon) !== null)
+      return null;
+    const isIntentional = getActiveNameNodeStatus(snapshot)?.dataNodes.some(
+      (one) => isSafeToShutDown(one.state) && findDataNodeMemberName(snapshot, one) === member,
+    );
+    return isIntentional === true ? null : { of: "liveness" };
+  }),
   hung,
-  each("hdfs/StillStarting", "degraded", (daemon) => {
+  each("hdfs/StillStarting", (daemon) => {
     const { memberState, kind, liveness } = daemon;
     const ageMs = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.ageMs : null;
     if (memberState.kind !== "starting" || ageMs === null) return null;
@@ -298,7 +234,7 @@ const rules: readonly HdfsHealthRule[] = [
   heapPressureRule,
   ...failoverReadinessRules,
   ...balancerProgressRules,
-  each("hdfs/DirectoryFailed", "degraded", (daemon) => {
+  each("hdfs/DirectoryFailed", (daemon) => {
     const failed =
       daemon.kind === "namenode" && daemon.answer.kind === "value" ? daemon.answer.value.failedDirectories : [];
     return failed.length === 0 ? null : { facts: { directories: failed.join(", ") } };

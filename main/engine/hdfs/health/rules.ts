@@ -1,5 +1,5 @@
 import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { createDaemonHealthRules } from "../../shared/daemons/health";
 import type { ReportedDataNodeStatus, NameNodeStatus } from "../readings/name-node";
 import { hdfsDaemonDisplayNames } from "../settings";
@@ -13,7 +13,7 @@ import {
   type NameNode,
 } from "../snapshot";
 
-export type HdfsHealthRule = HealthRule<HdfsSnapshot>;
+export type HdfsHealthRule = FindingRule<HdfsSnapshot>;
 
 export const wholeClusterResource: AffectedResource = { kind: "cluster" };
 
@@ -26,18 +26,14 @@ export const { each, hung, notRead, keepsRestarting } = createDaemonHealthRules<
 /** Creates a rule that checks the file system status reported by the active NameNode. */
 export function createFileSystemHealthRule(
   code: FindingCode,
-  level: NonNullable<DetectedProblem["level"]>,
   detect: (
     view: NameNodeStatus,
     takenAt: number,
     snapshot: HdfsSnapshot,
   ) => Pick<DetectedProblem, "facts" | "level"> | null,
-  explains: readonly FindingCode[] = [],
 ): HdfsHealthRule {
   return {
     code,
-    level,
-    explains,
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
       const view = getActiveNameNodeStatus(snapshot);
@@ -51,7 +47,6 @@ export function createFileSystemHealthRule(
 /** Creates a rule that checks every DataNode listed by the active NameNode, whether or not Evenkeel can reach it. */
 export function createDataNodeHealthRule(
   code: FindingCode,
-  level: NonNullable<DetectedProblem["level"]>,
   detect: (
     node: ReportedDataNodeStatus,
     isDown: boolean,
@@ -61,7 +56,6 @@ export function createDataNodeHealthRule(
 ): HdfsHealthRule {
   return {
     code,
-    level,
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
       if (active === null) return [];

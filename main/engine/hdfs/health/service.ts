@@ -1,5 +1,4 @@
 import { isAtObjectLimit } from "../readings/directories";
-import { withKind } from "../../api/rules";
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import { isLoopback } from "../../shared/network/loopback";
@@ -40,9 +39,6 @@ export function findExcessiveEditLogBacklog(snapshot: HdfsSnapshot): number | nu
 export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/NoDataNode",
-    kind: "data",
-    level: "critical",
-    explains: ["hdfs/DataNodeNotRegistered", "hdfs/DataNodeOfOtherCluster", "hdfs/DataNodeStopped"],
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
       if (active === null || getActiveNameNodeStatus(snapshot) === null) return [];
@@ -56,8 +52,6 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
     // Reports blocks that may be unreadable because too many DataNodes are offline. The NameNode does not list these
     // blocks as missing yet, because it keeps counting a DataNode's replicas for ten minutes after the DataNode stops.
     code: "hdfs/BlocksUnavailable",
-    kind: "data",
-    level: "critical",
     find: (snapshot) => {
       const [active, view, serving] = [
         findActiveNameNode(snapshot),
@@ -77,42 +71,29 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
       return [isProven ? seen : { ...seen, unconfirmedReason: createMessage("hdfs/replicas-not-recounted") }];
     },
   },
-  withKind(
-    "data",
-    each("hdfs/DataNodeOfOtherCluster", "degraded", (daemon, snapshot) => {
-      const stored = daemon.kind === "datanode" ? findMismatchedClusterId(snapshot, daemon) : null;
-      return stored === null
-        ? null
-        : { of: "liveness", facts: { stored, clusterId: getActiveNameNodeStatus(snapshot)?.clusterId ?? "" } };
-    }),
-  ),
-  createDataNodeHealthRule(
-    "hdfs/AdvertisesLoopback",
-    "degraded",
-    ({ address, isDead }, _isDown, _active, { daemons }) =>
-      !isDead && isLoopback(parseAddress(address, 0).host) && daemons.some(({ node }) => node !== daemons[0]?.node)
-        ? { address }
-        : null,
+  each("hdfs/DataNodeOfOtherCluster", (daemon, snapshot) => {
+    const stored = daemon.kind === "datanode" ? findMismatchedClusterId(snapshot, daemon) : null;
+    return stored === null
+      ? null
+      : { of: "liveness", facts: { stored, clusterId: getActiveNameNodeStatus(snapshot)?.clusterId ?? "" } };
+  }),
+  createDataNodeHealthRule("hdfs/AdvertisesLoopback", ({ address, isDead }, _isDown, _active, { daemons }) =>
+    !isDead && isLoopback(parseAddress(address, 0).host) && daemons.some(({ node }) => node !== daemons[0]?.node)
+      ? { address }
+      : null,
   ),
   dataNodeAddressOutdatedRule,
   dataPortBlockedRule,
-  createFileSystemHealthRule("hdfs/ObjectLimitReached", "critical", (status) =>
+  createFileSystemHealthRule("hdfs/ObjectLimitReached", (status) =>
     isAtObjectLimit(status) ? { facts: { limit: Number(status.maxObjects) } } : null,
   ),
-  withKind(
-    "stopped",
-    each("hdfs/SecondaryStopped", "degraded", ({ kind, memberState }) =>
-      kind === "secondarynamenode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
-    ),
+  each("hdfs/SecondaryStopped", ({ kind, memberState }) =>
+    kind === "secondarynamenode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  createFileSystemHealthRule(
-    "hdfs/EditsPileUp",
-    "degraded",
-    ({ uncheckpointedTransactions: count, checkpointAt }, takenAt) =>
-      count === null || count < maxUncheckpointedTransactions
-        ? null
-        : { facts: { count, ageMs: takenAt - checkpointAt } },
-    ["hdfs/CheckpointOld"],
+  createFileSystemHealthRule("hdfs/EditsPileUp", ({ uncheckpointedTransactions: count, checkpointAt }, takenAt) =>
+    count === null || count < maxUncheckpointedTransactions
+      ? null
+      : { facts: { count, ageMs: takenAt - checkpointAt } },
   ),
   createUnmonitoredMemberRule((snapshot: HdfsSnapshot) => {
     const listed = (getActiveNameNodeStatus(snapshot)?.dataNodes ?? []).filter(({ isDead }) => !isDead);

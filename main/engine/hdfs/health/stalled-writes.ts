@@ -8,8 +8,6 @@ import type { HdfsHealthRule } from "./rules";
  */
 export const stalledWritesRule: HdfsHealthRule = {
   code: "hdfs/WritesStalled",
-  level: "critical",
-  explains: ["hdfs/DaemonNotRead", "hdfs/DaemonPartlyRead", "hdfs/HandlersBusy"],
   find: (snapshot) => {
     const active = listActiveNameNodes(snapshot);
     const suspects =

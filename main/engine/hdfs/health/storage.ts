@@ -18,8 +18,6 @@ function isFull({ space }: ReportedDataNodeStatus): boolean {
 export const usableStorageRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/NoSpaceForBlocks",
-    level: "critical",
-    explains: ["hdfs/SpaceShort", "hdfs/DataNodeFull"],
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
       const writable = listServingDataNodes(snapshot).filter(({ state }) => state === "In Service");
@@ -29,7 +27,6 @@ export const usableStorageRules: readonly HdfsHealthRule[] = [
   },
   {
     code: "hdfs/DataNodeNotRegistered",
-    level: "degraded",
     find: (snapshot) => {
       const [master, view] = [findActiveNameNode(snapshot), getActiveNameNodeStatus(snapshot)];
       if (master === null || view === null) return [];
@@ -38,7 +35,7 @@ export const usableStorageRules: readonly HdfsHealthRule[] = [
     },
   },
   // This is Hadoop's default location.
-  each("hdfs/MetadataInTmp", "watch", ({ kind, memberConfig: { settings } }) => {
+  each("hdfs/MetadataInTmp", ({ kind, memberConfig: { settings } }) => {
     const directories = kind === "namenode" ? splitCommaList(settings.nameDirectories) : [];
     return directories.length > 0 && directories.every((path) => path.startsWith("/tmp/"))
       ? { facts: { directories: directories.join(", ") }, of: "liveness" }

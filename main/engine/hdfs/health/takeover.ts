@@ -1,5 +1,4 @@
 import type { FindingCode } from "../../../../contract/model/health";
-import { withKind } from "../../api/rules";
 import { joinMemberNames } from "../../shared/daemons/masters";
 import {
   findNoOpFencingMethod,
@@ -23,8 +22,6 @@ import { wholeClusterResource, each, type HdfsHealthRule } from "./rules";
 export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/NobodyTookOver",
-    level: "critical",
-    explains: ["hdfs/NoActiveNameNode"],
     find: (snapshot) => {
       const lost = findUnreachableNameNode(snapshot);
       if (lost === null) return [];
@@ -37,10 +34,6 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   },
   {
     code: "hdfs/ZooKeeperQuorumLost",
-    level: "degraded",
-    // Show these problems as consequences of the lost ZooKeeper quorum. A stopped failover controller is included,
-    // because a controller exits if it cannot re-establish its ZooKeeper session.
-    explains: ["hdfs/NoZooKeeper", "hdfs/FailoverControllerStopped"],
     find: ({ controllers }) => {
       const out = listZooKeepersWithoutQuorum(controllers);
       if (out.length === 0) return [];
@@ -50,7 +43,6 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   },
   {
     code: "hdfs/NoZooKeeper",
-    level: "degraded",
     // Raise one alert for the whole cluster, even if several failover controllers have lost their ZooKeeper connection.
     find: (snapshot) => {
       const lost = snapshot.controllers.filter((one) => lacksZooKeeperSession(snapshot, one));
@@ -65,7 +57,6 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   createFencingFaultRule("hdfs/FencingKeyMissing", "own-key"),
   {
     code: "hdfs/FencingKeyNotListed",
-    level: "watch",
     find: (snapshot) =>
       listElectableNameNodes(snapshot).flatMap(({ member, fencing }, _, nameNodes) => {
         if (fencing.kind !== "value" || !fencing.value.isAutomatic || !usesSshFence(fencing.value)) return [];
@@ -84,7 +75,6 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   },
   {
     code: "hdfs/FencingNeedsHost",
-    level: "watch",
     find: (snapshot) => {
       // Finds the NameNodes whose only fencing method is `sshfence`. A NameNode whose `sshfence` is already broken is
       // skipped, because other rules report it.
@@ -98,7 +88,6 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   },
   {
     code: "hdfs/NoFencing",
-    level: "watch",
     find: (snapshot) => {
       const nameNodes = listElectableNameNodes(snapshot);
       const idle = nameNodes.filter((one) => listNoOpMethods(one, nameNodes).length > 0);
@@ -108,7 +97,7 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
       return [{ subject: wholeClusterResource, facts: { members: joinMemberNames(idle), method }, evidence }];
     },
   },
-  each("hdfs/StandbyNotReady", "degraded", (daemon) => {
+  each("hdfs/StandbyNotReady", (daemon) => {
     if (daemon.kind !== "namenode" || daemon.memberState.kind !== "standby") return null;
     const { readiness, health, answer } = daemon;
     // Also read the NameNode's safe mode message from JMX. With Kerberos, Evenkeel cannot ask the NameNode over RPC
@@ -120,17 +109,14 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
       safeMode;
     return said === null ? null : { facts: { said } };
   }),
-  each("hdfs/StandbyLacksDataNodes", "watch", (daemon, snapshot) => {
+  each("hdfs/StandbyLacksDataNodes", (daemon, snapshot) => {
     const unknown = daemon.kind === "namenode" ? findDataNodesUnknownToStandby(snapshot, daemon) : null;
     return unknown === null ? null : { facts: unknown.facts, level: unknown.mayHideBlocks ? "degraded" : "watch" };
   }),
-  withKind(
-    "data",
-    each("hdfs/StandbyBehind", "degraded", (daemon, snapshot) => {
-      const lag = daemon.kind === "namenode" ? findStandbyLag(snapshot, daemon) : null;
-      return lag === null ? null : { facts: { ...lag } };
-    }),
-  ),
+  each("hdfs/StandbyBehind", (daemon, snapshot) => {
+    const lag = daemon.kind === "namenode" ? findStandbyLag(snapshot, daemon) : null;
+    return lag === null ? null : { facts: { ...lag } };
+  }),
 ];
 
 function listNoOpMethods({ member, fencing }: NameNode, all: readonly NameNode[]): readonly string[] {
@@ -143,7 +129,6 @@ function listNoOpMethods({ member, fencing }: NameNode, all: readonly NameNode[]
 function createFencingFaultRule(code: FindingCode, expectedFault: SshFenceProblem): HdfsHealthRule {
   return {
     code,
-    level: "degraded",
     find: (snapshot) =>
       snapshot.nameNodes.flatMap((nameNode) =>
         listUnfenceableNameNodes(snapshot, nameNode)

@@ -1,4 +1,4 @@
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { detectOutdatedPeerAddresses } from "../../shared/advertised-addresses/outdated-views";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
@@ -9,10 +9,9 @@ import { getServerName, type KafkaServer, type KafkaSnapshot } from "../snapshot
 const cluster = { kind: "cluster" } as const;
 
 /** Health rules that check the addresses and IDs under which clients and other brokers look for a broker. */
-export const brokerAddressRules: readonly HealthRule<KafkaSnapshot>[] = [
+export const brokerAddressRules: readonly FindingRule<KafkaSnapshot>[] = [
   {
     code: "kafka/AdvertisesLoopback",
-    level: "degraded",
     find: (snapshot) => {
       const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
       const found = brokers.flatMap((broker) => detectLocalAddress(snapshot, broker) ?? []);
@@ -25,8 +24,6 @@ export const brokerAddressRules: readonly HealthRule<KafkaSnapshot>[] = [
   {
     // KRaft controllers accept such registrations. In ZooKeeper mode the second broker refuses to start.
     code: "kafka/BrokersShareAddress",
-    level: "critical",
-    explains: ["kafka/PartitionsLackReplicas", "kafka/PartitionsReadOnly"],
     find: (snapshot) => {
       const { layout } = snapshot;
       if (layout === null) return [];
@@ -39,7 +36,6 @@ export const brokerAddressRules: readonly HealthRule<KafkaSnapshot>[] = [
   },
   {
     code: "kafka/MetadataOutdated",
-    level: "degraded",
     find: ({ layout, servers, zooKeeperOutage }) => {
       if (layout === null || zooKeeperOutage !== null) return [];
       const { from } = layout;
@@ -56,7 +52,6 @@ export const brokerAddressRules: readonly HealthRule<KafkaSnapshot>[] = [
   },
   {
     code: "kafka/PeerAddressOutdated",
-    level: "watch",
     find: ({ servers, zooKeeperOutage }) =>
       detectOutdatedPeerAddresses(
         (zooKeeperOutage === null ? servers : [])
@@ -73,8 +68,6 @@ export const brokerAddressRules: readonly HealthRule<KafkaSnapshot>[] = [
   },
   {
     code: "kafka/ReplicasOnUnknownBroker",
-    level: "degraded",
-    explains: ["kafka/PartitionsLackReplicas", "kafka/BrokerEmpty"],
     find: ({ layout, servers, held }) => {
       if (layout === null) return [];
       const isMonitored = (id: number): boolean => servers.some(({ nodeId }) => nodeId === id);

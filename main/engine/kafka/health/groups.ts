@@ -1,7 +1,7 @@
 import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { Measurements } from "../../../../contract/model/thresholds";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import {
   estimateConsumerLagMs,
   isGroupAbandoned,
@@ -14,7 +14,7 @@ import type { KafkaSnapshot } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";
 import { groupHangingTransactions, listPossiblyHangingTransactions, type OpenTransaction } from "../transactions";
 
-type Rule = HealthRule<KafkaSnapshot>;
+type Rule = FindingRule<KafkaSnapshot>;
 type FindingParams = Readonly<Record<string, MessageParam>>;
 
 /**
@@ -26,9 +26,6 @@ const minStallSeconds = 30;
 export const consumerGroupRules: readonly Rule[] = [
   {
     code: "kafka/TransactionHangs",
-    kind: "data",
-    level: "degraded",
-    explains: ["kafka/GroupHeldBack"],
     find: ({ transactions }) => [
       ...[...groupHangingTransactions(transactions).values()].map(([first]) =>
         buildTransactionDetection(first, first.name),
@@ -45,7 +42,7 @@ export const consumerGroupRules: readonly Rule[] = [
       listStalledPartitions(group).filter((one) => isBlockedByTransaction(snapshot, one)),
     ),
   ),
-  { ...defineGroupRule("kafka/GroupKeepsRebalancing", describeRebalanceLoop), level: "degraded" },
+  defineGroupRule("kafka/GroupKeepsRebalancing", describeRebalanceLoop),
   defineGroupRule("kafka/GroupStandsStill", (group, snapshot) => {
     if (describeRebalanceLoop(group, snapshot) !== null) return null;
     return buildStallParams(
@@ -104,7 +101,6 @@ function defineGroupRule(
 ) {
   return {
     code,
-    level: "watch" as const,
     find: (snapshot: KafkaSnapshot): readonly DetectedProblem[] =>
       snapshot.groups.flatMap((group) => {
         const params = evaluate(group, snapshot);

@@ -1,6 +1,6 @@
 import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import { withKind, type DetectedProblem, type HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import {
   createMemberHealthRuleFactory,
@@ -29,7 +29,7 @@ import {
 import { findLeftoverThrottle } from "../placement/throttle";
 import { formatTruncatedList, summarizePartitionCountAndNames, isUserPartition } from "../name-lists";
 
-type Rule = HealthRule<KafkaSnapshot>;
+type Rule = FindingRule<KafkaSnapshot>;
 
 const cluster: AffectedResource = { kind: "cluster" };
 /**
@@ -52,14 +52,11 @@ const defineServerRule = createMemberHealthRuleFactory<
  */
 function definePartitionRule(
   code: FindingCode,
-  level: "critical" | "degraded" | "watch",
   selectPartitions: (snapshot: KafkaSnapshot) => readonly PartitionWithIsrStatus[],
-  explains: readonly FindingCode[] = [],
 ): Rule {
+  const isOutage = code === "kafka/PartitionsOffline" || code === "kafka/PartitionsReadOnly";
   return {
     code,
-    level,
-    explains,
     find: (snapshot): readonly DetectedProblem[] => {
       const found = selectPartitions(snapshot);
       if (found.length === 0 || snapshot.layout === null) return [];
@@ -68,7 +65,7 @@ function definePartitionRule(
           subject: cluster,
           facts: {
             ...summarizePartitionCountAndNames(found),
-            ...(level === "critical" && describeOutage(snapshot, found)),
+            ...(isOutage && describeOutage(snapshot, found)),
             ...(code === "kafka/PartitionsOffline" && describeRefusedWrites(snapshot, found)),
           },
           evidence: [snapshot.layout.from.layout.evidence.id],
@@ -94,13 +91,9 @@ function describeRefusedWrites(
   return { headline: "kafka/writes-refused", topics: formatTruncatedList(topics), readOnlyCount: readOnly.length };
 }
 
-const serverFindingCodes: readonly FindingCode[] = ["kafka/ServerStopped", "kafka/ServerHung"];
-
 export const kafkaHealthRules: readonly Rule[] = [
   {
     code: "kafka/NoQuorum",
-    level: "critical",
-    explains: serverFindingCodes,
     find: (snapshot) => {
       const controllers = listControllers(snapshot);
       // Check that a majority of controllers is alive instead of trusting the reported leader. A leader keeps its role
@@ -124,18 +117,13 @@ export const kafkaHealthRules: readonly Rule[] = [
         : [{ ...seen, unconfirmedReason: createMessage("kafka/controllers-unread", { members: unknown.join(", ") }) }];
     },
   },
-  withKind(
-    "data",
-    createDiffersFromMajorityRule("kafka/OfAnotherCluster", "critical", ({ servers }) =>
-      servers.flatMap(({ member, served }) =>
-        served.kind === "value" ? [{ member, says: served.value.clusterId, evidence: served.evidence.id }] : [],
-      ),
+  createDiffersFromMajorityRule("kafka/OfAnotherCluster", ({ servers }) =>
+    servers.flatMap(({ member, served }) =>
+      served.kind === "value" ? [{ member, says: served.value.clusterId, evidence: served.evidence.id }] : [],
     ),
   ),
   {
     code: "kafka/PartitionsNotTold",
-    kind: "data",
-    level: "unknown",
     find: ({ layout, servers }) =>
       layout !== null
         ? []
@@ -152,81 +140,43 @@ export const kafkaHealthRules: readonly Rule[] = [
             },
           ],
   },
-  withKind(
-    "data",
-    definePartitionRule("kafka/PartitionsOffline", "critical", listOfflinePartitions, [
-      "kafka/HasLastCopies",
-      ...serverFindingCodes,
-      "kafka/PartitionsLackReplicas",
-    ]),
-  ),
-  withKind(
-    "data",
-    definePartitionRule("kafka/PartitionsReadOnly", "critical", listReadOnlyPartitions, [
-      ...serverFindingCodes,
-      "kafka/PartitionsLackReplicas",
-    ]),
-  ),
-  withKind(
-    "data",
-    definePartitionRule(
-      "kafka/PartitionsLackReplicas",
-      "degraded",
-      ({ partitions }) => partitions.filter(({ lacking }) => lacking.length > 0),
-      ["kafka/PartitionsAtMinimum"],
-    ),
+  definePartitionRule("kafka/PartitionsOffline", listOfflinePartitions),
+  definePartitionRule("kafka/PartitionsReadOnly", listReadOnlyPartitions),
+  definePartitionRule("kafka/PartitionsLackReplicas", ({ partitions }) =>
+    partitions.filter(({ lacking }) => lacking.length > 0),
   ),
   // Reports partitions whose in-sync replica count has fallen to exactly `min.insync.replicas`. A partition with all
   // replicas in sync is skipped, because being at the minimum is then a configuration choice and not a failure.
-  withKind(
-    "data",
-    definePartitionRule("kafka/PartitionsAtMinimum", "degraded", ({ partitions }) =>
-      partitions.filter((one) => one.lacking.length > 0 && !isOffline(one) && one.inSync.length === one.least),
-    ),
+  definePartitionRule("kafka/PartitionsAtMinimum", ({ partitions }) =>
+    partitions.filter((one) => one.lacking.length > 0 && !isOffline(one) && one.inSync.length === one.least),
   ),
-  withKind(
-    "data",
-    defineServerRule("kafka/HasLastCopies", "degraded", ({ nodeId, memberState }, { offline }) => {
-      // Skip a working broker. If it holds the last copy of an offline partition, the cause can only be a failed log
-      // directory, and the LogDirectoryFailed rule reports that.
-      if (memberState.kind === "broker" || memberState.kind === "combined") return null;
-      const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
-      return own.length === 0 ? null : { facts: summarizePartitionCountAndNames(own) };
-    }),
+  defineServerRule("kafka/HasLastCopies", ({ nodeId, memberState }, { offline }) => {
+    // Skip a working broker. If it holds the last copy of an offline partition, the cause can only be a failed log
+    // directory, and the LogDirectoryFailed rule reports that.
+    if (memberState.kind === "broker" || memberState.kind === "combined") return null;
+    const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
+    return own.length === 0 ? null : { facts: summarizePartitionCountAndNames(own) };
+  }),
+  definePartitionRule("kafka/PartitionsShareRack", ({ racks, layout }) => {
+    const moving = layout?.from.moving;
+    // Skip partitions that are being reassigned, because they temporarily have both their old and new replicas.
+    return (racks?.crowded ?? []).filter(
+      (one) => moving?.kind !== "value" || !moving.value.has(formatPartitionName(one)),
+    );
+  }),
+  definePartitionRule("kafka/LeadersNotPreferred", (snapshot) => {
+    const found = listNonPreferredLeaders(snapshot);
+    return found.length > maxNonPreferredShare * snapshot.partitions.length ? found : [];
+  }),
+  defineServerRule("kafka/ServerStopped", ({ memberState }) =>
+    memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  withKind(
-    "placement",
-    definePartitionRule("kafka/PartitionsShareRack", "watch", ({ racks, layout }) => {
-      const moving = layout?.from.moving;
-      // Skip partitions that are being reassigned, because they temporarily have both their old and new replicas.
-      return (racks?.crowded ?? []).filter(
-        (one) => moving?.kind !== "value" || !moving.value.has(formatPartitionName(one)),
-      );
-    }),
+  defineServerRule("kafka/ServerHung", ({ memberState }) =>
+    memberState.kind === "hung" && "pid" in memberState ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
-  withKind(
-    "placement",
-    definePartitionRule("kafka/LeadersNotPreferred", "watch", (snapshot) => {
-      const found = listNonPreferredLeaders(snapshot);
-      return found.length > maxNonPreferredShare * snapshot.partitions.length ? found : [];
-    }),
-  ),
-  withKind(
-    "stopped",
-    defineServerRule("kafka/ServerStopped", "degraded", ({ memberState }) =>
-      memberState.kind === "stopped" ? { of: "liveness" } : null,
-    ),
-  ),
-  withKind(
-    "unresponsive",
-    defineServerRule("kafka/ServerHung", "degraded", ({ memberState }) =>
-      memberState.kind === "hung" && "pid" in memberState ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-    ),
-  ),
-  defineServerRule("kafka/BrokerFenced", "degraded", ({ memberState }) => (memberState.kind === "fenced" ? {} : null)),
+  defineServerRule("kafka/BrokerFenced", ({ memberState }) => (memberState.kind === "fenced" ? {} : null)),
   {
     code: "kafka/ServerNotRead",
-    level: "unknown",
     find: ({ servers }) =>
       listMembersInUnknownState(servers).map(({ member, memberState, served, liveness }) => ({
         subject: { kind: "member", member },
@@ -259,8 +209,6 @@ export const kafkaHealthRules: readonly Rule[] = [
   ),
   {
     code: "kafka/ControllersBehind",
-    kind: "data",
-    level: "degraded",
     find: (snapshot) => {
       const voters = snapshot.quorum?.voters ?? [];
       const close = new Set(kafkaQuorumAdapter.inSync(snapshot).map(({ member }) => member));
@@ -274,14 +222,11 @@ export const kafkaHealthRules: readonly Rule[] = [
       return [{ subject: cluster, facts: { members: behind.join(", "), voters: voters.length }, evidence }];
     },
   },
-  withKind(
-    "data",
-    defineServerRule("kafka/LogDirectoryFailed", "critical", (server) => {
-      const failed = listFailedLogDirectories(server).map(({ path }) => path);
-      return failed.length === 0 ? null : { facts: { directories: failed.join(", ") }, of: "directories" };
-    }),
-  ),
-  defineServerRule("kafka/LogDirectoryFull", "watch", ({ directories }) => {
+  defineServerRule("kafka/LogDirectoryFailed", (server) => {
+    const failed = listFailedLogDirectories(server).map(({ path }) => path);
+    return failed.length === 0 ? null : { facts: { directories: failed.join(", ") }, of: "directories" };
+  }),
+  defineServerRule("kafka/LogDirectoryFull", ({ directories }) => {
     const shares = (directories.kind === "value" ? directories.value : []).flatMap(({ path, disk }) =>
       disk === null ? [] : [{ path, used: 1 - disk.freeBytes / disk.totalBytes, freeBytes: disk.freeBytes }],
     );
@@ -290,19 +235,15 @@ export const kafkaHealthRules: readonly Rule[] = [
     const { path, freeBytes, used } = fullest;
     return { facts: { path, freeBytes }, level: used < diskDegradedShare ? "watch" : "degraded", of: "directories" };
   }),
-  withKind(
-    "placement",
-    defineServerRule("kafka/BrokerEmpty", "watch", ({ memberState, nodeId }, snapshot) => {
-      const { layout, partitions } = snapshot;
-      const serves = memberState.kind === "broker" || memberState.kind === "combined";
-      // Skip a new cluster, which has too few partitions to give every broker one.
-      if (!serves || layout === null || partitions.length < layout.brokers.length) return null;
-      return getPartitionCounts(snapshot, nodeId).replicas === 0 ? {} : null;
-    }),
-  ),
+  defineServerRule("kafka/BrokerEmpty", ({ memberState, nodeId }, snapshot) => {
+    const { layout, partitions } = snapshot;
+    const serves = memberState.kind === "broker" || memberState.kind === "combined";
+    // Skip a new cluster, which has too few partitions to give every broker one.
+    if (!serves || layout === null || partitions.length < layout.brokers.length) return null;
+    return getPartitionCounts(snapshot, nodeId).replicas === 0 ? {} : null;
+  }),
   {
     code: "kafka/ThrottleLeft",
-    level: "watch",
     find: (snapshot) => {
       const left = findLeftoverThrottle(snapshot);
       if (left === null || snapshot.layout === null) return [];
@@ -311,7 +252,7 @@ export const kafkaHealthRules: readonly Rule[] = [
       return [{ subject: cluster, facts: params, evidence: [snapshot.layout.from.configs.evidence.id] }];
     },
   },
-  defineServerRule("kafka/FilesNearLimit", "watch", ({ usage }) => {
+  defineServerRule("kafka/FilesNearLimit", ({ usage }) => {
     if (usage.kind !== "value") return null;
     const { openFiles, maxFiles } = usage.value;
     return openFiles < openFilesWatchShare * maxFiles ? null : { facts: { openFiles, maxFiles }, of: "usage" };
@@ -321,12 +262,7 @@ export const kafkaHealthRules: readonly Rule[] = [
   ...configurationHealthRules,
   ...brokerAddressRules,
   ...consumerGroupRules,
-  withKind(
-    "start-failure",
-    defineServerRule("kafka/KeepsRestarting", "degraded", (server) =>
-      server.keepsRestarting ? { of: "liveness" } : null,
-    ),
-  ),
+  defineServerRule("kafka/KeepsRestarting", (server) => (server.keepsRestarting ? { of: "liveness" } : null)),
 ];
 
 /** Counts the in-sync replicas that are running. If none is, the partition is about to be reported as offline instead. */

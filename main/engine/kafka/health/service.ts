@@ -1,9 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { listUnmonitoredBrokers, type KafkaSnapshot } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";
 
-type Rule = HealthRule<KafkaSnapshot>;
+type Rule = FindingRule<KafkaSnapshot>;
 
 const cluster = { kind: "cluster" } as const;
 export const offsetsTopic = "__consumer_offsets";
@@ -25,7 +25,6 @@ const maxLoadingMs = 3 * 60_000;
 export const availabilityHealthRules: readonly Rule[] = [
   {
     code: "kafka/NoBroker",
-    level: "critical",
     find: (snapshot) => {
       const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
       if (brokers.length === 0 || listUnmonitoredBrokers(snapshot).length > 0) return [];
@@ -36,8 +35,6 @@ export const availabilityHealthRules: readonly Rule[] = [
   },
   {
     code: "kafka/NoZooKeeper",
-    level: "critical",
-    explains: ["kafka/ServerPartlyRead", "kafka/PartitionsNotTold"],
     find: ({ servers, zooKeeperOutage }) => {
       if (zooKeeperOutage === null) return [];
       const views = servers.flatMap(({ zooKeepers }) => zooKeepers).filter(({ state }) => state !== "unknown");
@@ -50,7 +47,6 @@ export const availabilityHealthRules: readonly Rule[] = [
   },
   {
     code: "kafka/OffsetsTopicCannotBeCreated",
-    level: "critical",
     find: ({ servers, layout, partitions, groups }) => {
       // The topic is also missing from the metadata if the user may not describe it, but then groups exist.
       if (layout === null || groups.length > 0 || partitions.some(({ topic }) => topic === offsetsTopic)) return [];
@@ -70,7 +66,6 @@ export const availabilityHealthRules: readonly Rule[] = [
   },
   {
     code: "kafka/CoordinatorStuckLoading",
-    level: "critical",
     find: ({ servers }) =>
       servers.flatMap(({ member, liveness, groupLists: { now, before } }): readonly DetectedProblem[] => {
         if (now.kind === "value" || now.reason.facts["error"] !== coordinatorLoadingErrorCode) return [];
@@ -82,7 +77,6 @@ export const availabilityHealthRules: readonly Rule[] = [
   },
   {
     code: "kafka/ReassignmentRunning",
-    level: "watch",
     find: ({ layout }) => {
       const moving = layout?.from.moving;
       if (moving?.kind !== "value" || moving.value.size === 0) return [];
@@ -92,8 +86,6 @@ export const availabilityHealthRules: readonly Rule[] = [
   },
   {
     code: "kafka/InternalTopicNotReplicated",
-    kind: "data",
-    level: "watch",
     find: ({ layout, partitions }) =>
       layout === null || layout.brokers.length < 2
         ? []
@@ -107,7 +99,6 @@ export const availabilityHealthRules: readonly Rule[] = [
   },
   {
     code: "kafka/OffsetsNotCompacted",
-    level: "watch",
     find: (snapshot) =>
       snapshot.servers.flatMap(({ member, directories }): readonly DetectedProblem[] => {
         if (directories.kind !== "value") return [];

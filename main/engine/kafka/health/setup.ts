@@ -1,5 +1,5 @@
 import type { FindingCode } from "../../../../contract/model/health";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { createDisagreementRule } from "../../shared/health/member-rule";
 import { markAsUnmonitoredMemberRule } from "../../shared/health/unmonitored";
 import { listQuorumResponseIds } from "../quorum";
@@ -12,7 +12,7 @@ import {
 } from "../snapshot";
 import { formatTruncatedList } from "../name-lists";
 
-type Rule = HealthRule<KafkaSnapshot>;
+type Rule = FindingRule<KafkaSnapshot>;
 
 /** Health rules for configuration problems that may cause trouble later. */
 export const configurationHealthRules: readonly Rule[] = [
@@ -43,7 +43,7 @@ export const configurationHealthRules: readonly Rule[] = [
     const members = formatTruncatedList(without.map(({ id }) => getServerName(snapshot, id)));
     return { facts: { members }, evidence: [layout.from.layout.evidence.id] };
   }),
-  createDisagreementRule("kafka/VersionsDiffer", "watch", (snapshot) =>
+  createDisagreementRule("kafka/VersionsDiffer", (snapshot) =>
     listServerVersions(snapshot).map(({ member, release, evidence }) => ({ member, says: release, evidence })),
   ),
   defineClusterRule("kafka/UpgradeNotFinalized", (snapshot) => {
@@ -72,7 +72,6 @@ function defineClusterRule(
 ): Rule {
   return {
     code,
-    level: "watch",
     find: (snapshot) => {
       const seen = detect(snapshot);
       return seen === null ? [] : [{ subject: { kind: "cluster" }, ...seen }];

@@ -1,4 +1,4 @@
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { findDiskStall } from "../../shared/process/blocked-threads";
 import type { KafkaSnapshot } from "../snapshot";
 
@@ -6,10 +6,8 @@ import type { KafkaSnapshot } from "../snapshot";
  * Reports a broker whose disk hangs. Its heartbeats need no disk, so it keeps its partitions, and its followers stay in
  * sync because nothing is appended. No request of Kafka's protocol shows the writes that wait.
  */
-export const stalledWritesRule: HealthRule<KafkaSnapshot> = {
+export const stalledWritesRule: FindingRule<KafkaSnapshot> = {
   code: "kafka/WritesStalled",
-  level: "critical",
-  explains: ["kafka/ServerNotRead", "kafka/ServerPartlyRead"],
   find: ({ servers, layout, partitions }) =>
     servers.flatMap(({ member, nodeId, memberState, blockedThreads, previous }): readonly DetectedProblem[] => {
       const stall = findDiskStall(previous?.blockedThreads, blockedThreads);

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { withKind, type DetectedProblem } from "../../api/rules";
+import type { DetectedProblem } from "../../api/rules";
 import {
   getGaleraStatus,
   getGroupView,
@@ -91,21 +91,16 @@ function writesOutsideCluster(server: RunningServer, snapshot: MysqlSnapshot): b
 export const clusterRules: readonly Rule[] = [
   {
     code: "mysql/NoQuorum",
-    level: "critical",
-    explains: ["mysql/ServerStopped", "mysql/ServerHung", "mysql/MemberCutOff", "mysql/WritesStalled"],
     find: (snapshot) =>
       snapshot.clustering === null || snapshot.servers.some(hasQuorum) ? [] : [describeOutage(snapshot)],
   },
   {
     code: "mysql/NoWriter",
-    level: "critical",
     find: (snapshot) =>
       snapshot.servers.some(hasQuorum) && !snapshot.servers.some(isClusterWriter) ? [describeOutage(snapshot)] : [],
   },
   {
     code: "mysql/ClusterSplit",
-    kind: "data",
-    level: "critical",
     find: ({ servers }) => {
       const voting = servers.filter(hasQuorum);
       if (!voting.some((one) => voting.some((other) => one !== other && areSplit(one, other, voting.length))))
@@ -119,32 +114,23 @@ export const clusterRules: readonly Rule[] = [
       ];
     },
   },
-  withKind(
-    "data",
-    createRunningServerRule("mysql/WriterOutsideCluster", "critical", (server, snapshot) =>
-      writesOutsideCluster(server, snapshot) ? {} : null,
-    ),
+  createRunningServerRule("mysql/WriterOutsideCluster", (server, snapshot) =>
+    writesOutsideCluster(server, snapshot) ? {} : null,
   ),
-  withKind(
-    "data",
-    createRunningServerRule("mysql/MemberCutOff", "degraded", (server, snapshot) => {
-      if (writesOutsideCluster(server, snapshot)) return null;
-      const { kind, state = "" } = getMembership(server) ?? {};
-      const of = server.clustering === "group" ? "groupMembers" : "status";
-      return kind === "minority" || kind === "outside"
-        ? { facts: { summary: `mysql/cut-off.${kind}`, state, clustering: server.clustering ?? "" }, of }
-        : null;
-    }),
-  ),
-  withKind(
-    "data",
-    createRunningServerRule("mysql/MemberNotSynced", "watch", (server) => {
-      const { kind, state = "" } = getMembership(server) ?? {};
-      const of = server.clustering === "group" ? "groupMembers" : "status";
-      return kind === "joining" || kind === "donor"
-        ? { facts: { state }, level: kind === "donor" ? "watch" : "degraded", of }
-        : null;
-    }),
-  ),
-  { code: "mysql/FlowControl", level: "watch", find: findFlowControl },
+  createRunningServerRule("mysql/MemberCutOff", (server, snapshot) => {
+    if (writesOutsideCluster(server, snapshot)) return null;
+    const { kind, state = "" } = getMembership(server) ?? {};
+    const of = server.clustering === "group" ? "groupMembers" : "status";
+    return kind === "minority" || kind === "outside"
+      ? { facts: { summary: `mysql/cut-off.${kind}`, state, clustering: server.clustering ?? "" }, of }
+      : null;
+  }),
+  createRunningServerRule("mysql/MemberNotSynced", (server) => {
+    const { kind, state = "" } = getMembership(server) ?? {};
+    const of = server.clustering === "group" ? "groupMembers" : "status";
+    return kind === "joining" || kind === "donor"
+      ? { facts: { state }, level: kind === "donor" ? "watch" : "degraded", of }
+      : null;
+  }),
+  { code: "mysql/FlowControl", find: findFlowControl },
 ];

@@ -5,7 +5,7 @@ import { createRunningServerRule } from "./rules";
 const longWaitSeconds = 10;
 const maxShownSessions = 3;
 
-export const lockQueueRule = createRunningServerRule("mysql/LockQueue", "degraded", (server) => {
+export const lockQueueRule = createRunningServerRule("mysql/LockQueue", (server) => {
   const { sessions, transactions } = server;
   if (sessions.kind !== "value") return null;
   const { metadataLockWaitCount, metadataLockWaitSeconds } = sessions.value;

@@ -1,6 +1,6 @@
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { FindingCode } from "../../../../contract/model/health";
-import { withKind, type DetectedProblem } from "../../api/rules";
+import type { DetectedProblem } from "../../api/rules";
 import { isMemberStateUnknown } from "../../shared/process/member-process";
 import {
   compareBinlogPositions,
@@ -36,19 +36,16 @@ import { listActiveMasters } from "../pair";
 const unreceivedWatchBytes = 64 << 20;
 const slowReceiverMs = 5_000;
 
-type Level = NonNullable<DetectedProblem["level"]>;
 type Detection = Partial<Pick<DetectedProblem, "facts" | "level" | "measured">> | null;
 
 /** Creates a rule that checks each channel. With `ofPrimary`, it checks only those of a primary that nothing depends on. */
 function createLinkRule(
   code: FindingCode,
-  level: Level,
   detect: (link: ReplicationLink, snapshot: MysqlSnapshot) => Detection,
   ofPrimary = false,
 ): Rule {
   return {
     code,
-    level,
     find: (snapshot) =>
       listLinks(snapshot).flatMap((link): readonly DetectedProblem[] => {
         const { replica, channel, source } = link;
@@ -103,120 +100,79 @@ function measureUnreceivedMs(link: ReplicationLink): number {
 }
 
 export const replicationRules: readonly Rule[] = [
-  withKind(
-    "data",
-    createRunningServerRule(
-      "mysql/BinaryLogsPurged",
-      "degraded",
-      (server, snapshot) => {
-        const sources = listSourcesWithPurgedLogs(snapshot, server);
-        return sources.length === 0 ? null : { facts: { source: joinNames(sources) }, of: "channels" };
-      },
-      ["mysql/ReceiverStopped"],
-    ),
-  ),
-  withKind(
-    "data",
-    createRunningServerRule("mysql/ErrantTransactions", "degraded", (server, snapshot) => {
-      const primary = findSolePrimary(snapshot);
-      const gtids = primary === null || server === primary ? "" : findErrantGtids(snapshot, server, primary);
-      return gtids === ""
-        ? null
-        : { facts: { primary: primary?.member ?? "", gtids: abbreviateGtids(gtids) }, of: "gtids" };
-    }),
-  ),
-  withKind(
-    "data",
-    createRunningServerRule("mysql/ReplicaAhead", "degraded", (server, snapshot) => {
-      const primary = findSolePrimary(snapshot);
-      const gtids = primary === null || server === primary ? "" : findGtidsLostByPrimary(server, primary);
-      return gtids === ""
-        ? null
-        : { facts: { primary: primary?.member ?? "", gtids: abbreviateGtids(gtids) }, of: "gtids" };
-    }),
-  ),
-  withKind(
-    "data",
-    createRunningServerRule(
-      "mysql/FollowsAnother",
-      "degraded",
-      (server, snapshot) => {
-        const primary = findSolePrimary(snapshot);
-        const { kind, state } = server.memberState;
-        const [channel] = state.channels;
-        if (primary === null || kind !== "replica" || channel === undefined) return null;
-        if (isDownstreamOf(snapshot.servers, server, primary)) return null;
-        // A source that is not monitored or has never been read may be a healthy replica in a chain.
-        const mayBeChained = [server, ...listUpstreamServers(snapshot.servers, server)]
-          .flatMap((one) => listLinksOfServer(snapshot, one))
-          .some(
-            (link) =>
-              link.channel.receiver === "running" &&
-              (link.source === null ||
-                (isMemberStateUnknown(link.source.memberState) && link.source.lastState === null)),
-          );
-        if (mayBeChained) return null;
-        return {
-          facts: { source: formatSourceName(snapshot, server, channel), primary: primary.member },
-          of: "channels",
-        };
-      },
-      ["mysql/ReceiverStopped"],
-    ),
-  ),
-  withKind(
-    "data",
-    createLinkRule("mysql/ReceiverStopped", "degraded", ({ channel }) =>
-      channel.receiver === "running"
-        ? null
-        : { facts: { summary: `mysql/receiver.${channel.receiver}`, ...describeError(channel.receiverError) } },
-    ),
-  ),
-  withKind(
-    "data",
-    createLinkRule("mysql/ApplierStopped", "degraded", ({ channel }) =>
-      channel.applier === "running" ? null : { facts: describeError(channel.applierError) },
-    ),
-  ),
-  withKind(
-    "data",
-    createLinkRule("mysql/ReplicaSilent", "degraded", (link) => {
-      const silentMs = measureUnreceivedMs(link);
-      return silentMs >= silenceLimitMs && !hasReadPositionMoved(link) && !isSourceStalled(link)
-        ? { facts: { silentMs } }
-        : null;
-    }),
-  ),
-  withKind(
-    "data",
-    createLinkRule("mysql/ReceiverBehind", "watch", (link) => {
-      const bytes = link.channel.receiver === "running" ? measureLagBytes(link, "received") : 0;
-      const isFarBehind = typeof bytes === "number" && bytes >= unreceivedWatchBytes;
-      return hasReadPositionMoved(link) && (isFarBehind || measureUnreceivedMs(link) >= slowReceiverMs) ? {} : null;
-    }),
-  ),
-  withKind(
-    "data",
-    createLinkRule("mysql/ReplicaLagging", "watch", (link) => {
-      const { channel } = link;
-      if (!isReplicating(channel)) return null;
-      const unappliedMs = measureUnreceivedMs(link) > 0 ? 0 : measureProvenLagMs(link, "applied");
-      const lagMs = Math.max((channel.secondsBehind ?? 0) * 1_000, unappliedMs);
-      const excessMs = lagMs - channel.delaySeconds * 1_000;
-      return { facts: { lagMs }, measured: { "apply-lag": excessMs } };
-    }),
-  ),
-  withKind(
-    "data",
-    createLinkRule("mysql/SourceDoesNotForward", "degraded", ({ replica, source }, snapshot) => {
-      if (source === null || replica.isInRing || source.lastState?.logsReplicaUpdates !== false) return null;
-      const writers = listPrimaries(snapshot).filter(
-        (one) => one !== source && !listDirectReplicas(snapshot, one).includes(replica),
+  createRunningServerRule("mysql/BinaryLogsPurged", (server, snapshot) => {
+    const sources = listSourcesWithPurgedLogs(snapshot, server);
+    return sources.length === 0 ? null : { facts: { source: joinNames(sources) }, of: "channels" };
+  }),
+  createRunningServerRule("mysql/ErrantTransactions", (server, snapshot) => {
+    const primary = findSolePrimary(snapshot);
+    const gtids = primary === null || server === primary ? "" : findErrantGtids(snapshot, server, primary);
+    return gtids === ""
+      ? null
+      : { facts: { primary: primary?.member ?? "", gtids: abbreviateGtids(gtids) }, of: "gtids" };
+  }),
+  createRunningServerRule("mysql/ReplicaAhead", (server, snapshot) => {
+    const primary = findSolePrimary(snapshot);
+    const gtids = primary === null || server === primary ? "" : findGtidsLostByPrimary(server, primary);
+    return gtids === ""
+      ? null
+      : { facts: { primary: primary?.member ?? "", gtids: abbreviateGtids(gtids) }, of: "gtids" };
+  }),
+  createRunningServerRule("mysql/FollowsAnother", (server, snapshot) => {
+    const primary = findSolePrimary(snapshot);
+    const { kind, state } = server.memberState;
+    const [channel] = state.channels;
+    if (primary === null || kind !== "replica" || channel === undefined) return null;
+    if (isDownstreamOf(snapshot.servers, server, primary)) return null;
+    // A source that is not monitored or has never been read may be a healthy replica in a chain.
+    const mayBeChained = [server, ...listUpstreamServers(snapshot.servers, server)]
+      .flatMap((one) => listLinksOfServer(snapshot, one))
+      .some(
+        (link) =>
+          link.channel.receiver === "running" &&
+          (link.source === null || (isMemberStateUnknown(link.source.memberState) && link.source.lastState === null)),
       );
-      const isStandby =
-        source.memberState.kind === "replica" || listActiveMasters(snapshot).some((one) => one !== source);
-      return isStandby && writers.some((one) => isDownstreamOf(snapshot.servers, source, one)) ? {} : null;
-    }),
+    if (mayBeChained) return null;
+    return {
+      facts: { source: formatSourceName(snapshot, server, channel), primary: primary.member },
+      of: "channels",
+    };
+  }),
+  createLinkRule("mysql/ReceiverStopped", ({ channel }) =>
+    channel.receiver === "running"
+      ? null
+      : { facts: { summary: `mysql/receiver.${channel.receiver}`, ...describeError(channel.receiverError) } },
   ),
-  createLinkRule("mysql/PrimaryHasSource", "watch", ({ channel }) => (isReplicating(channel) ? null : {}), true),
+  createLinkRule("mysql/ApplierStopped", ({ channel }) =>
+    channel.applier === "running" ? null : { facts: describeError(channel.applierError) },
+  ),
+  createLinkRule("mysql/ReplicaSilent", (link) => {
+    const silentMs = measureUnreceivedMs(link);
+    return silentMs >= silenceLimitMs && !hasReadPositionMoved(link) && !isSourceStalled(link)
+      ? { facts: { silentMs } }
+      : null;
+  }),
+  createLinkRule("mysql/ReceiverBehind", (link) => {
+    const bytes = link.channel.receiver === "running" ? measureLagBytes(link, "received") : 0;
+    const isFarBehind = typeof bytes === "number" && bytes >= unreceivedWatchBytes;
+    return hasReadPositionMoved(link) && (isFarBehind || measureUnreceivedMs(link) >= slowReceiverMs) ? {} : null;
+  }),
+  createLinkRule("mysql/ReplicaLagging", (link) => {
+    const { channel } = link;
+    if (!isReplicating(channel)) return null;
+    const unappliedMs = measureUnreceivedMs(link) > 0 ? 0 : measureProvenLagMs(link, "applied");
+    const lagMs = Math.max((channel.secondsBehind ?? 0) * 1_000, unappliedMs);
+    const excessMs = lagMs - channel.delaySeconds * 1_000;
+    return { facts: { lagMs }, measured: { "apply-lag": excessMs } };
+  }),
+  createLinkRule("mysql/SourceDoesNotForward", ({ replica, source }, snapshot) => {
+    if (source === null || replica.isInRing || source.lastState?.logsReplicaUpdates !== false) return null;
+    const writers = listPrimaries(snapshot).filter(
+      (one) => one !== source && !listDirectReplicas(snapshot, one).includes(replica),
+    );
+    const isStandby =
+      source.memberState.kind === "replica" || listActiveMasters(snapshot).some((one) => one !== source);
+    return isStandby && writers.some((one) => isDownstreamOf(snapshot.servers, source, one)) ? {} : null;
+  }),
+  createLinkRule("mysql/PrimaryHasSource", ({ channel }) => (isReplicating(channel) ? null : {}), true),
 ];

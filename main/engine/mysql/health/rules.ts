@@ -1,8 +1,8 @@
-import type { HealthRule } from "../../api/rules";
+import type { FindingRule } from "../../api/rules";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
 import { listRunningServers, type MysqlServer, type MysqlSnapshot, type RunningServer } from "../snapshot";
 
-export type Rule = HealthRule<MysqlSnapshot>;
+export type Rule = FindingRule<MysqlSnapshot>;
 
 type ReadingName =
   | "state"

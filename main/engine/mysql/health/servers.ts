@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
-import { withKind, type SuspectedProblem } from "../../api/rules";
+import type { SuspectedProblem } from "../../api/rules";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
 import { explainJustStarted } from "../../shared/process/process-liveness";
 import { listLinks, listLinksOfServer, isReplicating } from "../lag";
@@ -47,14 +47,6 @@ function describeUnreadServers(snapshot: MysqlSnapshot, unread: readonly MysqlSe
 
 const noPrimaryRule: Rule = {
   code: "mysql/NoPrimary",
-  level: "critical",
-  explains: [
-    "mysql/ServerStopped",
-    "mysql/ServerHung",
-    "mysql/PrimaryReadOnly",
-    "mysql/ReceiverStopped",
-    "mysql/ReplicaSilent",
-  ],
   find: (snapshot) => {
     const { servers, clustering } = snapshot;
     if (clustering !== null || listPrimaries(snapshot).length > 0) return [];
@@ -134,46 +126,29 @@ export const serverRules: readonly Rule[] = [
   noPrimaryRule,
   {
     code: "mysql/TwoPrimaries",
-    kind: "data",
-    level: "critical",
-    explains: ["mysql/PrimaryHasSource", "mysql/SemiSyncFellBack", "mysql/SemiSyncReplicasMissing"],
     find: (snapshot) => findSeveralPrimaries(snapshot, false),
   },
-  { code: "mysql/WritableRing", level: "watch", find: (snapshot) => findSeveralPrimaries(snapshot, true) },
-  createRunningServerRule("mysql/PrimaryReadOnly", "degraded", ({ memberState }, snapshot) =>
+  { code: "mysql/WritableRing", find: (snapshot) => findSeveralPrimaries(snapshot, true) },
+  createRunningServerRule("mysql/PrimaryReadOnly", ({ memberState }, snapshot) =>
     memberState.kind === "read-only" && snapshot.clustering === null && listPrimaries(snapshot).length === 0
       ? {}
       : null,
   ),
-  withKind(
-    "data",
-    createRunningServerRule("mysql/ReplicaDetached", "degraded", ({ memberState }, snapshot) =>
-      memberState.kind === "read-only" && (snapshot.clustering !== null || listPrimaries(snapshot).length > 0)
-        ? {}
-        : null,
-    ),
+  createRunningServerRule("mysql/ReplicaDetached", ({ memberState }, snapshot) =>
+    memberState.kind === "read-only" && (snapshot.clustering !== null || listPrimaries(snapshot).length > 0)
+      ? {}
+      : null,
   ),
-  withKind(
-    "stopped",
-    createServerRule("mysql/ServerStopped", "degraded", (server) =>
-      server.memberState.kind === "stopped"
-        ? { facts: { isFenced: isFenced(server) ? "yes" : "no" }, of: "liveness" }
-        : null,
-    ),
+  createServerRule("mysql/ServerStopped", (server) =>
+    server.memberState.kind === "stopped"
+      ? { facts: { isFenced: isFenced(server) ? "yes" : "no" }, of: "liveness" }
+      : null,
   ),
-  withKind(
-    "unresponsive",
-    createServerRule("mysql/ServerHung", "degraded", ({ memberState }) =>
-      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-    ),
+  createServerRule("mysql/ServerHung", ({ memberState }) =>
+    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
-  withKind(
-    "start-failure",
-    createServerRule("mysql/KeepsRestarting", "degraded", ({ keepsRestarting }) =>
-      keepsRestarting ? { of: "liveness" } : null,
-    ),
-  ),
-  createServerRule("mysql/ConnectionsUsedUp", "critical", ({ state, lastState }) => {
+  createServerRule("mysql/KeepsRestarting", ({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
+  createServerRule("mysql/ConnectionsUsedUp", ({ state, lastState }) => {
     // The other errors of this kind concern only Evenkeel's own account.
     if (
       state.kind === "value" ||
@@ -183,7 +158,7 @@ export const serverRules: readonly Rule[] = [
       return null;
     return lastState?.isReadOnly === true ? { level: "degraded" } : {};
   }),
-  createRunningServerRule("mysql/ConnectionsNearLimit", "watch", ({ status, memberState: { kind, state } }) => {
+  createRunningServerRule("mysql/ConnectionsNearLimit", ({ status, memberState: { kind, state } }) => {
     if (status.kind !== "value") return null;
     const { connectionCount } = status.value;
     const { maxConnections } = state;
@@ -196,19 +171,18 @@ export const serverRules: readonly Rule[] = [
       of: "status",
     };
   }),
-  createRunningServerRule("mysql/PreparedStatementsUsedUp", "degraded", ({ status, memberState }) => {
+  createRunningServerRule("mysql/PreparedStatementsUsedUp", ({ status, memberState }) => {
     const limit = Number(memberState.state.compared.max_prepared_stmt_count ?? 0);
     const isFull = status.kind === "value" && limit > 0 && (status.value.preparedStatementCount ?? 0) >= limit;
     return isFull ? { facts: { limit }, of: "status" } : null;
   }),
-  createRunningServerRule("mysql/UndoHistoryLong", "watch", ({ historyLength }) =>
+  createRunningServerRule("mysql/UndoHistoryLong", ({ historyLength }) =>
     historyLength.kind === "value" && historyLength.value >= longUndoHistoryLength
       ? { facts: { count: historyLength.value }, of: "historyLength" }
       : null,
   ),
   {
     code: "mysql/ServerNotRead",
-    level: "unknown",
     find: ({ servers }) =>
       servers.flatMap((server): readonly SuspectedProblem[] => {
         const { member, memberState, state } = server;
@@ -224,7 +198,6 @@ export const serverRules: readonly Rule[] = [
   },
   {
     code: "mysql/ServerPartlyRead",
-    level: "unknown",
     find: ({ servers }) =>
       servers.filter(isRunning).flatMap((server): readonly SuspectedProblem[] => {
         const { member } = server;

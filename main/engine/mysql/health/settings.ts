@@ -1,5 +1,5 @@
 import type { FindingCode } from "../../../../contract/model/health";
-import { type DetectedProblem, withKind } from "../../api/rules";
+import type { DetectedProblem } from "../../api/rules";
 import { createDisagreementRule } from "../../shared/health/member-rule";
 import { startsReadOnly } from "../readings/option-files";
 import { acceptsWrites, listRelaxedDurability } from "../readings/server-state";
@@ -19,7 +19,7 @@ import { unfitReasons } from "../safety/takeover";
 import { createRunningServerRule, joinNames, listStateEvidence, type Rule } from "./rules";
 
 function createSettingsDifferRule(code: FindingCode, pick: (state: ServerState) => string | null): Rule {
-  return createDisagreementRule<MysqlSnapshot>(code, "watch", (snapshot) =>
+  return createDisagreementRule<MysqlSnapshot>(code, (snapshot) =>
     listRunningServers(snapshot).flatMap(({ member, memberState, state }) => {
       const says = pick(memberState.state);
       return says === null ? [] : [{ member, says, evidence: state.evidence.id }];
@@ -67,10 +67,10 @@ function usesGtids(state: ServerState): boolean {
 }
 
 export const settingRules: readonly Rule[] = [
-  createRunningServerRule("mysql/ReplicaWritable", "watch", ({ memberState }) =>
+  createRunningServerRule("mysql/ReplicaWritable", ({ memberState }) =>
     memberState.kind === "replica" && acceptsWrites(memberState.state) ? {} : null,
   ),
-  createRunningServerRule("mysql/ReplicaStartsWritable", "watch", ({ memberState, bootOptions }) =>
+  createRunningServerRule("mysql/ReplicaStartsWritable", ({ memberState, bootOptions }) =>
     memberState.kind === "replica" &&
     !acceptsWrites(memberState.state) &&
     bootOptions.kind === "value" &&
@@ -80,13 +80,10 @@ export const settingRules: readonly Rule[] = [
   ),
   {
     code: "mysql/DuplicateServerId",
-    level: "degraded",
-    explains: ["mysql/ReceiverStopped"],
     find: findDuplicateIds,
   },
   {
     code: "mysql/ReplicationWithoutGtids",
-    level: "watch",
     find: (snapshot) => {
       const replicas = listReplicas(snapshot).filter(({ memberState }) => !usesGtids(memberState.state));
       const flavor = replicas[0]?.memberState.state.flavor;
@@ -95,15 +92,12 @@ export const settingRules: readonly Rule[] = [
       return [{ subject: { kind: "cluster" }, facts: { members: joinNames(replicas), flavor }, evidence }];
     },
   },
-  withKind(
-    "data",
-    createRunningServerRule("mysql/ConflictsHidden", "watch", (server) => {
-      const settings = listHiddenConflicts(server).join(", ");
-      const hasSkipped = server.status.kind === "value" && (server.status.value.skippedErrorCount ?? 0) > 0;
-      return settings === "" ? null : { facts: { settings }, level: hasSkipped ? "degraded" : "watch" };
-    }),
-  ),
-  createRunningServerRule("mysql/EventsIdle", "watch", (server, snapshot) => {
+  createRunningServerRule("mysql/ConflictsHidden", (server) => {
+    const settings = listHiddenConflicts(server).join(", ");
+    const hasSkipped = server.status.kind === "value" && (server.status.value.skippedErrorCount ?? 0) > 0;
+    return settings === "" ? null : { facts: { settings }, level: hasSkipped ? "degraded" : "watch" };
+  }),
+  createRunningServerRule("mysql/EventsIdle", (server, snapshot) => {
     const { events, memberState } = server;
     if (server !== findSolePrimary(snapshot) || events.kind !== "value") return null;
     const isSchedulerOn = memberState.state.eventScheduler === "ON";
@@ -112,8 +106,8 @@ export const settingRules: readonly Rule[] = [
     );
     return idle.length === 0 ? null : { facts: { events: joinEventNames(idle) }, of: "events" };
   }),
-  { code: "mysql/NoCandidate", level: "watch", find: findNoCandidate },
-  createRunningServerRule("mysql/CommitsNotDurable", "watch", ({ memberState: { kind, state } }) => {
+  { code: "mysql/NoCandidate", find: findNoCandidate },
+  createRunningServerRule("mysql/CommitsNotDurable", ({ memberState: { kind, state } }) => {
     const relaxed = listRelaxedDurability(state).map(({ setting, value }) => `${setting} = ${value}`);
     return kind === "primary" && relaxed.length > 0 ? { facts: { settings: relaxed.join(", ") } } : null;
   }),

@@ -3,7 +3,6 @@ import { createRunningServerRule } from "./rules";
 
 export const staleLoginRule = createRunningServerRule(
   "mysql/ReplicationLoginStale",
-  "watch",
   ({ node, staleReaders }, { servers }) => {
     const [first, ...others] = staleReaders.kind === "value" ? staleReaders.value : [];
     if (first === undefined) return null;

@@ -1,4 +1,3 @@
-import { withKind } from "../../api/rules";
 import type { Sessions } from "../readings/activity";
 import { getGaleraStatus, getMembership, isClusterWriter } from "../groups";
 import { measureIncrease } from "../views/members";
@@ -52,11 +51,11 @@ function countUnacknowledgedWaits({ sessions }: RunningServer): number {
 
 /** The rules for a server that responds but completes no writes, or completes them with less protection than configured. */
 export const writeRules: readonly Rule[] = [
-  createRunningServerRule("mysql/WritesStalled", "critical", (server) => {
+  createRunningServerRule("mysql/WritesStalled", (server) => {
     const count = countBlockedWrites(server, ({ commitWaitCount }) => commitWaitCount);
     return count > 0 && countUnacknowledgedWaits(server) === 0 ? { facts: { count }, of: "sessions" } : null;
   }),
-  createRunningServerRule("mysql/WritesLocked", "critical", (server) => {
+  createRunningServerRule("mysql/WritesLocked", (server) => {
     const isMysql = server.memberState.state.flavor === "mysql";
     const count = countBlockedWrites(
       server,
@@ -64,13 +63,13 @@ export const writeRules: readonly Rule[] = [
     );
     return count > 0 ? { facts: { count }, of: "sessions" } : null;
   }),
-  createRunningServerRule("mysql/OfflineMode", "degraded", (server, snapshot) => {
+  createRunningServerRule("mysql/OfflineMode", (server, snapshot) => {
     const { isOffline, galera } = server.memberState.state;
     if (!isOffline) return null;
     const statement = galera === null ? "offline_mode = OFF" : "wsrep_reject_queries = NONE";
     return { facts: { statement }, level: isNeededForWrites(snapshot, server) ? "critical" : "watch" };
   }),
-  createRunningServerRule("mysql/InnodbRestricted", "degraded", (server, snapshot) => {
+  createRunningServerRule("mysql/InnodbRestricted", (server, snapshot) => {
     const { innodbRestriction } = server.memberState.state;
     if (innodbRestriction === null) return null;
     const { setting, refusesWrites } = innodbRestriction;
@@ -79,44 +78,33 @@ export const writeRules: readonly Rule[] = [
       level: refusesWrites && isNeededForWrites(snapshot, server) ? "critical" : "degraded",
     };
   }),
-  createRunningServerRule(
-    "mysql/CommitsHang",
-    "critical",
-    (server) => {
-      const count = countUnacknowledgedWaits(server);
-      const timeoutMs = server.memberState.state.semiSyncSource?.timeoutMs ?? 0;
-      return count > 0 && takesWrites(server) ? { facts: { count, timeoutMs }, of: "sessions" } : null;
-    },
-    ["mysql/SemiSyncReplicasMissing"],
-  ),
-  withKind(
-    "data",
-    createRunningServerRule("mysql/SemiSyncFellBack", "degraded", (server) => {
-      const semiSync = getSemiSync(server);
-      if (semiSync === null) return null;
-      const facts = { needs: semiSync.requiredReplicaCount, has: semiSync.replicaCount };
-      if (!semiSync.isActive) return { facts: { ...facts, summary: "mysql/fell-back.now" }, of: "status" };
-      const missed = measureIncrease(server, ({ semiSyncSource }) => semiSyncSource?.unacknowledgedCount)?.amount ?? 0;
-      return missed > 0
-        ? { facts: { ...facts, summary: "mysql/fell-back.earlier" }, level: "watch", of: "status" }
-        : null;
-    }),
-  ),
-  withKind(
-    "data",
-    createRunningServerRule("mysql/SemiSyncReplicasMissing", "degraded", (server) => {
-      const semiSync = getSemiSync(server);
-      if (semiSync?.isActive !== true || semiSync.replicaCount >= semiSync.requiredReplicaCount) return null;
-      const { requiredReplicaCount: needs, replicaCount: has, timeoutMs } = semiSync;
-      // The outage has begun even if no commit happens to be waiting.
-      return {
-        facts: { needs, has, timeoutMs },
-        of: "status",
-        ...(isSemiSyncStrict(semiSync) && { level: "critical" }),
-      };
-    }),
-  ),
-  createRunningServerRule("mysql/SemiSyncOff", "watch", (server, snapshot) => {
+  createRunningServerRule("mysql/CommitsHang", (server) => {
+    const count = countUnacknowledgedWaits(server);
+    const timeoutMs = server.memberState.state.semiSyncSource?.timeoutMs ?? 0;
+    return count > 0 && takesWrites(server) ? { facts: { count, timeoutMs }, of: "sessions" } : null;
+  }),
+  createRunningServerRule("mysql/SemiSyncFellBack", (server) => {
+    const semiSync = getSemiSync(server);
+    if (semiSync === null) return null;
+    const facts = { needs: semiSync.requiredReplicaCount, has: semiSync.replicaCount };
+    if (!semiSync.isActive) return { facts: { ...facts, summary: "mysql/fell-back.now" }, of: "status" };
+    const missed = measureIncrease(server, ({ semiSyncSource }) => semiSyncSource?.unacknowledgedCount)?.amount ?? 0;
+    return missed > 0
+      ? { facts: { ...facts, summary: "mysql/fell-back.earlier" }, level: "watch", of: "status" }
+      : null;
+  }),
+  createRunningServerRule("mysql/SemiSyncReplicasMissing", (server) => {
+    const semiSync = getSemiSync(server);
+    if (semiSync?.isActive !== true || semiSync.replicaCount >= semiSync.requiredReplicaCount) return null;
+    const { requiredReplicaCount: needs, replicaCount: has, timeoutMs } = semiSync;
+    // The outage has begun even if no commit happens to be waiting.
+    return {
+      facts: { needs, has, timeoutMs },
+      of: "status",
+      ...(isSemiSyncStrict(semiSync) && { level: "critical" }),
+    };
+  }),
+  createRunningServerRule("mysql/SemiSyncOff", (server, snapshot) => {
     if (server !== findSolePrimary(snapshot) || server.memberState.state.semiSyncSource?.isEnabled === true)
       return null;
     const other = listReplicas(snapshot).find(

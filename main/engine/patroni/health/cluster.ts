@@ -1,4 +1,3 @@
-import { withKind } from "../../api/rules";
 import { createMessage } from "../../../../contract/i18n/message";
 import { listSynchronousStandbys, listCandidatesWithUnknownState } from "../candidates";
 import {
@@ -23,7 +22,7 @@ const clockToleranceMs = 60_000;
 
 /** Health rules for failover readiness and cluster configuration. */
 export const clusterHealthRules: readonly PatroniHealthRule[] = [
-  createSuspectedProblemRule("patroni/NoCandidate", "degraded", (snapshot) => {
+  createSuspectedProblemRule("patroni/NoCandidate", (snapshot) => {
     const leader = findSoleLeader(snapshot);
     const others = snapshot.members.filter(({ member }) => member !== leader?.member);
     if (leader === null || others.length === 0 || listFailoverCandidates(snapshot).length > 0) return null;
@@ -35,40 +34,34 @@ export const clusterHealthRules: readonly PatroniHealthRule[] = [
           unconfirmedReason: createMessage("patroni/candidates-not-seen", { members: possibleCandidates }),
         };
   }),
-  createClusterRule("patroni/Paused", "watch", (snapshot) => {
+  createClusterRule("patroni/Paused", (snapshot) => {
     const reporting = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.status.isPaused);
     if (reporting.length === 0) return null;
     return { facts: { members: joinMemberNames(reporting) }, evidence: listProbeResponseIds(reporting, "status") };
   }),
-  withKind(
-    "data",
-    createClusterRule("patroni/SynchronousMissing", "degraded", (snapshot) => {
-      const leader = findSoleLeader(snapshot);
-      if (leader === null || snapshot.settings?.isSynchronous !== true || listSynchronousStandbys(snapshot).length > 0)
-        return null;
-      const { isStrict } = snapshot.settings;
-      return {
-        facts: { leader: leader.member },
-        level: isStrict ? "critical" : "degraded",
-        evidence: [leader.cluster.evidence.id],
-      };
-    }),
-  ),
-  withKind(
-    "data",
-    createClusterRule("patroni/SynchronousTooFew", "watch", (snapshot) => {
-      const leader = findSoleLeader(snapshot);
-      if (leader === null || snapshot.settings?.isSynchronous !== true) return null;
-      const has = listSynchronousStandbys(snapshot).length;
-      const configured = snapshot.settings.synchronousCount;
-      if (has === 0 || has >= configured) return null;
-      return {
-        facts: { leader: leader.member, has, wanted: configured },
-        evidence: listProbeResponseIds([leader], "cluster", "settings"),
-      };
-    }),
-  ),
-  createClusterRule("patroni/FailsafeActive", "degraded", (snapshot) => {
+  createClusterRule("patroni/SynchronousMissing", (snapshot) => {
+    const leader = findSoleLeader(snapshot);
+    if (leader === null || snapshot.settings?.isSynchronous !== true || listSynchronousStandbys(snapshot).length > 0)
+      return null;
+    const { isStrict } = snapshot.settings;
+    return {
+      facts: { leader: leader.member },
+      level: isStrict ? "critical" : "degraded",
+      evidence: [leader.cluster.evidence.id],
+    };
+  }),
+  createClusterRule("patroni/SynchronousTooFew", (snapshot) => {
+    const leader = findSoleLeader(snapshot);
+    if (leader === null || snapshot.settings?.isSynchronous !== true) return null;
+    const has = listSynchronousStandbys(snapshot).length;
+    const configured = snapshot.settings.synchronousCount;
+    if (has === 0 || has >= configured) return null;
+    return {
+      facts: { leader: leader.member, has, wanted: configured },
+      evidence: listProbeResponseIds([leader], "cluster", "settings"),
+    };
+  }),
+  createClusterRule("patroni/FailsafeActive", (snapshot) => {
     const reporting = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.status.isFailsafeActive);
     return reporting.length === 0
       ? null
@@ -76,7 +69,6 @@ export const clusterHealthRules: readonly PatroniHealthRule[] = [
   }),
   {
     code: "patroni/StoreUnwell",
-    level: "watch",
     find: (snapshot) => {
       const { lost, isLost } = assessDcsAvailability(snapshot);
       if (lost === 0 || isLost) return [];
@@ -93,17 +85,16 @@ export const clusterHealthRules: readonly PatroniHealthRule[] = [
         }));
     },
   },
-  createMemberRule("patroni/StoreNotSeen", "degraded", ({ status, isDcsStalled }, { settings }) => {
+  createMemberRule("patroni/StoreNotSeen", ({ status, isDcsStalled }, { settings }) => {
     if (status.kind !== "value" || status.value.storeSeenAt === null || settings === null || !isDcsStalled) return null;
     const ageMs = status.evidence.takenAt - status.value.storeSeenAt;
     return ageMs > settings.ttlMs + clockToleranceMs ? { facts: { ageMs, ttlMs: settings.ttlMs } } : null;
   }),
-  createMemberRule("patroni/NotListed", "degraded", (member, { view }) =>
+  createMemberRule("patroni/NotListed", (member, { view }) =>
     view !== null && member.listed === null ? { of: "cluster" } : null,
   ),
   {
     code: "patroni/MemberUnknownHere",
-    level: "watch",
     findsUnmonitored: true,
     find: ({ view, members }) =>
       (view?.members ?? [])
@@ -114,36 +105,31 @@ export const clusterHealthRules: readonly PatroniHealthRule[] = [
           evidence: listProbeResponseIds(members, "cluster"),
         })),
   },
-  createMemberRule("patroni/PendingRestart", "watch", ({ status }) =>
+  createMemberRule("patroni/PendingRestart", ({ status }) =>
     status.kind === "value" && status.value.needsRestart ? {} : null,
   ),
-  createMemberRule("patroni/WatchdogFailed", "degraded", ({ status }) =>
+  createMemberRule("patroni/WatchdogFailed", ({ status }) =>
     status.kind === "value" && status.value.hasWatchdogFailed ? {} : null,
   ),
-  createClusterRule("patroni/SwitchoverScheduled", "watch", ({ view }) =>
+  createClusterRule("patroni/SwitchoverScheduled", ({ view }) =>
     view?.scheduledSwitchover == null
       ? null
       : { facts: { at: Date.parse(view.scheduledSwitchover.at), to: view.scheduledSwitchover.to } },
   ),
-  createClusterRule("patroni/LeaderChanging", "watch", (snapshot) => {
+  createClusterRule("patroni/LeaderChanging", (snapshot) => {
     const sourceMember = findSoleLeader(snapshot) ?? listRespondingMembers(snapshot)[0];
     if (sourceMember?.history.kind !== "value") return null;
     const { takenAt, id } = sourceMember.history.evidence;
     const recent = sourceMember.history.value.filter(({ at }) => at !== null && takenAt - at < dayMs).length;
     return recent < flappingChangesPerDay ? null : { facts: { changes: recent }, evidence: [id] };
   }),
-  createClusterRule("patroni/TimesUnsafe", "watch", ({ settings, members }) => {
+  createClusterRule("patroni/TimesUnsafe", ({ settings, members }) => {
     if (settings === null || settings.loopWaitMs + 2 * settings.retryTimeoutMs <= settings.ttlMs) return null;
     const { ttlMs, loopWaitMs, retryTimeoutMs } = settings;
     return { facts: { ttlMs, loopWaitMs, retryTimeoutMs }, evidence: listProbeResponseIds(members, "settings") };
   }),
-  withKind(
-    "start-failure",
-    createMemberRule("patroni/KeepsRestarting", "degraded", (member) =>
-      member.keepsRestarting ? { of: "liveness" } : null,
-    ),
-  ),
-  createClusterRule("patroni/VersionsDiffer", "watch", (snapshot) => {
+  createMemberRule("patroni/KeepsRestarting", (member) => (member.keepsRestarting ? { of: "liveness" } : null)),
+  createClusterRule("patroni/VersionsDiffer", (snapshot) => {
     const reporting = listRespondingMembers(snapshot);
     if (new Set(reporting.map(({ memberState }) => memberState.status.version)).size < 2) return null;
     return {

@@ -1,7 +1,7 @@
 import { isOrderly } from "../parsers";
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { withKind, type SuspectedProblem } from "../../api/rules";
+import type { SuspectedProblem } from "../../api/rules";
 import type { MemberStatus } from "../parsers";
 import { detectDuplicateAddresses } from "../../shared/health/duplicate-addresses";
 import { hasReadingFailed } from "../../shared/health/failed-readings";
@@ -55,21 +55,14 @@ function isReplayingWal(
 
 /** Health rules for individual members: whether each is running, could be read, and is replicating from the leader. */
 export const memberHealthRules: readonly PatroniHealthRule[] = [
-  withKind(
-    "stopped",
-    createMemberRule("patroni/PatroniStopped", "degraded", ({ memberState }) =>
-      memberState.kind === "stopped" ? { of: "liveness" } : null,
-    ),
+  createMemberRule("patroni/PatroniStopped", ({ memberState }) =>
+    memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  withKind(
-    "unresponsive",
-    createMemberRule("patroni/PatroniHung", "degraded", ({ memberState }) =>
-      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-    ),
+  createMemberRule("patroni/PatroniHung", ({ memberState }) =>
+    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
   {
     code: "patroni/MemberNotRead",
-    level: "unknown",
     find: ({ members }) =>
       members.flatMap(({ member, memberState, status, liveness }): readonly SuspectedProblem[] =>
         isMemberStateUnknown(memberState) && "reason" in memberState
@@ -86,23 +79,19 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
   },
   {
     code: "patroni/MemberPartlyRead",
-    level: "unknown",
     find: (snapshot) => listRespondingMembers(snapshot).flatMap(listUnreadValues),
   },
-  withKind(
-    "start-failure",
-    createMemberRule("patroni/ServerNotRunning", "degraded", (member) =>
-      member.memberState.kind === "serverless" && !isReplicaBeingCreated(member)
-        ? {
-            facts: {
-              state: member.memberState.status.state,
-              hasError: isOrderly(member.memberState.status) ? "no" : "yes",
-            },
-          }
-        : null,
-    ),
+  createMemberRule("patroni/ServerNotRunning", (member) =>
+    member.memberState.kind === "serverless" && !isReplicaBeingCreated(member)
+      ? {
+          facts: {
+            state: member.memberState.status.state,
+            hasError: isOrderly(member.memberState.status) ? "no" : "yes",
+          },
+        }
+      : null,
   ),
-  createMemberRule("patroni/AdvertisesLoopback", "degraded", ({ listed, node }, { members }) => {
+  createMemberRule("patroni/AdvertisesLoopback", ({ listed, node }, { members }) => {
     const apiHost = /^https?:\/\/(.*):\d+\//.exec(listed?.apiUrl ?? "")?.[1] ?? "";
     const address = [listed?.host ?? "", apiHost].find(isLocalOnlyAddress);
     return address !== undefined && members.some((other) => other.node !== node)
@@ -111,7 +100,6 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
   }),
   {
     code: "patroni/MembersShareAddress",
-    level: "degraded",
     find: ({ members }) =>
       detectDuplicateAddresses(
         // Members with the same name share one entry in the DCS, which says nothing about their addresses.
@@ -122,74 +110,45 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
         ),
       ),
   },
-  createMemberRule("patroni/ReplicaBeingCreated", "watch", (member) => (isReplicaBeingCreated(member) ? {} : null)),
-  withKind(
-    "data",
-    createMemberRule(
-      "patroni/TimelineBehind",
-      "degraded",
-      (member, snapshot) => {
-        const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
-        const [own, expectedTimeline] = [
-          member.listed?.timeline ?? getTimeline(member),
-          leader === null ? null : getTimeline(leader),
-        ];
-        if (
-          leader === null ||
-          member.memberState.kind !== "replica" ||
-          own === null ||
-          expectedTimeline === null ||
-          own === expectedTimeline
-        )
-          return null;
-        const { state } = member.memberState.status;
-        return {
-          facts: { timeline: own, leader: leader.member, leaderTimeline: expectedTimeline, state },
-          of: "cluster",
-        };
-      },
-      ["patroni/NotStreaming", "patroni/ReplicaLagging"],
-    ),
+  createMemberRule("patroni/ReplicaBeingCreated", (member) => (isReplicaBeingCreated(member) ? {} : null)),
+  createMemberRule("patroni/TimelineBehind", (member, snapshot) => {
+    const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
+    const [own, expectedTimeline] = [
+      member.listed?.timeline ?? getTimeline(member),
+      leader === null ? null : getTimeline(leader),
+    ];
+    if (
+      leader === null ||
+      member.memberState.kind !== "replica" ||
+      own === null ||
+      expectedTimeline === null ||
+      own === expectedTimeline
+    )
+      return null;
+    const { state } = member.memberState.status;
+    return {
+      facts: { timeline: own, leader: leader.member, leaderTimeline: expectedTimeline, state },
+      of: "cluster",
+    };
+  }),
+  createMemberRule("patroni/NotStreaming", (member, snapshot) => {
+    const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
+    return leader !== null && isCutOff(snapshot, member) ? { facts: { leader: leader.member } } : null;
+  }),
+  createMemberRule("patroni/ReplicaLagging", (member, snapshot) => {
+    const bytes = getLagBytes(snapshot, member);
+    const allowedBytes = snapshot.settings?.allowedLagBytes;
+    if (bytes === null || allowedBytes === undefined || bytes <= allowedBytes) return null;
+    return { facts: { lagBytes: bytes, allowedBytes }, level: "watch", measured: { "wal-lag": bytes } };
+  }),
+  createMemberRule("patroni/ReplayPaused", ({ memberState }) =>
+    isReplayingWal(memberState) && memberState.status.isReplayPaused
+      ? { facts: { bytes: getReplayLagBytes(memberState.status) ?? 0, next: "patroni/replay.resume" } }
+      : null,
   ),
-  withKind(
-    "data",
-    createMemberRule(
-      "patroni/NotStreaming",
-      "degraded",
-      (member, snapshot) => {
-        const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
-        return leader !== null && isCutOff(snapshot, member) ? { facts: { leader: leader.member } } : null;
-      },
-      ["patroni/ReplicaLagging"],
-    ),
-  ),
-  withKind(
-    "data",
-    createMemberRule("patroni/ReplicaLagging", "watch", (member, snapshot) => {
-      const bytes = getLagBytes(snapshot, member);
-      const allowedBytes = snapshot.settings?.allowedLagBytes;
-      if (bytes === null || allowedBytes === undefined || bytes <= allowedBytes) return null;
-      return { facts: { lagBytes: bytes, allowedBytes }, level: "watch", measured: { "wal-lag": bytes } };
-    }),
-  ),
-  withKind(
-    "data",
-    createMemberRule(
-      "patroni/ReplayPaused",
-      "degraded",
-      ({ memberState }) =>
-        isReplayingWal(memberState) && memberState.status.isReplayPaused
-          ? { facts: { bytes: getReplayLagBytes(memberState.status) ?? 0, next: "patroni/replay.resume" } }
-          : null,
-      ["patroni/ReplayBehind"],
-    ),
-  ),
-  withKind(
-    "data",
-    createMemberRule("patroni/ReplayBehind", "watch", ({ memberState }, { settings }) => {
-      const bytes = isReplayingWal(memberState) ? getReplayLagBytes(memberState.status) : null;
-      if (bytes === null || settings === null || bytes <= settings.allowedLagBytes) return null;
-      return { facts: { notReplayedBytes: bytes }, level: "watch", measured: { "wal-lag": bytes } };
-    }),
-  ),
+  createMemberRule("patroni/ReplayBehind", ({ memberState }, { settings }) => {
+    const bytes = isReplayingWal(memberState) ? getReplayLagBytes(memberState.status) : null;
+    if (bytes === null || settings === null || bytes <= settings.allowedLagBytes) return null;
+    return { facts: { notReplayedBytes: bytes }, level: "watch", measured: { "wal-lag": bytes } };
+  }),
 ];

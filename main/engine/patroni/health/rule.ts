@@ -1,10 +1,9 @@
 import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
-import type { DetectedProblem, SuspectedProblemCode, ConfirmedOrSuspectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, SuspectedProblemCode, ConfirmedOrSuspectedProblem, FindingRule } from "../../api/rules";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";
 
-export type PatroniHealthRule = HealthRule<PatroniSnapshot>;
-type Level = NonNullable<DetectedProblem["level"]>;
+export type PatroniHealthRule = FindingRule<PatroniSnapshot>;
 type MemberReadings = Pick<
   PatroniMember,
   "status" | "cluster" | "settings" | "history" | "server" | "postmaster" | "liveness" | "store"
@@ -40,11 +39,9 @@ function toClusterDetector<D extends ConfirmedOrSuspectedProblem>(
 /** Creates a health rule that is evaluated once for the cluster. */
 export function createClusterRule(
   code: FindingCode,
-  level: Level,
   detect: (snapshot: PatroniSnapshot) => ClusterDetection<DetectedProblem> | null,
-  explains: readonly FindingCode[] = [],
 ): PatroniHealthRule {
-  return { code, level, explains, find: toClusterDetector<DetectedProblem>(detect) };
+  return { code, find: toClusterDetector<DetectedProblem>(detect) };
 }
 
 /**
@@ -53,9 +50,7 @@ export function createClusterRule(
  */
 export function createSuspectedProblemRule(
   code: SuspectedProblemCode,
-  level: Level,
   detect: (snapshot: PatroniSnapshot) => ClusterDetection<ConfirmedOrSuspectedProblem> | null,
-  explains: readonly FindingCode[] = [],
 ): PatroniHealthRule {
-  return { code, level, explains, find: toClusterDetector<ConfirmedOrSuspectedProblem>(detect) };
+  return { code, find: toClusterDetector<ConfirmedOrSuspectedProblem>(detect) };
 }

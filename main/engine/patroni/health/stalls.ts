@@ -1,4 +1,3 @@
-import { withKind } from "../../api/rules";
 import { findReplicaSilence } from "../silent-replica";
 import { createMemberRule, type PatroniHealthRule } from "./rule";
 
@@ -7,14 +6,11 @@ import { createMemberRule, type PatroniHealthRule } from "./rule";
  * synchronous, until `wal_sender_timeout`. `StandbySilent` needs an SQL login.
  */
 export const stalledReplicationRules: readonly PatroniHealthRule[] = [
-  createMemberRule("patroni/CommitsWaiting", "critical", ({ server, hungCommitCount: waiting }) =>
+  createMemberRule("patroni/CommitsWaiting", ({ server, hungCommitCount: waiting }) =>
     waiting === 0 ? null : { facts: { waiting }, of: server.kind === "value" ? "server" : "postmaster" },
   ),
-  withKind(
-    "data",
-    createMemberRule("patroni/StandbySilent", "degraded", (member, snapshot) => {
-      const silence = findReplicaSilence(snapshot, member);
-      return silence === null ? null : { facts: { ...silence }, of: "server" };
-    }),
-  ),
+  createMemberRule("patroni/StandbySilent", (member, snapshot) => {
+    const silence = findReplicaSilence(snapshot, member);
+    return silence === null ? null : { facts: { ...silence }, of: "server" };
+  }),
 ];

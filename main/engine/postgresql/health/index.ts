@@ -1,4 +1,4 @@
-import type { HealthRule } from "../../api/rules";
+import type { FindingRule } from "../../api/rules";
 import { createWorkloadHealthRules } from "../../shared/postgresql-server/health";
 import { replicationHealthRules } from "./replication";
 import { serverStateHealthRules } from "./servers";
@@ -9,7 +9,7 @@ import { unmonitoredStandbyRule } from "../unmonitored";
 import { listServersForHealthRules } from "./subjects";
 import type { PostgresClusterSnapshot } from "../snapshot";
 
-export const postgresqlHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
+export const postgresqlHealthRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
   ...serverStateHealthRules,
   ...replicationHealthRules,
   ...stalledReplicationRules,

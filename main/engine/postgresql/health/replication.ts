@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { DetectedProblem, ConfirmedOrSuspectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, ConfirmedOrSuspectedProblem, FindingRule } from "../../api/rules";
 import { countSynchronousStandbys, getSyncStandbyCommitRequirement } from "../commits";
 import { listStandbysOfClonedPrimary } from "../history/system-identifiers";
 import {
@@ -18,12 +18,9 @@ import {
 import { toAffectedMember } from "./subjects";
 
 /** Health rules that check whether the standbys are keeping up with the primary. */
-export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
+export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
   {
     code: "postgresql/StandbyNotStreaming",
-    kind: "data",
-    level: "degraded",
-    explains: ["postgresql/ReplicaLagging"],
     find: (snapshot) =>
       listStandbys(snapshot)
         .filter(
@@ -44,8 +41,6 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/FollowsAnother",
-    kind: "data",
-    level: "degraded",
     find: (snapshot) =>
       listStandbysOfClonedPrimary(snapshot).map((server) => {
         const { state } = server;
@@ -60,9 +55,6 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/TimelineDiffers",
-    kind: "data",
-    level: "degraded",
-    explains: ["postgresql/StandbyNotStreaming"],
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);
       if (primary === null) return [];
@@ -87,8 +79,6 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ReplicaLagging",
-    kind: "data",
-    level: "watch",
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);
       if (primary?.memberState.state.writeBytes == null) return [];
@@ -110,9 +100,6 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ReplayPaused",
-    kind: "data",
-    level: "degraded",
-    explains: ["postgresql/ReplayBehind"],
     find: (snapshot) =>
       listStandbys(snapshot)
         .filter(isReplayPaused)
@@ -124,8 +111,6 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ReplayBehind",
-    kind: "data",
-    level: "watch",
     find: (snapshot) =>
       listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const bytes = getReplayLagBytes(server);
@@ -144,7 +129,6 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/CommitsHang",
-    level: "critical",
     find: (snapshot) =>
       listPrimaries(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const { member, hungCommits } = server;
@@ -155,8 +139,6 @@ export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/SynchronousStandbyMissing",
-    kind: "data",
-    level: "critical",
     find: (snapshot) =>
       listPrimaries(snapshot).flatMap((server): readonly ConfirmedOrSuspectedProblem[] => {
         const syncRequirement = getSyncStandbyCommitRequirement(server.memberState.state);

@@ -1,6 +1,6 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../../../contract/i18n/message";
-import type { SuspectedProblem, HealthRule } from "../../api/rules";
+import type { SuspectedProblem, FindingRule } from "../../api/rules";
 import type { Reading } from "../../../probe/probe";
 import { hasReadingFailed } from "../../shared/health/failed-readings";
 import { isMemberStateUnknown, listMembersInUnknownState } from "../../shared/process/member-process";
@@ -21,11 +21,9 @@ const joinServerNames = (servers: readonly PostgresServerSnapshot[]): string =>
   servers.map((server) => server.member).join(", ");
 
 /** Health rules for the state of each server and for the number of primaries. */
-export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
+export const serverStateHealthRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
   {
     code: "postgresql/NoPrimary",
-    level: "critical",
-    explains: ["postgresql/ServerStopped", "postgresql/ServerHung", "postgresql/StandbyNotStreaming"],
     find: (snapshot) => {
       if (listPrimaries(snapshot).length > 0 || snapshot.servers.some(isPrimaryAtConnectionLimit)) return [];
       const evidence = snapshot.servers.flatMap((server) => [server.state.evidence.id, server.liveness.evidence.id]);
@@ -49,9 +47,6 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/TwoPrimaries",
-    kind: "data",
-    level: "critical",
-    explains: ["postgresql/StandbyNotStreaming", "postgresql/TimelineDiffers"],
     find: (snapshot) => {
       const primaries = listPrimaries(snapshot);
       if (primaries.length < 2) return [];
@@ -66,9 +61,6 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/SystemIdentifierDiffers",
-    kind: "data",
-    level: "critical",
-    explains: ["postgresql/StandbyNotStreaming"],
     find: (snapshot) => {
       const mismatchedServers = findSystemIdMismatches(snapshot);
       if (mismatchedServers?.length === 0) return [];
@@ -91,8 +83,6 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ServerStopped",
-    kind: "stopped",
-    level: "degraded",
     find: applyCheckToEveryServer((server) =>
       server.memberState.kind === "stopped"
         ? [
@@ -107,8 +97,6 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ServerHung",
-    kind: "unresponsive",
-    level: "degraded",
     find: applyCheckToEveryServer((server) =>
       server.memberState.kind === "hung"
         ? [
@@ -123,7 +111,6 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ServerWillNotStart",
-    level: "degraded",
     find: applyCheckToEveryServer((server) => {
       const { liveness, memberConfig, node } = server;
       const [lock] = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.locks : [];
@@ -134,8 +121,6 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/KeepsRestarting",
-    kind: "start-failure",
-    level: "degraded",
     find: applyCheckToEveryServer((server) =>
       server.keepsRestarting
         ? [
@@ -150,7 +135,6 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ServerNotRead",
-    level: "unknown",
     find: applyCheckToEveryServer((server) =>
       isMemberStateUnknown(server.memberState) && "reason" in server.memberState && !isOutOfConnections(server.state)
         ? [
@@ -166,7 +150,6 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   },
   {
     code: "postgresql/ServerPartlyRead",
-    level: "unknown",
     // Reports the data that could not be read from a responding server, so that the server is not wrongly shown as
     // healthy. For example, a replication slot that could not be read may be filling the disk.
     find: applyCheckToEveryServer((server) =>

@@ -1,4 +1,4 @@
-import type { HealthRule } from "../../api/rules";
+import type { FindingRule } from "../../api/rules";
 import {
   createReplicationSlotProblemDetector,
   createSlotHealthRules as sharedRules,
@@ -8,18 +8,16 @@ import { listServersForHealthRules } from "./subjects";
 import { isSlotFromFormerPrimary } from "../server-lookup";
 
 /** Health rules for the WAL that replication slots retain and the disk space that remains. */
-export const replicationSlotHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
+export const replicationSlotHealthRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
   ...sharedRules("postgresql", listServersForHealthRules),
   {
     code: "postgresql/SlotInactive",
-    level: "watch",
     find: createReplicationSlotProblemDetector(listServersForHealthRules, ({ role }, { isActive, walStatus }) =>
       role === "primary" && !isActive && walStatus !== null && walStatus !== "lost" ? { facts: {} } : null,
     ),
   },
   {
     code: "postgresql/SlotLeftOver",
-    level: "watch",
     find: createReplicationSlotProblemDetector(listServersForHealthRules, ({ member }, slot, snapshot) => {
       const standby = listStandbys(snapshot).find((one) => one.member === member);
       return standby !== undefined && isSlotFromFormerPrimary(snapshot, standby, slot) ? { facts: {} } : null;

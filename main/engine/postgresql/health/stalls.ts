@@ -1,4 +1,4 @@
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { standbySilenceLimitMs } from "../../shared/postgresql-server/stalls";
 import {
   getReceivedWalPosition,
@@ -10,11 +10,9 @@ import {
 import { toAffectedMember } from "./subjects";
 
 /** Detects a broken replication link while both servers respond and the connection still shows as streaming. */
-export const stalledReplicationRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
+export const stalledReplicationRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
   {
     code: "postgresql/StandbySilent",
-    kind: "data",
-    level: "degraded",
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);
       // Compare the standbys with the primary's WAL position from the previous poll. The current position could make a

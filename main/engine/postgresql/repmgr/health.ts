@@ -1,12 +1,11 @@
-import type { HealthRule } from "../../api/rules";
+import type { FindingRule } from "../../api/rules";
 import { toAffectedMember, wholeClusterResource } from "../health/subjects";
 import { findSolePrimary, type PostgresClusterSnapshot } from "../snapshot";
 import { findRepmgrCluster, isDaemonRunning, isDaemonWanted, listActualRegistrations, listWrongNodes } from "./records";
 
-export const repmgrRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
+export const repmgrRules: readonly FindingRule<PostgresClusterSnapshot>[] = [
   {
     code: "postgresql/RepmgrRecordsWrong",
-    level: "degraded",
     find: (snapshot) => {
       const cluster = findRepmgrCluster(snapshot);
       // Only the primary's copy is current, and without a primary there is nothing to register.
@@ -19,8 +18,6 @@ export const repmgrRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
   },
   {
     code: "postgresql/RepmgrdNotRunning",
-    kind: "other",
-    level: "degraded",
     find: (snapshot) => {
       const cluster = findRepmgrCluster(snapshot);
       return (cluster?.nodes ?? []).flatMap((node) => {

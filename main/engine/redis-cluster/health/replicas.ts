@@ -13,8 +13,6 @@ import { wholeClusterResource, type RedisClusterRule, listClusterStateResponseId
 
 export const replicaLinkDownRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaLinkDown",
-  kind: "data",
-  level: "degraded",
   find: (snapshot) =>
     snapshot.nodes.flatMap((node): readonly DetectedProblem[] => {
       const replication = getReplicationInfo(node);
@@ -30,8 +28,6 @@ export const replicaLinkDownRule: RedisClusterRule = {
 
 export const replicaLaggingRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaLagging",
-  kind: "data",
-  level: "watch",
   find: (snapshot) =>
     snapshot.nodes.flatMap((node): readonly DetectedProblem[] => {
       const lag = detectReplicaLag("redis-cluster", node, getMetricNumber(getClusterReplicaLagMetric(snapshot, node)));
@@ -41,8 +37,6 @@ export const replicaLaggingRule: RedisClusterRule = {
 
 export const shardWithoutReplicaRule: RedisClusterRule = {
   code: "redis-cluster/ShardWithoutReplica",
-  kind: "data",
-  level: "degraded",
   find: (snapshot) =>
     snapshot.shards
       .filter(({ replicas }) => !replicas.some((one) => isPromotableReplica(snapshot, one)))
@@ -70,7 +64,6 @@ export const shardWithoutReplicaRule: RedisClusterRule = {
 
 export const failoverDisabledRule: RedisClusterRule = {
   code: "redis-cluster/FailoverOff",
-  level: "degraded",
   find: (snapshot) => {
     const replicas = snapshot.shards.flatMap((shard) => shard.replicas.filter((one) => hasNoFailoverFlag(one)));
     if (snapshot.leading === null || replicas.length === 0) return [];
@@ -88,8 +81,6 @@ export const failoverDisabledRule: RedisClusterRule = {
 /** Reports a host that runs at least half of the voting masters. If that host fails, the whole cluster goes down. */
 export const mastersOnOneHostRule: RedisClusterRule = {
   code: "redis-cluster/VotesOnOneHost",
-  kind: "placement",
-  level: "watch",
   find: (snapshot) => {
     const hosts = new Map<string, string[]>();
     for (const { master } of snapshot.shards) {
@@ -109,8 +100,6 @@ export const mastersOnOneHostRule: RedisClusterRule = {
 
 export const replicaOnMasterHostRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaBesideMaster",
-  kind: "placement",
-  level: "watch",
   find: (snapshot) =>
     snapshot.shards.flatMap(({ master, replicas }) => {
       const host = findNodeById(snapshot, master.id)?.node ?? null;

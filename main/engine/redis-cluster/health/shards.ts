@@ -23,15 +23,6 @@ import { wholeClusterResource, type RedisClusterRule, listClusterStateResponseId
  */
 export const shardWithoutMasterRule: RedisClusterRule = {
   code: "redis-cluster/ShardWithoutMaster",
-  kind: "data",
-  level: "critical",
-  explains: [
-    "redis-cluster/NodeStopped",
-    "redis-cluster/NodeHung",
-    "redis-cluster/ReplicaLinkDown",
-    "redis-cluster/PeerFailed",
-    "redis-cluster/PeerSuspected",
-  ],
   find: (snapshot) =>
     snapshot.shards
       .filter((shard) => isShardMasterDown(snapshot, shard) || isMasterHostLost(snapshot, shard))
@@ -74,8 +65,6 @@ function hasRejoined(node: ClusterNode): boolean {
  */
 export const masterRecoveringRule: RedisClusterRule = {
   code: "redis-cluster/MasterBack",
-  level: "critical",
-  explains: ["redis-cluster/ClusterDown", "redis-cluster/NodeCutOff", "redis-cluster/PeerFailed"],
   find: (snapshot) =>
     snapshot.shards.flatMap(({ master }): readonly DetectedProblem[] => {
       const node = findNodeById(snapshot, master.id);
@@ -105,9 +94,6 @@ export const masterRecoveringRule: RedisClusterRule = {
  */
 export const shardUnavailableHealthRule: RedisClusterRule = {
   code: "redis-cluster/ShardNotServed",
-  kind: "data",
-  level: "critical",
-  explains: ["redis-cluster/NodeCutOff", "redis-cluster/PeerFailed"],
   find: (snapshot) =>
     snapshot.leading?.state.isOk !== true
       ? []
@@ -168,9 +154,6 @@ export function listShardResponseIds(snapshot: ClusterSnapshot, { id }: ClusterN
 
 export const slotsUnassignedRule: RedisClusterRule = {
   code: "redis-cluster/SlotsUnowned",
-  kind: "data",
-  level: "critical",
-  explains: ["redis-cluster/ClusterDown", "redis-cluster/NodeCutOff"],
   find: (snapshot) => {
     const ranges = findUnassignedSlots(snapshot);
     if (snapshot.leading === null || ranges.length === 0) return [];
@@ -186,8 +169,6 @@ export const slotsUnassignedRule: RedisClusterRule = {
 
 export const unfinishedSlotMigrationRule: RedisClusterRule = {
   code: "redis-cluster/SlotOpen",
-  kind: "data",
-  level: "degraded",
   find: ({ nodes, ...rest }) =>
     nodes.flatMap((node) =>
       (node.own?.openSlots ?? []).map(({ slot, direction, peerId }): DetectedProblem => ({

@@ -1,6 +1,6 @@
 import type { AffectedResource } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { isLoopback } from "../../shared/network/loopback";
 import { createProbeFailureRule } from "../../shared/health/member-rule";
 import { toAffectedMember } from "../../shared/redis-server/health";
@@ -19,7 +19,7 @@ import { formatSlotRanges, type ClusterNodesEntry } from "../topology";
 
 export const wholeClusterResource: AffectedResource = { kind: "cluster" };
 
-export type RedisClusterRule = HealthRule<ClusterSnapshot>;
+export type RedisClusterRule = FindingRule<ClusterSnapshot>;
 
 export function listClusterStateResponseIds(node: ClusterNode): readonly string[] {
   return [node.nodes.evidence.id, node.state.evidence.id];
@@ -31,8 +31,6 @@ export function reportsClusterDown(node: ClusterNode): boolean {
 
 export const clusterDownRule: RedisClusterRule = {
   code: "redis-cluster/ClusterDown",
-  level: "critical",
-  explains: ["redis-cluster/NodeCutOff"],
   find: ({ nodes }) => {
     const failing = nodes.filter(reportsClusterDown);
     const isServedSomewhere = nodes.some((node) => node.state.kind === "value" && node.state.value.isOk);
@@ -59,7 +57,6 @@ export const clusterDownRule: RedisClusterRule = {
  */
 export const allNodesDownRule: RedisClusterRule = {
   code: "redis-cluster/AllNodesDown",
-  level: "critical",
   find: ({ nodes }) =>
     nodes.length > 0 && nodes.every(isServerDown)
       ? [
@@ -78,8 +75,6 @@ export const allNodesDownRule: RedisClusterRule = {
  */
 export const nodePartitionedRule: RedisClusterRule = {
   code: "redis-cluster/NodeCutOff",
-  kind: "data",
-  level: "degraded",
   find: (snapshot) =>
     snapshot.nodes.filter(reportsClusterDown).map((node) => {
       const known = node.nodes.kind === "value" ? node.nodes.value : [];
@@ -95,8 +90,6 @@ export const nodePartitionedRule: RedisClusterRule = {
  */
 export const nodeNotInClusterRule: RedisClusterRule = {
   code: "redis-cluster/NodeOutside",
-  level: "degraded",
-  explains: ["redis-cluster/NodeCutOff", "redis-cluster/ViewsDiffer", "redis-cluster/NodeUnwatched"],
   find: (snapshot) =>
     snapshot.nodes
       .filter((node) => isOutsideCluster(snapshot, node))
@@ -109,8 +102,6 @@ export const nodeNotInClusterRule: RedisClusterRule = {
 
 export const nodeForgottenRule: RedisClusterRule = {
   code: "redis-cluster/NodeForgotten",
-  level: "degraded",
-  explains: ["redis-cluster/NodeCutOff", "redis-cluster/ViewsDiffer"],
   find: (snapshot) =>
     snapshot.nodes
       .filter((node) => isForgottenNode(snapshot, node))
@@ -124,14 +115,6 @@ export const nodeForgottenRule: RedisClusterRule = {
 /** Reports slots that two masters both claim in their own CLUSTER NODES entries. */
 export const slotConflictRule: RedisClusterRule = {
   code: "redis-cluster/SplitView",
-  kind: "data",
-  level: "critical",
-  explains: [
-    "redis-cluster/NodeCutOff",
-    "redis-cluster/PeerSuspected",
-    "redis-cluster/PeerFailed",
-    "redis-cluster/ViewsDiffer",
-  ],
   find: (snapshot) => {
     const pairs = new Map(findSlotConflicts(snapshot).map((one) => [joinMemberNames(one.by), one.by] as const));
     return [...pairs.values()].map((by) => {
@@ -155,8 +138,6 @@ export const slotConflictRule: RedisClusterRule = {
  */
 export const slotMapMismatchRule: RedisClusterRule = {
   code: "redis-cluster/ViewsDiffer",
-  kind: "data",
-  level: "watch",
   find: (snapshot) => {
     const { leading } = snapshot;
     if (leading === null) return [];
@@ -223,12 +204,10 @@ function resolveFailureState(
 
 export function createPeerFailureRule(
   code: "PeerSuspected" | "PeerFailed",
-  level: "watch" | "degraded",
   failure: ClusterNodesEntry["failure"],
 ): RedisClusterRule {
   return {
     code: `redis-cluster/${code}`,
-    level,
     find: (snapshot) =>
       listFlaggedNodes(snapshot, failure).map(({ node, by }) => ({
         subject: { kind: "object", object: node.id, member: getNodeName(snapshot, node) },
@@ -240,7 +219,6 @@ export function createPeerFailureRule(
 
 export const nodeUnmonitoredRule = markAsUnmonitoredMemberRule<ClusterSnapshot>({
   code: "redis-cluster/NodeUnwatched",
-  level: "watch",
   find: (snapshot) =>
     (snapshot.leading?.known ?? [])
       .filter((node) => findNodeById(snapshot, node.id) === null)
@@ -262,7 +240,6 @@ export const nodeProbeFailedRule = createProbeFailureRule<ClusterSnapshot>(
 /** Reports the nodes that are listed under a loopback address, as after `CLUSTER MEET 127.0.0.1`. */
 export const loopbackRedirectRule: RedisClusterRule = {
   code: "redis-cluster/RedirectsToLoopback",
-  level: "degraded",
   find: (snapshot) => {
     const all = snapshot.nodes;
     if (new Set(all.map(({ node }) => node)).size < 2) return [];

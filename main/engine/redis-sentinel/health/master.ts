@@ -1,6 +1,6 @@
 import type { AffectedResource } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { isLoopback } from "../../shared/network/loopback";
 import { toAffectedMember } from "../../shared/redis-server/health";
 import {
@@ -23,15 +23,12 @@ import {
 
 export const wholeClusterResource: AffectedResource = { kind: "cluster" };
 
-export type SentinelRule = HealthRule<SentinelSnapshot>;
+export type SentinelRule = FindingRule<SentinelSnapshot>;
 
 export type FindingSeverity = NonNullable<DetectedProblem["level"]>;
 
 export const splitBrainRule: SentinelRule = {
   code: "redis-sentinel/SplitView",
-  kind: "data",
-  level: "critical",
-  explains: ["redis-sentinel/ReplicaAstray", "redis-sentinel/MasterNotAsTold", "redis-sentinel/MasterUntold"],
   find: (snapshot) => {
     const masters = listMasters(snapshot);
     if (masters.length < 2) return [];
@@ -71,15 +68,6 @@ function awaitsDemotion(server: RedisDataServer, snapshot: SentinelSnapshot): bo
 
 export const noMasterRule: SentinelRule = {
   code: "redis-sentinel/NoMaster",
-  level: "critical",
-  explains: [
-    "redis-sentinel/NodeStopped",
-    "redis-sentinel/NodeHung",
-    "redis-sentinel/ReplicaLinkDown",
-    "redis-sentinel/SubjectivelyDown",
-    "redis-sentinel/ObjectivelyDown",
-    "redis-sentinel/NoGoodReplica",
-  ],
   find: (snapshot) => {
     if (listMasters(snapshot).length > 0) return [];
     const { advertisedMaster } = snapshot;
@@ -115,7 +103,6 @@ export function isFailoverInProgress({ master }: Sentinel): boolean {
  */
 export const masterOnLoopbackRule: SentinelRule = {
   code: "redis-sentinel/MasterOnLoopback",
-  level: "critical",
   find: ({ advertisedMaster, data, sentinels }) => {
     const isShared = new Set([...data, ...sentinels].map(({ node }) => node)).size > 1;
     if (advertisedMaster === null || !isShared || !isLoopbackAddress(advertisedMaster.address)) return [];
@@ -132,7 +119,6 @@ export const masterOnLoopbackRule: SentinelRule = {
 /** Reports replicas that the sentinels know by a loopback address, which clients would be told after a failover. */
 export const replicaOnLoopbackRule: SentinelRule = {
   code: "redis-sentinel/ReplicaOnLoopback",
-  level: "degraded",
   find: ({ members, sentinels, advertisedMaster }) => {
     if (new Set(members.map(({ node }) => node)).size < 2) return [];
     // MasterOnLoopback reports the worse problem.
@@ -151,8 +137,6 @@ export const replicaOnLoopbackRule: SentinelRule = {
 /** Reports that the sentinels send clients to a server that is actually a replica. */
 export const advertisedMasterIsReplicaRule: SentinelRule = {
   code: "redis-sentinel/MasterNotAsTold",
-  kind: "data",
-  level: "critical",
   find: (snapshot) => {
     const { advertisedMaster } = snapshot;
     const server = advertisedMaster === null ? null : findDataServerByAddress(snapshot, advertisedMaster.address);
@@ -175,7 +159,6 @@ export const advertisedMasterIsReplicaRule: SentinelRule = {
  */
 export const sentinelsAdvertiseOtherMasterRule: SentinelRule = {
   code: "redis-sentinel/MasterUntold",
-  level: "critical",
   find: (snapshot) => {
     const { advertisedMaster } = snapshot;
     const server = advertisedMaster === null ? null : findDataServerByAddress(snapshot, advertisedMaster.address);

@@ -33,8 +33,6 @@ function detectPerReplica(
 /** Reports a replica that replicates from a server other than the master that the sentinels advertise. */
 export const wrongMasterRule: SentinelRule = {
   code: "redis-sentinel/ReplicaAstray",
-  kind: "data",
-  level: "degraded",
   find: detectPerReplica((server, snapshot) => {
     const source = getReplicationSource(server);
     const { advertisedMaster } = snapshot;
@@ -71,8 +69,6 @@ function isFedThroughReplica(
 
 export const replicaLinkDownRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLinkDown",
-  kind: "data",
-  level: "degraded",
   find: detectPerReplica((server, snapshot) =>
     detectReplicationLinkDown(
       "redis-sentinel",
@@ -84,8 +80,6 @@ export const replicaLinkDownRule: SentinelRule = {
 
 export const replicaLaggingRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLagging",
-  kind: "data",
-  level: "watch",
   find: detectPerReplica((server, snapshot) =>
     detectReplicaLag("redis-sentinel", server, getMetricNumber(getReplicaLagMetric(snapshot, server))),
   ),
@@ -98,7 +92,6 @@ function hasLostLink(server: RedisDataServer): boolean {
 
 export const noPromotableReplicaRule: SentinelRule = {
   code: "redis-sentinel/NoGoodReplica",
-  level: "degraded",
   find: (snapshot) => {
     if (snapshot.data.some((one) => isSelectableReplica(snapshot, one))) return [];
     // Only the sentinels know whether a disconnected replica can still be promoted. So if a replica is disconnected and

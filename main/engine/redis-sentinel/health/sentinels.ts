@@ -20,13 +20,11 @@ import {
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
-import { wholeClusterResource, type SentinelRule, type FindingSeverity, isFailoverInProgress } from "./master";
+import { wholeClusterResource, type SentinelRule, isFailoverInProgress } from "./master";
 
 /** Reports sentinels that disagree on the master's address or configuration epoch. */
 export const sentinelsDisagreeRule: SentinelRule = {
   code: "redis-sentinel/SentinelsDisagree",
-  kind: "data",
-  level: "critical",
   find: (snapshot) => {
     const reported = snapshot.sentinels.flatMap((one) =>
       one.master.kind === "value"
@@ -69,7 +67,6 @@ const peerDiscoverySeconds = 30;
  */
 export const missingSentinelPeersRule: SentinelRule = {
   code: "redis-sentinel/SentinelsUnknown",
-  level: "degraded",
   find: (snapshot) => {
     const establishedSentinels = listSentinelsMonitoringMaster(snapshot).filter(
       (one) => (getServerInfo(one)?.uptimeSeconds ?? 0) > peerDiscoverySeconds,
@@ -91,12 +88,10 @@ export const missingSentinelPeersRule: SentinelRule = {
 
 export function createMasterDownRule(
   name: "ObjectivelyDown" | "SubjectivelyDown",
-  level: "critical" | "watch",
   matchesFlags: (flags: readonly string[]) => boolean,
 ): SentinelRule {
   return {
     code: `redis-sentinel/${name}`,
-    level,
     find: (snapshot) => {
       const seen = snapshot.sentinels.filter(
         ({ master }) => master.kind === "value" && matchesFlags(master.value.flags),
@@ -120,13 +115,11 @@ export function createMasterDownRule(
 
 function createPerSentinelRule(
   code: SentinelRule["code"],
-  level: FindingSeverity,
   detect: (one: Sentinel) => Readonly<Record<string, MessageParam>> | null,
   evidence: (one: Sentinel) => string,
 ): SentinelRule {
   return {
     code,
-    level,
     find: ({ sentinels }) =>
       sentinels.flatMap((one): readonly DetectedProblem[] => {
         const params = detect(one);
@@ -149,7 +142,6 @@ function createPerSentinelRule(
  */
 export const noQuorumRule: SentinelRule = {
   code: "redis-sentinel/NoQuorum",
-  level: "critical",
   find: (snapshot) => {
     const unreachable = snapshot.sentinels.filter(isServerStateUnknown);
     const otherSentinelHasQuorum = listSentinelsMonitoringMaster(snapshot).some(hasFailoverQuorum);
@@ -200,7 +192,6 @@ function buildQuorumRemedy(
 
 export const tiltModeRule = createPerSentinelRule(
   "redis-sentinel/Tilt",
-  "degraded",
   (one) => {
     const reported = getServerInfo(one)?.sentinel ?? null;
     return reported?.isTilted === true ? { sinceMs: (reported.tiltSeconds ?? 0) * 1000 } : null;
@@ -243,7 +234,6 @@ export function getMemberNameByAddress(snapshot: SentinelSnapshot, address: stri
 
 export const deadMemberStillListedRule: SentinelRule = {
   code: "redis-sentinel/GhostCounted",
-  level: "watch",
   find: (snapshot) =>
     listStaleSentinelEntries(snapshot).map(({ kind, address, by }) => ({
       subject: { kind: "object", object: address, member: getMemberNameByAddress(snapshot, address) },
@@ -270,7 +260,6 @@ export const sentinelQueryFailedRule = createProbeFailureRule<SentinelSnapshot>(
 /** Reports that no sentinel is monitoring the master, so a failed master would not be replaced. */
 export const noActiveSentinelRule: SentinelRule = {
   code: "redis-sentinel/NobodyWatches",
-  level: "critical",
   find: (snapshot) => {
     if (listSentinelsMonitoringMaster(snapshot).length > 0) return [];
     const unreachable = snapshot.sentinels.filter(isServerStateUnknown);

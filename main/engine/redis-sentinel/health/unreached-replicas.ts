@@ -13,8 +13,6 @@ import type { SentinelRule } from "./master";
  */
 export const replicaNeverReachedRule: SentinelRule = {
   code: "redis-sentinel/ReplicaNeverReached",
-  level: "degraded",
-  explains: ["redis-sentinel/GhostCounted"],
   find: (snapshot) => {
     const master = findSoleMaster(snapshot);
     const views = snapshot.sentinels.flatMap(({ replicas }) => (replicas.kind === "value" ? [replicas] : []));
@@ -45,7 +43,6 @@ const recentPingMs = 5_000;
 /** Reports a sentinel that gets no INFO from a working replica. If it leads a failover, it passes over that replica. */
 export const replicaInfoStaleRule: SentinelRule = {
   code: "redis-sentinel/ReplicaInfoStale",
-  level: "degraded",
   find: (snapshot) => {
     const views = snapshot.sentinels.flatMap(({ member, replicas }) =>
       replicas.kind === "value" ? [{ member, replicas }] : [],

@@ -4,7 +4,7 @@ import {
   parseConnectionOutcomes,
   type ConnectionOutcome,
 } from "../../../probe/parse/connection-outcomes";
-import type { Engine } from "../../api/engine";
+import type { EngineDefinition } from "../../api/engine";
 import type { ServerPort } from "../../api/investigation";
 import type { MemberConfig, MemberProbeResults, SettingFields } from "../../api/member";
 import type { DetectedProblem } from "../../api/rules";
@@ -58,12 +58,12 @@ const checkEveryMs = 300_000;
  *
  * An address that is not one of the host's may be a name, or belong to NAT or a load balancer, so it is tested by
  * connecting to it. The member's own host connects, so that a stopped member or a network partition is not mistaken for
- * a wrong address. The level is only `watch`, because some NAT gateways do not route a host back to itself.
+ * a wrong address.
  */
 export function withAddressCheck<F extends SettingFields, P extends Probes, S extends object>(
   adapter: AddressCheckAdapter<NoInfer<F>, NoInfer<P>>,
-  engine: Engine<F, P, S>,
-): Engine<F, P, SnapshotWithAddressCheck<S>> {
+  engine: EngineDefinition<F, P, S>,
+): EngineDefinition<F, P, SnapshotWithAddressCheck<S>> {
   return {
     ...engine,
     probes: (memberConfig) => ({
@@ -83,7 +83,6 @@ export function withAddressCheck<F extends SettingFields, P extends Probes, S ex
       ...engine.health,
       {
         code: `${adapter.engine}/AdvertisedAddressUnreachable`,
-        level: "watch",
         find: ({ unreachableAddresses }: SnapshotWithAddressCheck<S>) => unreachableAddresses,
       },
     ],

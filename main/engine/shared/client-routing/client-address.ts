@@ -3,7 +3,7 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isTimeoutMessage } from "../../../probe/probe";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import { isLoopback } from "../network/loopback";
 import {
   findSoleLeaderForRouting,
@@ -112,16 +112,14 @@ const routingFaults = [
 
 export function createClientAddressRules<S>(
   engine: ClientRoutingEngineId,
-): readonly HealthRule<SnapshotWithClientRouting<S>>[] {
+): readonly FindingRule<SnapshotWithClientRouting<S>>[] {
   return [
-    ...routingFaults.map(([name, find]): HealthRule<SnapshotWithClientRouting<S>> => ({
+    ...routingFaults.map(([name, find]): FindingRule<SnapshotWithClientRouting<S>> => ({
       code: prefixMessageCodeWithEngine(engine, name),
-      level: "critical",
       find: ({ clientRouting }) => find(clientRouting),
     })),
     {
       code: prefixMessageCodeWithEngine(engine, "ClientAddressUnchecked"),
-      level: "unknown",
       find: ({ clientRouting }) => {
         const unconfirmedReason = explainUntestedClientAddress(clientRouting);
         return unconfirmedReason === null

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe, type Probes, type Readings } from "../../../probe/probe";
-import type { Engine } from "../../api/engine";
+import type { EngineDefinition } from "../../api/engine";
 import type { MemberProbeResults, SettingFields, MemberConfig } from "../../api/member";
 import type { RecoveryAction } from "../../api/recovery";
 import { listHostAddressesScript, parseAddresses } from "../network/host-addresses";
@@ -78,10 +78,10 @@ interface RoutingProbes {
  */
 export function withClientRouting<F extends SettingFields, P extends Probes, S extends object>(
   adapter: ClientRoutingEngineAdapter<F, P>,
-  engine: Engine<F, P, S>,
+  engine: EngineDefinition<F, P, S>,
   /** For an engine in which one server's readings cannot show whether it leads. It overrides `identifyServer`. */
   isLeader?: (snapshot: S, member: string) => boolean,
-): Engine<F, P, SnapshotWithClientRouting<S>> {
+): EngineDefinition<F, P, SnapshotWithClientRouting<S>> {
   const id = adapter.engine;
   const extend = (recovery: RecoveryAction<S>): RecoveryAction<SnapshotWithClientRouting<S>> => {
     const kind = adapter.leaderChanges[recovery.action];

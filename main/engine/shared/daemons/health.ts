@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
-import { withKind, type HealthRule } from "../../api/rules";
+import type { FindingRule } from "../../api/rules";
 import { listMembersInUnknownState, type MemberWithProcess } from "../process/member-process";
 import { createMemberHealthRuleFactory, createProbeFailureRule } from "../health/member-rule";
 import { markAsUnmonitoredMemberRule } from "../health/unmonitored";
@@ -27,22 +27,17 @@ export function createDaemonHealthRules<S, D extends AnyDaemon>(
 ) {
   const each = createMemberHealthRuleFactory<"answer" | "liveness", D, S>(listDaemons, "answer");
   const rule = {
-    hung: withKind(
-      "unresponsive",
-      each(`${engine}/DaemonHung`, "degraded", (daemon) =>
-        daemon.memberState.kind === "hung"
-          ? { facts: { pid: daemon.memberState.pid, service: getServiceName(daemon) }, of: "liveness" }
-          : null,
-      ),
+    hung: each(`${engine}/DaemonHung`, (daemon) =>
+      daemon.memberState.kind === "hung"
+        ? { facts: { pid: daemon.memberState.pid, service: getServiceName(daemon) }, of: "liveness" }
+        : null,
     ),
-    keepsRestarting: withKind(
-      "start-failure",
-      each(`${engine}/KeepsRestarting`, "degraded", (daemon) => (daemon.keepsRestarting ? { of: "liveness" } : null)),
+    keepsRestarting: each(`${engine}/KeepsRestarting`, (daemon) =>
+      daemon.keepsRestarting ? { of: "liveness" } : null,
     ),
   };
-  const notRead: HealthRule<S> = {
+  const notRead: FindingRule<S> = {
     code: `${engine}/DaemonNotRead`,
-    level: "unknown",
     find: (snapshot) =>
       listMembersInUnknownState(listDaemons(snapshot)).map(({ member, answer, memberState, liveness }) => ({
         subject: { kind: "member", member },
@@ -65,10 +60,9 @@ export function createUnmonitoredDaemonRule<S>(
   engine: DaemonEngine,
   missing: (snapshot: S) => readonly UnmonitoredDaemon[],
   listReporters: (snapshot: S) => readonly AnyDaemon[],
-): HealthRule<S> {
+): FindingRule<S> {
   return markAsUnmonitoredMemberRule({
     code: `${engine}/DaemonNotFound`,
-    level: "unknown",
     find: (snapshot) =>
       missing(snapshot).map(({ service, name }) => ({
         subject: { kind: "object", object: `${service} ${name}`, member: "" },
@@ -84,7 +78,7 @@ export function createIncompleteStatusRule<S, D extends AnyDaemon>(
   engine: DaemonEngine,
   listDaemons: (snapshot: S) => readonly D[],
   listReadings: (daemon: D) => readonly (Reading<unknown> | null)[],
-): HealthRule<S> {
+): FindingRule<S> {
   return createProbeFailureRule(`${engine}/DaemonPartlyRead`, (snapshot) =>
     listDaemons(snapshot)
       .filter(({ memberState: { kind } }) => kind === "active" || kind === "standby" || kind === "observer")

@@ -1,7 +1,7 @@
 // What NameNodes, ResourceManagers and Spark masters have in common: one of them is active, and the others stand by.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { FindingCode } from "../../../../contract/model/health";
-import type { ConfirmedOrSuspectedProblem, HealthRule } from "../../api/rules";
+import type { ConfirmedOrSuspectedProblem, FindingRule } from "../../api/rules";
 import type { ShortfallKind } from "../../api/safety";
 import { isMemberStateUnknown } from "../process/member-process";
 import type { BaseDaemonStatus } from "./daemon-state";
@@ -65,11 +65,9 @@ export function detectNoActiveMaster(
 export function createTwoActiveRule<S>(
   code: FindingCode,
   listActive: (snapshot: S) => readonly Master[],
-): HealthRule<S> {
+): FindingRule<S> {
   return {
     code,
-    kind: "data",
-    level: "critical",
     find: (snapshot: S) => {
       const active = listActive(snapshot);
       if (active.length < 2) return [];

@@ -3,14 +3,14 @@ import type { FindingCode } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { Measurements } from "../../../../contract/model/thresholds";
 import type { Reading } from "../../../probe/probe";
-import type { DetectedProblem, SuspectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, SuspectedProblem, FindingRule } from "../../api/rules";
 import { findMajorityValue } from "../majority";
 
 type RuleLevel = NonNullable<DetectedProblem["level"]>;
 
 /**
  * A problem that a health rule found on one server. `facts` holds extra message parameters, `level` overrides the
- * rule's severity, and `of` names the probe result to show as evidence.
+ * declared level, and `of` names the probe result to show as evidence.
  */
 interface MemberDetection<ReadingName extends string> {
   readonly facts?: Readonly<Record<string, MessageParam>>;
@@ -30,16 +30,9 @@ export function createMemberHealthRuleFactory<
 >(
   getMembers: (snapshot: S) => readonly M[],
   defaultReading: ReadingName,
-): (
-  code: FindingCode,
-  level: RuleLevel,
-  detect: (member: M, snapshot: S) => MemberDetection<ReadingName> | null,
-  explains?: readonly FindingCode[],
-) => HealthRule<S> {
-  return (code, level, detect, explains = []) => ({
+): (code: FindingCode, detect: (member: M, snapshot: S) => MemberDetection<ReadingName> | null) => FindingRule<S> {
+  return (code, detect) => ({
     code,
-    level,
-    explains,
     find: (snapshot) =>
       getMembers(snapshot).flatMap((member): readonly DetectedProblem[] => {
         const seen = detect(member, snapshot);
@@ -69,14 +62,11 @@ interface ReportedValue {
 /** Creates a rule that fires if members report different values. Members that do not respond are ignored. */
 export function createDisagreementRule<S>(
   code: FindingCode,
-  level: RuleLevel,
   listValues: (snapshot: S) => readonly ReportedValue[],
-  { fact = "members", explains = [] }: { readonly fact?: string; readonly explains?: readonly FindingCode[] } = {},
-): HealthRule<S> {
+  { fact = "members" }: { readonly fact?: string } = {},
+): FindingRule<S> {
   return {
     code,
-    level,
-    explains,
     find: (snapshot) => {
       const values = listValues(snapshot);
       if (new Set(values.map(({ says }) => says)).size < 2) return [];
@@ -92,12 +82,10 @@ export function createDisagreementRule<S>(
  */
 export function createDiffersFromMajorityRule<S>(
   code: FindingCode,
-  level: RuleLevel,
   listValues: (snapshot: S) => readonly ReportedValue[],
-): HealthRule<S> {
+): FindingRule<S> {
   return {
     code,
-    level,
     find: (snapshot) => {
       const values = listValues(snapshot);
       const majority = findMajorityValue(values.map(({ says }) => String(says)));
@@ -119,10 +107,9 @@ export function createDiffersFromMajorityRule<S>(
 export function createProbeFailureRule<S>(
   code: FindingCode,
   read: (snapshot: S) => readonly { readonly member: string; readonly readings: readonly Reading<unknown>[] }[],
-): HealthRule<S> {
+): FindingRule<S> {
   return {
     code,
-    level: "unknown",
     find: (snapshot) =>
       read(snapshot).flatMap(({ member, readings }) =>
         readings.flatMap((reading): readonly SuspectedProblem[] =>

@@ -1,5 +1,5 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
-import type { HealthRule } from "../../api/rules";
+import type { FindingRule } from "../../api/rules";
 
 /** A server that the cluster reports as one of its members but that is not in Evenkeel's inventory. */
 export interface UnmonitoredMember {
@@ -14,10 +14,9 @@ export interface UnmonitoredMember {
  * Creates the health rule that detects servers that belong to the cluster but are not monitored by Evenkeel. Every
  * engine has one such rule.
  */
-export function createUnmonitoredMemberRule<S>(find: (snapshot: S) => readonly UnmonitoredMember[]): HealthRule<S> {
+export function createUnmonitoredMemberRule<S>(find: (snapshot: S) => readonly UnmonitoredMember[]): FindingRule<S> {
   return markAsUnmonitoredMemberRule<S>({
     code: "discover/MemberNotMonitored",
-    level: "watch",
     find: (snapshot: S) =>
       find(snapshot).map(({ name, address, evidence }) => ({
         subject: { kind: "object", object: name, member: name } as const,
@@ -31,6 +30,6 @@ export function createUnmonitoredMemberRule<S>(find: (snapshot: S) => readonly U
  * Marks an engine's own rule as detecting unmonitored members. The UI offers "Discover again" and "Add a server" next
  * to its findings.
  */
-export function markAsUnmonitoredMemberRule<S>(rule: HealthRule<S>): HealthRule<S> {
+export function markAsUnmonitoredMemberRule<S>(rule: FindingRule<S>): FindingRule<S> {
   return { ...rule, findsUnmonitored: true };
 }

@@ -1,5 +1,5 @@
 import type { Evidence } from "../../../../contract/model/metric";
-import { withKind, type DetectedProblem, type ConfirmedOrSuspectedProblem, type HealthRule } from "../../api/rules";
+import type { DetectedProblem, ConfirmedOrSuspectedProblem, FindingRule } from "../../api/rules";
 import type { ArchivingStatus, PreparedTransaction, ReplicationSlot, UnarchivedFile } from "./probes";
 import type { StaleLogin } from "./replication-login";
 import { describeStaleLogin } from "./stale-logins";
@@ -69,7 +69,7 @@ export interface PostgresqlServer extends ReplicationSlotDiskUsage {
   readonly archiver: { readonly failedFile: string; readonly evidence: Evidence } | null;
 }
 
-type Rule<S> = HealthRule<S>;
+type Rule<S> = FindingRule<S>;
 type ServerSelector<S> = (snapshot: S) => readonly PostgresqlServer[];
 type PartialDetection = Omit<DetectedProblem, "subject" | "evidence" | "facts"> & Pick<DetectedProblem, "facts">;
 
@@ -78,12 +78,9 @@ export function createSlotHealthRules<S>(
   engine: PostgresqlEngineId,
   getServers: ServerSelector<S>,
 ): readonly Rule<S>[] {
-  const idle = [`${engine}/SlotInactive`, `${engine}/SlotLeftOver`] as const;
   return [
     {
       code: `${engine}/SlotLost`,
-      kind: "data",
-      level: "degraded",
       find: createReplicationSlotProblemDetector(getServers, ({ role }, { walStatus, kind }) => {
         if (walStatus !== "lost" || kind === "logical") return null;
         const on = role === "standby" ? "-on-standby" : "";
@@ -92,15 +89,12 @@ export function createSlotHealthRules<S>(
     },
     {
       code: `${engine}/LogicalSlotLost`,
-      kind: "data",
-      level: "degraded",
       find: createReplicationSlotProblemDetector(getServers, (_, { walStatus, kind }) =>
         walStatus === "lost" && kind === "logical" ? { facts: {} } : null,
       ),
     },
     {
       code: `${engine}/SlotRetainsWal`,
-      level: "watch",
       find: createReplicationSlotProblemDetector(getServers, (_, { walStatus, retainedBytes }) => {
         if (walStatus === "lost" || retainedBytes === null) return null;
         return {
@@ -112,8 +106,6 @@ export function createSlotHealthRules<S>(
     },
     {
       code: `${engine}/SlotSoonLost`,
-      level: "watch",
-      explains: idle,
       find: createReplicationSlotProblemDetector(getServers, (server, slot) => {
         const lastsMs = estimateMsUntilSlotInvalidated(server, slot);
         if (lastsMs === null || lastsMs >= slotTimeLeftWatchMs) return null;
@@ -123,8 +115,6 @@ export function createSlotHealthRules<S>(
     },
     {
       code: `${engine}/WalFillsDisk`,
-      level: "degraded",
-      explains: [...idle, `${engine}/SlotRetainsWal`],
       find: (snapshot) =>
         getServers(snapshot).flatMap((server) =>
           listSlots(server).flatMap((slot) => detectWalFillingDisk(engine, server, slot) ?? []),
@@ -204,14 +194,12 @@ export function createWorkloadHealthRules<S>(
 ): readonly Rule<S>[] {
   const createServerRule = (
     name: string,
-    level: NonNullable<DetectedProblem["level"]>,
     detect: (
       server: PostgresqlServer,
       all: readonly PostgresqlServer[],
     ) => (PartialDetection & { readonly by: Evidence }) | null,
   ): Rule<S> => ({
     code: `${engine}/${name}`,
-    level,
     find: (snapshot) =>
       getServers(snapshot).flatMap((server, _, all): readonly DetectedProblem[] => {
         const detection = detect(server, all);
@@ -222,30 +210,28 @@ export function createWorkloadHealthRules<S>(
       }),
   });
   return [
-    createServerRule("WritesStalled", "critical", ({ stalledWriteCount, work }) =>
+    createServerRule("WritesStalled", ({ stalledWriteCount, work }) =>
       stalledWriteCount === 0 ? null : { by: work.evidence, facts: { waiting: stalledWriteCount } },
     ),
-    createServerRule("QueuedBehindLock", "watch", (server) => detectLockQueue(engine, server)),
-    createServerRule("ConfigurationBroken", "degraded", ({ configurationErrors: errors }) =>
+    createServerRule("QueuedBehindLock", (server) => detectLockQueue(engine, server)),
+    createServerRule("ConfigurationBroken", ({ configurationErrors: errors }) =>
       errors.kind === "value" && errors.value.length > 0
         ? { facts: { places: errors.value.join(", ") }, by: errors.evidence }
         : null,
     ),
-    createServerRule("ConnectionLimitReached", "watch", ({ work }) => {
+    createServerRule("ConnectionLimitReached", ({ work }) => {
       const limits = work.kind === "value" ? work.value.exhaustedLimits : null;
       return limits === null ? null : { facts: { limits }, by: work.evidence };
     }),
-    createServerRule("ReplicationLoginStale", "watch", (server, all) => {
+    createServerRule("ReplicationLoginStale", (server, all) => {
       const facts = describeStaleLogin(engine, server, all);
       return facts && { facts, by: server.staleLogin.evidence };
     }),
-    createServerRule("PrimaryNotArchiving", "degraded", detectEndedArchiving),
-    createServerRule("ArchivingFails", "watch", (server) => detectArchivingFailure(engine, server)),
-    createServerRule("ArchivingBehind", "watch", (server) => detectArchivingBacklog(engine, server)),
+    createServerRule("PrimaryNotArchiving", detectEndedArchiving),
+    createServerRule("ArchivingFails", (server) => detectArchivingFailure(engine, server)),
+    createServerRule("ArchivingBehind", (server) => detectArchivingBacklog(engine, server)),
     {
       code: `${engine}/PreparedTransactionOld`,
-      kind: "data",
-      level: "watch",
       // Report old prepared transactions only on the primary. Standbys list them too, but cannot commit or roll them
       // back.
       find: (snapshot) =>
@@ -253,12 +239,12 @@ export function createWorkloadHealthRules<S>(
           .filter(({ role }) => role === "primary")
           .flatMap(detectOldPreparedTransactions),
     },
-    createServerRule("ConnectionsUsedUp", "critical", ({ work, role }) =>
+    createServerRule("ConnectionsUsedUp", ({ work, role }) =>
       isOutOfConnections(work)
         ? { facts: {}, by: work.evidence, ...(role === "standby" && { level: "degraded" as const }) }
         : null,
     ),
-    createServerRule("ConnectionsNearLimit", "watch", ({ work }) => {
+    createServerRule("ConnectionsNearLimit", ({ work }) => {
       if (work.kind !== "value" || work.value.activity === null) return null;
       const { maxConnections } = work.value;
       const { connectionCount } = work.value.activity;
@@ -266,11 +252,11 @@ export function createWorkloadHealthRules<S>(
 
       return { facts: { connectionCount, maxConnections }, measured: { connections: ratio }, by: work.evidence };
     }),
-    createServerRule("IdleInTransaction", "watch", ({ work }) => {
+    createServerRule("IdleInTransaction", ({ work }) => {
       const ageMs = work.kind === "value" ? (work.value.activity?.oldestIdleInTransactionMs ?? null) : null;
       return ageMs === null || ageMs < idleInTransactionMs ? null : { facts: { ageMs }, by: work.evidence };
     }),
-    createServerRule("WraparoundNear", "watch", ({ work }) => {
+    createServerRule("WraparoundNear", ({ work }) => {
       if (work.kind !== "value") return null;
       const [transactions, multixacts] = [work.value.oldestTransactionAge ?? 0, work.value.oldestMultixactAge ?? 0];
       const age = Math.max(transactions, multixacts);
@@ -278,14 +264,11 @@ export function createWorkloadHealthRules<S>(
       const what = `${engine}/wraparound.${multixacts > transactions ? "multixact" : "transaction"}`;
       return { facts: { age, what }, level: age >= wraparoundCriticalAge ? "critical" : "watch", by: work.evidence };
     }),
-    withKind(
-      "data",
-      createServerRule("ChecksumFailures", "critical", ({ work }) => {
-        const count = work.kind === "value" ? (work.value.checksumFailures ?? 0) : 0;
-        return count === 0 ? null : { facts: { count }, by: work.evidence };
-      }),
-    ),
-    createServerRule("StartsReadOnly", "degraded", ({ work, role }) =>
+    createServerRule("ChecksumFailures", ({ work }) => {
+      const count = work.kind === "value" ? (work.value.checksumFailures ?? 0) : 0;
+      return count === 0 ? null : { facts: { count }, by: work.evidence };
+    }),
+    createServerRule("StartsReadOnly", ({ work, role }) =>
       role === "primary" && work.kind === "value" && work.value.startsReadOnly
         ? { facts: {}, by: work.evidence, ...(work.value.isReadOnlyForAll && { level: "critical" }) }
         : null,

@@ -1,7 +1,7 @@
-import type { FindingCode, HealthLevel, AffectedResource } from "../../../../contract/model/health";
+import type { FindingCode, AffectedResource } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
-import { withKind, type DetectedProblem, type SuspectedProblem, type HealthRule } from "../../api/rules";
+import type { DetectedProblem, SuspectedProblem, FindingRule } from "../../api/rules";
 import { isLoopback } from "../network/loopback";
 import {
   listServerProbeResultIds,
@@ -64,7 +64,7 @@ export function createRedisServerRules<S>(
   engine: RedisEngine,
   listServers: (snapshot: S) => readonly RedisServer[],
   hasOtherMaster: (snapshot: S, member: string) => boolean,
-): readonly HealthRule<S>[] {
+): readonly FindingRule<S>[] {
   const detectPerServer =
     <D>(detect: (server: RedisServer, snapshot: S) => ServerDetection<D> | null) =>
     (snapshot: S) =>
@@ -77,19 +77,15 @@ export function createRedisServerRules<S>(
 
   const createRule = (
     name: string,
-    level: Exclude<HealthLevel, "ok" | "unknown">,
     detect: (server: RedisServer, snapshot: S) => ServerDetection | null,
-    explains: readonly string[] = [],
-  ): HealthRule<S> => ({
+  ): FindingRule<S> => ({
     code: buildFindingCode(engine, name),
-    level,
-    explains: explains.map((explained) => buildFindingCode(engine, explained)),
     find: detectPerServer(detect),
   });
 
   // A server that refuses clients does not report its role, so it counts as a master unless something shows otherwise.
-  const createRefusalRule = (name: string, detect: (server: RedisServer) => ServerDetection | null): HealthRule<S> =>
-    createRule(name, "critical", (server, snapshot) => {
+  const createRefusalRule = (name: string, detect: (server: RedisServer) => ServerDetection | null): FindingRule<S> =>
+    createRule(name, (server, snapshot) => {
       const detected = detect(server);
       if (detected === null) return null;
       const wasReplica = server.before !== null && server.before.info.replication?.role !== "master";
@@ -97,38 +93,33 @@ export function createRedisServerRules<S>(
     });
 
   return [
-    withKind("stopped", createRule("NodeStopped", "degraded", detectStopped)),
-    withKind("unresponsive", createRule("NodeHung", "degraded", detectHung)),
+    createRule("NodeStopped", detectStopped),
+    createRule("NodeHung", detectHung),
     createRefusalRule("ScriptRuns", detectBusyScript),
     createRefusalRule("ConnectionsUsedUp", detectMaxClientsReached),
     {
       code: buildFindingCode(engine, "NodeNotRead"),
-      level: "unknown",
       find: detectPerServer<SuspectedProblem>((server) => detectUnreadable(engine, server)),
     },
-    createRule("NodeLoading", "degraded", detectLoading),
-    withKind("data", createRule("ReplicaCopying", "watch", detectFullSyncInProgress)),
-    createRule("PersistenceFails", "critical", (server) => detectPersistenceFailure(engine, server)),
-    createRule("WritesRefused", "critical", detectTooFewReplicas),
-    createRule("RemoteClientsRefused", "critical", detectRemoteClientsRefused),
-    createRule("WritesPaused", "critical", detectLongWritePause),
+    createRule("NodeLoading", detectLoading),
+    createRule("ReplicaCopying", detectFullSyncInProgress),
+    createRule("PersistenceFails", (server) => detectPersistenceFailure(engine, server)),
+    createRule("WritesRefused", detectTooFewReplicas),
+    createRule("RemoteClientsRefused", detectRemoteClientsRefused),
+    createRule("WritesPaused", detectLongWritePause),
     {
       code: buildFindingCode(engine, "BlockedClientsNotRead"),
-      level: "unknown",
       find: detectPerServer<SuspectedProblem>(detectUnreadBlockedClients),
     },
-    createRule("MemoryNearLimit", "watch", (server) => detectMemoryNearLimit(engine, server)),
-    {
-      ...createRule("SlowCommands", "degraded", (server) => detectSlowCommands(engine, server)),
-      explains: ["assess/RequestsSlow"],
-    },
-    createRule("KeysEvicted", "watch", detectEvictions),
-    createRule("MemoryFragmented", "watch", detectFragmentation),
-    createRule("ClientsNearLimit", "watch", detectClientsNearLimit),
-    createRule("ConnectionsRejected", "degraded", detectRejectedConnections),
-    createRule("Restarted", "watch", detectRestart),
-    createRule("FullCopies", "watch", detectFullResyncs),
-    createRule("ForkSlow", "watch", detectSlowFork),
+    createRule("MemoryNearLimit", (server) => detectMemoryNearLimit(engine, server)),
+    createRule("SlowCommands", (server) => detectSlowCommands(engine, server)),
+    createRule("KeysEvicted", detectEvictions),
+    createRule("MemoryFragmented", detectFragmentation),
+    createRule("ClientsNearLimit", detectClientsNearLimit),
+    createRule("ConnectionsRejected", detectRejectedConnections),
+    createRule("Restarted", detectRestart),
+    createRule("FullCopies", detectFullResyncs),
+    createRule("ForkSlow", detectSlowFork),
   ];
 }
 

@@ -1,14 +1,11 @@
-// How the findings of any Redis server are investigated.
+// The checks for the findings of any Redis server.
 import type { MessageCode } from "../../../../contract/i18n/message";
-import type { Check, ServerFiles } from "../../api/investigation";
+import type { Check, Inquiry, ServerFiles } from "../../api/investigation";
 import { checkEach, hasCause, selectLeaders, selectSubject, type ServerSelector } from "../investigate/causes";
 import { checkClientHosts } from "../investigate/check-clients";
-import { checkLinks, type Link } from "../investigate/check-link";
+import type { Link } from "../investigate/check-link";
 import { checkLogs, type LogSign } from "../investigate/check-logs";
-import { checkDirectories } from "../investigate/check-paths";
-import type { InvestigationsByName } from "../investigate/declare";
 import type { Address } from "./address";
-import { listRedisExitChecks } from "./exit";
 import { getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 import type { RedisServerConfig } from "./settings";
 import { checkLargestKey } from "./activity/largest-key";
@@ -33,43 +30,12 @@ export function listRedisFiles(engine: RedisEngine, { settings }: RedisServerCon
   };
 }
 
-export function createRedisInvestigations<S>(topology: RedisTopology<S>): InvestigationsByName<S> {
-  const clients = checkClients(topology);
-  return {
-    NodeStopped: listRedisExitChecks(topology.engine),
-    ReplicaLinkDown: [
-      checkLinks(listMasterLink(topology)),
-      checkReplicaLog(topology.engine),
-      checkFullSync(topology.engine),
-    ],
-    ReplicaCopying: [keepOnlyCauses(checkReplicaLog(topology.engine)), keepOnlyCauses(checkFullSync(topology.engine))],
-    FullCopies: [
-      keepOnlyCauses(checkFullSync(topology.engine)),
-      keepOnlyCauses(checkReplicaLog(topology.engine, selectUnlinkedReplicas(topology))),
-      keepOnlyCauses(checkDirectories(selectUnlinkedReplicas(topology))),
-    ],
-    ReplicaLagging: [checkLinks(listMasterLink(topology)), checkLogs()],
-    PersistenceFails: [checkPersistenceLog(topology.engine), checkDirectories()],
-    ConnectionsUsedUp: [clients],
-    ConnectionsRejected: [clients],
-    ClientsNearLimit: [clients],
-    ScriptRuns: "states-its-cause",
-    NodeLoading: "states-its-cause",
-    WritesRefused: "states-its-cause",
-    RemoteClientsRefused: "states-its-cause",
-    WritesPaused: "states-its-cause",
-    SlowCommands: "states-its-cause",
-    MemoryNearLimit: [checkMemory(topology)],
-    MemoryFragmented: "states-its-cause",
-  };
-}
-
 /** A full resync is usually no fault, so what was ruled out is not worth listing. */
-function keepOnlyCauses<S>(check: Check<S>): Check<S> {
+export function keepOnlyCauses<S>(check: Check<S>): Check<S> {
   return async (inquiry) => ({ causes: (await check(inquiry)).causes ?? [] });
 }
 
-function selectUnlinkedReplicas<S>({ listServers }: RedisTopology<S>): ServerSelector<S> {
+export function selectUnlinkedReplicas<S>({ listServers }: RedisTopology<S>): ServerSelector<S> {
   return ({ servers, snapshot }) => {
     const unlinked = listServers(snapshot).filter((server) => {
       const replication = getReplicationInfo(server);
@@ -79,8 +45,11 @@ function selectUnlinkedReplicas<S>({ listServers }: RedisTopology<S>): ServerSel
   };
 }
 
-function listMasterLink<S>({ listServers, findMemberAt }: RedisTopology<S>): Parameters<typeof checkLinks<S>>[0] {
-  return (inquiry): readonly Link[] => {
+export function listMasterLink<S>({
+  listServers,
+  findMemberAt,
+}: RedisTopology<S>): (inquiry: Inquiry<S>) => readonly Link[] {
+  return (inquiry) => {
     const [subject] = selectSubject(inquiry);
     const replica = listServers(inquiry.snapshot).find(({ member }) => member === subject?.member);
     const replication = replica === undefined ? null : getReplicationInfo(replica);
@@ -98,7 +67,7 @@ function listMasterLink<S>({ listServers, findMemberAt }: RedisTopology<S>): Par
 }
 
 /** No recovery helps while the master turns the replica away. Valkey writes "primary" for "master". */
-function checkReplicaLog<S>(engine: RedisEngine, of: ServerSelector<S> = selectSubject): Check<S> {
+export function checkReplicaLog<S>(engine: RedisEngine, of: ServerSelector<S> = selectSubject): Check<S> {
   const refusal = (code: MessageCode, pattern: RegExp): LogSign => ({
     code,
     pattern,
@@ -129,7 +98,7 @@ function checkReplicaLog<S>(engine: RedisEngine, of: ServerSelector<S> = selectS
 }
 
 /** A failure to write the snapshot is over once one has been saved. */
-function checkFullSync(engine: RedisEngine): Check<unknown> {
+export function checkFullSync(engine: RedisEngine): Check<unknown> {
   const checkSnapshot = checkLogs({
     of: selectLeaders,
     failure: /Failed opening the (?:temp )?RDB file|Write error (?:while )?saving DB/,
@@ -154,7 +123,7 @@ function checkFullSync(engine: RedisEngine): Check<unknown> {
   };
 }
 
-function checkPersistenceLog(engine: RedisEngine): Check<unknown> {
+export function checkPersistenceLog(engine: RedisEngine): Check<unknown> {
   return checkLogs({
     signs: [
       createForkSign(engine),
@@ -174,7 +143,7 @@ function createForkSign(engine: RedisEngine): LogSign {
   };
 }
 
-function checkMemory<S>({ engine, listServers }: RedisTopology<S>): Check<S> {
+export function checkMemory<S>({ engine, listServers }: RedisTopology<S>): Check<S> {
   return async (inquiry) => {
     const [subject] = selectSubject(inquiry);
     const server = listServers(inquiry.snapshot).find(({ member }) => member === subject?.member);
@@ -182,7 +151,7 @@ function checkMemory<S>({ engine, listServers }: RedisTopology<S>): Check<S> {
   };
 }
 
-function checkClients<S>({ engine, listServers }: RedisTopology<S>): Check<S> {
+export function checkClients<S>({ engine, listServers }: RedisTopology<S>): Check<S> {
   return (inquiry) =>
     checkEach(selectSubject(inquiry), (server) => {
       const port = listServers(inquiry.snapshot).find(({ member }) => member === server.member)?.memberConfig.settings

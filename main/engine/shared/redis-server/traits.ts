@@ -1,8 +1,6 @@
 import type { SharedTraits } from "../../api/traits";
 
 export const redisServerTraits: SharedTraits = {
-  interruption: ["WritesPaused"],
-  "run-effect": ["NodeLoading", "ReplicaCopying", "ReplicaLinkDown"],
   leads: ["role.master"],
   // The time since the last contact grows while there are no writes, so it is no `lag-time`.
   lag: ["figure.lagTime"],

@@ -1,4 +1,4 @@
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import type { Shortfall, ShortfallKind, TakeoverGroup } from "../../api/safety";
 import { harmByShortfall, listTakeoverObstacles } from "./takeover";
 
@@ -19,13 +19,12 @@ const setupFaults: readonly ShortfallKind[] = [
 /** Creates the rules that show, while the leader still serves, what would go wrong in a failover. */
 export function createTakeoverRules<S>(
   listGroups: (snapshot: S) => readonly TakeoverGroup[],
-): readonly HealthRule<S>[] {
+): readonly FindingRule<S>[] {
   const find = (select: (shortfall: Shortfall, blocksFailover: boolean) => boolean) => (snapshot: S) =>
     listGroups(snapshot).flatMap((group) => detectShortfalls(group, select));
   return [
     {
       code: "safety/FailoverBlocked",
-      level: "degraded",
       find: find(
         ({ kind }, blocksFailover) =>
           blocksFailover && kind !== "missing-data" && (setupFaults.includes(kind) || kind === "excluded"),
@@ -33,18 +32,14 @@ export function createTakeoverRules<S>(
     },
     {
       code: "safety/SuccessorLacksData",
-      kind: "data",
-      level: "watch",
       find: find(({ kind }) => kind === "missing-data"),
     },
     {
       code: "safety/WritesMayBeSkipped",
-      level: "watch",
       find: find(({ kind }) => kind === "may-miss-writes"),
     },
     {
       code: "safety/SuccessorDiffers",
-      level: "watch",
       find: find(
         ({ kind }, blocksFailover) => !blocksFailover && kind !== "missing-data" && setupFaults.includes(kind),
       ),

@@ -4,7 +4,7 @@ import { createWarning } from "../../../../contract/model/warning";
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { DataDifference } from "../../../../contract/model/verification";
 import type { RecoveryAction } from "../../api/recovery";
-import type { DetectedProblem, HealthRule } from "../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../api/rules";
 import type { EngineSafetyFacts, Shortfall, TakeoverGroup } from "../../api/safety";
 
 export interface KnownDifferences {
@@ -51,10 +51,8 @@ function describeByMember(differences: readonly DataDifference[]): readonly (Mes
   });
 }
 
-export const dataDiffersRule: HealthRule<unknown> = {
+export const dataDiffersRule: FindingRule<unknown> = {
   code: dataDiffersCode,
-  kind: "data",
-  level: "degraded",
   find: (snapshot) =>
     describeByMember(listDataDifferences(snapshot)).map((facts) => ({
       subject: { kind: "member", member: facts.member },

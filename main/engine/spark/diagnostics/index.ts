@@ -7,20 +7,10 @@ import { checkLinks, type Link } from "../../shared/investigate/check-link";
 import { checkLogs } from "../../shared/investigate/check-logs";
 import { checkMasterAddress } from "../../shared/investigate/check-master-address";
 import { checkServerDisk } from "../../shared/investigate/check-server-disk";
-import { declareInvestigations } from "../../shared/investigate/declare";
 import { isLocalOnlyAddress } from "../../shared/network/loopback";
 import { getValue } from "../probes";
 import type { sparkSettings } from "../settings";
 import { findMasterAt, findMember, listUnknownMasters, type SparkMember, type SparkSnapshot } from "../snapshot";
-import {
-  checkExecutorMemory,
-  checkExecutorStart,
-  checkFailedApplication,
-  checkLostExecutor,
-  checkRunningExecutor,
-  quoteDriver,
-  stateDetail,
-} from "./applications";
 import { checkExit } from "../../shared/investigate/check-exit";
 import { listExitChecks } from "../../shared/process/exit-checks";
 import { explainSparkContent, listSparkFiles } from "./files";
@@ -34,7 +24,7 @@ function listWorkers({ snapshot, finding }: SparkInquiry): readonly SparkMember[
   return own.length > 0 ? own : workers;
 }
 
-function checkLeaderAddress(inquiry: SparkInquiry): Promise<CheckResult> {
+export function checkLeaderAddress(inquiry: SparkInquiry): Promise<CheckResult> {
   const { leader } = inquiry.snapshot;
   const status = getValue(leader?.readings.master);
   if (leader === null || status === null) return Promise.resolve({});
@@ -84,7 +74,7 @@ function listMasterLinks(inquiry: SparkInquiry): readonly Link[] {
   return toLeader.length > 0 ? toLeader : links.filter(({ to }) => to === undefined);
 }
 
-const workerChecks = [
+export const workerChecks = [
   checkHostReachable,
   checkLeaderAddress,
   checkMasterUrl,
@@ -99,61 +89,37 @@ const workerChecks = [
   }),
 ];
 
-function listStoreLinks({ snapshot, finding }: SparkInquiry): readonly Link[] {
+export function listStoreLinks({ snapshot, finding }: SparkInquiry): readonly Link[] {
   const master = findMember(snapshot, String(finding.facts["member"]));
   return master === null ? [] : listZooKeeperLinks(master.member, master.store?.zooKeepers ?? "");
 }
 
-function selectMasters({ snapshot, servers }: SparkInquiry): readonly InvestigatedServer[] {
+export function selectMasters({ snapshot, servers }: SparkInquiry): readonly InvestigatedServer[] {
   return servers.filter(({ member, isStopped }) => !isStopped && findMember(snapshot, member)?.kind === "master");
 }
 
-function checkMastersRun(inquiry: SparkInquiry): Promise<CheckResult> {
+export function checkMastersRun(inquiry: SparkInquiry): Promise<CheckResult> {
   const areStopped = inquiry.snapshot.masters.every(({ memberState }) => memberState.kind === "stopped");
   return Promise.resolve(
     areStopped ? { causes: [createCause("spark/cause.masters-stopped", {}, { repair: null })] } : {},
   );
 }
 
-function checkWorkersRun(inquiry: SparkInquiry): Promise<CheckResult> {
+export function checkWorkersRun(inquiry: SparkInquiry): Promise<CheckResult> {
   const areStopped = listWorkers(inquiry).every(({ memberState }) => memberState.kind === "stopped");
   return Promise.resolve(
     areStopped ? { causes: [createCause("spark/cause.workers-stopped", {}, { repair: null })] } : {},
   );
 }
 
-function checkFillingDirectory(inquiry: SparkInquiry): Promise<CheckResult> {
+export function checkFillingDirectory(inquiry: SparkInquiry): Promise<CheckResult> {
   const paths = [String(inquiry.finding.facts["directory"])];
   return checkEach(selectSubject(inquiry), (server) => checkServerDisk(inquiry, server, paths));
 }
 
-const exitChecks = listExitChecks("spark", [checkExit()]);
+export const exitChecks = listExitChecks("spark", [checkExit()]);
 
 export const sparkDiagnostics: EngineDiagnostics<typeof sparkSettings, SparkSnapshot> = {
   listFiles: listSparkFiles,
   explainContent: explainSparkContent,
-  investigations: declareInvestigations<SparkSnapshot>("spark", {
-    DaemonStopped: exitChecks,
-    KeepsRestarting: exitChecks,
-    NoActiveMaster: [checkMastersRun, checkLogs({ of: selectMasters })],
-    MasterStuckInRecovery: [checkLogs({ isLoggedOnce: true })],
-    NoZooKeeper: [checkLinks(listStoreLinks)],
-    NoWorker: [checkLeaderAddress, checkWorkersRun],
-    WorkerNotRegistered: workerChecks,
-    WorkerHeartbeatOld: workerChecks,
-    DirectoryFilling: [checkFillingDirectory],
-    ApplicationDoesNotFit: [stateDetail],
-    ApplicationWaits: [checkExecutorStart, stateDetail],
-    ExecutorsFailing: [checkExecutorStart],
-    ExecutorsOutOfMemory: [checkExecutorMemory],
-    ExecutorsLost: [quoteDriver, checkLostExecutor],
-    FetchFailures: [quoteDriver, checkLostExecutor],
-    JobsFailing: [quoteDriver],
-    ApplicationsFailed: [checkFailedApplication],
-    ApplicationStalled: [checkRunningExecutor],
-    StreamStalled: [checkRunningExecutor],
-    StreamFallsBehind: [checkRunningExecutor],
-    NoResourceManager: "states-its-cause",
-    TwoActiveMasters: "states-its-cause",
-  }),
 };

@@ -1,7 +1,7 @@
 import { formatNameList } from "../../../../contract/logic/verdicts";
 import type { FindingCode } from "../../../../contract/model/health";
 import type { EvidenceId } from "../../../../contract/model/metric";
-import { type DetectedProblem, type HealthRule, type SuspectedProblem, withKind } from "../../api/rules";
+import type { DetectedProblem, FindingRule, SuspectedProblem } from "../../api/rules";
 import { type Application, formatLabels, startupMs } from "../application-state";
 import { getValue, recentMs } from "../probes";
 import type { StageSkew } from "../readings/applications";
@@ -16,12 +16,10 @@ function listEvidence({ leader }: SparkSnapshot): readonly EvidenceId[] {
 
 function createApplicationRule(
   code: FindingCode,
-  level: "watch" | "degraded",
   detect: (application: Application, snapshot: SparkSnapshot) => Facts | null,
-): HealthRule<SparkSnapshot> {
+): FindingRule<SparkSnapshot> {
   return {
     code,
-    level,
     find: (snapshot: SparkSnapshot) =>
       snapshot.applications.flatMap((one): readonly DetectedProblem[] => {
         const facts = detect(one, snapshot);
@@ -117,13 +115,13 @@ function isSkewed({ slowest, median }: StageSkew): boolean {
   return slowest.runMs >= 60_000 && slowest.runMs >= 5 * median.runMs;
 }
 
-export const applicationRules: readonly HealthRule<SparkSnapshot>[] = [
-  createApplicationRule("spark/ApplicationDoesNotFit", "degraded", describeMisfit),
-  createApplicationRule("spark/ExecutorsFailing", "degraded", (one, snapshot) => {
+export const applicationRules: readonly FindingRule<SparkSnapshot>[] = [
+  createApplicationRule("spark/ApplicationDoesNotFit", describeMisfit),
+  createApplicationRule("spark/ExecutorsFailing", (one, snapshot) => {
     const failing = listFailingWorkers(one, snapshot);
     return failing.length === 0 ? null : { workers: formatNameList(failing.map(({ member }) => member)) };
   }),
-  createApplicationRule("spark/ApplicationWaits", "degraded", (one, snapshot) => {
+  createApplicationRule("spark/ApplicationWaits", (one, snapshot) => {
     const { waitMs, diagnostics } = one;
     // Queueing is normal on YARN.
     if (waitMs === null || waitMs < (snapshot.workers === null ? 300_000 : 60_000)) return null;
@@ -134,11 +132,11 @@ export const applicationRules: readonly HealthRule<SparkSnapshot>[] = [
     const cause = explainWait(one, snapshot);
     return { waitMs, cause, detail: `spark/wait.${cause}`, holder: holder.label, said: diagnostics ?? "" };
   }),
-  createApplicationRule("spark/ExecutorsOutOfMemory", "degraded", (one) => {
+  createApplicationRule("spark/ExecutorsOutOfMemory", (one) => {
     const lost = listRecent(one, one.report?.executors, isOutOfMemory);
     return lost[0] ? { count: lost.length, executor: lost[0].id, host: lost[0].host, said: lost[0].reason } : null;
   }),
-  createApplicationRule("spark/ExecutorsLost", "watch", (one, { workers }) => {
+  createApplicationRule("spark/ExecutorsLost", (one, { workers }) => {
     const lost = listRecent(one, one.report?.executors, (reason) => !isOutOfMemory(reason) && !isIntended(reason));
     // Spark 2.4 tells the driver no exit code. The master shows whether an executor died on a worker that still runs.
     const hasCrashed = lost.some(({ id }) =>
@@ -154,11 +152,11 @@ export const applicationRules: readonly HealthRule<SparkSnapshot>[] = [
       ? { count: lost.length, host: lost[0].host, said: lost[0].reason }
       : null;
   }),
-  createApplicationRule("spark/FetchFailures", "degraded", (one) => {
+  createApplicationRule("spark/FetchFailures", (one) => {
     const failed = listRecent(one, one.report?.stages, isFetchFailure);
     return failed[0] && failed.length >= 3 ? { count: failed.length, said: failed[0].reason } : null;
   }),
-  createApplicationRule("spark/JobsFailing", "watch", (one) => {
+  createApplicationRule("spark/JobsFailing", (one) => {
     const failed = listRecent(
       one,
       one.report?.stages,
@@ -166,10 +164,8 @@ export const applicationRules: readonly HealthRule<SparkSnapshot>[] = [
     );
     return failed[0] && failed.length >= 3 ? { count: failed.length, said: failed[0].reason } : null;
   }),
-  createApplicationRule("spark/ApplicationStalled", "degraded", ({ stalledMs }) =>
-    stalledMs >= 60_000 ? { stalledMs } : null,
-  ),
-  createApplicationRule("spark/StageNotAdvancing", "watch", ({ report, startedAtMs, elapsedMs }) => {
+  createApplicationRule("spark/ApplicationStalled", ({ stalledMs }) => (stalledMs >= 60_000 ? { stalledMs } : null)),
+  createApplicationRule("spark/StageNotAdvancing", ({ report, startedAtMs, elapsedMs }) => {
     const stage = report?.stages?.findLast(
       ({ isActive, activeTasks, completeTasks }) => isActive && activeTasks > 0 && completeTasks === 0,
     );
@@ -177,13 +173,11 @@ export const applicationRules: readonly HealthRule<SparkSnapshot>[] = [
     // A stream's receiver is a task that never ends.
     return stage && forMs > 3_600_000 && report?.streams?.length === 0 ? { stage: String(stage.id), forMs } : null;
   }),
-  createApplicationRule("spark/StreamStalled", "degraded", ({ withoutBatchMs: forMs }) =>
-    forMs >= 180_000 ? { forMs } : null,
-  ),
-  createApplicationRule("spark/EventsDropped", "watch", ({ report }) =>
+  createApplicationRule("spark/StreamStalled", ({ withoutBatchMs: forMs }) => (forMs >= 180_000 ? { forMs } : null)),
+  createApplicationRule("spark/EventsDropped", ({ report }) =>
     report?.droppedEvents ? { count: report.droppedEvents } : null,
   ),
-  createApplicationRule("spark/GarbageCollectionHigh", "watch", ({ report }) => {
+  createApplicationRule("spark/GarbageCollectionHigh", ({ report }) => {
     const worst = report?.executors?.find(
       ({ isActive, taskMs, collectionMs }) => isActive && taskMs > 600_000 && collectionMs > 0.3 * taskMs,
     );
@@ -194,7 +188,6 @@ export const applicationRules: readonly HealthRule<SparkSnapshot>[] = [
   // The master does not link a driver to its application, but an application cannot be older than its driver.
   createApplicationRule(
     "spark/DriverWithoutApplication",
-    "watch",
     ({ workerId, state, elapsedMs, startedAtMs }, { applications }) =>
       workerId !== undefined &&
       state === "RUNNING" &&
@@ -203,27 +196,23 @@ export const applicationRules: readonly HealthRule<SparkSnapshot>[] = [
         ? {}
         : null,
   ),
-  createApplicationRule("spark/StreamFallsBehind", "degraded", ({ laggingStreams }) =>
+  createApplicationRule("spark/StreamFallsBehind", ({ laggingStreams }) =>
     laggingStreams.length === 0 ? null : { streams: formatNameList(laggingStreams.map(({ name }) => name)) },
   ),
-  withKind(
-    "placement",
-    createApplicationRule("spark/StageSkewed", "watch", ({ report }) => {
-      const skew = report?.skew;
-      if (!skew || !isSkewed(skew)) return null;
-      const { stage, slowest, median } = skew;
-      return {
-        stage,
-        ...slowest,
-        medianMs: median.runMs,
-        medianRecords: median.records,
-        cause: slowest.records > 3 * median.records ? "data" : "host",
-      };
-    }),
-  ),
+  createApplicationRule("spark/StageSkewed", ({ report }) => {
+    const skew = report?.skew;
+    if (!skew || !isSkewed(skew)) return null;
+    const { stage, slowest, median } = skew;
+    return {
+      stage,
+      ...slowest,
+      medianMs: median.runMs,
+      medianRecords: median.records,
+      cause: slowest.records > 3 * median.records ? "data" : "host",
+    };
+  }),
   {
     code: "spark/ApplicationsFailed",
-    level: "watch",
     find: ({ leader }: SparkSnapshot): readonly DetectedProblem[] => {
       const status = getValue(leader?.readings.master);
       const failed =
@@ -247,7 +236,6 @@ export const applicationRules: readonly HealthRule<SparkSnapshot>[] = [
   },
   {
     code: "spark/DriversNotRead",
-    level: "unknown",
     find: (snapshot: SparkSnapshot): readonly SuspectedProblem[] => {
       const unread = snapshot.applications.filter(({ unreadReason }) => unreadReason !== null);
       const unconfirmedReason = unread[0]?.unreadReason;

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { formatNameList } from "../../../../contract/logic/verdicts";
-import { type ConfirmedOrSuspectedProblem, type DetectedProblem, type HealthRule, withKind } from "../../api/rules";
+import type { ConfirmedOrSuspectedProblem, DetectedProblem, FindingRule } from "../../api/rules";
 import {
   createDaemonHealthRules,
   createIncompleteStatusRule,
@@ -47,16 +47,13 @@ function findNoActiveMaster(snapshot: SparkSnapshot): readonly ConfirmedOrSuspec
   return problems.map((problem) => ({ ...problem, unconfirmedReason }));
 }
 
-const masterRules: readonly HealthRule<SparkSnapshot>[] = [
+const masterRules: readonly FindingRule<SparkSnapshot>[] = [
   {
     code: "spark/NoActiveMaster",
-    level: "critical",
     find: findNoActiveMaster,
   },
   {
     code: "spark/NoResourceManager",
-    level: "critical",
-    explains: ["spark/DaemonNotRead"],
     find: ({ members }: SparkSnapshot) => {
       const readers = members.filter(({ kind }) => kind === "yarn");
       // A lone standby has a peer that is not monitored.
@@ -66,73 +63,50 @@ const masterRules: readonly HealthRule<SparkSnapshot>[] = [
     },
   },
   createTwoActiveRule("spark/TwoActiveMasters", ({ members }) => listActiveMasters(members)),
-  each(
-    "spark/MasterStuckInRecovery",
-    "critical",
-    (daemon, { recovering }) => {
-      const forMs = recovering.find(({ master }) => master === daemon)?.forMs ?? 0;
-      const [, amount, unit] =
-        /^(\d+)(m|min|s|)$/.exec(daemon.configuration?.current["spark.deploy.recoveryTimeout"] ?? "") ?? [];
-      const timeoutMs = Number(amount) * (unit?.startsWith("m") ? 60_000 : 1_000) || getWorkerTimeoutMs(daemon);
-      return forMs > timeoutMs + startupMs ? { facts: { forMs } } : null;
-    },
-    ["spark/NoActiveMaster"],
+  each("spark/MasterStuckInRecovery", (daemon, { recovering }) => {
+    const forMs = recovering.find(({ master }) => master === daemon)?.forMs ?? 0;
+    const [, amount, unit] =
+      /^(\d+)(m|min|s|)$/.exec(daemon.configuration?.current["spark.deploy.recoveryTimeout"] ?? "") ?? [];
+    const timeoutMs = Number(amount) * (unit?.startsWith("m") ? 60_000 : 1_000) || getWorkerTimeoutMs(daemon);
+    return forMs > timeoutMs + startupMs ? { facts: { forMs } } : null;
+  }),
+  each("spark/NoZooKeeper", ({ readings, store }, { masters }) =>
+    getValue(readings.store)?.kind === "outage"
+      ? {
+          facts: { servers: store?.zooKeepers ?? "" },
+          level: masters.every((one) => isDown(one) || one.memberState.kind === "standby") ? "critical" : "degraded",
+        }
+      : null,
   ),
-  each(
-    "spark/NoZooKeeper",
-    "degraded",
-    ({ readings, store }, { masters }) =>
-      getValue(readings.store)?.kind === "outage"
-        ? {
-            facts: { servers: store?.zooKeepers ?? "" },
-            level: masters.every((one) => isDown(one) || one.memberState.kind === "standby") ? "critical" : "degraded",
-          }
-        : null,
-    ["spark/NoActiveMaster"],
-  ),
-  withKind(
-    "data",
-    each("spark/RecoveryNotConfigured", "watch", (one) =>
-      one.kind === "master" && !isDown(one) && one.store?.mode === "NONE" ? {} : null,
-    ),
+  each("spark/RecoveryNotConfigured", (one) =>
+    one.kind === "master" && !isDown(one) && one.store?.mode === "NONE" ? {} : null,
   ),
 ];
 
 /** A worker waits ten seconds for an executor to exit, and the list of processes can be a minute old. */
 const executorExitMs = 120_000;
 
-const workerRules: readonly HealthRule<SparkSnapshot>[] = [
-  each(
-    "spark/NoWorker",
-    "critical",
-    (one, { leader, workers }) => (one === leader && workers?.every(({ isServing }) => !isServing) ? {} : null),
-    ["spark/ApplicationWaits", "spark/WorkerNotRegistered", "spark/WorkerHeartbeatOld"],
+const workerRules: readonly FindingRule<SparkSnapshot>[] = [
+  each("spark/NoWorker", (one, { leader, workers }) =>
+    one === leader && workers?.every(({ isServing }) => !isServing) ? {} : null,
   ),
-  each("spark/WorkerHeartbeatOld", "degraded", (one, snapshot) => {
+  each("spark/WorkerHeartbeatOld", (one, snapshot) => {
     const listed = findRegistration(snapshot, one.member);
     return listed?.isLate && listed.state === "ALIVE" && !isDown(one) ? { facts: { silentMs: listed.silentMs } } : null;
   }),
-  withKind(
-    "data",
-    each("spark/WorkerNotRegistered", "degraded", (one, snapshot) => {
-      const { leader, workers } = snapshot;
-      if (one.kind !== "worker" || leader === null || workers === null || isDown(one)) return null;
-      const state = findRegistration(snapshot, one.member)?.state;
-      if (state === undefined ? one.answer.kind !== "value" : state !== "DEAD") return null;
-      return { facts: { leader: leader.member }, level: getUptimeMs(one) < startupMs ? "watch" : "degraded" };
-    }),
-  ),
-  withKind(
-    "data",
-    each("spark/WorkerMiscounted", "watch", ({ member }, snapshot) => {
-      const { usedCores = 0, cores = 0, usedBytes = 0, isServing = false } = findRegistration(snapshot, member) ?? {};
-      return isServing && (usedCores < 0 || usedCores > cores || usedBytes < 0)
-        ? { facts: { usedCores, cores } }
-        : null;
-    }),
-  ),
+  each("spark/WorkerNotRegistered", (one, snapshot) => {
+    const { leader, workers } = snapshot;
+    if (one.kind !== "worker" || leader === null || workers === null || isDown(one)) return null;
+    const state = findRegistration(snapshot, one.member)?.state;
+    if (state === undefined ? one.answer.kind !== "value" : state !== "DEAD") return null;
+    return { facts: { leader: leader.member }, level: getUptimeMs(one) < startupMs ? "watch" : "degraded" };
+  }),
+  each("spark/WorkerMiscounted", ({ member }, snapshot) => {
+    const { usedCores = 0, cores = 0, usedBytes = 0, isServing = false } = findRegistration(snapshot, member) ?? {};
+    return isServing && (usedCores < 0 || usedCores > cores || usedBytes < 0) ? { facts: { usedCores, cores } } : null;
+  }),
   // An application that the master does not list at all may belong to another cluster on the same host.
-  each("spark/ExecutorsOrphaned", "watch", ({ readings }, { leader }) => {
+  each("spark/ExecutorsOrphaned", ({ readings }, { leader }) => {
     const status = getValue(leader?.readings.master);
     const pids = (getValue(readings.executors) ?? [])
       .filter(
@@ -142,16 +116,13 @@ const workerRules: readonly HealthRule<SparkSnapshot>[] = [
       .map(({ pid }) => pid);
     return pids.length === 0 ? null : { facts: { count: pids.length, pids: formatNameList(pids) } };
   }),
-  each("spark/WorkerDecommissioned", "watch", ({ member }, snapshot) =>
+  each("spark/WorkerDecommissioned", ({ member }, snapshot) =>
     findRegistration(snapshot, member)?.state === "DECOMMISSIONED" ? {} : null,
   ),
-  withKind(
-    "data",
-    each("spark/WorkerLacksMaster", "watch", (one, snapshot) => {
-      const masters = one.kind === "worker" ? joinMemberNames(listUnknownMasters(snapshot, one)) : "";
-      return masters === "" ? null : { facts: { masters } };
-    }),
-  ),
+  each("spark/WorkerLacksMaster", (one, snapshot) => {
+    const masters = one.kind === "worker" ? joinMemberNames(listUnknownMasters(snapshot, one)) : "";
+    return masters === "" ? null : { facts: { masters } };
+  }),
 ];
 
 /** Returns the fullest of a daemon's work, shuffle, event log and recovery directories. */
@@ -169,21 +140,17 @@ export function findFullestDirectory({ kind, readings, store, memberConfig: { se
     .sort((one, other) => other.ratio - one.ratio)[0];
 }
 
-export const clusterRules: readonly HealthRule<SparkSnapshot>[] = [
+export const clusterRules: readonly FindingRule<SparkSnapshot>[] = [
   ...masterRules,
   ...workerRules,
-  withKind(
-    "stopped",
-    each("spark/DaemonStopped", "degraded", ({ kind, memberState }) =>
-      memberState.kind === "stopped" && kind !== "yarn" ? { facts: { kind }, of: "liveness" } : null,
-    ),
+  each("spark/DaemonStopped", ({ kind, memberState }) =>
+    memberState.kind === "stopped" && kind !== "yarn" ? { facts: { kind }, of: "liveness" } : null,
   ),
   hung,
   keepsRestarting,
   notRead,
   {
     code: "spark/DirectoryFilling",
-    level: "watch",
     find: ({ daemons }: SparkSnapshot) =>
       daemons.flatMap((one): readonly DetectedProblem[] => {
         const {
@@ -203,21 +170,21 @@ export const clusterRules: readonly HealthRule<SparkSnapshot>[] = [
         ];
       }),
   },
-  each("spark/HistoryEmpty", "watch", (one, { applications }) =>
+  each("spark/HistoryEmpty", (one, { applications }) =>
     getValue(one.readings.hasHistory) === false &&
     getUptimeMs(one) > 300_000 &&
     applications.some(({ state, elapsedMs }) => state === "RUNNING" && elapsedMs > 300_000)
       ? { facts: { directory: one.memberConfig.settings.eventLogDirectory } }
       : null,
   ),
-  each("spark/HistoryIncomplete", "watch", ({ readings, memberConfig }, { applications }) => {
+  each("spark/HistoryIncomplete", ({ readings, memberConfig }, { applications }) => {
     if (getValue(readings.hasHistory) !== true) return null;
     const unlisted = applications.filter(({ withoutLogMs }) => withoutLogMs >= 600_000);
     return unlisted.length === 0
       ? null
       : { facts: { applications: formatLabels(unlisted), directory: memberConfig.settings.eventLogDirectory } };
   }),
-  each("spark/ConfigurationInvalid", "watch", (one) => {
+  each("spark/ConfigurationInvalid", (one) => {
     const [setting] = listRejectedOptions(one);
     return setting === undefined ? null : { facts: { setting } };
   }),
@@ -242,7 +209,7 @@ export const clusterRules: readonly HealthRule<SparkSnapshot>[] = [
     ({ daemons }) => daemons,
   ),
   // A history server reads the logs of older versions, and is often upgraded first.
-  createDisagreementRule("spark/VersionsDiffer", "watch", ({ daemons }) =>
+  createDisagreementRule("spark/VersionsDiffer", ({ daemons }) =>
     daemons.flatMap(({ member, kind, version, answer }) =>
       version === null || kind === "history" ? [] : [{ member, says: version, evidence: answer.evidence.id }],
     ),

@@ -1,17 +1,16 @@
-// How ZooKeeper's findings are investigated.
-import type { EngineDiagnostics, Inquiry, InvestigatedServer } from "../../api/investigation";
+// The server's files, and the checks that `findings.ts` uses.
+import type { Check, EngineDiagnostics, Inquiry, InvestigatedServer } from "../../api/investigation";
 import { checkExit } from "../../shared/investigate/check-exit";
 import { checkLinks } from "../../shared/investigate/check-link";
 import { checkLogs, type LogSign } from "../../shared/investigate/check-logs";
 import { checkDirectories } from "../../shared/investigate/check-paths";
 import { checkProcesses } from "../../shared/investigate/check-peers";
-import { declareInvestigations } from "../../shared/investigate/declare";
 import { refineCauses } from "../../shared/investigate/refine";
 import type { zookeeperSettings } from "../settings";
 import { findServer, type EnsembleSnapshot } from "../snapshot";
 import { listExitChecks } from "../../shared/process/exit-checks";
 import { checkDataFiles, checkServerId, explainDataGrowth, listZookeeperFiles } from "./files";
-import { listElectionLinks, listLinksOfCutOffServer } from "./links";
+import { listLinksOfCutOffServer } from "./links";
 
 const resync = ["zookeeper/resync-server"];
 
@@ -24,7 +23,7 @@ const exitCheck = refineCauses<EnsembleSnapshot>(
   },
 );
 
-const exitChecks = listExitChecks("zookeeper", [exitCheck], {
+export const exitChecks = listExitChecks("zookeeper", [exitCheck], {
   announcements: ["zookeeper/log.process-dies"],
 });
 
@@ -63,7 +62,11 @@ const joinSigns: readonly LogSign[] = [
 ];
 
 /** Selects the running servers that are in no quorum, or only the one that the finding is about. */
-function selectWaiting({ servers, snapshot, finding }: Inquiry<EnsembleSnapshot>): readonly InvestigatedServer[] {
+export function selectWaiting({
+  servers,
+  snapshot,
+  finding,
+}: Inquiry<EnsembleSnapshot>): readonly InvestigatedServer[] {
   return servers.filter(({ member }) =>
     finding.subject.kind === "member"
       ? member === finding.subject.member
@@ -71,12 +74,12 @@ function selectWaiting({ servers, snapshot, finding }: Inquiry<EnsembleSnapshot>
   );
 }
 
-const joinLogCheck = checkLogs({
+export const joinLogCheck = checkLogs({
   of: selectWaiting,
   signs: joinSigns,
   failure: /Exception when (?:following|observing) the leader|Cannot open (?:secure )?channel|Unexpected exception/,
 });
-const cutOffChecks = [checkLinks(listLinksOfCutOffServer), joinLogCheck, checkDirectories(selectWaiting)];
+export const cutOffChecks = [checkLinks(listLinksOfCutOffServer), joinLogCheck, checkDirectories(selectWaiting)];
 
 const slownessSigns: readonly LogSign[] = [
   { code: "zookeeper/cause.slow-fsync", pattern: /fsync-ing the write ahead log in \S{1,60} took \d+ ?ms/ },
@@ -84,61 +87,31 @@ const slownessSigns: readonly LogSign[] = [
 ];
 
 const listServers = ({ servers }: EnsembleSnapshot): EnsembleSnapshot["servers"] => servers;
-const slownessChecks = [checkProcesses(listServers), checkLogs({ signs: slownessSigns })];
+export const slownessChecks = [checkProcesses(listServers), checkLogs({ signs: slownessSigns })];
 
 /** A write waits for a majority of the voters, so any of their disks can be the cause. */
 const selectAll = ({ servers }: Inquiry<EnsembleSnapshot>): readonly InvestigatedServer[] =>
   servers.toSorted((one, other) => Number(other.leads) - Number(one.leads));
 
+export const writesStalledChecks: readonly Check<EnsembleSnapshot>[] = [
+  checkProcesses(listServers, selectAll),
+  checkDirectories(selectAll),
+  checkLogs({ of: selectAll, signs: slownessSigns }),
+];
+
+export const connectionsRejectedChecks: readonly Check<EnsembleSnapshot>[] = [
+  checkLogs({
+    signs: [
+      {
+        code: "zookeeper/cause.client-limit",
+        pattern: /Too many connections from \S{0,200}\/(?<address>\S{1,60}) - max is (?<limit>\d+)/,
+      },
+      { code: "zookeeper/cause.total-limit", pattern: /Too many connections max allowed is (?<limit>\d+)/ },
+    ],
+  }),
+];
+
 export const zookeeperDiagnostics: EngineDiagnostics<typeof zookeeperSettings, EnsembleSnapshot> = {
   listFiles: listZookeeperFiles,
   explainContent: explainDataGrowth,
-  investigations: declareInvestigations<EnsembleSnapshot>("zookeeper", {
-    "assess/RequestsSlow": slownessChecks,
-    ServerStopped: exitChecks,
-    KeepsRestarting: exitChecks,
-    NoLeader: [checkLinks(listElectionLinks), joinLogCheck, checkDirectories(selectWaiting)],
-    ServerCutOff: cutOffChecks,
-    ReadOnly: cutOffChecks,
-    ServerBehind: [checkLinks(listLinksOfCutOffServer), ...slownessChecks],
-    TwoLeaders: [checkLinks(listElectionLinks)],
-    LeaderViewsDiffer: [checkLinks(listElectionLinks)],
-    EpochsDiffer: [checkLinks(listElectionLinks)],
-    WritesStalled: [
-      checkProcesses(listServers, selectAll),
-      checkDirectories(selectAll),
-      checkLogs({ of: selectAll, signs: slownessSigns }),
-    ],
-    StandaloneStalled: [checkDirectories(), ...slownessChecks],
-    LatencyHigh: slownessChecks,
-    LatencyHighSinceStart: slownessChecks,
-    RequestsWaiting: slownessChecks,
-    RequestsRejected: slownessChecks,
-    UnrecoverableErrors: [checkLogs({ failure: /Severe unrecoverable error/, isLoggedOnce: true })],
-    SnapshotOld: [checkDirectories(), checkLogs()],
-    ConnectionsRejected: [
-      checkLogs({
-        signs: [
-          {
-            code: "zookeeper/cause.client-limit",
-            pattern: /Too many connections from \S{0,200}\/(?<address>\S{1,60}) - max is (?<limit>\d+)/,
-          },
-          { code: "zookeeper/cause.total-limit", pattern: /Too many connections max allowed is (?<limit>\d+)/ },
-        ],
-      }),
-    ],
-    OnlyServerDown: "states-its-cause",
-    QuorumLost: "states-its-cause",
-    FollowersNotSynced: "states-its-cause",
-    ServerListsDiffer: "states-its-cause",
-    ServesAlone: "states-its-cause",
-    ConfigurationChanged: "states-its-cause",
-    PeerAddressOutdated: "states-its-cause",
-    ServerIdTwice: "states-its-cause",
-    ServerRemoved: "states-its-cause",
-    DigestMismatch: "states-its-cause",
-    FsyncSlow: "states-its-cause",
-    DataLarge: "states-its-cause",
-    QuotaExceeded: "states-its-cause",
-  }),
 };

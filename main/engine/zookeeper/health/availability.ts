@@ -1,6 +1,4 @@
-import type { FindingCode } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import { withKind } from "../../api/rules";
 import { listMembersInUnknownState } from "../../shared/process/member-process";
 import { createDisagreementRule, createProbeFailureRule } from "../../shared/health/member-rule";
 import {
@@ -23,18 +21,9 @@ import { type Rule, clusterSubject, joinMemberNames, createServerRule, hasState,
 const listStateEvidence = ({ servers }: EnsembleSnapshot): readonly string[] =>
   servers.flatMap(({ srvr, ruok, liveness }) => [srvr.evidence.id, ruok.evidence.id, liveness.evidence.id]);
 
-const memberRules: readonly FindingCode[] = [
-  "zookeeper/ServerStopped",
-  "zookeeper/ServerHung",
-  "zookeeper/ServerCutOff",
-  "zookeeper/ReadOnly",
-];
-
 export const availabilityRules: readonly Rule[] = [
   {
     code: "zookeeper/OnlyServerDown",
-    level: "critical",
-    explains: memberRules,
     find: (snapshot) => {
       if (!isOnlyServerDown(snapshot)) return [];
       const facts = { member: joinMemberNames(snapshot.servers) };
@@ -43,8 +32,6 @@ export const availabilityRules: readonly Rule[] = [
   },
   {
     code: "zookeeper/QuorumLost",
-    level: "critical",
-    explains: memberRules,
     find: (snapshot) => {
       if (!isEnsembleUnavailable(snapshot) || !isMajorityLost(snapshot) || isOnlyServerDown(snapshot)) return [];
       const stillReportingOk = snapshot.servers.filter(
@@ -61,8 +48,6 @@ export const availabilityRules: readonly Rule[] = [
   },
   {
     code: "zookeeper/NoLeader",
-    level: "critical",
-    explains: memberRules,
     find: (snapshot) => {
       if (!isEnsembleUnavailable(snapshot) || isMajorityLost(snapshot) || isOnlyServerDown(snapshot)) return [];
       const waiting = snapshot.servers.filter(({ memberState }) => memberState.kind === "waiting");
@@ -82,9 +67,6 @@ export const availabilityRules: readonly Rule[] = [
   },
   {
     code: "zookeeper/TwoLeaders",
-    kind: "data",
-    level: "critical",
-    explains: ["zookeeper/LeaderViewsDiffer", "zookeeper/EpochsDiffer", "zookeeper/ServerCutOff"],
     find: (snapshot) => {
       const leaders = listLeaders(snapshot);
       if (leaders.length < 2) return [];
@@ -95,42 +77,29 @@ export const availabilityRules: readonly Rule[] = [
       return [{ subject: clusterSubject, facts: params, evidence: leaders.map(({ srvr }) => srvr.evidence.id) }];
     },
   },
-  withKind(
-    "data",
-    createDisagreementRule(
-      "zookeeper/LeaderViewsDiffer",
-      "degraded",
-      (snapshot) =>
-        snapshot.servers.flatMap(({ member, leader }) =>
-          leader.kind === "value"
-            ? [
-                {
-                  member,
-                  says: leader.value,
-                  shown: getServerName(snapshot, leader.value),
-                  evidence: leader.evidence.id,
-                },
-              ]
-            : [],
-        ),
-      { fact: "views" },
-    ),
+  createDisagreementRule(
+    "zookeeper/LeaderViewsDiffer",
+    (snapshot) =>
+      snapshot.servers.flatMap(({ member, leader }) =>
+        leader.kind === "value"
+          ? [
+              {
+                member,
+                says: leader.value,
+                shown: getServerName(snapshot, leader.value),
+                evidence: leader.evidence.id,
+              },
+            ]
+          : [],
+      ),
+    { fact: "views" },
   ),
-  withKind(
-    "stopped",
-    createServerRule("zookeeper/ServerStopped", "degraded", (server) =>
-      hasState(server, "stopped") ? { of: "liveness" } : null,
-    ),
-  ),
-  withKind(
-    "unresponsive",
-    createServerRule("zookeeper/ServerHung", "degraded", ({ memberState }) =>
-      memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
-    ),
+  createServerRule("zookeeper/ServerStopped", (server) => (hasState(server, "stopped") ? { of: "liveness" } : null)),
+  createServerRule("zookeeper/ServerHung", ({ memberState }) =>
+    memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
   {
     code: "zookeeper/ServerNotRead",
-    level: "unknown",
     find: (snapshot) =>
       listMembersInUnknownState(snapshot.servers).map((server) => ({
         subject: toSubject(server),
@@ -153,19 +122,11 @@ export const availabilityRules: readonly Rule[] = [
       ],
     })),
   ),
-  withKind(
-    "data",
-    createServerRule("zookeeper/ServerCutOff", "degraded", (server, snapshot) =>
-      hasState(server, "waiting") && !isEnsembleUnavailable(snapshot) ? { of: "srvr" } : null,
-    ),
+  createServerRule("zookeeper/ServerCutOff", (server, snapshot) =>
+    hasState(server, "waiting") && !isEnsembleUnavailable(snapshot) ? { of: "srvr" } : null,
   ),
-  createServerRule("zookeeper/ReadOnly", "degraded", (server) => (hasState(server, "read-only") ? {} : null)),
-  withKind(
-    "start-failure",
-    createServerRule("zookeeper/KeepsRestarting", "degraded", (server) =>
-      server.keepsRestarting ? { of: "liveness" } : null,
-    ),
-  ),
+  createServerRule("zookeeper/ReadOnly", (server) => (hasState(server, "read-only") ? {} : null)),
+  createServerRule("zookeeper/KeepsRestarting", (server) => (server.keepsRestarting ? { of: "liveness" } : null)),
 ];
 
 /** Lists the voters that are confirmed stopped or hung on their hosts. */

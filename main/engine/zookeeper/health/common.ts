@@ -1,9 +1,9 @@
 import type { AffectedResource } from "../../../../contract/model/health";
-import { type HealthRule } from "../../api/rules";
+import { type FindingRule } from "../../api/rules";
 import { createMemberHealthRuleFactory } from "../../shared/health/member-rule";
 import { type EnsembleSnapshot, type ZookeeperServer } from "../snapshot";
 
-export type Rule = HealthRule<EnsembleSnapshot>;
+export type Rule = FindingRule<EnsembleSnapshot>;
 type EvidenceReadings = Pick<
   ZookeeperServer,
   "measured" | "srvr" | "list" | "disk" | "liveness" | "lastSnapshot" | "mntr" | "leader"

@@ -1,4 +1,3 @@
-import { withKind } from "../../api/rules";
 import { createDisagreementRule } from "../../shared/health/member-rule";
 import { maxInSyncZxidLag, findLeader, listServersServingClients, listVoters, type ZookeeperServer } from "../snapshot";
 import { type Rule, clusterSubject, createServerRule, createMetricReader, hasState } from "./common";
@@ -14,8 +13,6 @@ const snapshotWatchCount = 1_000_000;
 export const dataRules: readonly Rule[] = [
   {
     code: "zookeeper/FollowersNotSynced",
-    kind: "data",
-    level: "degraded",
     find: (snapshot) => {
       const leader = findLeader(snapshot);
       const synced = leader === null ? null : createMetricReader("synced_followers")(leader);
@@ -26,44 +23,35 @@ export const dataRules: readonly Rule[] = [
       return [{ subject: clusterSubject, facts: params, evidence: [leader.measured.evidence.id] }];
     },
   },
-  withKind(
-    "data",
-    createDisagreementRule("zookeeper/EpochsDiffer", "degraded", (snapshot) =>
-      listServersServingClients(snapshot).flatMap(({ member, disk }) =>
-        disk.kind === "value" && disk.value.currentEpoch !== null
-          ? [{ member, says: disk.value.currentEpoch, evidence: disk.evidence.id }]
-          : [],
-      ),
+  createDisagreementRule("zookeeper/EpochsDiffer", (snapshot) =>
+    listServersServingClients(snapshot).flatMap(({ member, disk }) =>
+      disk.kind === "value" && disk.value.currentEpoch !== null
+        ? [{ member, says: disk.value.currentEpoch, evidence: disk.evidence.id }]
+        : [],
     ),
   ),
-  withKind(
-    "data",
-    createServerRule("zookeeper/ServerBehind", "watch", (server, snapshot) => {
-      const leader = findLeader(snapshot);
-      if (leader?.srvr.kind !== "value" || server.srvr.kind !== "value") return null;
-      const [ahead, own] = [leader.srvr.value, server.srvr.value];
-      if (ahead.epoch !== own.epoch || ahead.counter - own.counter <= maxInSyncZxidLag) return null;
-      return { facts: { leader: leader.member, behind: ahead.counter - own.counter }, of: "srvr" };
-    }),
-  ),
-  withKind(
-    "data",
-    createServerRule("zookeeper/DigestMismatch", "critical", (server, snapshot) => {
-      const countMismatches = (one: ZookeeperServer): number => createMetricReader("digest_mismatches_count")(one) ?? 0;
-      const count = countMismatches(server);
-      if (count === 0) return null;
-      // The followers compare their digests with the leader's. If no follower agrees, the leader may be the damaged one.
-      const hasWitness = snapshot.servers.some((one) => hasState(one, "follower") && countMismatches(one) === 0);
-      return { facts: { count, ...((!hasWitness || hasState(server, "leader")) && { cause: "all" }) } };
-    }),
-  ),
+  createServerRule("zookeeper/ServerBehind", (server, snapshot) => {
+    const leader = findLeader(snapshot);
+    if (leader?.srvr.kind !== "value" || server.srvr.kind !== "value") return null;
+    const [ahead, own] = [leader.srvr.value, server.srvr.value];
+    if (ahead.epoch !== own.epoch || ahead.counter - own.counter <= maxInSyncZxidLag) return null;
+    return { facts: { leader: leader.member, behind: ahead.counter - own.counter }, of: "srvr" };
+  }),
+  createServerRule("zookeeper/DigestMismatch", (server, snapshot) => {
+    const countMismatches = (one: ZookeeperServer): number => createMetricReader("digest_mismatches_count")(one) ?? 0;
+    const count = countMismatches(server);
+    if (count === 0) return null;
+    // The followers compare their digests with the leader's. If no follower agrees, the leader may be the damaged one.
+    const hasWitness = snapshot.servers.some((one) => hasState(one, "follower") && countMismatches(one) === 0);
+    return { facts: { count, ...((!hasWitness || hasState(server, "leader")) && { cause: "all" }) } };
+  }),
   // Such an error ends the server's role, and a follower can get one merely by losing its leader. A server that reports
   // metrics has a new role since, but the counter lasts as long as the process.
-  createServerRule("zookeeper/UnrecoverableErrors", "watch", ({ since }) => {
+  createServerRule("zookeeper/UnrecoverableErrors", ({ since }) => {
     const count = since?.grown("unrecoverable_error_count") ?? 0;
     return count > 0 ? { facts: { count } } : null;
   }),
-  createServerRule("zookeeper/SnapshotOld", "watch", ({ lastSnapshot, srvr }) => {
+  createServerRule("zookeeper/SnapshotOld", ({ lastSnapshot, srvr }) => {
     if (lastSnapshot.kind !== "value" || srvr.kind !== "value") return null;
     const { at, epoch, counter } = lastSnapshot.value;
     const ageMs = lastSnapshot.evidence.takenAt - at;

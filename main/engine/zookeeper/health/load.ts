@@ -49,10 +49,10 @@ export const loadRules: readonly Rule[] = [
     latencyWatchMs,
     latencyDegradedMs,
   ),
-  createServerRule("zookeeper/StandaloneStalled", "critical", ({ standaloneStall }) =>
+  createServerRule("zookeeper/StandaloneStalled", ({ standaloneStall }) =>
     standaloneStall === null ? null : { facts: { ...standaloneStall } },
   ),
-  createServerRule("zookeeper/WritesStalled", "critical", (server, { servers }) => {
+  createServerRule("zookeeper/WritesStalled", (server, { servers }) => {
     const waiting = servers.reduce((sum, one) => sum + countRequestsStillWaiting(one), 0);
     return waiting > 0 && hasStoppedCommitting(server) ? { facts: { waiting } } : null;
   }),
@@ -80,7 +80,7 @@ export const loadRules: readonly Rule[] = [
     dataWatchBytes,
     dataDegradedBytes,
   ),
-  createServerRule("zookeeper/FilesNearLimit", "watch", (server) => {
+  createServerRule("zookeeper/FilesNearLimit", (server) => {
     const [openFiles, maxFiles] = [
       createMetricReader("open_file_descriptor_count")(server),
       createMetricReader("max_file_descriptor_count")(server),
@@ -89,12 +89,12 @@ export const loadRules: readonly Rule[] = [
       return null;
     return { facts: { openFiles, maxFiles } };
   }),
-  createServerRule("zookeeper/ConnectionsRejected", "watch", ({ since }) => {
+  createServerRule("zookeeper/ConnectionsRejected", ({ since }) => {
     if (since === null) return null;
     const count = (since.grown("connection_rejected") ?? 0) + (since.grown("tls_handshake_exceeded") ?? 0);
     return count > 0 ? { facts: { count, seconds: Math.round(since.seconds) } } : null;
   }),
-  createServerRule("zookeeper/QuotaExceeded", "degraded", ({ since, measured }) => {
+  createServerRule("zookeeper/QuotaExceeded", ({ since, measured }) => {
     if (since === null || measured.kind !== "value") return null;
     // A counter appears with its first error, so the previous poll may lack it.
     const refusing = (measured.value.quotaNamespaces ?? []).filter(
@@ -102,7 +102,7 @@ export const loadRules: readonly Rule[] = [
     );
     return refusing.length === 0 ? null : { facts: { path: refusing.map((name) => `/${name}`).join(", ") } };
   }),
-  createServerRule("zookeeper/RequestsRejected", "degraded", ({ since }) => {
+  createServerRule("zookeeper/RequestsRejected", ({ since }) => {
     if (since === null) return null;
     const count = (since.grown("throttled_ops") ?? 0) + (since.grown("large_requests_rejected") ?? 0);
     return count > 0 ? { facts: { count, seconds: Math.round(since.seconds) } } : null;
@@ -120,7 +120,7 @@ function createThresholdRule(
   watch: number,
   degraded: number,
 ): Rule {
-  return createServerRule(code, "watch", (server) => {
+  return createServerRule(code, (server) => {
     const value = measure(server);
     if (value === null || value <= watch) return null;
     return { facts: { [paramName]: value }, level: value > degraded ? "degraded" : "watch" };

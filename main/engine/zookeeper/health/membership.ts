@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { withKind, type DetectedProblem } from "../../api/rules";
+import type { DetectedProblem } from "../../api/rules";
 import { markAsUnmonitoredMemberRule } from "../../shared/health/unmonitored";
 import {
   getConfiguredServerList,
@@ -17,8 +17,6 @@ import { type Rule, clusterSubject, joinMemberNames, createServerRule, hasState,
 export const membershipRules: readonly Rule[] = [
   {
     code: "zookeeper/ServerListsDiffer",
-    kind: "data",
-    level: "critical",
     find: (snapshot) => {
       const reported = snapshot.servers.flatMap((server) =>
         server.list.kind === "value" ? [{ server, list: server.list.value }] : [],
@@ -33,23 +31,14 @@ export const membershipRules: readonly Rule[] = [
   },
   // Reports a server that runs in standalone mode while other servers are serving clients. A lone standalone server is
   // not reported, because that mode is correct for an ensemble that was shrunk to one server.
-  withKind(
-    "data",
-    createServerRule(
-      "zookeeper/ServesAlone",
-      "critical",
-      (server, snapshot) => {
-        const others = listServersServingClients(snapshot).filter((one) => one.member !== server.member);
-        if (!hasState(server, "standalone") || others.length === 0) return null;
-        const hasEnsemble = others.some((one) => !hasState(one, "standalone"));
-        return { facts: { others: joinMemberNames(others), ...(!hasEnsemble && { cause: "all" }) } };
-      },
-      ["zookeeper/ServerListsDiffer", "zookeeper/ServerRemoved"],
-    ),
-  ),
+  createServerRule("zookeeper/ServesAlone", (server, snapshot) => {
+    const others = listServersServingClients(snapshot).filter((one) => one.member !== server.member);
+    if (!hasState(server, "standalone") || others.length === 0) return null;
+    const hasEnsemble = others.some((one) => !hasState(one, "standalone"));
+    return { facts: { others: joinMemberNames(others), ...(!hasEnsemble && { cause: "all" }) } };
+  }),
   {
     code: "zookeeper/ConfigurationChanged",
-    level: "degraded",
     // Reports servers whose configuration file lists different members from the running ensemble. The file takes effect
     // at the next start, and two different lists could form two quorums.
     find: (snapshot) =>
@@ -65,7 +54,6 @@ export const membershipRules: readonly Rule[] = [
   peerAddressOutdatedRule,
   {
     code: "zookeeper/ServerIdTwice",
-    level: "critical",
     find: (snapshot) => {
       const duplicates = findDuplicateIdServers(snapshot);
       if (duplicates.length === 0) return [];
@@ -80,7 +68,6 @@ export const membershipRules: readonly Rule[] = [
   },
   markAsUnmonitoredMemberRule({
     code: "zookeeper/ServerUnknownHere",
-    level: "watch",
     find: (snapshot: EnsembleSnapshot): readonly DetectedProblem[] => {
       const known = new Set(snapshot.servers.map(({ serverId }) => serverId));
       const unmatched = (snapshot.listed?.servers ?? []).filter(({ id }) => !known.has(id));
@@ -95,7 +82,6 @@ export const membershipRules: readonly Rule[] = [
   }),
   {
     code: "zookeeper/ServerIdUnknown",
-    level: "unknown",
     find: (snapshot) =>
       listServersWithUnknownId(snapshot).map((server) => ({
         subject: toSubject(server),
@@ -104,7 +90,7 @@ export const membershipRules: readonly Rule[] = [
         unconfirmedReason: createMessage("zookeeper/id-unread", { node: server.node }),
       })),
   },
-  createServerRule("zookeeper/ServerRemoved", "degraded", (server, { listed }) => {
+  createServerRule("zookeeper/ServerRemoved", (server, { listed }) => {
     const isListed = listed?.servers.some(({ id }) => id === server.serverId) ?? true;
     if (isListed || !hasServerId(server)) return null;
     // This server is missing from the ensemble's server list, so report it as removed. An observer is exempt if the
@@ -113,7 +99,6 @@ export const membershipRules: readonly Rule[] = [
   }),
   {
     code: "zookeeper/VotesWeighed",
-    level: "watch",
     find: (snapshot) =>
       hasHierarchicalQuorum(snapshot)
         ? [{ subject: clusterSubject, facts: {}, evidence: snapshot.servers.map(({ disk }) => disk.evidence.id) }]

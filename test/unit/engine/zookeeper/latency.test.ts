@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../../../main/engine/api/member";
+import { findings } from "../../../../main/engine/zookeeper/findings";
 import { zookeeperHealthRules } from "../../../../main/engine/zookeeper/health";
 import {
   createZookeeperProbes,
@@ -121,7 +122,7 @@ describe("a leader's writes", () => {
       previous: { ...one.previous, mntr: measuring(one.previous.mntr, { ...stalled, ...before }) },
     }));
     const rule = zookeeperHealthRules.find(({ code }) => code === "zookeeper/WritesStalled");
-    return rule.find(buildEnsembleSnapshot(members)).map(({ level }) => level ?? rule.level);
+    return rule.find(buildEnsembleSnapshot(members)).map(({ level }) => level ?? findings[rule.code].level);
   }
 
   it("are stalled if a proposal and a request have waited since the previous poll", () => {

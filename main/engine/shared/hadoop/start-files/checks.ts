@@ -2,7 +2,7 @@ import { createMessage } from "../../../../../contract/i18n/message";
 import { createWarning, toWarnings } from "../../../../../contract/model/warning";
 import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import type { HostPrerequisite, PlanLookup, RecoveryAction } from "../../../api/recovery";
-import type { DetectedProblem, HealthRule } from "../../../api/rules";
+import type { DetectedProblem, FindingRule } from "../../../api/rules";
 import { createValidatorCheck, listEditedFileChecks } from "../../start/next-start/checks";
 import type { HadoopCliConfig } from "../command-line";
 import type { DaemonStatus } from "../daemon-state";
@@ -55,9 +55,8 @@ export function createStartFileChecks<D extends Daemon, S extends Daemons<D>>(
       return mergePartialRecoveryPlans(plan, ...started.map((daemon) => assessFiles(daemon, lookUp)));
     },
   });
-  const rule: HealthRule<S> = {
+  const rule: FindingRule<S> = {
     code: `${engine}/ConfigurationInvalid`,
-    level: "degraded",
     find: ({ daemons }) => detectFaults(daemons, listFaults),
   };
   const listStartChecks = ({ byMember }: S, member: string): readonly HostPrerequisite[] => {

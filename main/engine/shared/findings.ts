@@ -1,0 +1,110 @@
+import {
+  mergeFindings,
+  type CommonFinding,
+  type FindingDeclaration,
+  type Findings,
+  type FindingTable,
+} from "../api/findings";
+import { checkClientPort } from "./investigate/check-client-port";
+import { checkNewLogErrors } from "./investigate/check-new-errors";
+import type messages from "./messages.en.json";
+
+/** For a finding that is raised outside the engines' rules, where it also gets its level, kind and `explains`. */
+type RaisedElsewhere = Pick<FindingDeclaration<unknown>, "traits" | "consequences" | "checks">;
+
+/** The findings that belong to no engine. */
+export const commonFindings: Readonly<Record<CommonFinding, FindingDeclaration<unknown> | RaisedElsewhere>> = {
+  "access/LeaderUnreachable": {
+    consequences: { usually: ["some-clients-refused eventually"], ifCritical: ["clients-refused now"] },
+    checks: [checkClientPort],
+  },
+  "access/LoginsRefused": { consequences: ["some-clients-refused now"], checks: "states-its-cause" },
+  "access/PortUnreachable": {
+    consequences: { usually: ["some-clients-refused now"], ifCritical: ["clients-refused now"] },
+    checks: [checkClientPort],
+  },
+  "assess/ByteRateDropped": { consequences: [] },
+  "assess/CertificateEnded": { consequences: ["some-clients-refused now", "replication-stops on-restart"] },
+  "assess/CertificateEnds": { consequences: ["some-clients-refused eventually"] },
+  "assess/DiskFilling": { consequences: ["clients-refused eventually"] },
+  "assess/EngineUnknown": { level: "unknown", consequences: [] },
+  "assess/FillingUp": { consequences: ["clients-refused eventually"] },
+  "assess/InMaintenance": { consequences: [] },
+  "assess/LevelShifted": { consequences: [] },
+  "assess/MembersDisagree": { consequences: [] },
+  "assess/NoSuccessor": { consequences: ["clients-refused on-failure"] },
+  "assess/OddFigure": { consequences: [] },
+  "assess/OddTogether": { consequences: [] },
+  "assess/Overloaded": { consequences: [] },
+  "assess/RequestsFailing": { consequences: ["some-clients-refused now"] },
+  "assess/RequestsSlow": { consequences: ["some-clients-refused now"] },
+  "assess/RollbacksRose": { consequences: [] },
+  "assess/ThroughputDropped": { consequences: [] },
+  "backup/ChainBroken": { consequences: ["data-lost on-restore"] },
+  "backup/Failed": { consequences: ["data-lost on-restore"] },
+  "backup/LogGap": { consequences: ["data-lost on-restore"] },
+  "backup/NoneUsable": { consequences: ["data-lost on-restore"] },
+  "backup/OnFormerPrimary": { consequences: ["data-lost on-restore"] },
+  "backup/OtherCluster": { consequences: ["data-lost on-restore"] },
+  "backup/OtherTimeline": { consequences: ["data-lost on-restore"] },
+  "backup/Overdue": { consequences: ["data-lost on-restore"] },
+  "backup/PartsMissing": { consequences: ["data-lost on-restore"] },
+  "backup/RestoreTestFailed": { consequences: ["data-lost on-restore"] },
+  "backup/RestoreTestOverdue": { consequences: [] },
+  "backup/Shrunk": { consequences: ["data-lost on-restore"] },
+  "backup/StrayTimeline": { consequences: ["data-lost on-restore"] },
+  "backup/Truncated": { consequences: ["data-lost on-restore"] },
+  "backup/Unreadable": { consequences: [] },
+  "discover/MemberNotMonitored": { level: "watch", consequences: [] },
+  "discover/SettingsContradicted": { consequences: ["clients-refused on-failure"] },
+  "discover/VersionUnsupported": { level: "watch", consequences: [] },
+  "investigate/ServerAtFault": { consequences: [], checks: "states-its-cause" },
+  "limit/Near": { consequences: ["some-clients-refused eventually"], checks: "states-its-cause" },
+  "limit/NotPermitted": { consequences: ["some-clients-refused unchecked"] },
+  "limit/Reached": { consequences: ["some-clients-refused now"], checks: "states-its-cause" },
+  "limit/Unread": { consequences: [] },
+  "logs/NewError": { consequences: [], checks: [checkNewLogErrors()] },
+  "platform/DependencyDown": { consequences: ["clients-refused now"] },
+  "platform/DependencyStopped": { consequences: ["clients-refused now"] },
+  "platform/InProgress": { consequences: [] },
+  "platform/Outage": { consequences: ["clients-refused now"] },
+  "platform/PartlyStopped": { consequences: ["some-clients-refused now"] },
+  "platform/PlannedStop": { consequences: ["clients-refused now"] },
+  "safety/FailoverBlocked": {
+    level: "degraded",
+    traits: ["absence-effect"],
+    consequences: ["clients-refused on-failure"],
+    checks: "states-its-cause",
+  },
+  "safety/SuccessorDiffers": { level: "watch", consequences: [] },
+  "safety/SuccessorLacksData": { level: "watch", kind: "data", consequences: ["data-lost on-leader-change"] },
+  "safety/WritesMayBeSkipped": { level: "watch", consequences: ["data-lost on-leader-change"] },
+  "team/FenceUnmonitored": { consequences: ["data-lost eventually"] },
+  "team/RecoveryElsewhere": { consequences: [] },
+  "team/RecoveryWaits": { consequences: [] },
+  "team/RunUnfinished": { consequences: [] },
+  "team/StrandedWrites": { consequences: ["data-lost now"] },
+  "team/WatchSilent": { consequences: [] },
+  "verify/DataDiffers": {
+    level: "degraded",
+    kind: "data",
+    consequences: ["data-lost now"],
+    checks: "states-its-cause",
+  },
+};
+
+const serverFindings: Findings<keyof typeof messages> = {
+  VersionsDiffer: { level: "watch", consequences: [] },
+};
+
+/** Merges an engine's declarations with those of the shared message files, which lack the engine's prefix. */
+export function declareFindings<S>(
+  engine: string,
+  own: FindingTable<S>,
+  ...shared: readonly FindingTable<S>[]
+): FindingTable<S> {
+  const prefixed = [serverFindings, ...shared].map((table) =>
+    Object.fromEntries(Object.entries(table).map(([name, entry]) => [`${engine}/${name}`, entry])),
+  );
+  return mergeFindings<S>(...prefixed, own);
+}

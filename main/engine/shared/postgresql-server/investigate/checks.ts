@@ -1,0 +1,34 @@
+// The checks that several findings of a PostgreSQL server share.
+import type { Check, Inquiry, InvestigatedServer } from "../../../api/investigation";
+import { selectLeaders, selectSubject } from "../../investigate/causes";
+import { checkBackupJob } from "../../investigate/check-backup";
+import { checkLogs } from "../../investigate/check-logs";
+import { checkDirectories } from "../../investigate/check-paths";
+import { checkArchiver } from "./archiving";
+import type { PostgresTopology } from "./server";
+import { checkReceiverLog, checkUpstreamLink } from "./streaming";
+
+export function selectStandbys({ servers }: Inquiry<unknown>): readonly InvestigatedServer[] {
+  return servers.filter(({ leads, isStopped }) => !leads && !isStopped);
+}
+
+export function listStreamingChecks<S>(topology: PostgresTopology<S>, select = selectSubject): readonly Check<S>[] {
+  return [checkUpstreamLink(topology, select), checkReceiverLog(topology, select), checkDirectories(select)];
+}
+
+export function listSlowLinkChecks<S>(topology: PostgresTopology<S>): readonly Check<S>[] {
+  return [checkUpstreamLink(topology), checkDirectories<S>()];
+}
+
+export function checkServerLog<S>(topology: PostgresTopology<S>, failure: RegExp): Check<S> {
+  return (inquiry) => checkLogs<S>({ failure })(topology.withServerLog(inquiry));
+}
+
+/** A backup that has timed out waiting for its WAL reports only that. The archiver knows why. */
+export function listBackupChecks<S>(topology: PostgresTopology<S>): readonly Check<S>[] {
+  const checkAwaitedWal: Check<S> = (inquiry) =>
+    /not archived before|archive_command/.test(String(inquiry.finding.facts["error"]))
+      ? checkArchiver(topology, selectLeaders)(inquiry)
+      : Promise.resolve({});
+  return [checkAwaitedWal, checkBackupJob];
+}
