@@ -14,6 +14,7 @@ import { createVersionRule, addVersionChecksToRecovery, type EngineVersionPolicy
 import { dataDiffersRule, heedDataDifferences } from "../shared/verify/known-differences";
 import type { EngineComparison } from "../shared/verify/api";
 import type { HostActivity, ServerActivity } from "./activity";
+import type { DataPosition } from "./data-position";
 import {
   collectConsequences,
   collectInvestigations,
@@ -128,6 +129,8 @@ export interface EngineDefinition<F extends SettingFields, P extends Probes, S> 
   balance(snapshot: S): readonly ClusterLoadDistribution[];
   /** Says what each server does for its clients. The findings about slow and failing requests follow from it. */
   activity?(snapshot: S): readonly ServerActivity[];
+  /** Says how far the data has come. Omit it if the engine has no position that only lost data can set back. */
+  listPositions?(snapshot: S): readonly DataPosition[];
   /** Lists how much of each limit is used. Every poll calls it, and `main/limits` makes the findings. */
   limits?(snapshot: S): readonly LimitReading[];
   /** Only for the engine that monitors the hosts themselves. */

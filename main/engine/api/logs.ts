@@ -23,6 +23,8 @@ export interface EngineLogs<F extends SettingFields> {
   readonly clientErrors?: RegExp;
   /** Matches the errors that are the server's fault although they are logged for a client's session. */
   readonly serverErrors?: RegExp;
+  /** Matches the lines that prove a crash: those of the dying process, and those of the recovery at the next start. */
+  readonly crashes?: RegExp;
 }
 
 export interface MarkedLine {

@@ -14,6 +14,7 @@ import { listEtcdPeerLinks } from "./peer-links";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { addressCheckMessages, withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { etcdAddressCheck } from "./own-addresses";
+import { listEtcdPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { etcdPreflight } from "./preflight";
@@ -55,6 +56,7 @@ export const etcd = defineEngine(
     versions: etcdVersions,
     probes: createEtcdProbes,
     snapshot: buildEtcdSnapshot,
+    listPositions: listEtcdPositions,
     activity: listEtcdActivity,
     members: listEtcdMembers,
     peerLinks: listEtcdPeerLinks,

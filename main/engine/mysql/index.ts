@@ -32,6 +32,7 @@ import { computeMysqlTolerance } from "./tolerance";
 import { mysqlVersions } from "./versions";
 import { mysqlRecoveries } from "./recovery/index";
 import { mysqlSafety } from "./safety/facts";
+import { listMysqlPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import recoveryEn from "./recovery/messages.en.json";
@@ -74,6 +75,7 @@ export const mysql = defineEngine(
         versions: mysqlVersions,
         health: mysqlHealthRules,
         hasShapes: true,
+        listPositions: listMysqlPositions,
         activity: describeMysqlActivity,
         limits: listMysqlLimits,
         readLoad: readMysqlLoad,

@@ -29,6 +29,7 @@ export const mysqlLogs: EngineLogs<typeof mysqlSettings> = {
   clientErrors:
     /could not be resolved: |has been resolved to the host name|Sort aborted|Unsafe statement written|Statement may not be safe|Invalid \(old\?\) table or database name/,
   marks: mysqlLogMarks,
+  crashes: /(?:mysqld|mariadbd) got signal \d|InnoDB: Starting crash recovery|was not shut ?down normally/,
   patterns: [
     { code: "mysql/log.fenced", level: "critical", pattern: /ibtmp1' is not a regular (?:InnoDB data )?file/ },
     { code: "mysql/log.disk-full", level: "critical", pattern: /Disk is full writing|Disk full \(/ },

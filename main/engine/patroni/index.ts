@@ -39,6 +39,7 @@ import { assessPatroniFailureImpact } from "./failure-impact";
 import { patroniVersions } from "./versions";
 import { computePatroniTolerance } from "./tolerance";
 import { patroniSafety } from "./safety/index";
+import { listPatroniPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
@@ -90,6 +91,7 @@ export const patroni = defineEngine(
       health: patroniHealthRules,
       readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
       isSettledByOnePoll,
+      listPositions: listPatroniPositions,
       activity: ({ members }) =>
         listActivity(
           "patroni",

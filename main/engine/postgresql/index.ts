@@ -41,6 +41,7 @@ import { assessPostgresqlFailureImpact } from "./failure-impact";
 import { postgresqlVersions } from "./versions";
 import { computePostgresqlTolerance } from "./tolerance";
 import { postgresqlSafety } from "./safety/index";
+import { listPostgresqlPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
@@ -84,6 +85,7 @@ export const postgresql = defineEngine(
     versions: postgresqlVersions,
     health: postgresqlHealthRules,
     readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
+    listPositions: listPostgresqlPositions,
     activity: ({ servers }) =>
       listActivity(
         "postgresql",

@@ -38,6 +38,7 @@ import { buildRedisClusterSnapshot, type ClusterSnapshot, findClusterNode, getNo
 import { assessRedisClusterFailureImpact } from "./failure-impact";
 import { assessRedisClusterTolerance } from "./tolerance";
 import { clusterSafety } from "./safety";
+import { listShardPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { clusterDiagnostics } from "./diagnostics";
@@ -75,6 +76,7 @@ export const redisClusterEngine = defineEngine(
     drawing: () => ({ figures: ["redis-cluster/figure.slots"], parts: [] }),
     health: redisClusterHealthRules,
     hasShapes: true,
+    listPositions: listShardPositions,
     activity: ({ nodes }) => describeRedisActivity("redis-cluster", nodes),
     diagnostics: clusterDiagnostics,
     readLoad: readRedisClusterLoad,

@@ -2,7 +2,7 @@ import type { HealthLevel } from "../../../contract/model/health";
 import type { EngineLogs, LogPattern } from "../api/logs";
 import { listRedisLogSources, createRedisLogPatterns, parseRedisLogTime } from "../shared/redis-server/logs";
 import type { redisClusterSettings } from "./settings";
-import { redisLogMarks } from "../shared/redis-server/log-marks";
+import { redisCrashPattern, redisLogMarks } from "../shared/redis-server/log-marks";
 
 function createLogPattern(name: string, level: HealthLevel, pattern: RegExp): LogPattern {
   return { code: `redis-cluster/log.${name}`, level, pattern };
@@ -12,6 +12,7 @@ export const redisClusterLogs: EngineLogs<typeof redisClusterSettings> = {
   sources: listRedisLogSources,
   parseTime: parseRedisLogTime,
   marks: redisLogMarks,
+  crashes: redisCrashPattern,
   patterns: [
     {
       ...createLogPattern(

@@ -23,13 +23,19 @@ import { restartServerAction } from "./recovery/restart";
 import { saveLostWrites } from "./recovery/save-writes";
 import { switchoverAction } from "./recovery/switchover";
 import { replicationSettings } from "./settings";
-import { buildRedisReplicationSnapshot, listReplicationLinks, type ReplicationSnapshot } from "./snapshot";
+import {
+  findSoleMaster,
+  buildRedisReplicationSnapshot,
+  listReplicationLinks,
+  type ReplicationSnapshot,
+} from "./snapshot";
 import { assessReplicationFaultTolerance, predictFailureImpact } from "./tolerance";
 import { redisClientRoutingAdapter } from "./client-routing";
 import { redisReplicationPreflightChecks } from "./preflight";
 import { replicationRollingRestartAction } from "./recovery/rolling-restart";
 import { replicationSafety } from "./safety";
 import { startServerAction } from "./recovery/start";
+import { listRedisPositions } from "../shared/redis-server/data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { rememberMaster } from "./leadership";
@@ -71,6 +77,7 @@ export const redisReplicationEngine = defineEngine(
       peerLinks: listReplicationLinks,
       health: replicationHealthRules,
       hasShapes: true,
+      listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
       activity: ({ servers }) => describeRedisActivity("redis-replication", servers),
       diagnostics: replicationDiagnostics,
       readLoad: readRedisLoad,

@@ -1,7 +1,7 @@
 import type { EngineLogs } from "../api/logs";
 import { listRedisLogSources, createRedisLogPatterns, parseRedisLogTime } from "../shared/redis-server/logs";
 import type { replicationSettings } from "./settings";
-import { redisLogMarks } from "../shared/redis-server/log-marks";
+import { redisCrashPattern, redisLogMarks } from "../shared/redis-server/log-marks";
 
 /**
  * The log sources and log patterns for Redis replication. Valkey 8 and later write "PRIMARY" where Redis writes
@@ -11,6 +11,7 @@ export const redisLogSourcesAndPatterns: EngineLogs<typeof replicationSettings> 
   sources: listRedisLogSources,
   parseTime: parseRedisLogTime,
   marks: redisLogMarks,
+  crashes: redisCrashPattern,
   patterns: [
     { code: "redis-replication/log.promoted", level: "watch", pattern: /(?:MASTER|PRIMARY) MODE enabled/ },
     { code: "redis-replication/log.repointed", level: "watch", pattern: /REPLICAOF \S+ enabled/ },

@@ -28,11 +28,12 @@ import { repointReplicaAction } from "./recovery/replica";
 import { restartMemberAction, startMemberAction } from "./recovery/restart";
 import { sentinelRollingRestartAction } from "./recovery/rolling-restart";
 import { redisSentinelSettings } from "./settings";
-import { buildSentinelSnapshot, type SentinelSnapshot } from "./snapshot";
+import { findSoleMaster, buildSentinelSnapshot, type SentinelSnapshot } from "./snapshot";
 import { assessSentinelFailureImpact } from "./failure-impact";
 import { assessSentinelTolerance } from "./tolerance";
 import { emergencyFailoverAction } from "./recovery/emergency-failover";
 import { sentinelSafety } from "./safety/facts";
+import { listRedisPositions } from "../shared/redis-server/data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { sentinelDiagnostics } from "./diagnostics";
@@ -76,6 +77,7 @@ export const redisSentinelEngine = defineEngine(
       peerLinks: listSentinelPeerLinks,
       health: sentinelHealthRules,
       hasShapes: true,
+      listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
       activity: ({ members }) => describeRedisActivity("redis-sentinel", members),
       diagnostics: sentinelDiagnostics,
       readLoad: readRedisLoad,

@@ -2,7 +2,7 @@ import type { HealthLevel } from "../../../contract/model/health";
 import type { EngineLogs, LogPattern } from "../api/logs";
 import { listRedisLogSources, createRedisLogPatterns, parseRedisLogTime } from "../shared/redis-server/logs";
 import type { redisSentinelSettings } from "./settings";
-import { redisLogMarks } from "../shared/redis-server/log-marks";
+import { redisCrashPattern, redisLogMarks } from "../shared/redis-server/log-marks";
 
 function createLogPattern(name: string, level: HealthLevel, pattern: RegExp): LogPattern {
   return { code: `redis-sentinel/log.${name}`, level, pattern };
@@ -12,6 +12,7 @@ export const redisSentinelLogs: EngineLogs<typeof redisSentinelSettings> = {
   sources: listRedisLogSources,
   parseTime: parseRedisLogTime,
   marks: redisLogMarks,
+  crashes: redisCrashPattern,
   patterns: [
     createLogPattern("switched", "watch", /\+switch-master /),
     { ...createLogPattern("objectively-down", "critical", /\+odown master /), keepsRunning: true },

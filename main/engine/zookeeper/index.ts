@@ -15,6 +15,7 @@ import { listZookeeperPeerLinks } from "./peer-links";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { addressCheckMessages, withAddressCheck } from "../shared/advertised-addresses/with-address-check";
 import { zookeeperAddressCheck } from "./own-addresses";
+import { listZookeeperPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { zookeeperComparison } from "./verify";
@@ -52,6 +53,7 @@ export const zookeeper = defineEngine(
     versions: zookeeperSupportedVersions,
     probes: createZookeeperProbes,
     snapshot: buildEnsembleSnapshot,
+    listPositions: listZookeeperPositions,
     activity: listZookeeperActivity,
     limits: listZookeeperLimits,
     members: listZookeeperMembers,

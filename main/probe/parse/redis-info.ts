@@ -84,6 +84,8 @@ export interface RedisStatistics {
 export type RedisReplicationInfo = {
   readonly replicationId: string;
   readonly earlierReplicationId: string;
+  /** The offset at which the earlier history ended. Null if there is none. */
+  readonly earlierOffsetBytes: number | null;
   /** The replication offset: bytes written by a master or applied by a replica. */
   readonly offsetBytes: number;
   /** The replication backlog size. A disconnected replica that falls further behind than this needs a full resync. */
@@ -228,6 +230,8 @@ function parseReplicationSection(fields: Fields): RedisReplicationInfo {
   const shared = {
     replicationId: fields.text("master_replid"),
     earlierReplicationId: fields.maybe("master_replid2") ?? "",
+    // `second_repl_offset` is the first byte of the new history, or -1.
+    earlierOffsetBytes: toNullIfNegative((fields.maybeNumber("second_repl_offset") ?? -1) - 1),
     backlogBytes: fields.number("repl_backlog_size"),
     replicas: fields.all.filter(([name]) => /^slave\d+$/.test(name)).map(([, value]) => parseReplicaEntry(value)),
     isFailingOver: (fields.maybe("master_failover_state") ?? "no-failover") !== "no-failover",

@@ -26,3 +26,6 @@ export const redisLogMarks: readonly MarkedLine[] = [
     sample: " # Failed listening on port 6379 (TCP), aborting.",
   },
 ];
+
+/** A child that saves a snapshot, marked with C, can crash without the server. */
+export const redisCrashPattern = /\d:[MSX] .{0,80}crashed by signal/;

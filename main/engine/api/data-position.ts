@@ -1,0 +1,25 @@
+/**
+ * How far the data that clients get has come. An engine lists one for each set of data that has exactly one leader now.
+ * `main/problems` compares them across a restart or a change of leader, and reports a step backwards as lost data.
+ */
+export interface DataPosition {
+  readonly member: string;
+  /** Tells apart the shards of a cluster. Empty if the leader holds all data. */
+  readonly scope: string;
+  /** Positions can be compared only within one history, such as a replication ID. */
+  readonly history: string;
+  /** Grows with every write. */
+  readonly position: number;
+  /** What a difference between two positions counts. Null if it has no meaning. */
+  readonly unit: "bytes" | "transactions" | null;
+  /** The place in an earlier history from which this one goes on. */
+  readonly origin?: { readonly history: string; readonly position: number } | undefined;
+  /** Set if a commit waits for a replica. The log's end may then be unconfirmed, and a successor may rightly lack it. */
+  readonly waitsForReplica?: boolean | undefined;
+  /** For a server whose position also grows without any write. It counts the writes since the last save. */
+  readonly changeCount?: number | undefined;
+  /** When those writes reach the disk, if that is not at once. */
+  readonly savedAt?: "snapshots-and-shutdown" | "never" | undefined;
+  /** The keys that cannot expire, for a server that may start a new history with any data. */
+  readonly keyCount?: number | undefined;
+}
