@@ -39,6 +39,8 @@ import logsEn from "./logs/messages.en.json";
 import logsZh from "./logs/messages.zh-CN.json";
 import accessEn from "./monitor/client-access/messages.en.json";
 import accessZh from "./monitor/client-access/messages.zh-CN.json";
+import problemsEn from "./problems/messages.en.json";
+import problemsZh from "./problems/messages.zh-CN.json";
 import probeEn from "./probe/messages.en.json";
 import probeZh from "./probe/messages.zh-CN.json";
 import readinessEn from "./readiness/messages.en.json";
@@ -87,6 +89,7 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     platformEn,
     backupsEn,
     probeEn,
+    problemsEn,
     discoverEn,
     readinessEn,
     recoveryEn,
@@ -121,6 +124,7 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     platformZh,
     backupsZh,
     probeZh,
+    problemsZh,
     discoverZh,
     readinessZh,
     recoveryZh,

@@ -43,6 +43,7 @@ import type store from "./store/messages.en.json";
 import type verify from "./verify/messages.en.json";
 import type view from "../renderer/i18n/en.json";
 import type request from "./core/messages.en.json";
+import type problems from "./problems/messages.en.json";
 import type team from "./team/messages.en.json";
 
 type Under<E extends string, M> = { [K in keyof M & string as `${E}/${K}`]: string };
@@ -76,6 +77,7 @@ type OfParts = typeof alerts &
   typeof safety &
   typeof ssh &
   typeof store &
+  typeof problems &
   typeof team &
   typeof verify &
   typeof view;

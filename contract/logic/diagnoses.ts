@@ -5,12 +5,14 @@ import type { Finding } from "../model/health";
 import {
   failsToStart,
   getFindingMessage,
+  identifyFinding,
   isDoubt,
   isProbablyDown,
   listDownMembers,
   listFindingsCausedBy,
 } from "./findings";
 import { groupBy } from "./lists";
+import { hasFindingTrait } from "./traits";
 
 /** A critical alert waits this long for its cause, so that one message can carry both. */
 export const maxCauseWaitMs = 3_000;
@@ -18,8 +20,6 @@ export const maxCauseWaitMs = 3_000;
 const maxCauses = 3;
 const maxNotes = 4;
 const sameCauseCode = "investigate/same-on";
-/** Any finding that refuses clients stands for these, so their causes need not be its own. */
-const generalSymptoms = ["assess/RequestsFailing", "assess/RequestsSlow"];
 
 export function isProved({ certainty }: Pick<Cause, "certainty">): boolean {
   return certainty !== "likely";
@@ -39,7 +39,8 @@ export function getCauseLabel(causes: readonly Cause[]): "cause" | "likely-cause
  * a server stopped. Returns null if none of them was investigated.
  */
 export function getDiagnosis(finding: Finding, findings: readonly Finding[]): Diagnosis | null {
-  const caused = listFindingsCausedBy(finding, findings).filter(({ code }) => !generalSymptoms.includes(code));
+  // Any finding that refuses clients stands for a measured one, so the causes of that need not be its own.
+  const caused = listFindingsCausedBy(finding, findings).filter((one) => !hasFindingTrait(one, "measured"));
   const all = omitEffectsOfStop([finding, ...caused])
     .flatMap(({ diagnosis }) => diagnosis ?? [])
     .filter((one) => hasContent(one) && (finding.level !== "unknown" || one.explainsDoubt === true));
@@ -113,13 +114,12 @@ function isAboutProcess(finding: Finding): boolean {
 
 /** Copies the diagnoses from the findings of another poll of the same cluster. */
 export function addDiagnoses(findings: readonly Finding[], investigated: readonly Finding[]): Finding[] {
-  const identify = ({ code, subject }: Finding): string => JSON.stringify([code, subject]);
-  const diagnoses = new Map(investigated.map((one) => [identify(one), one.diagnosis]));
+  const diagnoses = new Map(investigated.map((one) => [identifyFinding(one), one.diagnosis]));
   const explained = investigated.filter((one) => isAboutProcess(one) && one.diagnosis !== undefined);
   const byProcess = new Map(explained.map((one) => [JSON.stringify(one.subject), one.diagnosis]));
   return findings.map((one) => {
-    const isReplaced = isAboutProcess(one) && !isDoubt(one) && !diagnoses.has(identify(one));
-    const diagnosis = isReplaced ? byProcess.get(JSON.stringify(one.subject)) : diagnoses.get(identify(one));
+    const isReplaced = isAboutProcess(one) && !isDoubt(one) && !diagnoses.has(identifyFinding(one));
+    const diagnosis = isReplaced ? byProcess.get(JSON.stringify(one.subject)) : diagnoses.get(identifyFinding(one));
     return diagnosis ? { ...one, diagnosis, isInvestigating: undefined, isUninvestigated: undefined } : one;
   });
 }

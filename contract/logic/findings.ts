@@ -1,26 +1,68 @@
-import { doesHarm, leadsTo } from "./consequences";
-import { refusesClients } from "./service";
 import { getFindingKind, hasFindingTrait, isSharedMessage } from "./traits";
-import type { Finding, HealthLevel } from "../model/health";
+import type { AffectedResource, ExitKind, Finding, FindingIdentity, HealthLevel } from "../model/health";
 import { hostUnreachableCode } from "../model/host-codes";
-import { compareSeverity } from "./level";
+import { compareSeverity, getMostSevereLevel } from "./level";
 import type { Message } from "../i18n/message";
 
+export function identifyFinding({ code, subject }: FindingIdentity): string {
+  return JSON.stringify([code, subject]);
+}
+
+export function isSameFinding(one: FindingIdentity, other: FindingIdentity): boolean {
+  return one.code === other.code && isSameSubject(one.subject, other.subject);
+}
+
+export function isSameSubject(one: AffectedResource, other: AffectedResource): boolean {
+  if (one.kind === "cluster") return other.kind === "cluster";
+  if (one.kind === "node") return other.kind === "node" && one.node === other.node;
+  if (one.kind === "member") return other.kind === "member" && one.member === other.member;
+  return other.kind === "object" && one.member === other.member && one.object === other.object;
+}
+
+/** A finding of an earlier version names only the code of its cause. */
+export function isSymptom({ causedBy, explainedBy }: Finding): boolean {
+  return (causedBy === undefined ? explainedBy : causedBy) !== null;
+}
+
+export function mayBeOutage({ level, mayBeCritical }: Finding): boolean {
+  return level === "critical" || mayBeCritical === true;
+}
+
+export function isCrash(exit: ExitKind | undefined): boolean {
+  return exit === "killed" || exit === "out-of-memory" || exit === "crashed" || exit === "host-crashed";
+}
+
 /**
- * Returns the root-cause findings (those not caused by another finding), worst first. If findings cause each other in a
- * cycle, the first one counts as the root.
+ * Returns the roots of the problems, worst first. A symptom whose cause is not in the list counts as a root, and so does
+ * the first finding of a cycle that an earlier version stored.
  */
 export function listRootCauseFindings(findings: readonly Finding[]): readonly Finding[] {
-  const shown = findings.filter((one) => one.explainedBy === null);
+  const shown = findings.filter((one) => !isSymptom(one));
   const covered = new Set(shown.flatMap((one) => [one, ...listFindingsCausedBy(one, findings)]));
   for (const one of findings) {
     if (covered.has(one)) continue;
     shown.push(one);
     for (const other of [one, ...listFindingsCausedBy(one, findings)]) covered.add(other);
   }
-  const possibleOutage = findSuspectedOutageFinding(shown);
-  const getRank = (one: Finding): number => (one.level === "critical" ? 0 : one === possibleOutage ? 1 : 2);
-  return shown.sort((one, other) => getRank(one) - getRank(other) || compareSeverity(one.level, other.level));
+  const possibleOutage = findSuspectedOutageFinding(findings);
+  const getRank = (root: Finding): number => {
+    if (root.level === "critical") return hasFindingTrait(root, "past-event") ? 2 : 0;
+    return root === possibleOutage ? 1 : 3;
+  };
+  const levels = new Map(shown.map((root) => [root, getProblemLevel(root, findings)]));
+  const getLevel = (root: Finding): HealthLevel => levels.get(root) ?? root.level;
+  return shown.sort((one, other) => getRank(one) - getRank(other) || compareSeverity(getLevel(one), getLevel(other)));
+}
+
+/** Returns the level in which a problem is drawn. A lost host is unknown, but what the cluster lacks without it is not. */
+export function getProblemLevel(root: Finding, findings: readonly Finding[]): HealthLevel {
+  if (root.level !== "unknown" || isProbablyDown(root) || isFindingSeenOnlyOnce(root)) return getShownLevel(root);
+  return getMostSevereLevel([root, ...listFindingsCausedBy(root, findings)]);
+}
+
+/** Lists the confirmed symptoms that say something beyond their cause, such as the same fault on a second server. */
+export function listCompanions(root: Finding, findings: readonly Finding[]): readonly Finding[] {
+  return listFindingsCausedBy(root, findings).filter((one) => one.explainedBy === null && one.level !== "unknown");
 }
 
 /**
@@ -38,11 +80,9 @@ export function isProbablyDown({ level, mayBeCritical, isCorroborated }: Finding
   return level === "unknown" && mayBeCritical === true && isCorroborated === true;
 }
 
-/** Lists the root causes for a reader, without a lost host's own finding if the outage already names that host. */
+/** Lists the root causes for a reader. */
 export function listDistinctRootCauses(findings: readonly Finding[]): readonly Finding[] {
-  const roots = mergeRepeatedUnknowns(listRootCauseFindings(findings));
-  if (!roots.some((one) => isProbablyDown(one) && "lostHosts" in one.facts)) return roots;
-  return roots.filter(({ subject, isCorroborated }) => subject.kind !== "node" || isCorroborated !== true);
+  return mergeRepeatedUnknowns(listRootCauseFindings(findings));
 }
 
 /** Each failed reading of a server has a finding. Those that read the same become one, with the evidence of all. */
@@ -108,11 +148,13 @@ export function listConsequentFindingsChronologically(
   );
 }
 
-/**
- * Returns true if the first finding was directly caused by the second. Matching the cause's code is not enough, because
- * all unreachable hosts share one code, so the error (`reason`) or the host must match too.
- */
-function isDirectConsequence(one: Finding, { code, reason, subject }: Finding): boolean {
+function isDirectConsequence(one: Finding, cause: Finding): boolean {
+  if (one.causedBy === undefined) return wasStoredAsConsequence(one, cause);
+  return one.causedBy !== null && isSameFinding(one.causedBy, cause);
+}
+
+/** Earlier versions stored only the cause's code. All unreachable hosts share one, so the error or the host must match too. */
+function wasStoredAsConsequence(one: Finding, { code, reason, subject }: Finding): boolean {
   if (one.explainedBy !== code) return false;
   if (code === serverAtFaultCode) return subject.kind === "member" && findOrigin(one) === subject.member;
   if (reason === undefined || JSON.stringify(one.reason) === JSON.stringify(reason)) return true;
@@ -162,21 +204,8 @@ export function findRejectedLogin(findings: readonly Finding[]): Message | undef
 }
 
 /** A server that its manager is stopping or starting has not failed. */
-export function failsToStart({ kind, facts }: Finding): boolean {
-  return kind === "start-failure" && facts["hasError"] !== "no";
-}
-
-/**
- * A host that is away, as for maintenance, is unreadable, and its servers stop and fall behind.
- * A failed start, damaged data or a filling disk is a fault even then, and so is whatever is confirmed about a
- * shard, slot or file.
- */
-export function comesWithAbsence(finding: Finding): boolean {
-  const { level, subject } = finding;
-  if (level === "unknown") return true;
-  if (level === "critical" || subject.kind === "object" || failsToStart(finding)) return false;
-  if (level === "watch" || isServerFailure(finding) || hasFindingTrait(finding, "run-effect")) return true;
-  return !refusesClients(finding) && !leadsTo(finding, "data-lost now") && !doesHarm(finding, "eventually");
+export function failsToStart(finding: Finding): boolean {
+  return finding.kind === "start-failure" && !hasFindingTrait(finding, "in-transition");
 }
 
 function isAboutDownServer(finding: Pick<Finding, "kind" | "code">): boolean {
@@ -272,8 +301,11 @@ export function getShortFindingMessage(finding: Finding, has: (code: string) => 
 }
 
 export const strandedWritesCode = "team/StrandedWrites";
+export const crashedCode = "problem/Crashed";
+export const dataLostCode = "problem/DataLost";
+export const failoverUnfinishedCode = "problem/FailoverUnfinished";
 
-/** Returns the level that the event history records. Writes left on a fenced server are urgent, but they are no downtime. */
+/** Returns the level that the event history records. Lost and stranded writes are urgent, but they are no downtime. */
 export function getServiceLevel({
   level,
   findings,
@@ -282,5 +314,5 @@ export function getServiceLevel({
   readonly findings: readonly Finding[];
 }): HealthLevel {
   const critical = findings.filter((one) => one.level === "critical");
-  return critical.length > 0 && critical.every(({ code }) => code === strandedWritesCode) ? "degraded" : level;
+  return critical.length > 0 && critical.every((one) => hasFindingTrait(one, "past-event")) ? "degraded" : level;
 }

@@ -3,11 +3,9 @@ import { logMemoryMs, type KnownPattern, type LogMemory } from "../model/log-pat
 
 export const newLogErrorCode = "logs/NewError";
 
-/** Failed requests are never normal, so they are usual only for as long as those of the first look go on. */
-const usualFailureMs = 3_600_000;
-
+/** An error that fails requests through the server's fault is never usual, however long the log has had it. */
 export function isUsualAt(known: KnownPattern | undefined, failsRequests: boolean, atMs: number): boolean {
-  return known?.isUsual === true && atMs - known.lastAtMs <= (failsRequests ? usualFailureMs : logMemoryMs);
+  return !failsRequests && known?.isUsual === true && atMs - known.lastAtMs <= logMemoryMs;
 }
 
 export function findKnownPattern(memory: LogMemory | undefined, id: string): KnownPattern | undefined {

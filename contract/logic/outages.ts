@@ -6,7 +6,7 @@ import { reviewDowntime, uniteIntervals } from "./downtime";
 import { isServerFailure } from "./findings";
 import { listDowntimeEpisodes } from "./service-history";
 import { listLeaderChanges } from "./timeline";
-import { hasRoleTrait } from "./traits";
+import { hasFindingTrait, hasRoleTrait } from "./traits";
 
 /** One cluster's part of an incident. */
 export interface ClusterOutage extends Incident {
@@ -87,7 +87,9 @@ function findFirstSign(
       return told.level === "critical" || told.service === "part" || told.awaitsUnread === true;
     if (told.kind === "role") return isTakeover && fromMs === detectedMs && hasRoleTrait(told, "leads");
     if (told.kind !== "finding") return false;
-    return told.finding.mayBeCritical === true || (isTakeover && isServerFailure(told.finding));
+    const isEvent =
+      isServerFailure(told.finding) || (fromMs === detectedMs && hasFindingTrait(told.finding, "past-event"));
+    return told.finding.mayBeCritical === true || (isTakeover && isEvent);
   };
   const signs = episodes.filter(
     (one) => one.fromMs >= detectedMs - maxLeadMs && one.fromMs <= detectedMs && isSign(one),

@@ -1,6 +1,7 @@
 import type { ClusterSummary } from "../model/assessment";
 import { isStale } from "./level";
 import type { Finding } from "../model/health";
+import type { PlannedStop } from "../model/platform";
 
 export type ClusterHostsAndDependencies = Pick<
   ClusterSummary,
@@ -97,6 +98,11 @@ export function findCausingClusterId(finding: Finding | null | undefined): strin
 export const plannedStopCode = "platform/PlannedStop";
 /** What is left of such a stop once the cluster has served again, or has failed to. */
 export const partlyStoppedCode = "platform/PartlyStopped";
+
+/** Returns true while it is no failure that the cluster does not serve. */
+export function isDowntimePlanned({ plannedUntil = Infinity }: PlannedStop, atMs: number): boolean {
+  return atMs < plannedUntil;
+}
 
 export function findPlannedStop(findings: readonly Finding[]): Finding | undefined {
   return findings.find(({ code }) => code === plannedStopCode);

@@ -1,6 +1,12 @@
 import type { Assessment } from "../model/assessment";
 import { isAwaitingCause, listCures } from "./diagnoses";
-import { isProbablyDown, listFindingsCausedBy, listDownMembers, strandedWritesCode } from "./findings";
+import {
+  isFindingSeenOnlyOnce,
+  isProbablyDown,
+  listFindingsCausedBy,
+  listDownMembers,
+  strandedWritesCode,
+} from "./findings";
 import type { Finding } from "../model/health";
 import type { Plan, RecoveryActionAvailability } from "../model/recovery";
 import { createMessage, type Message } from "../i18n/message";
@@ -18,7 +24,7 @@ export interface SuggestedAction {
 
 /**
  * Lists the recoveries that resolve a finding, starting with those that can run now. Targets are tried in their listed
- * order, which is best first. An unconfirmed finding gets no suggestions, because the cluster must not be changed on a
+ * order, which is best first. An unconfirmed finding gets only those of its confirmed symptoms, because the cluster must not be changed on a
  * suspicion. The exception is the failover from a lost host, whose plan asks for the missing proof.
  */
 export function listSuggestedActions(
@@ -27,10 +33,13 @@ export function listSuggestedActions(
   recoveries: readonly RecoveryActionAvailability[],
 ): readonly SuggestedAction[] {
   if (isProbablyDown(finding)) return suggestFailover(finding, findings, recoveries);
-  if (finding.level === "unknown" || isAwaitingCause(finding, findings)) return [];
-  const relatedFindings = [finding, ...listFindingsCausedBy(finding, findings)].filter(
-    ({ level }) => level !== "unknown",
+  if (isFindingSeenOnlyOnce(finding) || isAwaitingCause(finding, findings)) return [];
+  // A proved cause that names its cures rules out what a symptom on the same server would suggest.
+  const curedMember = listCures(finding) !== null && finding.subject.kind === "member" ? finding.subject.member : null;
+  const symptoms = listFindingsCausedBy(finding, findings).filter(
+    ({ subject }) => subject.kind !== "object" || subject.member !== curedMember,
   );
+  const relatedFindings = [finding, ...symptoms].filter(({ level }) => level !== "unknown");
   // Suggest each recovery only once. Recoveries that fix this finding come before recoveries that fix its consequences.
   const offered = new Map<string, SuggestedAction>();
   for (const one of relatedFindings)

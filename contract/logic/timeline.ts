@@ -1,6 +1,6 @@
-import { getShownLevel, listRootCauseFindings } from "./findings";
+import { getShownLevel, isSymptom, listRootCauseFindings } from "./findings";
 import type { Finding, HealthLevel } from "../model/health";
-import { isRunSideEffect } from "./run-effects";
+import { wasRunSideEffect } from "./earlier-history";
 import { compareSeverity } from "./level";
 import type { EventActivePeriod, EventHistory, TimeInterval, HistoryEvent } from "../model/history/event-history";
 import type { RunRecord } from "../model/recovery";
@@ -19,6 +19,14 @@ export interface FindingTimeSpan extends TimeInterval {
   readonly end: EventActivePeriod["end"];
   /** How many times the finding was raised during the span. */
   readonly times: number;
+}
+
+/** What the polls made of a finding over its whole span. Each is set only if it held throughout. */
+export interface JudgedSpan extends FindingTimeSpan {
+  /** It was a symptom, or only outlasted its cause. */
+  readonly wasSymptom: boolean;
+  /** A run explained it, whenever it was no symptom. */
+  readonly wasExplainedByRun: boolean;
 }
 
 export interface LeaderChangeEvent {
@@ -55,8 +63,8 @@ const spanMergeGapMs = 60_000;
 const minUnconfirmedMs = 60_000;
 
 /** Merges repeated occurrences of each finding into continuous time spans, sorted by start time. */
-export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): readonly FindingTimeSpan[] {
-  const spans = new Map<string, FindingTimeSpan[]>();
+export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): readonly JudgedSpan[] {
+  const spans = new Map<string, JudgedSpan[]>();
   for (const { told, ...episode } of episodes) {
     if (told.kind !== "finding") continue;
     const { finding } = told;
@@ -64,15 +72,28 @@ export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): 
     const own = spans.get(key) ?? [];
     spans.set(key, own);
     const last = own.at(-1);
-    if (last === undefined || episode.fromMs - last.untilMs > spanMergeGapMs)
-      own.push({ ...episode, finding, times: 1 });
-    else own[own.length - 1] = mergeSpans(last, { ...episode, finding, times: episode.fromMs > last.untilMs ? 1 : 0 });
+    const next = { ...episode, finding, ...readVerdict(told) };
+    if (last === undefined || episode.fromMs - last.untilMs > spanMergeGapMs) own.push({ ...next, times: 1 });
+    else own[own.length - 1] = mergeSpans(last, { ...next, times: episode.fromMs > last.untilMs ? 1 : 0 });
   }
   return [...spans.values()].flat().sort((one, other) => one.fromMs - other.fromMs);
 }
 
-function mergeSpans(one: FindingTimeSpan, next: FindingTimeSpan): FindingTimeSpan {
+function readVerdict({
+  finding,
+  heldBy,
+}: Extract<HistoryEvent, { kind: "finding" }>): Pick<JudgedSpan, "wasSymptom" | "wasExplainedByRun"> {
+  return { wasSymptom: isSymptom(finding) || heldBy === "aftermath", wasExplainedByRun: heldBy === "run" };
+}
+
+/** Returns true for an intermediate state of a recovery. */
+export function isRunSideEffect(span: JudgedSpan, runs: readonly RunRecord[]): boolean {
+  return span.finding.causedBy === undefined ? wasRunSideEffect(span, runs) : span.wasExplainedByRun;
+}
+
+function mergeSpans(one: JudgedSpan, next: JudgedSpan): JudgedSpan {
   const isWorse = compareSeverity(getShownLevel(next.finding), getShownLevel(one.finding)) < 0;
+  const isByRun = ({ wasExplainedByRun }: JudgedSpan): boolean => wasExplainedByRun;
   const worsenedMs = isWorse ? next.fromMs : one.worsenedMs;
   return {
     fromMs: one.fromMs,
@@ -81,6 +102,8 @@ function mergeSpans(one: FindingTimeSpan, next: FindingTimeSpan): FindingTimeSpa
     finding: isWorse ? next.finding : one.finding,
     ...(worsenedMs !== undefined && { worsenedMs }),
     times: one.times + next.times,
+    wasSymptom: one.wasSymptom && next.wasSymptom,
+    wasExplainedByRun: [one, next].some(isByRun) && [one, next].every((part) => isByRun(part) || part.wasSymptom),
   };
 }
 
@@ -96,11 +119,11 @@ export function buildEventTimeline(
   const cyclicRootCodes = findCyclicRootCodes(spans);
   const found = spans
     .filter((span) => !isRunSideEffect(span, runs))
-    .filter(({ finding }) => finding.explainedBy === null || cyclicRootCodes.has(finding.code))
+    .filter(({ finding, wasSymptom }) => !wasSymptom || cyclicRootCodes.has(finding.code))
     .filter(
       ({ finding, fromMs, untilMs }) => getShownLevel(finding) !== "unknown" || untilMs - fromMs >= minUnconfirmedMs,
     )
-    .map((span): TimelineEvent => ({ kind: "finding", ...span }));
+    .map((span): TimelineEvent => ({ kind: "finding", ...omitVerdict(span) }));
   const done = runs.map((run): TimelineEvent => ({ kind: "run", fromMs: run.approvedAt, run }));
   const changes = history.episodes.flatMap(({ told, fromMs }) =>
     told.kind === "configuration" ? [{ ...told, fromMs }] : [],
@@ -108,6 +131,10 @@ export function buildEventTimeline(
   return [...changes, ...found, ...listLeaderChanges(history), ...done, ...listLoggedProblems(history)].sort(
     (one, other) => one.fromMs - other.fromMs,
   );
+}
+
+export function omitVerdict({ wasSymptom: _one, wasExplainedByRun: _other, ...span }: JudgedSpan): FindingTimeSpan {
+  return span;
 }
 
 /** Returns the stored log lines in the order in which they were written. */
@@ -133,13 +160,13 @@ function listLoggedProblems(history: Pick<EventHistory, "episodes">): readonly M
 }
 
 /**
- * If findings cause each other in a cycle, picks one of their codes as the root cause. The timeline shows only root
+ * If an earlier version stored findings that cause each other in a cycle, picks one of their codes as the root cause. The timeline shows only root
  * causes, so it would otherwise omit the whole cycle. Only one finding per code is examined, because there may be
  * thousands.
  */
 function findCyclicRootCodes(spans: readonly FindingTimeSpan[]): ReadonlySet<string> {
   const kinds = new Map<string, Finding>();
-  for (const { finding } of spans)
+  for (const { finding } of spans.filter((one) => one.finding.causedBy === undefined))
     if (finding.explainedBy === null || !kinds.has(finding.code)) kinds.set(finding.code, finding);
   return new Set(
     listRootCauseFindings([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])),

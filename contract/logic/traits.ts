@@ -73,7 +73,10 @@ export function findOffer(
 /** The messages that shared code raises under each engine's prefix, and that other parts act on. */
 type SharedMessageName =
   | "holds.clients-reach-leader"
+  | "holds.ended"
+  | "holds.kept-down"
   | "holds.manager-paused"
+  | "holds.stopped"
   | "needs-two-readings"
   | "silent.once"
   | "step.after-promotion"

@@ -4,7 +4,7 @@ import type { ClusterLoadDistribution } from "../model/balance";
 import { findImbalancedMembers } from "./balance-limits";
 import { getFindingKind, hasTrait, isSharedMessage } from "./traits";
 import { describeSoundReplication, describeVerification } from "./verification";
-import { getShownClusterLevel, listDownMembers, getFindingMessage } from "./findings";
+import { getShownClusterLevel, listDownMembers, getFindingMessage, isSameFinding } from "./findings";
 import type { Finding, HealthLevel, FindingKind } from "../model/health";
 import { compareSeverity, getMostSevereLevel } from "./level";
 import { findPlannedStop } from "./platform";
@@ -239,7 +239,7 @@ function describeFinding(finding: Finding, { findings, recoveries }: VerdictInpu
     // Computes the suggested recovery lazily, because only the top finding needs one and there may be thousands.
     get action() {
       if (finding.level === "unknown") return null;
-      const causes = findings.filter(({ code }) => code === finding.explainedBy);
+      const causes = findings.filter((one) => finding.causedBy != null && isSameFinding(one, finding.causedBy));
       const action = [finding, ...causes]
         .flatMap((one) => listSuggestedActions(one, findings, recoveries))
         .find(({ objections, target }) => objections.length === 0 && target !== null);

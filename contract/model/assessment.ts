@@ -8,6 +8,7 @@ import { evidenceSchema, metricUnitSchema } from "./metric";
 import { findingSchema, healthLevelSchema, memberHealthAndMetricsSchema, hostHealthAndMetricsSchema } from "./health";
 import { environmentSchema } from "./inventory";
 import { muteSchema } from "./mutes";
+import { problemSchema } from "./problem";
 import { recoveryActionAvailabilitySchema } from "./recovery";
 import { clusterStatusSchema } from "./status";
 import { failureImpactSchema, faultToleranceSchema } from "./tolerance";
@@ -46,10 +47,11 @@ export const assessmentSchema = z.object({
   /** What the codes of the metrics, tables and tolerances mean. Read it with `hasTrait`. */
   traits: traitTableSchema.optional(),
   findings: z.array(findingSchema),
-  /**
-   * Findings that are suppressed because their host is in maintenance. They do not affect the cluster's health level or
-   * trigger alerts.
-   */
+  /** The findings, those set aside and the events, grouped by their cause. Absent if an earlier version polled. */
+  problems: z.array(problemSchema).optional(),
+  /** The recent crashes that have ended by themselves. They do not affect the level. Absent if there are none. */
+  events: z.array(findingSchema).optional(),
+  /** The findings that a maintenance window or a planned stop stands for. They affect no level and send no alert. */
   setAside: z.array(findingSchema).default([]),
   /** The warnings that an operator has accepted. They do not count either. Absent if there are none. */
   accepted: z.array(z.object({ finding: findingSchema, acceptance: acceptedWarningSchema })).optional(),

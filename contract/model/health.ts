@@ -38,6 +38,25 @@ export type AffectedResource = z.infer<typeof findingSubjectSchema>;
 const findingKindSchema = z.enum(["stopped", "unresponsive", "start-failure", "placement", "data", "other"]);
 export type FindingKind = z.infer<typeof findingKindSchema>;
 
+/** A finding is the same in two polls if its code and subject are. */
+export const findingIdentitySchema = z.object({ code: findingCodeSchema, subject: findingSubjectSchema });
+export type FindingIdentity = z.infer<typeof findingIdentitySchema>;
+
+/**
+ * How a server's process ended. `host-crashed`: its host started again without a shutdown. `pending`: the log is still
+ * being read. `unknown`: neither the log nor the service manager says.
+ */
+export const exitKindSchema = z.enum([
+  "orderly",
+  "killed",
+  "out-of-memory",
+  "crashed",
+  "host-crashed",
+  "pending",
+  "unknown",
+]);
+export type ExitKind = z.infer<typeof exitKindSchema>;
+
 export const findingSchema = z.object({
   code: findingCodeSchema,
   /** Absent in findings that earlier versions stored. Read it with `getFindingKind`. */
@@ -62,8 +81,14 @@ export const findingSchema = z.object({
   evidence: z.array(evidenceIdSchema),
   /** When the current, uninterrupted occurrence of this finding started, by this computer's clock. */
   firstSeenAt: z.number(),
-  /** The code of the finding that causes this one. The UI nests this finding under its cause. */
+  /** The finding whose symptom this is, or null for the root of a problem. Absent in findings of earlier versions. */
+  causedBy: findingIdentitySchema.nullable().optional(),
+  /** The code of the cause, if this finding says nothing beyond it. Scripts get every finding that has none. */
   explainedBy: findingCodeSchema.nullable(),
+  /** For a server that is stopped or has crashed. */
+  exit: exitKindSchema.optional(),
+  /** For lost data whose size is known. It is a lower bound. */
+  lostAmount: z.object({ count: z.number(), unit: z.enum(["transactions", "keys", "bytes"]) }).optional(),
   /** Set while work that is on course explains the finding. It then raises no alert. */
   expected: z.object({ during: z.enum(["run", "maintenance", "handover", "backup"]), work: messageSchema }).optional(),
   /** The result of the finding's last investigation. Read it with `getDiagnosis`. */

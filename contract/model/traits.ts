@@ -12,11 +12,20 @@ export type FindingTrait =
   | "delays-writes"
   /** The outage that comes with restarting or replacing a leader. Planned work may cause it for a while. */
   | "interruption"
-  /**
-   * A state that the engine's own change of leader passes through while every server runs. The fact `hasError` rules
-   * that out, and `isRejoining` extends it to the old leader's return.
-   */
+  /** A state that the engine's own change of leader passes through while every server runs. */
   | "handover"
+  /** On one occurrence: the server reports an error, so no work explains it. */
+  | "server-error"
+  /** On one occurrence of a `start-failure`: the server's manager is stopping or starting it. */
+  | "in-transition"
+  /** On one occurrence of a `handover`: the engine is about to demote an old leader that has returned. */
+  | "rejoining"
+  /** Says how clients have fared over the last minute, and not why. It outlasts its cause by that long. */
+  | "measured"
+  /** It holds for the whole cluster, whichever server reported it, as a limit or an alarm does. */
+  | "whole-cluster"
+  /** About something that has happened. However grave it is, it is no downtime. */
+  | "past-event"
   /** A setting that the vendor's procedure changes before a server is stopped. Any maintenance window explains it. */
   | "maintenance-step"
   /** Extrapolates a rate of the last polls. Its alert waits for a minute, because one burst can raise it. */

@@ -1,15 +1,12 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { EventPayload } from "../../contract/ipc/channels";
-import {
-  findSuspectedOutageFinding,
-  isFindingSeenOnlyOnce,
-  getFindingMessage,
-  listRootCauseFindings,
-} from "../../contract/logic/findings";
+import { findSuspectedOutageFinding, getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
+import { findCausingClusterId } from "../../contract/logic/platform";
+import type { Finding } from "../../contract/model/health";
 import type { Preferences } from "../../contract/model/preferences";
 import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
 import { createMessage, type Catalogue } from "../../contract/i18n/message";
-import { isNewForecast } from "./confirm";
+import { isConclusive, listDueProblems } from "../problems/due";
 
 /**
  * The severity of an alarm. `feared` means that the cluster may be in a critical state, but Evenkeel cannot confirm
@@ -29,11 +26,6 @@ export interface Alarm {
  * cluster can switch back and forth between states.
  */
 const pollsToClearAlarm = 2;
-/**
- * How long an unconfirmed critical finding must last before it raises an alarm. The delay avoids false alarms for a
- * normal leader election or a briefly slow host.
- */
-const unconfirmedAlarmDelayMs = 30_000;
 /**
  * If a problem has been absent for longer than this, its return raises a new alarm, even if the previous alarm has not
  * cleared yet.
@@ -66,37 +58,52 @@ export function createClusterAlarmEvaluator(
 ): (assessment: Assessment) => Alarm | null {
   const alarmStates = new Map<string, AlarmState | null>();
   return (assessment) => {
-    const { clusterId, staleAfterMs, findings } = assessment;
-    if (staleAfterMs <= 0 || findings.some(isFindingSeenOnlyOnce)) return null;
+    const { clusterId } = assessment;
+    if (!isConclusive(assessment)) return null;
     // Discard a muted cluster's alarm state, so that a continuing problem raises a new alarm when the mute expires.
     if (isMuted(clusterId)) {
       alarmStates.delete(clusterId);
       return null;
     }
-    const { next, kind, newCodes = [] } = computeNextAlarmState(alarmStates.get(clusterId) ?? null, assessment);
+    const pages = listPages(assessment, isMuted);
+    const { next, kind, newCodes = [] } = computeNextAlarmState(alarmStates.get(clusterId) ?? null, assessment, pages);
     const isSuppressed = kind !== null && isQuiet();
     if (!isSuppressed || next === null) alarmStates.set(clusterId, next);
     return kind === null || isSuppressed ? null : { kind, assessment, newCodes };
   };
 }
 
+/**
+ * Lists the headlines of the problems that page. The desktop leaves out two: the outage of a cluster whose dependency has
+ * its own alarm, and a suspicion that only this computer's connection supports, since a laptop often loses that.
+ */
+function listPages(assessment: Assessment, isMuted: (clusterId: string) => boolean): readonly Finding[] {
+  const suspected = findSuspectedOutageFinding(assessment.findings);
+  const hasOwnAlarm = (causeId: string | undefined): boolean => causeId !== undefined && !isMuted(causeId);
+  return listDueProblems(assessment)
+    .filter(({ alertLevel, root }) => alertLevel === "critical" && !hasOwnAlarm(findCausingClusterId(root)))
+    .map(({ headline }) => headline)
+    .filter(({ level }) => level === "critical" || suspected !== undefined);
+}
+
 /** Computes the next alarm state from a new assessment, and the notification to send, if any. */
 function computeNextAlarmState(
   last: AlarmState | null,
   assessment: Assessment,
+  pages: readonly Finding[],
 ): { readonly next: AlarmState | null; readonly kind: Alarm["kind"] | null; readonly newCodes?: readonly string[] } {
   const { level, findings, nodes, takenAt } = assessment;
   const reached = nodes.filter(({ reachability }) => reachability.state === "reachable").length;
   const possibleOutage = findSuspectedOutageFinding(findings);
   const codes = findings.filter((one) => one.level === "critical" || one === possibleOutage).map(({ code }) => code);
   const seen = { codes, reached, clearedAt: null, improvedPollCount: 0 };
-  const severity = getAlarmSeverity(assessment);
+  const severity = getAlarmSeverity(pages);
   const isNew = last === null || takenAt - (last.clearedAt ?? takenAt) > newIncidentAfterMs;
   const earlierCodes = isNew ? [] : last.notifiedCodes;
   // Collect the critical findings that the user has not been notified of. A second fault in the same incident, such as
   // two primaries after a failover, needs its own notification.
-  const newCodes = findings
-    .filter((one) => one.level === "critical" && one.explainedBy === null && !earlierCodes.includes(one.code))
+  const newCodes = pages
+    .filter((one) => one.level === "critical" && !earlierCodes.includes(one.code))
     .map(({ code }) => code);
   if (severity !== null && (isNew || (severity === "critical" && (last.severity === "feared" || newCodes.length > 0))))
     return { next: { severity, ...seen, notifiedCodes: [...earlierCodes, ...newCodes] }, kind: severity, newCodes };
@@ -105,7 +112,7 @@ function computeNextAlarmState(
   const isUnconfirmed = findings.some(
     (one) => one === possibleOutage || (one.mayBeCritical && last.codes.includes(one.code)),
   );
-  if (isUnconfirmed) return { next: { ...last, improvedPollCount: 0 }, kind: null };
+  if (isUnconfirmed || level === "critical") return { next: { ...last, improvedPollCount: 0 }, kind: null };
   // Count this poll as an improvement only if the cluster's health is known and no fewer hosts are reachable than
   // before. Otherwise the problem may seem gone only because the host that reported it is unreachable.
   const isBetter = level !== "unknown" && reached >= last.reached;
@@ -114,15 +121,9 @@ function computeNextAlarmState(
   return { next: { ...last, clearedAt: last.clearedAt ?? takenAt, improvedPollCount }, kind: null };
 }
 
-function getAlarmSeverity({ level, findings, takenAt }: Assessment): AlarmSeverity | null {
-  const critical = findings.filter((one) => one.level === "critical");
-  const isOnlyForecast = critical.length > 0 && critical.every((one) => isNewForecast(one, takenAt));
-  if (level === "critical" && !isOnlyForecast) return "critical";
-  const possibleOutage = findSuspectedOutageFinding(findings);
-  if (possibleOutage === undefined) return null;
-  return possibleOutage.isCorroborated || takenAt - possibleOutage.firstSeenAt >= unconfirmedAlarmDelayMs
-    ? "feared"
-    : null;
+function getAlarmSeverity(pages: readonly Finding[]): AlarmSeverity | null {
+  if (pages.length === 0) return null;
+  return pages.some(({ level }) => level === "critical") ? "critical" : "feared";
 }
 
 /**
@@ -145,8 +146,7 @@ export function buildAlarmNotification(
   language: Preferences["language"],
 ): EventPayload<"alarm:raised"> {
   const { clusterId, name, findings } = assessment;
-  const ranked = listRootCauseFindings(findings);
-  const worst = ranked.find(({ code }) => newCodes.includes(code)) ?? ranked[0];
+  const worst = findings.find(({ code }) => newCodes.includes(code)) ?? listRootCauseFindings(findings)[0];
   const has = (code: string): boolean => getMessageTemplate(catalogue, code) !== undefined;
   const title = createMessage(`request/alarm-${kind}`, { name });
   return {

@@ -1,7 +1,7 @@
 // Sets up alerting in the core: loads the alert channels, reads their secrets and reports their status to the UI.
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
-import { findCausingClusterId, isPlatformChanging } from "../../contract/logic/platform";
+import { findCausingClusterId } from "../../contract/logic/platform";
 import { join } from "node:path";
 import { z } from "zod";
 import {
@@ -175,7 +175,7 @@ export function startAlerting(deps: AlertingDeps): AlertingSubsystem {
         now.getHours() * 60 + now.getMinutes(),
       );
       const isMuted = findActiveMute(deps.mutes.read(), cluster.clusterId, now.getTime()) !== null;
-      const causeId = findCausingClusterId(assessment.findings[0]);
+      const causeId = assessment.findings.map(findCausingClusterId).find(Boolean);
       const cause = inventory
         .read()
         .find(
@@ -187,7 +187,7 @@ export function startAlerting(deps: AlertingDeps): AlertingSubsystem {
         assessment,
         isQuiet,
         cause,
-        isMuted: isMuted || isPlatformChanging(assessment.findings),
+        isMuted,
       });
     },
     noteRecovery: (cluster, messages, hasFailed) => {

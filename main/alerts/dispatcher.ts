@@ -9,7 +9,6 @@ import type {
 import type { Cluster } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import { type FindingEpisodes, updateEpisodes } from "./flapping";
-import { type CoveredTimes, updateCoveredTimes } from "./symptoms";
 import { enqueueAlertEvent, recordDelivery, selectNextAlertBatch } from "./queue";
 import { type Concern, getConcernKey, updateReminders } from "./reminders";
 import { resolveSecrets, type SecretReaders } from "./secrets";
@@ -81,7 +80,6 @@ export function createAlertDispatcher(deps: AlertDispatcherDeps): AlertDispatche
   let saving = Promise.resolve();
   let isClosed = false;
   const sending = new Set<string>();
-  const coveredTimes = new Map<string, CoveredTimes>();
   const episodes = new Map<string, readonly FindingEpisodes[]>();
   let concernTimes = new Map<string, number>();
   const endedByChannel = new Map<string, readonly AlertEvent[]>();
@@ -201,13 +199,10 @@ export function createAlertDispatcher(deps: AlertDispatcherDeps): AlertDispatche
       if (!deps.isRecovering(clusterId))
         episodes.set(clusterId, updateEpisodes(episodes.get(clusterId) ?? [], poll.assessment));
       const flapping = (episodes.get(clusterId) ?? []).filter(({ isFlapping }) => isFlapping);
-      const coveredAtMs = updateCoveredTimes(coveredTimes.get(clusterId), poll.assessment);
-      coveredTimes.set(clusterId, coveredAtMs);
       updateState((before) =>
         updateAlertsFromPoll(before, {
           ...poll,
           flapping,
-          coveredAtMs,
           channels: deps.readChannels(),
           translator: deps.getAlertTranslator(),
         }),

@@ -1,8 +1,9 @@
-import { isFindingSeenOnlyOnce, listRootCauseFindings } from "../../contract/logic/findings";
+import { identifyFinding, isFindingSeenOnlyOnce } from "../../contract/logic/findings";
 import { compareSeverity } from "../../contract/logic/level";
+import { listProblems, type OpenProblem } from "../../contract/logic/problems";
+import { hasFindingTrait } from "../../contract/logic/traits";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Finding } from "../../contract/model/health";
-import { findSymptoms, identifyFinding } from "./symptoms";
 
 /** A finding that has appeared recently, and when. */
 export interface FindingEpisodes {
@@ -22,13 +23,19 @@ export function identifyEpisode(finding: Finding): string {
   return `${identifyFinding(finding)} ${isDoubt}`;
 }
 
-/** Counts every appearance of a root cause, including those too short to be confirmed. */
+/** Work, an orderly stop and the end of another problem come and go for a reason. An event has its own count. */
+function mayFlap({ root, symptoms, heldBy }: OpenProblem): boolean {
+  const exits = [root, ...symptoms].flatMap(({ exit }) => exit ?? []);
+  const wasShutDown = exits.length > 0 && exits.every((exit) => exit === "orderly");
+  return heldBy === undefined && !wasShutDown && !hasFindingTrait(root, "past-event");
+}
+
+/** Counts every appearance of a problem, including those too short to be confirmed. */
 export function updateEpisodes(before: readonly FindingEpisodes[], assessment: Assessment): readonly FindingEpisodes[] {
   const { findings, takenAt } = assessment;
-  const symptoms = findSymptoms(assessment);
   const present = new Set(findings.map(identifyEpisode));
   const episodes = new Map(before.map((one) => [identifyEpisode(one.finding), one]));
-  for (const seen of listRootCauseFindings(findings).filter((one) => !symptoms.has(one))) {
+  for (const { headline: seen } of listProblems(assessment).filter(mayFlap)) {
     const last = episodes.get(identifyEpisode(seen));
     const finding: Finding = isFindingSeenOnlyOnce(seen) ? { ...seen, level: "degraded", reason: undefined } : seen;
     const startTimes = [

@@ -1,6 +1,5 @@
 import type { ClusterSummary } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
-import { findCausingClusterId, isPlatformChanging } from "../../contract/logic/platform";
 import { formatMessage } from "../../contract/i18n/format-message";
 import { buildTrayStatusSummary } from "./attention";
 import { buildAlarmNotification, createClusterAlarmEvaluator, areNotificationsSilenced } from "./alarms";
@@ -39,12 +38,6 @@ export function createNotifier(
   return {
     notePoll: (assessment) => {
       alerting.notePoll(assessment);
-      const causeId = findCausingClusterId(assessment.findings[0]);
-      const hasOwnFault = assessment.findings
-        .slice(1)
-        .some((one) => one.level === "critical" && one.explainedBy === null);
-      if (isPlatformChanging(assessment.findings) || (causeId !== undefined && !isMuted(causeId) && !hasOwnFault))
-        return;
       const alarm = checkAlarm(assessment);
       const { language } = preferences.read();
       if (alarm !== null) announce("alarm:raised", buildAlarmNotification(alarm, catalogues[language], language));

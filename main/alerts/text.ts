@@ -38,6 +38,16 @@ export function formatAlertHeadline(event: AlertEvent, translator: AlertTranslat
   return truncateBytes(line.replace(/[\s\p{Cc}]+/gu, " "), maxLineBytes);
 }
 
+export function formatLabelled(
+  label: "cause" | "likely-cause" | "last-error" | "repair",
+  texts: readonly string[],
+  translator: AlertTranslator,
+): readonly string[] {
+  if (texts.length === 0) return [];
+  const facts = { label: `investigate/label.${label}`, text: texts.join(" ") };
+  return [translator.format(createMessage("investigate/labelled", facts))];
+}
+
 /** Gives the causes with their repairs, or else the server's last error and the finding's general remedy. */
 export function formatCauseAndRepair(
   finding: Finding,
@@ -45,17 +55,8 @@ export function formatCauseAndRepair(
   translator: AlertTranslator,
 ): string {
   const diagnosis = getDiagnosis(finding, findings);
-  const label = (
-    part: "cause" | "likely-cause" | "last-error" | "repair",
-    texts: readonly string[],
-  ): readonly string[] =>
-    texts.length === 0
-      ? []
-      : [
-          translator.format(
-            createMessage("investigate/labelled", { label: `investigate/label.${part}`, text: texts.join(" ") }),
-          ),
-        ];
+  const label = (part: Parameters<typeof formatLabelled>[0], texts: readonly string[]): readonly string[] =>
+    formatLabelled(part, texts, translator);
   const causes = diagnosis?.causes ?? [];
   const repairs = listRepairs(finding, diagnosis, translator.has).map((one) => translator.format(one));
   const commands = causes

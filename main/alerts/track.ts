@@ -3,13 +3,14 @@ import { createMessage } from "../../contract/i18n/message";
 import type { AlertChannel } from "../../contract/model/alerts";
 import { alertLevels } from "../../contract/model/choices";
 import type { Assessment } from "../../contract/model/assessment";
-import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
+import { crashedCode, dataLostCode, mayBeOutage } from "../../contract/logic/findings";
 import type { Finding } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
-import { mayBeOutage } from "../../contract/logic/expected";
 import { hasFindingTrait, hasTrait } from "../../contract/logic/traits";
 import { judgeService } from "../../contract/logic/service";
-import { formatAlertSubject, listConfirmedAlerts, outlastMs, type AlertBasis } from "./confirm";
+import { outlastMs } from "../problems/aftermath";
+import { isConclusive } from "../problems/due";
+import { formatAlertSubject, listConfirmedAlerts, type AlertBasis } from "./confirm";
 import { enqueueAlertEvent, reviseQueuedRemedies } from "./queue";
 import { createAlertEvent, type ActiveAlert, type Alert, type AlertEvent, type AlertState } from "./state";
 
@@ -34,9 +35,7 @@ export function isClusterInChannelScope(
 /** Returns the alert state updated with one poll of a cluster. */
 export function updateAlertsFromPoll(state: AlertState, poll: PollResultForAlerting): AlertState {
   const { cluster, assessment } = poll;
-  // Leave the alerts unchanged if the poll's result is already stale. Do the same if a critical finding has been seen
-  // only once: it may be masking other findings, and the next poll will confirm or dismiss it.
-  if (assessment.staleAfterMs <= 0 || assessment.findings.some(isFindingSeenOnlyOnce)) return state;
+  if (!isConclusive(assessment)) return state;
   const known = state.active.filter(
     ({ clusterId, remindedAt }) => clusterId === cluster.clusterId && remindedAt === undefined,
   );
@@ -55,7 +54,7 @@ export function updateAlertsFromPoll(state: AlertState, poll: PollResultForAlert
     // If a new alert (`successor`) reports the same problem at another severity, withdraw the old alert. Keep the old
     // alert if the new severity is "unknown", because the problem may be as bad as before.
     const isAccepted = assessment.accepted?.some(({ finding }) => isAbout(alert, finding)) === true;
-    if (isAccepted || (successor !== undefined && successor.level !== "unknown")) {
+    if (isAccepted || hasPassed(alert, assessment) || (successor !== undefined && successor.level !== "unknown")) {
       emit(alert.channels, alert, "withdrawn");
       return [];
     }
@@ -124,6 +123,12 @@ function isAbout(alert: Alert, { code, subject }: Finding): boolean {
   return code === alert.code && formatAlertSubject(subject) === alert.subject;
 }
 
+/** What has happened cannot be resolved. Its alert ends when the event is no longer shown. */
+function hasPassed(alert: Alert, { findings, events = [] }: Assessment): boolean {
+  const isEvent = alert.code === crashedCode || alert.code === dataLostCode;
+  return isEvent && ![...findings, ...events].some((one) => isAbout(alert, one));
+}
+
 function isOutagePage({ level, code, subject }: Alert, { traits }: Assessment): boolean {
   return level === "critical" && subject === "" && hasTrait(traits, code, "interruption");
 }
@@ -137,7 +142,7 @@ function listOutageSequels(open: readonly Alert[], assessment: Assessment): read
   const hasEnded = (alert: Alert): boolean => !findings.some((one) => isAbout(alert, one));
   if (!open.some((alert) => isOutagePage(alert, assessment) && hasEnded(alert))) return [];
   return findings
-    .filter((one) => mayBeOutage(one) && hasFindingTrait(one, "interruption"))
+    .filter((one) => mayBeOutage(one) && hasFindingTrait(one, "interruption") && one.expected === undefined)
     .filter((one) => takenAt - one.firstSeenAt < outlastMs.outage && !open.some((alert) => isAbout(alert, one)));
 }
 

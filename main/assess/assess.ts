@@ -1,19 +1,10 @@
 import { carryLastLags } from "../../contract/logic/statements/replication-lag";
-import { listAllFindings } from "../../contract/logic/acceptance";
-import type { Acceptance } from "../../contract/model/accepted-warnings";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Evidence } from "../../contract/model/metric";
 import type { BackupStatus } from "../../contract/model/backups";
 import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
 import { buildSeriesId } from "../../contract/model/history/metric-history";
-import type {
-  Finding,
-  FindingCode,
-  HealthLevel,
-  MemberHealthAndMetrics,
-  HostHealthAndMetrics,
-  AffectedResource,
-} from "../../contract/model/health";
+import type { Finding, HealthLevel, MemberHealthAndMetrics, HostHealthAndMetrics } from "../../contract/model/health";
 import { hostUnreachableCode } from "../../contract/model/host-codes";
 import type { Cluster } from "../../contract/model/inventory";
 import { getMostSevereLevel } from "../../contract/logic/level";
@@ -28,12 +19,11 @@ import { addRoleTraits } from "../engine/api/traits";
 import type { Probes } from "../probe/probe";
 import { contradictedSettingsRule } from "../engine/api/contradicted-settings";
 import { quoteShellArgs } from "../ssh/quote";
-import { activityRules, applyClientRates, explainSuffering, type JudgedServer } from "./activity/findings";
+import { activityRules, applyClientRates, type JudgedServer } from "./activity/findings";
 import { assessLimits, limitRules } from "../limits/assess-limits";
 import { findLimits } from "../../contract/logic/thresholds";
 import { backupRules } from "./backups";
 import { certificateRules } from "./certificates";
-import { suppressMaintenanceFindings, type MaintenanceByHost } from "./maintenance";
 import { capacityRules, forecastSeries, type DailyMeansBySeries } from "./capacity-forecast";
 import { detectAnomalies, anomalyRules, type AnomalyHistory } from "./anomalies";
 import { disagreementRules, trackUnexplainedDisagreements } from "./disagreements";
@@ -43,8 +33,8 @@ import { lostRedundancyRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 import { deriveRiskLevel } from "../../contract/logic/plan-risk";
 import type { ThresholdSetting } from "../../contract/model/thresholds";
-import { corroborateFindings, explainCutOff } from "./lost-hosts";
-import { separateAccepted } from "./acceptance";
+import { followFindings } from "./follow-findings";
+import { getHostLevel, getMemberLevel } from "./levels";
 import { assessRedundancy } from "./redundancy";
 import { gradeProblem, type ClusterThresholds } from "./thresholds";
 
@@ -64,10 +54,6 @@ export interface AssessmentInput<
   readonly host: Engine<HF, HP, HS>;
   readonly hosts: readonly MemberProbeResults<HF, HP>[];
   readonly hostSnapshot?: HS;
-  /** The hosts in maintenance; absent means none. */
-  readonly inMaintenance?: MaintenanceByHost;
-  /** The acceptances that are in force. */
-  readonly acceptedWarnings?: readonly Acceptance[] | undefined;
   readonly thresholds?: readonly ThresholdSetting[] | undefined;
   readonly sharedFindings?: readonly Finding[] | undefined;
   readonly activity?: readonly JudgedServer[] | undefined;
@@ -101,24 +87,32 @@ export interface AssessmentInput<
   readonly isOneShot?: boolean;
 }
 
-/**
- * Builds a cluster's health assessment from the results of one poll and the previous assessment. Has no side effects.
- */
-export function buildAssessment<
+/** What one poll shows, before `main/problems` has joined its findings and explained them. */
+export interface Poll {
+  readonly assessment: Assessment;
+  /** The rules that declare symptoms, in the order in which they are preferred as a cause. */
+  readonly causeRules: readonly Pick<HealthRule<unknown>, "code" | "explains">[];
+  readonly isUpstreamLost: boolean;
+  /** Set if the other hosts reach the leader's host, and a replica is connected to it. */
+  readonly heardLeader: { readonly member: string; readonly receiver: string } | null;
+  readonly staleAfter: (level: HealthLevel) => number;
+}
+
+/** Evaluates the health rules on the results of one poll. `input.previous` is from its previous call. Has no side effects. */
+export function assessPoll<
   F extends SettingFields,
   P extends Probes,
   S,
   HF extends SettingFields,
   HP extends Probes,
   HS,
->(input: AssessmentInput<F, P, S, HF, HP, HS>): Assessment {
+>(input: AssessmentInput<F, P, S, HF, HP, HS>): Poll {
   const { cluster, engine, host, takenAt } = input;
   const snapshot = input.snapshot ?? engine.snapshot(input.members);
   const hosts = input.hostSnapshot ?? host.snapshot(input.hosts);
   const hostEntries = host.members(hosts);
   const entries = applyClientRates(input.entries ?? engine.members(snapshot), input.activity ?? []);
   const nodeByMember = new Map(entries.map(({ member, node }) => [member, node]));
-  const maintained = filterMaintenance(input.cluster, input.inMaintenance ?? new Map());
   const traits = { ...host.traits, ...engine.traits };
   const metrics = { traits, members: entries, nodes: hostEntries, evidence: input.evidence };
   const { past } = input;
@@ -164,38 +158,23 @@ export function buildAssessment<
     detected.length > 0
       ? consistency.witnesses
       : trackUnexplainedDisagreements(traits, consistency.witnesses, input.previous, takenAt);
-  const linked = linkFindingCauses(
-    [...engine.health, ...host.health, ...anomalyRules] as readonly HealthRule<unknown>[],
-    [
-      ...detected,
-      ...evaluateRules(disagreementRules, { checks, takenAt, isOneShot: input.isOneShot }),
-      ...evaluateRules(backupRules, input.backups ?? []),
-    ],
-  );
-  const cutOff = entries.filter(({ node }) => input.reachedByPeers?.includes(node)).map(({ member }) => member);
-  const outage = cutOff.length === 0 ? undefined : engine.safety?.describeOutage?.(snapshot, { isAttested: false });
-  const explained = input.isUpstreamLost === true ? corroborateFindings(linked) : explainCutOff(linked, cutOff, outage);
-  const found = explained.map((finding) => ({
+  const found = [
+    ...detected,
+    ...evaluateRules(disagreementRules, { checks, takenAt, isOneShot: input.isOneShot }),
+    ...evaluateRules(backupRules, input.backups ?? []),
+  ].map((finding) => ({
     ...addClusterName(finding, cluster, engine.health),
-    traits: traits[finding.code] ?? [],
+    traits: [...(traits[finding.code] ?? []), ...(finding.traits ?? [])],
     consequences:
       finding.consequences ??
       lookUpConsequences((finding.code in host.consequences ? host : engine).consequences, finding),
-    firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
   }));
-  const advised = adviseClusterStart(found, engine, snapshot, entries.length);
-  const { open, accepted } = separateAccepted(explainSuffering(advised), input.acceptedWarnings ?? []);
-  const counted = input.confirmsCriticalFindings ? open.map((one) => requireSecondPoll(input.previous, one)) : open;
-  const { findings, setAside } = suppressMaintenanceFindings(counted, maintained, (member) => nodeByMember.get(member));
+  const findings = followFindings(adviseClusterStart(found, engine, snapshot, entries.length), input);
   const level = getMostSevereLevel(findings);
   const members = entries.map((entry): MemberHealthAndMetrics => ({
     ...addRoleTraits(traits, entry),
     figures: [...entry.figures],
-    // A server whose role could not be read gets the health level "unknown", even if there is no finding about it.
-    level: getMostSevereLevel([
-      { level: getSubjectLevel(findings, [entry.member]) },
-      ...(entry.role.state === "missing" && !maintained.has(entry.node) ? [{ level: "unknown" } as const] : []),
-    ]),
+    level: getMemberLevel(entry, findings),
   }));
   const assessment: Omit<Assessment, "recoveries"> = {
     clusterId: cluster.clusterId,
@@ -212,8 +191,7 @@ export function buildAssessment<
     ...(engine.keyMetrics && { keyMetrics: [...engine.keyMetrics] }),
     traits,
     findings: [...findings],
-    setAside: [...setAside],
-    ...(accepted.length > 0 && { accepted }),
+    setAside: [],
     balances: [...engine.balance(snapshot)],
     ...(engine.limits && { limits: limits.summary }),
     ...(engine.readLoad && { hasLoadDetails: true }),
@@ -230,12 +208,28 @@ export function buildAssessment<
     ...(engine.drawing && { drawing: engine.drawing(snapshot) }),
     evidence: [...input.evidence],
   };
-  const get = deferRecoveryOffers(engine, snapshot, counted);
-  return Object.defineProperty(assessment, "recoveries", { get, enumerable: true }) as Assessment;
+  const get = deferRecoveryOffers(engine, snapshot, findings);
+  const cutOff = entries.filter(({ node }) => input.reachedByPeers?.includes(node)).map(({ member }) => member);
+  return {
+    assessment: Object.defineProperty(assessment, "recoveries", { get, enumerable: true }) as Assessment,
+    causeRules: findings.length === 0 ? [] : [...engine.health, ...host.health, ...anomalyRules],
+    isUpstreamLost: input.isUpstreamLost === true,
+    heardLeader: findHeardLeader(engine, snapshot, cutOff),
+    staleAfter: input.staleAfter,
+  };
 }
 
-function filterMaintenance({ members }: Cluster, all: MaintenanceByHost): MaintenanceByHost {
-  return new Map([...all].filter(([node]) => members.some((one) => one.node === node)));
+function findHeardLeader<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  snapshot: S,
+  cutOffMembers: readonly string[],
+): Poll["heardLeader"] {
+  if (cutOffMembers.length === 0) return null;
+  const outage = engine.safety?.describeOutage?.(snapshot, { isAttested: false });
+  if (outage === undefined || "lock" in outage) return null;
+  const leader = outage.possibleLeaders.find(({ member, wasLeader }) => wasLeader && cutOffMembers.includes(member));
+  const [receiver] = leader?.receivers ?? [];
+  return leader === undefined || receiver === undefined ? null : { member: leader.member, receiver };
 }
 
 /**
@@ -274,6 +268,7 @@ function evaluateRules<S>(
         subject: seen.subject,
         facts: params,
         ...(seen.threshold !== undefined && { threshold: seen.threshold }),
+        ...(seen.traits !== undefined && { traits: [...seen.traits] }),
         ...(seen.consequences !== undefined && { consequences: [...seen.consequences] }),
         ...(seen.unconfirmedReason !== undefined && { reason: redactAll(seen.unconfirmedReason) }),
         ...(seen.unconfirmedReason !== undefined && level === "critical" && { mayBeCritical: true }),
@@ -283,52 +278,6 @@ function evaluateRules<S>(
       };
     }),
   );
-}
-
-/**
- * Sets `explainedBy` on each finding to the code of the finding that caused it. An unconfirmed finding cannot be a
- * cause, with one exception: "host unreachable" always explains why the servers on that host cannot be queried.
- */
-function linkFindingCauses(rules: readonly HealthRule<unknown>[], findings: readonly Finding[]): readonly Finding[] {
-  const certain = new Set(findings.filter((finding) => finding.level !== "unknown").map((finding) => finding.code));
-  const explainers = rules.filter((rule) => certain.has(rule.code));
-  const unreachableHostCodes = new Map(
-    findings.flatMap(({ subject, reason, code }) =>
-      subject.kind === "node" && reason !== undefined
-        ? [[JSON.stringify(reason), code] as const, [subject.node, code] as const]
-        : [],
-    ),
-  );
-  // If a server could not be queried because a host is unreachable, returns the code of that host's finding. The host
-  // is identified by having the same SSH error, or else by being named in the server's error.
-  const findHostCause = ({ subject, reason }: Finding): FindingCode | undefined => {
-    if (subject.kind !== "member" || reason === undefined) return undefined;
-    const routeNode = reason.code.startsWith("ssh/") ? reason.facts["node"] : undefined;
-    return unreachableHostCodes.get(JSON.stringify(reason)) ?? unreachableHostCodes.get(String(routeNode));
-  };
-  return findings.map((finding) => ({
-    ...finding,
-    explainedBy:
-      explainers.find((rule) => rule.explains?.includes(finding.code))?.code ??
-      findHostCause(finding) ??
-      finding.explainedBy,
-  }));
-}
-
-function findPreviousFinding(previous: Assessment | null, finding: Finding): Finding | undefined {
-  if (previous === null) return undefined;
-  const key = getSubjectKey(finding.subject);
-  return [...listAllFindings(previous), ...previous.setAside].find(
-    ({ code, subject }) => code === finding.code && getSubjectKey(subject) === key,
-  );
-}
-
-function requireSecondPoll(previous: Assessment | null, finding: Finding): Finding {
-  const before = findPreviousFinding(previous, finding);
-  const isNew = before === undefined || (before.level !== "critical" && !isFindingSeenOnlyOnce(before));
-  return finding.level === "critical" && isNew
-    ? { ...finding, level: "unknown", reason: createMessage("assess/seen-once.reason") }
-    : finding;
 }
 
 function blockUntilConfirmed(
@@ -343,29 +292,15 @@ function blockUntilConfirmed(
     : offer;
 }
 
-function getSubjectKey(subject: AffectedResource): string {
-  return JSON.stringify(subject);
-}
-
-/** Returns the worst level among the findings about the named servers or hosts. */
-function getSubjectLevel(findings: readonly Finding[], names: readonly string[]): HealthLevel {
-  const own = findings.filter(({ subject }) => {
-    const name = subject.kind === "node" ? subject.node : subject.kind === "cluster" ? null : subject.member;
-    return name !== null && names.includes(name);
-  });
-  return getMostSevereLevel(own);
-}
-
 function buildNodeViews<F extends SettingFields, P extends Probes, S, HF extends SettingFields, HP extends Probes, HS>(
   input: AssessmentInput<F, P, S, HF, HP, HS>,
   entries: ReturnType<Engine<HF, HP, HS>["members"]>,
   findings: readonly Finding[],
 ): HostHealthAndMetrics[] {
-  const about = findings.filter(({ code, subject }) => subject.kind === "node" || code.startsWith(`${input.host.id}/`));
   return input.cluster.nodes.map(({ node, login }) => ({
     node,
     address: login.host,
-    level: getSubjectLevel(about, [node]),
+    level: getHostLevel(node, findings),
     reachability: input.hosts.find(({ memberConfig }) => memberConfig.node === node)?.reachability ?? {
       state: "connecting",
     },
@@ -376,7 +311,7 @@ function buildNodeViews<F extends SettingFields, P extends Probes, S, HF extends
 
 /**
  * The offers take a third of an assessment's work, and nothing reads them while a cluster is healthy and not on screen.
- * A closure inside `buildAssessment` would keep the previous assessment in memory, and with it all earlier ones.
+ * A closure inside `assessPoll` would keep the previous assessment in memory, and with it all earlier ones.
  */
 function deferRecoveryOffers<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,

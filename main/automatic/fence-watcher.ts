@@ -32,6 +32,8 @@ export interface PendingFencingWatcher {
    * when they return. Resolves when no such server is left, and never rejects.
    */
   watch(clusterId: string): Promise<void>;
+  /** Lists the fences that are still to be made, whether or not this process waits for them. */
+  listUnsettled(cluster: Cluster): readonly OldLeaderAwaitingFencing[];
   /** Lists the fences that cannot run although their host is back. */
   listBlocked(): readonly Concern[];
   close(): void;
@@ -77,6 +79,7 @@ export function createPendingFencingWatcher(deps: PendingFencingWatcherDeps): Pe
       const cluster = deps.getCluster(clusterId);
       if (cluster !== null) await Promise.all(deps.listPending(cluster).map(watchOnce));
     },
+    listUnsettled: (cluster) => deps.listPending(cluster).filter((fence) => !wasFenceResolved(deps, fence)),
     listBlocked: () => [...blocked.values()],
     close: () => void (isClosed = true),
   };

@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { autoRecoveryRecordSchema } from "../../contract/model/automatic";
 import { getFindingMessage } from "../../contract/logic/findings";
 import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
-import { getActiveMaintenance } from "../assess/maintenance";
+import { getActiveMaintenance } from "../problems/work/windows";
 import { buildExitReasonCommand, parseExitReason } from "../engine/shared/process/exit-reason";
 import { getUserFacingMessage } from "../ipc/user-facing-error";
 import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "./scheduler";

@@ -13,6 +13,8 @@ export interface FindingText {
   readonly heading: string;
   /** What the finding means for clients. */
   readonly meaning?: string | undefined;
+  /** What else belongs to the problem, and what holds its alert back. */
+  readonly notes?: readonly string[];
   readonly explanation: readonly string[];
   /** Equal for findings with the same causes. The default is the explanation itself. */
   readonly causeKey?: string | undefined;
@@ -31,6 +33,7 @@ export function joinFindingTexts({ translate }: CommandOutput, texts: readonly F
     const isMeaningNew = text.meaning !== undefined && earlier.every(({ meaning }) => meaning !== text.meaning);
     const notes = [
       ...(isMeaningNew ? [text.meaning] : []),
+      ...(text.notes ?? []),
       ...(isExplained ? [translate(createMessage("cli/same-cause"))] : text.explanation),
       ...text.commands.filter((command) => earlier.every(({ commands }) => !commands.includes(command))),
     ];

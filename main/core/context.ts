@@ -19,6 +19,7 @@ export interface CoreContext extends LocalServices {
   readonly ownFaults: OwnFaultList;
   readonly leaders: LastLeaderStore;
   readonly engineMemory: EngineMemoryStore;
+  readonly eventRecords: EngineMemoryStore;
   readonly comparisons: ComparisonStore;
   readonly acceptances: AcceptanceStore;
   readonly platforms: PlatformStore;
@@ -69,6 +70,7 @@ export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreC
     getDataPath,
     leaders,
     engineMemory,
+    eventRecords: openEngineMemoryStore({ path: getDataPath("events.json"), corruptionHandling, listClusterIds }),
     platforms: openPlatformStore(getDataPath("platform.json"), corruptionHandling),
     getEngineForCluster: (cluster) => {
       const compared = addComparisonResults(findEngine(cluster), cluster, comparisons);

@@ -1,4 +1,3 @@
-import { setAsideExpected } from "../../contract/logic/expected";
 import type { ScheduledReport } from "../../contract/model/alerts";
 import type { RunRecord } from "../../contract/model/recovery";
 import { clusterChangeAuditEntrySchema } from "../../contract/model/settings";
@@ -7,6 +6,7 @@ import { startInvestigations } from "../investigate/start";
 import type { Monitor } from "../monitor/monitor";
 import { logUnlessClosed } from "../monitor/peer-check";
 import { openJournalWithLock } from "../recovery/journal/open-journal";
+import type { OldLeaderAwaitingFencing } from "../recovery/journal/deferred-fences";
 import { readServiceReport } from "../incidents/service-report";
 import type { BackendApi, CoreListener, CoreDeps } from "../ipc/port";
 import { dispatchRequest } from "../ipc/dispatch";
@@ -109,13 +109,14 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     investigator,
     suggestions,
     listRuns: (clusterId): readonly RunRecord[] => runner.runs(clusterId),
+    listUnfenced: (cluster): readonly OldLeaderAwaitingFencing[] => fences.listUnsettled(cluster),
     startsAfter: start.painted,
     isRecovering: (clusterId): boolean => runner.isRecoveryActive(clusterId),
     announce: (assessment, startedAt) => {
       if (startedAt !== null) trust.roundRead(assessment.clusterId, startedAt);
       if (deps.watch && startedAt !== null) {
         const { clusterId } = assessment;
-        notifier.notePoll(setAsideExpected(assessment));
+        notifier.notePoll(assessment);
         if (recovery.barred === null)
           context.leaders.note(assessment, context.findCluster(assessment.clusterId)?.maxLagBytes);
         if (deps.mayRecover) void runAsCaller(null, () => byItself.seen(assessment));
@@ -196,6 +197,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     copies,
     byItself,
     facts,
+    fences,
     fleet,
     investigator,
     log,
@@ -278,6 +280,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
       await backups.tracker.close();
       await context.leaders.close();
       await context.engineMemory.close();
+      await context.eventRecords.close();
       await platformsSaved;
       await context.history.close();
       await context.past.close();

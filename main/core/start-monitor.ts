@@ -1,10 +1,9 @@
-import { getActiveMaintenance } from "../assess/maintenance";
 import { hostMonitoringEngine } from "../engine/registry";
 import { createMetricHistoryCache } from "../monitor/metric-history-cache";
 import { createMonitor } from "../monitor/monitor";
 import { createProbeRunner } from "../probe/run-probes";
 import { getMaxPollIntervalMs } from "../leaders/failover-readiness";
-import { addPlatformFindings } from "../platform/explain-poll";
+import { readPlatformCircumstances } from "../platform/circumstances";
 import type { BackupTracking } from "../backups/start";
 import type { Investigator } from "../investigate/investigator";
 import { createRecentLogReader } from "../investigate/start";
@@ -12,8 +11,10 @@ import type { CoreContext } from "./context";
 import type { ConnectionsAndCredentials } from "../credentials/connections";
 import type { Monitor, MonitorDeps } from "../monitor/monitor";
 import type { SuggestionChecker } from "../preflight/suggestion-checker";
-import type { SharedFacts } from "../team/shared-facts";
-import { createIntentMarker } from "../intent/start";
+import { isFenceAction, type SharedFacts } from "../team/shared-facts";
+import { startProblemBuilder } from "../problems/start";
+import type { OldLeaderAwaitingFencing } from "../recovery/journal/deferred-fences";
+import type { Cluster } from "../../contract/model/inventory";
 import { startLogFollowing } from "../logs/start";
 import { findPlatformGraph } from "../platform/graph";
 import type { RunRecord } from "../../contract/model/recovery";
@@ -34,20 +35,31 @@ export function startMonitor(
     suggestions,
     investigator,
     listRuns,
+    listUnfenced,
   }: Required<Pick<MonitorDeps, "startsAfter" | "announce" | "isRecovering">> & {
     readonly listRuns: (clusterId: string) => readonly RunRecord[];
+    readonly listUnfenced: (cluster: Cluster) => readonly OldLeaderAwaitingFencing[];
     readonly facts: SharedFacts;
     readonly investigator: Investigator;
     readonly suggestions: SuggestionChecker;
   },
 ): Monitor {
   const { core, clock, getEngineForCluster, preferences, history, past, statusHistory, debugLog } = context;
-  const markIntent = createIntentMarker({
+  const buildProblems = startProblemBuilder({
     ...context,
     access,
     wire,
     listRuns,
+    isWatching: core.watch,
+    listMaintenance: facts.listMaintenance,
+    listUnfenced: (cluster) =>
+      listUnfenced(cluster).map(({ member, node, failover }) => ({ member, node, successor: failover.target })),
+    isFence: (cluster, action) => isFenceAction(getEngineForCluster(cluster), action),
+    readPlatform: (assessment) => readPlatformCircumstances({ ...context, monitor, isRecovering }, assessment),
+    findDiagnosis: (clusterId, finding) => investigator.findDiagnosis(clusterId, finding),
+    investigate: (assessment) => investigator.annotate(assessment),
     findLastReadings: (clusterId) => monitor.findLastReadings(clusterId),
+    refresh: (clusterId) => void (isRecovering(clusterId) || monitor.refreshSoon(clusterId)),
   });
   const logs = startLogFollowing({
     ...context,
@@ -63,9 +75,6 @@ export function startMonitor(
     take: createProbeRunner({ clock, wire }),
     getEngineForCluster,
     host: hostMonitoringEngine,
-    inMaintenance: (clusterId) =>
-      getActiveMaintenance(facts.listMaintenance(), clock.nowMs(), context.findCluster(clusterId)),
-    listAcceptedWarnings: context.listAcceptances,
     listThresholds: () => preferences.read().thresholds,
     readSharedFindings: async (cluster, isHealthy) => [
       ...(await facts.readFindings(cluster, isHealthy)),
@@ -90,10 +99,7 @@ export function startMonitor(
     startsAfter,
     isRecovering,
     listBackups: backups.listForPoll,
-    explain: async (assessment) =>
-      suggestions.apply(
-        investigator.annotate(markIntent(await addPlatformFindings({ ...context, monitor, isRecovering }, assessment))),
-      ),
+    explain: async (...polled) => suggestions.apply(await buildProblems(...polled)),
     remember: context.engineMemory.note,
     announce: (assessment, startedAt) => {
       // A one-shot CLI command does not write history, because the app may be writing it at the same time.

@@ -1,9 +1,10 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { Cluster, DiscoveredCluster } from "../../contract/model/inventory";
-import { buildAssessment } from "../assess/assess";
+import { assessPoll } from "../assess/assess";
 import { hostMonitoringEngine } from "../engine/registry";
 import { pollClusterMembers } from "../monitor/gather";
 import { createProbeRunner } from "../probe/run-probes";
+import { buildProblemsAlone } from "../problems/build";
 import type { Services } from "../services";
 
 /** Assesses a cluster that is not saved, over the connections that its discovery left open. Stores and alerts nothing. */
@@ -15,8 +16,8 @@ export function previewCluster(deps: Services, discovered: DiscoveredCluster): P
   return deps.getEngineForCluster(cluster).open(async (engine) => {
     const polled = await pollClusterMembers(reader, engine, members, null);
     const takenAt = deps.clock.nowMs();
-    return hostMonitoringEngine.open((host) =>
-      buildAssessment({
+    const poll = hostMonitoringEngine.open((host) =>
+      assessPoll({
         cluster,
         engine,
         members: polled.members,
@@ -31,5 +32,6 @@ export function previewCluster(deps: Services, discovered: DiscoveredCluster): P
         staleAfter: () => 0,
       }),
     );
+    return buildProblemsAlone(poll);
   });
 }

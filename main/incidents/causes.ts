@@ -1,9 +1,8 @@
 import { createMessage } from "../../contract/i18n/message";
 import { listExitedMembers, selectExitCauseLines } from "../../contract/logic/exit-cause";
 import { getFindingCause, getFindingMessage, isServerFailure } from "../../contract/logic/findings";
-import { isRunSideEffect } from "../../contract/logic/run-effects";
 import { nameOutage } from "../../contract/logic/statements/incident";
-import { listFindingSpans } from "../../contract/logic/timeline";
+import { isRunSideEffect, listFindingSpans } from "../../contract/logic/timeline";
 import { formatNameList } from "../../contract/logic/verdicts";
 import { isProved } from "../../contract/logic/diagnoses";
 import type { Cause } from "../../contract/model/diagnosis";

@@ -1,8 +1,7 @@
 import { createHash } from "node:crypto";
 import { type ClusterOutage, listClusterOutages } from "../../contract/logic/outages";
 import { type ClusterHostsAndDependencies, findRelatedClusters } from "../../contract/logic/platform";
-import { isRunSideEffect } from "../../contract/logic/run-effects";
-import { listFindingSpans } from "../../contract/logic/timeline";
+import { isRunSideEffect, listFindingSpans } from "../../contract/logic/timeline";
 import type { Assessment } from "../../contract/model/assessment";
 import { type EventHistory, type TimeInterval, intervalsOverlap } from "../../contract/model/history/event-history";
 import type { IncidentRecord } from "../../contract/model/history/incident";

@@ -1,6 +1,6 @@
 import { createMessage } from "../../contract/i18n/message";
 import { getFindingKind, hasRoleTrait, hasRecoveryTrait, hasTrait } from "../../contract/logic/traits";
-import { listDownMembers, strandedWritesCode } from "../../contract/logic/findings";
+import { dataLostCode, getFindingMessage, listDownMembers, strandedWritesCode } from "../../contract/logic/findings";
 import {
   type DataLoss,
   assessComparison,
@@ -14,6 +14,7 @@ import { isLastingLoss } from "../../contract/logic/plan-risk";
 import { hasChangedLeader } from "../../contract/logic/statements/client-redirect";
 import { isWayBack } from "../../contract/logic/suggested-actions";
 import { listFindingSpans } from "../../contract/logic/timeline";
+import type { Finding } from "../../contract/model/health";
 import type { IncidentRecord, IncidentStatement, LossMeasurement } from "../../contract/model/history/incident";
 import type { LossTotal } from "../../contract/model/history/period";
 import type { LossComparison } from "../../contract/model/plan-effects";
@@ -90,11 +91,22 @@ export function listIncidentLosses({ incident, record }: IncidentContext): reado
     const isCovered = (run: RunRecord): boolean =>
       leaders.some((one) => run === findPromotingRun(part, one) || listReturnRuns(part, one).includes(run));
     const others = part.outage.runs.filter((run) => !isCovered(run)).map((run) => assessRunLoss(run));
+    const seen = (part.outage.events ?? []).filter(({ code }) => code === dataLostCode);
+    const compared = leaders.map((leader) => assessReplacedLeader(record, part, leader));
+    // A comparison of the old leader counts more exactly what a successor's position has shown to be lost.
+    const isCounted = (one: Finding): boolean =>
+      one.exit === undefined && compared.some(({ answer }) => answer === "lost");
     return [
-      ...leaders.map((leader) => assessReplacedLeader(record, part, leader)),
+      ...compared.filter(({ answer }) => seen.length === 0 || answer === "lost"),
+      ...seen.filter((one) => !isCounted(one)).map(describeSeenLoss),
       ...others.filter(({ answer }) => answer === "lost"),
     ];
   });
+}
+
+function describeSeenLoss(finding: Finding): DataLoss {
+  const amount = finding.lostAmount === undefined ? null : { ...finding.lostAmount, isLowerBound: true };
+  return { answer: "lost", amount, results: [getFindingMessage(finding, () => true)], losses: [], doubts: [] };
 }
 
 /** Says what an incident lost. "Nothing" needs proof; without it the loss is unknown. */

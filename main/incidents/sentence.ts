@@ -23,12 +23,16 @@ function describeFailure({ record, has }: IncidentContext, part: IncidentPart): 
   const { outage } = part;
   const failures = listFailures(part).filter((one) => !isOldFailure(outage, one));
   const members = listDownMembers(failures);
+  const [event] = outage.events ?? [];
+  if (members.length === 0 && event?.exit !== undefined && !outage.lostHosts?.length)
+    return createMessage("problem/server.ended", event.facts);
   if (["takeover", "partial"].includes(outage.severity) && members.length === 0 && outage.lostHosts?.length)
     return createMessage("incident/what.takeover", { names: formatNameList(outage.lostHosts) });
   if (members.length === 0 || outage.severity === "probable" || outage.lostHosts?.length)
     return nameOutage(outage, has);
 
   const exitCodes = (finding: Finding): readonly string[] => [
+    `logs/exit.${finding.exit}`,
     ...(finding.diagnosis?.causes ?? []).map(({ message }) => message.code),
     ...record.exits
       .filter(({ member }) => listDownMembers([finding]).includes(member))
@@ -47,6 +51,7 @@ function describeFailure({ record, has }: IncidentContext, part: IncidentPart): 
 
 function describeService(part: IncidentPart): Message {
   const { severity, takeovers, criticalMs, end } = part.outage;
+  if (severity === "takeover" && takeovers.length === 0) return createMessage("incident/service.restarted");
   if (severity === "takeover")
     return createMessage("incident/service.takeover", { names: formatNameList(takeovers.map(({ member }) => member)) });
   const form = end === "over" ? "over" : "open";

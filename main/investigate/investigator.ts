@@ -1,7 +1,7 @@
 // Queues the investigations of all clusters outside their polls, and adds the results to later assessments.
 import { maxCauseWaitMs } from "../../contract/logic/diagnoses";
 import { isDoubt, isFindingSeenOnlyOnce } from "../../contract/logic/findings";
-import { applyOrigins } from "../../contract/logic/origins";
+import { withChanges } from "../../contract/logic/with-changes";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Diagnosis } from "../../contract/model/diagnosis";
 import type { Finding } from "../../contract/model/health";
@@ -19,6 +19,7 @@ import {
 } from "./schedule";
 
 export interface Investigator {
+  findDiagnosis(clusterId: string, finding: Finding): Diagnosis | undefined;
   /** Adds what is known to a poll's findings, and queues the investigations that are due. It reads nothing itself. */
   annotate(assessment: Assessment): Assessment;
   /** Investigates for a person who waits. Proved causes that are younger than `maxAgeMs` are reused. */
@@ -162,16 +163,16 @@ export function createInvestigator(deps: InvestigatorDeps): Investigator {
   }
 
   return {
-    annotate: (polled) => {
-      const { clusterId } = polled;
-      forgetEnded(polled);
-      if (polled.findings.length === 0) return polled;
-      const assessment = applyOrigins({ ...polled, findings: addResults(polled, []) });
-      if (!deps.isWatching) return { ...assessment, findings: addResults(assessment, select(assessment)) };
+    findDiagnosis: (clusterId, finding) => findAttempt(clusterId, finding)?.diagnosis,
+    annotate: (assessment) => {
+      const { clusterId } = assessment;
+      forgetEnded(assessment);
+      if (assessment.findings.length === 0) return assessment;
+      if (!deps.isWatching) return withChanges(assessment, { findings: addResults(assessment, select(assessment)) });
       const due = deps.isRecovering(clusterId) ? [] : listDue(assessment);
       const isAlertWaiting = assessment.level === "critical" || due.some(isFindingSeenOnlyOnce);
       if (due.length > 0 && !pending.has(clusterId)) enqueue(clusterId, isAlertWaiting).catch(reportFailure);
-      return { ...assessment, findings: addResults(assessment, trackAwaited(assessment, due)) };
+      return withChanges(assessment, { findings: addResults(assessment, trackAwaited(assessment, due)) });
     },
     investigateNow: async (clusterId, maxAgeMs) => {
       const assessment = deps.findAssessment(clusterId);

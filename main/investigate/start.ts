@@ -1,6 +1,6 @@
 // Connects the investigations to the running core.
 import type { Message, MessageCode } from "../../contract/i18n/message";
-import { isDoubt, serverAtFaultCode } from "../../contract/logic/findings";
+import { dataLostCode, failoverUnfinishedCode, isDoubt, serverAtFaultCode } from "../../contract/logic/findings";
 import type { Diagnosis } from "../../contract/model/diagnosis";
 import type { Finding } from "../../contract/model/health";
 import type { Engine } from "../engine/api/engine";
@@ -83,7 +83,7 @@ export function startInvestigations(deps: InvestigationDeps): Investigator {
 }
 
 function isExamined({ code, level, subject }: Finding): boolean {
-  if (code === serverAtFaultCode) return false;
+  if ([serverAtFaultCode, dataLostCode, failoverUnfinishedCode].includes(code)) return false;
   return level === "watch" ? subject.kind === "member" : subject.kind !== "node";
 }
 

@@ -1,9 +1,7 @@
 // Turns the errors that have been raised into findings, one for all errors that began together.
 import { newLogErrorCode } from "../../contract/logic/log-memory";
-import { refusesClients } from "../../contract/logic/service";
 import type { Finding } from "../../contract/model/health";
 import type { ErrorSeries, LogMemory } from "../../contract/model/log-patterns";
-import { isSymptom, mayExplainErrors, sameOnsetMs } from "./disturbances";
 
 interface RaisedError {
   readonly member: string;
@@ -17,14 +15,11 @@ const maxMemoryAgeMs = 10 * 60_000;
 const togetherMs = 120_000;
 const maxFindings = 5;
 
-/** `others` are the findings of the cluster's last poll. */
-export function listLogFindings(memories: readonly LogMemory[], others: readonly Finding[], nowMs: number): Finding[] {
+export function listLogFindings(memories: readonly LogMemory[], nowMs: number): Finding[] {
   const raised = memories
     .filter(({ readAtMs }) => nowMs - readAtMs <= maxMemoryAgeMs)
     .flatMap(({ member, errors }) => errors.flatMap((series) => (series.raised === null ? [] : [{ member, series }])));
-  return groupIntoOutbreaks(raised.toSorted(compareErrors))
-    .slice(0, maxFindings)
-    .map((outbreak) => describeOutbreak(outbreak, others));
+  return groupIntoOutbreaks(raised.toSorted(compareErrors)).slice(0, maxFindings).map(describeOutbreak);
 }
 
 /** The first error of an outbreak names its finding, so one that is raised later takes over only if it is worse. */
@@ -53,17 +48,15 @@ function groupIntoOutbreaks(errors: readonly RaisedError[]): readonly Outbreak[]
   return outbreaks;
 }
 
-function describeOutbreak(outbreak: Outbreak, others: readonly Finding[]): Finding {
+function describeOutbreak(outbreak: Outbreak): Finding {
   const [{ member, series }] = outbreak;
   const members = new Set(outbreak.map((one) => one.member));
-  const cause = others.find((one) => isSameProblem(one, members, series.onsetAtMs));
   const isSevere = series.raised?.isSevere === true;
-  const clientsFail = isSevere || (cause !== undefined && refusesClients(cause));
   const known = series.explanation?.code;
   return {
     code: newLogErrorCode,
     kind: "other",
-    level: clientsFail ? "degraded" : "watch",
+    level: isSevere ? "degraded" : "watch",
     subject: { kind: "object", object: series.id, member },
     facts: {
       member,
@@ -74,17 +67,9 @@ function describeOutbreak(outbreak: Outbreak, others: readonly Finding[]): Findi
       effect: series.failsRequests ? "failures" : "unknown",
       advice: known === undefined ? "logs/new-error.advice" : `${known}.remedy`,
     },
-    // One of two findings that explain each other must be the root.
-    consequences: isSevere && cause === undefined ? ["some-clients-refused now"] : [],
+    consequences: isSevere ? ["some-clients-refused now"] : [],
     evidence: [],
     firstSeenAt: 0,
-    explainedBy: cause?.code ?? null,
+    explainedBy: null,
   };
-}
-
-/** The other finding is the one that alerts, and its investigation quotes the error. */
-function isSameProblem(other: Finding, members: ReadonlySet<string>, onsetAtMs: number): boolean {
-  if (!mayExplainErrors(other) || other.level === "unknown") return false;
-  if (isSymptom(other) && !("member" in other.subject && members.has(other.subject.member))) return false;
-  return Math.abs(other.firstSeenAt - onsetAtMs) <= sameOnsetMs;
 }

@@ -156,7 +156,7 @@ export function createLogFollower(deps: FollowerDeps): LogFollower {
         if (!followed.isReading) judge(cluster, followed, lastPoll);
         startDueReads(cluster, followed);
       }
-      return listLogFindings(listMemories(cluster, followed), lastPoll?.findings ?? [], deps.nowMs());
+      return listLogFindings(listMemories(cluster, followed), deps.nowMs());
     },
     close: () => void (isClosed = true),
   };

@@ -39,8 +39,10 @@ function judgeSeries(series: ErrorSeries, readAtMs: number, circumstances: Circu
 
   const causes = circumstances.disturbances.filter(({ isSymptom }) => isSymptom === undefined);
   const unexplainedMs = listMomentsOutside(causes, series, circumstances);
-  const isSevere = failsRequests && repeats(listMomentsOutside(circumstances.disturbances, series, circumstances));
-  if (raised !== null) return isSevere ? { ...series, raised: { ...raised, isSevere } } : series;
+  const refusals = circumstances.disturbances.filter(({ refusedClients }) => refusedClients);
+  const isSevere = failsRequests && repeats(listMomentsOutside(refusals, series, circumstances));
+  if (isSevere) return { ...series, raised: { atMs: raised?.atMs ?? readAtMs, isSevere } };
+  if (raised !== null) return series;
 
   const lastMs = unexplainedMs.at(-1);
   if (lastMs === undefined || isOver(series, lastMs, readAtMs)) return series;

@@ -54,7 +54,7 @@ export function startLogFollowing(deps: FollowingDeps): LogFollower {
 }
 
 /** Nobody has asked for these reads, so they neither ask for sudo's password nor try a command that sudo forbids. */
-function withoutPrompts(access: HostSshClient): HostSshClient {
+export function withoutPrompts(access: HostSshClient): HostSshClient {
   const decline = (): Error => new ValueUnavailableError(createMessage("investigate/no-sudo", { node: access.node }));
   return limitToAllowedCommands(access, { mayPrompt: false, decline });
 }

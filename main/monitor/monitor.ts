@@ -5,14 +5,14 @@ import { shouldRepollToConfirmFindings } from "../../contract/logic/findings";
 import type { HealthLevel, Finding } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import type { ThresholdSetting } from "../../contract/model/thresholds";
-import { buildAssessment } from "../assess/assess";
-import type { MaintenanceByHost } from "../assess/maintenance";
+import { assessPoll, type Poll } from "../assess/assess";
 import { appendMetricSamples, type RecentMetricSamples } from "../assess/watched-metrics";
 import type { Clock } from "../clock";
 import type { BackupReference } from "../engine/api/backups";
 import type { AnyEngine, EngineMemory } from "../engine/api/engine";
 import type { ProbeResultWithRawResponse } from "../probe/probe";
 import type { ProbePurpose, ProbeRunner } from "../probe/run-probes";
+import { buildProblemsAlone } from "../problems/build";
 import type { ClusterObserver } from "../recovery/ports";
 import type { SshConnectionPool } from "../ssh/access";
 import { followActivity, type ActivityDeps } from "./activity/follow";
@@ -36,6 +36,7 @@ import {
 } from "./poll-scheduler";
 import type { MetricBaselines, MetricsWithLimits } from "./metric-history-cache";
 import { sampleUntilSettled } from "./sampling";
+import { listProcessReadings, type ServerReadings } from "./server-readings";
 import { createSteadiness, type Steadiness } from "./steadiness";
 
 /**
@@ -89,12 +90,9 @@ export interface MonitorDeps {
   /** Loads the stored history of a cluster's metrics. Never rejects. */
   readonly loadPastMetrics: (clusterId: string, shown: () => MetricsWithLimits) => Promise<MetricBaselines>;
   readonly activity?: ActivityDeps;
-  /** Returns the hosts that are currently in maintenance. */
-  readonly inMaintenance: (clusterId: string) => MaintenanceByHost;
   /** Returns the findings that follow from what installations have recorded on the hosts. */
   readonly readSharedFindings?: (cluster: Cluster, isHealthy: boolean) => Promise<readonly Finding[]>;
   readonly listThresholds?: () => readonly ThresholdSetting[] | undefined;
-  readonly listAcceptedWarnings?: (clusterId: string) => Cluster["acceptedWarnings"];
   readonly pauseMs: () => number;
   /** Returns the longest interval between polls of a cluster. It overrides both `pauseMs` and the CPU budget. */
   readonly getMaxPauseMs?: (clusterId: string) => number;
@@ -112,8 +110,8 @@ export interface MonitorDeps {
     clusterId: string,
     poll: { readonly polledAt: number; readonly isOneShot: boolean; readonly describe: () => BackupReference },
   ) => Promise<{ readonly sources: readonly BackupStatus[]; readonly evidence: readonly Evidence[] }>;
-  /** Adds the findings that depend on more than one poll of one cluster. */
-  readonly explain?: (assessment: Assessment) => Promise<Assessment>;
+  /** Builds the problems of a poll with what else is known. Without it, each poll stands alone. */
+  readonly explain?: (cluster: Cluster, poll: Poll, readings: ServerReadings) => Promise<Assessment>;
   /** Until this resolves, clusters are polled only on request. */
   readonly startsAfter?: Promise<void> | undefined;
   /**
@@ -480,7 +478,9 @@ function createPollCycle(
       let previous: {
         engine: ClusterPollResults<never, never>;
         host: ClusterPollResults<never, never>;
+        /** As the rules found it, before anything was joined or set aside. */
         assessment: Assessment;
+        level: HealthLevel;
         last: RecentMetricSamples;
       } | null = null;
       let count = 0;
@@ -519,14 +519,12 @@ function createPollCycle(
           isOneShot,
           describe: () => engine.backups?.describe?.(engine.snapshot(seen.members)) ?? {},
         });
-        const sharedFindings = await deps.readSharedFindings?.(
-          cluster,
-          isHealthyLevel(previous?.assessment.level ?? "ok"),
-        );
+        const sharedFindings = await deps.readSharedFindings?.(cluster, isHealthyLevel(previous?.level ?? "ok"));
         const entries = engine.members(snapshot);
         const hostSnapshot = host.snapshot(hostsSeen.members);
+        const servers = engine.activity?.(snapshot) ?? [];
         const activity = await follower?.note({
-          servers: engine.activity?.(snapshot) ?? [],
+          servers,
           members: entries,
           hosts: host.hostActivity?.(hostSnapshot) ?? [],
           pauseMs,
@@ -541,7 +539,7 @@ function createPollCycle(
         count += 1;
         const last: RecentMetricSamples = previous?.last ?? new Map();
         const taken = new Map([...seen.taken, ...hostsSeen.taken]);
-        const assessment = buildAssessment({
+        const poll = assessPoll({
           cluster,
           engine,
           members: seen.members,
@@ -551,10 +549,8 @@ function createPollCycle(
           host,
           hostSnapshot,
           hosts: hostsSeen.members,
-          inMaintenance: deps.inMaintenance(cluster.clusterId),
           sharedFindings: [...(sharedFindings ?? []), ...accessFindings],
           thresholds: deps.listThresholds?.(),
-          acceptedWarnings: deps.listAcceptedWarnings?.(cluster.clusterId),
           past: { ...storedHistory, last },
           transports: new Map(cluster.nodes.map(({ node }) => [node, deps.access.node(node).transport()])),
           evidence: [...taken.values()].map((one) => one.reading.evidence).concat(backups?.evidence ?? []),
@@ -569,14 +565,19 @@ function createPollCycle(
           tookMs: deps.clock.monotonicMs() - startedAt,
           staleAfter: deps.staleAfter,
         });
+        const readings = {
+          processes: listProcessReadings(seen.members, servers),
+          positions: engine.listPositions?.(snapshot) ?? [],
+        };
+        const assessment = (await deps.explain?.(cluster, poll, readings)) ?? buildProblemsAlone(poll);
         previous = {
           engine: seen as never,
           host: hostsSeen as never,
-          assessment,
-          last: appendMetricSamples(last, assessment),
+          assessment: poll.assessment,
+          level: assessment.level,
+          last: appendMetricSamples(last, poll.assessment),
         };
-        const mayOscillate = engine.mayOscillate?.(snapshot) === true;
-        return { assessment: (await deps.explain?.(assessment)) ?? assessment, taken, startedAt, mayOscillate };
+        return { assessment, taken, startedAt, mayOscillate: engine.mayOscillate?.(snapshot) === true };
       };
     }),
   );

@@ -8,7 +8,7 @@ import type { SettingFields } from "../engine/api/member";
 import { justStartedCode, type Probes } from "../probe/probe";
 import type { ClusterPollResults } from "./gather";
 import { listSuspectedStalls, type SuspectedStall } from "./suspected-stalls";
-import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
+import { getServiceLevel, isFindingSeenOnlyOnce } from "../../contract/logic/findings";
 
 const sampleIntervalMs = 1_000;
 /** Covers the slowest rule for stalled writes, and stays below the 60 seconds that Nagios and Icinga give a check. */
@@ -80,7 +80,7 @@ function needsAnotherPoll(assessment: Assessment, stalls: readonly SuspectedStal
 
 /** A critical cluster is reported at once, unless all that is critical may be the symptom of a stall. */
 function isCriticalCauseKnown({ level, findings }: Assessment, stalls: readonly SuspectedStall[]): boolean {
-  if (level !== "critical") return false;
+  if (getServiceLevel({ level, findings }) !== "critical") return false;
   const symptoms = stalls.flatMap(({ explains }) => explains);
   const causes = findings.filter((one) => one.level === "critical" && one.explainedBy === null);
   return causes.length === 0 || causes.some(({ code }) => !symptoms.includes(code));

@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { listSavedCommands } from "../../contract/logic/custom-commands";
+import { listProblems } from "../../contract/logic/problems";
 import { hasRoleTrait } from "../../contract/logic/traits";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
@@ -44,9 +45,11 @@ function listDownServers({ clusterId, name, members, nodes }: Assessment): reado
     }));
 }
 
-/** What a maintenance window hides counts too, because it would alert once the window ends. */
-function listFindings({ clusterId, name, findings, setAside }: Assessment): readonly Fault[] {
-  return [...findings, ...setAside]
+/** A problem counts even while work holds it back, because it would alert once that work ends. So does a recent crash. */
+function listFindings(assessment: Assessment): readonly Fault[] {
+  const { clusterId, name } = assessment;
+  return listProblems(assessment)
+    .flatMap(({ root, symptoms }) => [root, ...symptoms])
     .filter(({ level }) => level === "critical" || level === "degraded")
     .map((one) => ({
       key: JSON.stringify([clusterId, one.code, one.level]),

@@ -7,7 +7,7 @@ import { createOnDemandReader } from "../load/server-load";
 import { ValueUnavailableError, type Probe, type Reading } from "../probe/probe";
 import type { Services } from "../services";
 import { findPlatformGraph, type PlatformGraph } from "./graph";
-import { measureAbsence } from "./outage";
+import { measureAbsence } from "../problems/service-fault";
 
 /** The servers that every Hadoop distribution runs on top of HDFS and ZooKeeper. */
 const knownDependents = [

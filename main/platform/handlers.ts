@@ -9,7 +9,7 @@ import type { SharedHandlerFunctions } from "../inventory/request-helpers";
 import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
 import { findCaller, getOperatorName, runAsCaller } from "../ipc/caller";
 import { findPlatformGraph } from "./graph";
-import { listUnderlyingFindings } from "./outage";
+import { listUnderlyingFindings } from "../problems/service-fault";
 import { planPlatform, type PlatformDeps } from "./plan";
 import { runPlatformPlan, type PlatformExecution } from "./run";
 import type { Services } from "../services";

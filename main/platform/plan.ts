@@ -6,7 +6,7 @@ import type { PlatformDirection, PlatformPlan, PlatformStage } from "../../contr
 import type { Plan, PlanResponse, PlanStep, RecoveryOptionValues, RunRecord } from "../../contract/model/recovery";
 import { hasRecoveryTrait, findOffer } from "../../contract/logic/traits";
 import { savedDependentsCode } from "./dependents";
-import { findServiceFault, listStoppedMembers, measureAbsence } from "./outage";
+import { findServiceFault, listStoppedMembers, measureAbsence } from "../problems/service-fault";
 import { findNewRunBlocker } from "../recovery/plan/guards";
 import type { RecoveryRunner } from "../recovery/runner";
 import type { PlatformGraph } from "./graph";

@@ -1,9 +1,10 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { PlannedStop } from "../../contract/model/platform";
 import type { RecoveryOptionValues, RunRecord } from "../../contract/model/recovery";
+import { isDowntimePlanned } from "../../contract/logic/platform";
 import { hasRecoveryTrait, findOffer } from "../../contract/logic/traits";
 import type { RecoveryTrait } from "../../contract/model/traits";
-import { findServiceFault, listAbsentMembers } from "./outage";
+import { findServiceFault, listAbsentMembers } from "../problems/service-fault";
 import { wasStepSent } from "../recovery/journal/run-state";
 
 export function isStartOrStop(run: RunRecord): boolean {
@@ -13,11 +14,6 @@ export function isStartOrStop(run: RunRecord): boolean {
 /** How long a cluster may take to serve after its start, and after its hosts have started a server at boot. */
 export const startGraceMs = 5 * 60_000;
 const bootGraceMs = 10 * 60_000;
-
-/** Returns true while it is no failure that the cluster does not serve. */
-export function isDowntimePlanned({ plannedUntil = Infinity }: PlannedStop, atMs: number): boolean {
-  return atMs < plannedUntil;
-}
 
 /** Returns a cluster's planned stop as it is after a change to one of the cluster's runs. */
 export function applyRunToStop(stop: PlannedStop | undefined, run: RunRecord): PlannedStop | undefined {

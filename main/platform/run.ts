@@ -4,7 +4,7 @@ import type { PlatformPlan, PlatformRun, PlatformStage, StageProgress } from "..
 import type { Plan, RunRecord } from "../../contract/model/recovery";
 import { hostUnreachableCode } from "../../contract/model/host-codes";
 import { findOffer } from "../../contract/logic/traits";
-import { findServiceFault, listStoppedMembers, measureAbsence } from "./outage";
+import { findServiceFault, listStoppedMembers, measureAbsence } from "../problems/service-fault";
 import { describeRecoveryError } from "../recovery/execute/check-step";
 import { findUnapprovedChange, isNeedless, type PlatformDeps } from "./plan";
 import { hasTarget, startGraceMs } from "./planned-stops";

@@ -13,7 +13,7 @@ import { listSavedCommands } from "../../contract/logic/custom-commands";
 import { restrictRun } from "../../contract/logic/restrict-runs";
 import { getCurrentClusterStatus } from "../../contract/logic/verdicts";
 import { addDiagnoses } from "../../contract/logic/diagnoses";
-import { applyOrigins } from "../../contract/logic/origins";
+import { applyOrigins } from "../problems/origins";
 
 export interface ReportInput extends Pick<Report, "trends" | "lastBackup" | "readiness"> {
   readonly cluster: Cluster;

@@ -1,11 +1,11 @@
 import type { Assessment } from "../../contract/model/assessment";
 import { isFindingSeenOnlyOnce, isServerFailure, getServiceLevel } from "../../contract/logic/findings";
-import { hasRoleTrait } from "../../contract/logic/traits";
+import { hasFindingTrait, hasRoleTrait } from "../../contract/logic/traits";
 import { maxEvidencePerFinding, type Finding } from "../../contract/model/health";
 import type { LogLine } from "../../contract/model/logs";
 import type { HistoryEvent } from "../../contract/model/history/event-history";
 import { isAwaitedUnread, judgeService } from "../../contract/logic/service";
-import { findPlannedWork } from "../../contract/logic/expected";
+import { findPlannedWork, listProblems } from "../../contract/logic/problems";
 
 /**
  * A period during which a cluster was polled without a gap, with the events (health level, findings and roles) that are
@@ -73,7 +73,7 @@ export function updateMonitoringPeriod(
       ? before
       : null;
   const fromMs = ongoingPeriod?.fromMs ?? takenAt;
-  const shown = listObservedStates(assessment, getServiceLevel(assessment));
+  const shown = listObservedStates(assessment, ongoingPeriod?.seenMs ?? takenAt - minGapMs);
   const open = new Map<string, EventIntervalRow>();
   const changed: EventIntervalRow[] = [];
   const amended: EventIntervalRow[] = [];
@@ -88,7 +88,7 @@ export function updateMonitoringPeriod(
       overMs: null,
       told,
     };
-    const row = ongoing === undefined ? started : addDiagnosis(ongoing, told);
+    const row = ongoing === undefined ? started : addDiagnosis(addExit(ongoing, told), told);
     open.set(key, row);
     if (ongoing === undefined) changed.push(row);
     else if (row !== ongoing) amended.push(row);
@@ -147,18 +147,29 @@ function addDiagnosis(row: EventIntervalRow, now: HistoryEvent): EventIntervalRo
   return { ...row, told: { ...row.told, finding: { ...row.told.finding, diagnosis } } };
 }
 
+/** How a server ended may be known only a poll later. */
+function addExit(row: EventIntervalRow, now: HistoryEvent): EventIntervalRow {
+  if (row.told.kind !== "finding" || now.kind !== "finding") return row;
+  const [stored, exit] = [row.told.finding.exit, now.finding.exit];
+  if (stored === exit || (stored !== "pending" && stored !== "unknown") || exit === undefined) return row;
+  return { ...row, told: { ...row.told, finding: { ...row.told.finding, exit } } };
+}
+
 function addPreviousPoll(told: HistoryEvent, previousPollMs: number): HistoryEvent {
   const canBeginIncident =
     (told.kind === "level" && (told.level === "critical" || told.service !== "all")) ||
     (told.kind === "finding" && (told.finding.mayBeCritical === true || isServerFailure(told.finding))) ||
+    (told.kind === "finding" && hasFindingTrait(told.finding, "past-event")) ||
     (told.kind === "role" && hasRoleTrait(told, "leads"));
   return canBeginIncident ? { ...told, previousPollMs } : told;
 }
 
-function listObservedStates(assessment: Assessment, level: Assessment["level"]): ReadonlyMap<string, ObservedState> {
-  const { findings, members, takenAt } = assessment;
+/** An event is a state of the first poll after `previousPollMs` only, although it is shown for longer. */
+function listObservedStates(assessment: Assessment, previousPollMs: number): ReadonlyMap<string, ObservedState> {
+  const { findings, events = [], members, takenAt } = assessment;
+  const level = getServiceLevel(assessment);
   const service = judgeService(assessment);
-  const plannedWork = findPlannedWork(findings);
+  const plannedWork = findPlannedWork(assessment);
   const awaitsUnread = members.some(isAwaitedUnread);
   const worst = findings.filter((one) => one.level === level).map(({ firstSeenAt }) => firstSeenAt);
   const shown = new Map<string, ObservedState>([
@@ -170,17 +181,27 @@ function listObservedStates(assessment: Assessment, level: Assessment["level"]):
           level,
           service,
           ...(plannedWork && { plannedWork }),
+          ...(plannedWork === null && { isUnplanned: true }),
           ...(awaitsUnread && { awaitsUnread }),
         },
         sinceMs: Math.min(takenAt, ...worst),
       },
     ],
   ]);
-  for (const { isInvestigating: _isInvestigating, expected: _expected, ...finding } of findings)
-    shown.set(getFindingKey(finding), {
-      told: { kind: "finding", finding: { ...finding, evidence: finding.evidence.slice(0, maxEvidencePerFinding) } },
+  const holds = new Map(
+    listProblems(assessment).flatMap(({ root, symptoms, heldBy }) =>
+      [root, ...symptoms].map((one) => [one, heldBy?.kind] as const),
+    ),
+  );
+  for (const seen of [...findings, ...events.filter(({ firstSeenAt }) => firstSeenAt > previousPollMs)]) {
+    const { isInvestigating: _isInvestigating, expected: _expected, ...finding } = seen;
+    const heldBy = holds.get(seen);
+    const evidence = finding.evidence.slice(0, maxEvidencePerFinding);
+    shown.set(getFindingKey(finding, heldBy), {
+      told: { kind: "finding", finding: { ...finding, evidence }, ...(heldBy && { heldBy }) },
       sinceMs: finding.firstSeenAt,
     });
+  }
   for (const { member, role, roleTraits } of members)
     if (role.state === "known")
       shown.set(`role ${member} ${String(role.value)}`, {
@@ -190,8 +211,13 @@ function listObservedStates(assessment: Assessment, level: Assessment["level"]):
   return shown;
 }
 
-function getFindingKey({ code, level, subject, isCorroborated }: Finding): string {
-  return `finding ${code} ${level} ${JSON.stringify(subject)}${isCorroborated ? " corroborated" : ""}`;
+/** A finding begins a new row when it becomes a problem of its own: its cause has gone, or its work has overrun. */
+function getFindingKey(
+  { code, level, subject, isCorroborated, causedBy }: Finding,
+  heldBy: string | undefined,
+): string {
+  const marks = [isCorroborated && " corroborated", causedBy != null && " symptom", heldBy !== undefined && " held"];
+  return `finding ${code} ${level} ${JSON.stringify(subject)}${marks.filter(Boolean).join("")}`;
 }
 
 const minuteMs = 60_000;

@@ -1,6 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import { createMessage } from "../../contract/i18n/message";
-import { buildAssessment } from "../../main/assess/assess";
+import { assessPoll } from "../../main/assess/assess";
+import { buildProblemsAlone } from "../../main/problems/build";
 import type { Engine } from "../../main/engine/api/engine";
 import type { MemberProbeResults } from "../../main/engine/api/member";
 import type { RecoveryAction } from "../../main/engine/api/recovery";
@@ -88,10 +89,12 @@ function buildTwoObservations(engine: Kafka, answers: ProbeResponses): Members {
 function assessCluster(engine: Kafka, members: Members): Assessment {
   const cluster = { clusterId: displayedClusterId, name: "bench", engine: "kafka", nodes: [], members: [], addedAt: 0 };
   return hostMonitoringEngine.open((host) =>
-    buildAssessment({
-      ...{ cluster, engine, members, host, hosts: [], transports: new Map(), evidence: [], previous: null },
-      ...{ cycle: 1, takenAt: Date.now(), tookMs: 0, staleAfter: () => Date.now() + 600_000 },
-    }),
+    buildProblemsAlone(
+      assessPoll({
+        ...{ cluster, engine, members, host, hosts: [], transports: new Map(), evidence: [], previous: null },
+        ...{ cycle: 1, takenAt: Date.now(), tookMs: 0, staleAfter: () => Date.now() + 600_000 },
+      }),
+    ),
   );
 }
 

@@ -9,7 +9,7 @@ import { hostMonitoringEngine } from "../../main/engine/registry";
 import { engines } from "../setup/all-engines";
 import { createCause } from "../../main/engine/shared/investigate/causes";
 import { listCaseNames, readCase } from "../record/case";
-import { assessCase } from "../record/evaluate-case";
+import { assessCase, rebuildProblems } from "../record/evaluate-case";
 
 /** Lists one cluster ID for each recorded case, in the form `<engine>/<case>`. */
 export function listRecordedClusterIds(): readonly string[] {
@@ -122,7 +122,7 @@ export function buildCaseAssessment(clusterId: string, nowMs: number): Assessmen
   const recorded = readCase(engine.id, getCaseName(clusterId)).members;
   const firstFindingAt = nowMs - (findingAgesMs[clusterId.length % findingAgesMs.length] ?? 0);
   const known = getCachedAssessment(clusterId);
-  return {
+  return rebuildProblems({
     ...known,
     clusterId,
     name: cluster.name,
@@ -159,7 +159,7 @@ export function buildCaseAssessment(clusterId: string, nowMs: number): Assessmen
       firstSeenAt: firstFindingAt,
       ...(clusterId === "postgresql/primary-killed" && { diagnosis: buildExampleDiagnosis(finding, nowMs) }),
     })),
-  };
+  });
 }
 
 const unrecordedRateReasons = ["probe/not-told", "probe/needs-two-readings"];

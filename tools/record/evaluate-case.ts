@@ -2,9 +2,11 @@ import type { Engine } from "../../main/engine/api/engine";
 import type { MemberProbeResults, SettingFields } from "../../main/engine/api/member";
 import type { Message } from "../../contract/i18n/message";
 import type { Assessment } from "../../contract/model/assessment";
-import { buildAssessment } from "../../main/assess/assess";
-import type { MaintenanceByHost } from "../../main/assess/maintenance";
-import { hostMonitoringEngine } from "../../main/engine/registry";
+import { assessPoll, type Poll } from "../../main/assess/assess";
+import { buildProblemsAlone } from "../../main/problems/build";
+import type { Circumstances } from "../../main/problems/circumstances";
+import type { MaintenanceByHost } from "../../main/problems/work/windows";
+import { findEngineById, hostMonitoringEngine } from "../../main/engine/registry";
 import type { Probes } from "../../main/probe/probe";
 import { replayCase, type ResponseModifier } from "./case";
 import "../setup/all-engines";
@@ -48,11 +50,21 @@ export function assessMembers<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   name: string,
   members: readonly MemberProbeResults<F, P>[],
-  inMaintenance?: MaintenanceByHost,
+  windows: MaintenanceByHost = new Map(),
   sharedFindings?: Assessment["findings"],
 ): Assessment {
+  return buildProblemsAlone(pollMembers(engine, name, members, sharedFindings), { windows });
+}
+
+/** Returns what the rules find, before the findings are joined into problems. */
+export function pollMembers<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  name: string,
+  members: readonly MemberProbeResults<F, P>[],
+  sharedFindings?: Assessment["findings"],
+): Poll {
   return hostMonitoringEngine.open((host) =>
-    buildAssessment({
+    assessPoll({
       cluster: {
         clusterId: "case",
         name,
@@ -77,7 +89,6 @@ export function assessMembers<F extends SettingFields, P extends Probes, S>(
       tookMs: 0,
       staleAfter: () => 0,
       sharedFindings,
-      ...(inMaintenance && { inMaintenance }),
     }),
   );
 }
@@ -124,4 +135,20 @@ export function evaluateCase<F extends SettingFields, P extends Probes, S>(
         ]),
     ),
   };
+}
+
+/** Builds the problems of an assessment again, after its findings, hosts or times have been changed. */
+export function rebuildProblems(
+  assessment: Assessment,
+  { isUpstreamLost = false, ...known }: Partial<Circumstances & Pick<Poll, "isUpstreamLost">> = {},
+): Assessment {
+  const engine = findEngineById(assessment.engine);
+  const poll: Poll = {
+    assessment: { ...assessment, findings: [...assessment.findings, ...assessment.setAside], setAside: [] },
+    causeRules: engine?.open(({ health }): Poll["causeRules"] => health) ?? [],
+    isUpstreamLost,
+    heardLeader: null,
+    staleAfter: () => assessment.staleAfterMs,
+  };
+  return buildProblemsAlone(poll, known);
 }

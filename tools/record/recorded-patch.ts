@@ -1,6 +1,7 @@
 // Plans a patch of recorded clusters. The engines and the planner are the real ones; no host is there to check a command.
 import { defaultMaxParallel, defaultRebootTimeoutMs, type PatchWork } from "../../contract/model/patch";
-import { buildAssessment } from "../../main/assess/assess";
+import { assessPoll } from "../../main/assess/assess";
+import { buildProblemsAlone } from "../../main/problems/build";
 import { systemClock as clock } from "../../main/clock";
 import type { AnyEngine } from "../../main/engine/api/engine";
 import { findEngine } from "../../main/engine/find-engine";
@@ -34,10 +35,12 @@ export function observeRecording(anyEngine: AnyEngine, poll: string | readonly o
     const cluster = { clusterId: name, name, engine: engine.id, nodes, members: saved, addedAt: 0 };
     const snapshot = engine.snapshot(members);
     const assessment = hostMonitoringEngine.open((host) =>
-      buildAssessment({
-        ...{ cluster, engine, members, host, hosts: [], transports: new Map(), evidence: [], previous: null },
-        ...{ cycle: 1, takenAt: clock.nowMs(), tookMs: 0, staleAfter: () => clock.nowMs() + 600_000 },
-      }),
+      buildProblemsAlone(
+        assessPoll({
+          ...{ cluster, engine, members, host, hosts: [], transports: new Map(), evidence: [], previous: null },
+          ...{ cycle: 1, takenAt: clock.nowMs(), tookMs: 0, staleAfter: () => clock.nowMs() + 600_000 },
+        }),
+      ),
     );
     return {
       cluster,

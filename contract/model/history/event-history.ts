@@ -18,13 +18,21 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
     awaitsUnread: z.literal(true).optional(),
     /** The work that explained every finding of an outage. */
     plannedWork: messageSchema.optional(),
+    /** Set on an outage that no work explained. Earlier versions left that open, or set only `plannedWork`. */
+    isUnplanned: z.literal(true).optional(),
     previousPollMs,
   }),
   /**
    * A finding as it was first raised. The raw server responses behind the finding are not included; they are fetched
    * separately by ID.
    */
-  z.object({ kind: z.literal("finding"), finding: findingSchema, previousPollMs }),
+  z.object({
+    kind: z.literal("finding"),
+    finding: findingSchema,
+    /** What held its problem back, as a `HoldKind`. */
+    heldBy: z.string().optional(),
+    previousPollMs,
+  }),
   z.object({
     kind: z.literal("role"),
     member: z.string(),

@@ -1,7 +1,10 @@
 import { z } from "zod";
 import { messageSchema, type Message } from "../../i18n/message";
 import { type EndedInterval, reviewDowntime, uniteIntervals } from "../../logic/downtime";
+import { maxRunMs, wasOutageOfRun } from "../../logic/earlier-history";
 import {
+  dataLostCode,
+  crashedCode,
   isProbablyDown,
   isServerFailure,
   listConsequentFindingsChronologically,
@@ -9,12 +12,19 @@ import {
   listRootCauseFindings,
 } from "../../logic/findings";
 import { isPlatformChanging } from "../../logic/platform";
-import { isRunSideEffect } from "../../logic/run-effects";
-import { findingSchema, healthLevelSchema, serviceSchema, type HealthLevel, type Service } from "../health";
+import {
+  findingSchema,
+  healthLevelSchema,
+  serviceSchema,
+  type Finding,
+  type HealthLevel,
+  type Service,
+} from "../health";
 import {
   eventActivePeriodSchema,
   timeIntervalSchema,
   type EventHistory,
+  type HistoryEvent,
   type TimeInterval,
   intervalsOverlap,
 } from "./event-history";
@@ -22,10 +32,12 @@ import { runRecordSchema, type RunRecord } from "../recovery";
 import {
   type FindingTimeSpan,
   type LeaderChangeEvent,
+  isRunSideEffect,
   listFindingSpans,
   listLeaderChanges,
+  omitVerdict,
 } from "../../logic/timeline";
-import { hasRecoveryTrait, isLeaderChange } from "../../logic/traits";
+import { hasRecoveryTrait, hasRoleTrait } from "../../logic/traits";
 import { refusesClients } from "../../logic/service";
 import { listDowntimeEpisodes, listServiceIntervals } from "../../logic/service-history";
 
@@ -56,6 +68,8 @@ export const incidentSchema = timeIntervalSchema.extend({
   confirmedBy: z.enum(["failover", "takeover"]).optional(),
   /** The hosts that had stopped responding at its start. */
   lostHosts: z.array(z.string()).optional(),
+  /** The data that was lost in it, and the crashes of leaders that ended by themselves. Absent if there are none. */
+  events: z.array(findingSchema).optional(),
   /** The findings that resulted from the cause. */
   consequences: z.array(findingSchema),
   takeovers: z.array(
@@ -148,7 +162,7 @@ const hostDelayMs = 60_000;
 
 /**
  * Returns the incidents in chronological order: the critical periods, the whole and partial outages, and the failed leaders
- * that were replaced between two polls. The intervals in `alsoDown` count too, but add no critical time.
+ * that were replaced, crashed or lost data between two polls. The intervals in `alsoDown` count too, but add no critical time.
  */
 export function listIncidents(
   history: Pick<EventHistory, "episodes">,
@@ -171,6 +185,10 @@ export function listIncidents(
   const takeovers = listQuickTakeovers(leads, findingSpans, runs).filter(
     (one) => !outages.some((outage) => standsFor(outage, one)),
   );
+  const graveEvents = listGraveEvents(history);
+  const loneEvents = graveEvents
+    .filter((one) => ![...outages, ...takeovers].some((outage) => isWithinIncident(outage, one.fromMs)))
+    .map(({ fromMs, untilMs }): EndedInterval => ({ fromMs, untilMs, end: "over" }));
   const build = (interval: EndedInterval, nextFromMs = Infinity): Incident => {
     const isOwn = (atMs: number): boolean => isWithinIncident(interval, atMs) && atMs < nextFromMs;
     // A switchover soon afterwards replaces no failed leader, and must not be charged with this incident's loss.
@@ -187,10 +205,12 @@ export function listIncidents(
     // What follows the replacement of a lost leader, such as a split brain when its host returns, is not the cause.
     const replacement = confirmedBy && leads.find(({ fromMs }) => isWithinIncident(interval, fromMs));
     const earlier = findings.filter(({ firstSeenAt }) => firstSeenAt <= (replacement?.fromMs ?? Infinity));
+    const events = graveEvents.filter(({ fromMs }) => isOwn(fromMs)).map(({ finding }) => finding);
     const cause =
-      listRootCauseFindings(earlier).find(({ level }) => level === "critical") ??
+      listRootCauseFindings(earlier).find(({ level, code }) => level === "critical" && code !== dataLostCode) ??
       findings.find(({ mayBeCritical }) => mayBeCritical) ??
       failures[0] ??
+      events[0] ??
       findings.find((one) => one.level === "degraded" && refusesClients(one)) ??
       null;
     const plannedWork = findWorkThroughout(history, interval);
@@ -200,6 +220,7 @@ export function listIncidents(
       criticalMs: sumOverlapMs(critical, interval),
       downMs: sumOverlapMs(downtimes, interval),
       cause,
+      ...(events.length > 0 && { events }),
       ...(confirmedBy !== undefined && { confirmedBy }),
       lostHosts: [...new Set(failures.flatMap(({ subject }) => (subject.kind === "node" ? [subject.node] : [])))],
       consequences:
@@ -214,7 +235,7 @@ export function listIncidents(
   };
 
   const intervals: EndedInterval[] = [];
-  for (const next of uniteIntervals([...outages, ...takeovers])) {
+  for (const next of uniteIntervals([...outages, ...takeovers, ...loneEvents])) {
     const last = intervals.at(-1);
     const isClose = last !== undefined && next.fromMs - last.untilMs <= incidentMergeGapMs;
     if (isClose && isContinuedBy(build(last, next.fromMs), build(next), history))
@@ -252,20 +273,53 @@ export function isPartialOutage({ criticalMs, downMs = 0 }: Incident): boolean {
   return criticalMs === 0 && downMs > 0;
 }
 
-/** An outage that outlasted its allowance, or that another fault joined, was not planned. */
-function findWorkThroughout({ episodes }: Pick<EventHistory, "episodes">, outage: TimeInterval): Message | undefined {
+type LevelEvent = Extract<HistoryEvent, { kind: "level" }>;
+
+function listTroubledStates({ episodes }: Pick<EventHistory, "episodes">, outage: TimeInterval): readonly LevelEvent[] {
   // The states just before and after touch the outage. One that has just begun has no length yet.
   const isPart = (one: TimeInterval): boolean => intervalsOverlap(one, outage, -1) || one.fromMs === outage.fromMs;
   const states = episodes.filter(isPart).flatMap(({ told }) => (told.kind === "level" ? told : []));
-  const troubled = states.filter(({ level, service }) => level === "critical" || service !== "all");
+  return states.filter(({ level, service }) => level === "critical" || service !== "all");
+}
+
+/** An outage that outlasted its allowance, or that another fault joined, was not planned. */
+function findWorkThroughout(history: Pick<EventHistory, "episodes">, outage: TimeInterval): Message | undefined {
+  const troubled = listTroubledStates(history, outage);
   return troubled.every(({ plannedWork }) => plannedWork !== undefined) ? troubled[0]?.plannedWork : undefined;
 }
 
+/** The polls' own verdict decides. Only an outage that has none is judged by the runs of its time. */
 export function isPlannedOutage(history: Pick<EventHistory, "episodes">, outage: Incident): boolean {
-  return outage.plannedWork !== undefined || findPlannedOperationCausingOutage(history, outage) !== undefined;
+  if (outage.events !== undefined) return false;
+  if (outage.plannedWork !== undefined) return true;
+  const isJudged = listTroubledStates(history, outage).some((one) => one.plannedWork !== undefined || one.isUnplanned);
+  return !isJudged && wasOutageOfRun(history, outage);
 }
 
-/** Lists the moments at which a cluster replaced a failed leader without a run. */
+/** Lists the losses of data, and the crashes of leaders that ended by themselves. */
+function listGraveEvents({
+  episodes,
+}: Pick<EventHistory, "episodes">): readonly (TimeInterval & { finding: Finding })[] {
+  const wasLeader = ({ subject }: Finding, atMs: number): boolean =>
+    episodes.some(
+      ({ told, ...interval }) =>
+        told.kind === "role" &&
+        "member" in subject &&
+        told.member === subject.member &&
+        hasRoleTrait(told, "leads") &&
+        intervalsOverlap(interval, { fromMs: atMs - incidentGraceMs, untilMs: atMs }),
+    );
+  return episodes.flatMap(({ told, fromMs }) => {
+    if (told.kind !== "finding") return [];
+    const { finding } = told;
+    // A loss that nobody has accepted is recorded again whenever monitoring resumes.
+    const isNewLoss = finding.code === dataLostCode && fromMs - finding.firstSeenAt <= incidentGraceMs;
+    const isGrave = isNewLoss || (finding.code === crashedCode && wasLeader(finding, fromMs));
+    return isGrave ? [{ fromMs, untilMs: fromMs, finding }] : [];
+  });
+}
+
+/** Lists the moments at which a cluster replaced a failed leader without a run. One that was shut down has not failed. */
 function listQuickTakeovers(
   leads: readonly LeaderChangeEvent[],
   spans: readonly FindingTimeSpan[],
@@ -274,7 +328,10 @@ function listQuickTakeovers(
   const followsRun = (atMs: number): boolean =>
     runs.some(({ approvedAt, endedAt }) => approvedAt <= atMs && (endedAt ?? atMs) >= atMs - incidentGraceMs);
   const followsFailure = (atMs: number): boolean =>
-    spans.some(({ finding, fromMs }) => isServerFailure(finding) && Math.abs(fromMs - atMs) <= hostDelayMs);
+    spans.some(
+      ({ finding, fromMs }) =>
+        isServerFailure(finding) && finding.exit !== "orderly" && Math.abs(fromMs - atMs) <= hostDelayMs,
+    );
   return leads
     .filter(
       ({ fromMs, unwatchedFromMs }) => unwatchedFromMs === undefined && !followsRun(fromMs) && followsFailure(fromMs),
@@ -333,10 +390,11 @@ export function summarizePeriod(recorded: EventHistory, runs: readonly RunRecord
       ),
     },
     others: listFindingSpans(history)
-      .map((span) =>
-        isRunSideEffect(span, runs) || isPlatformChanging([span.finding]) ? { ...span, isRunEffect: true } : span,
-      )
-      .filter(({ finding }) => finding.explainedBy === null && !causes.has(finding))
+      .filter(({ finding, wasSymptom }) => !wasSymptom && !causes.has(finding))
+      .map((span) => ({
+        ...omitVerdict(span),
+        ...((isRunSideEffect(span, runs) || isPlatformChanging([span.finding])) && { isRunEffect: true }),
+      }))
       .filter(
         (one) =>
           one.finding.level !== "unknown" ||
@@ -372,54 +430,11 @@ function measureService(
   };
 }
 
-/**
- * An outage that ends up to this long after a recovery run still counts as caused by that run, because polling detects
- * the end with a delay.
- */
-const pollDelayMs = 30_000;
-
-/**
- * The longest time after its start for which a recovery run can count as the cause of an outage. A run that was
- * abandoned or had an unknown outcome may be closed days later, and must not be blamed for every outage in between.
- */
-const maxRunMs = 6 * 3_600_000;
-
 export function wasRecoveryRunningAt(
   { approvedAt, endedAt }: Pick<RunRecord, "approvedAt" | "endedAt">,
   atMs: number,
 ): boolean {
   return approvedAt <= atMs && atMs <= Math.min(endedAt ?? Infinity, approvedAt + maxRunMs);
-}
-
-/**
- * Finds the planned operation, such as a switchover, that caused an outage. A run qualifies if an operator approved it
- * before the outage, it succeeded, and the outage ended with it. A failover of an already unhealthy cluster does not
- * count as planned.
- */
-export function findPlannedOperationCausingOutage(
-  { episodes }: Pick<EventHistory, "episodes">,
-  outage: Incident,
-): RunRecord | undefined {
-  return outage.runs.find((run) => {
-    if (run.rehearsal !== undefined) return isPartOfRehearsal(outage, run);
-    const { state, isAutomatic, approvedAt, endedAt } = run;
-    if (state !== "done" || isAutomatic === true || endedAt === null || approvedAt > outage.fromMs) return false;
-    if (outage.end !== "over" || outage.untilMs > endedAt + pollDelayMs) return false;
-    if (hasRecoveryTrait(run, "pauses-writes")) return true;
-    const before = episodes.findLast(({ told, fromMs }) => told.kind === "level" && fromMs <= approvedAt)?.told;
-    const wasHealthy = before?.kind === "level" && (before.level === "ok" || before.level === "watch");
-    return wasHealthy && (isLeaderChange(run) || hasRecoveryTrait(run, "restarts-leader"));
-  });
-}
-
-/** An outage that outlasts a rehearsal is an incident. */
-function isPartOfRehearsal(outage: Incident, { rehearsal, approvedAt }: RunRecord): boolean {
-  const last = outage.runs.findLast((one) => one.rehearsal?.rehearsalId === rehearsal?.rehearsalId);
-  if (last === undefined || approvedAt > outage.fromMs) return false;
-  const endedAt = last.rehearsal?.result?.endedAt ?? last.endedAt;
-  if (endedAt === null) return outage.untilMs <= approvedAt + maxRunMs;
-  const hasEnded = outage.end === "over" || last.rehearsal?.result === undefined;
-  return hasEnded && outage.untilMs <= endedAt + pollDelayMs;
 }
 
 /**

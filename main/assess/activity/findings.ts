@@ -1,7 +1,6 @@
 // Turns the verdicts on a cluster's servers into findings.
 import type { Message, MessageCode } from "../../../contract/i18n/message";
 import { mergeSpans } from "../../../contract/logic/activity";
-import { refusesClients } from "../../../contract/logic/service";
 import type { ActivitySpan } from "../../../contract/model/activity";
 import type { Finding, NamedMetric } from "../../../contract/model/health";
 import { unnamedError, type ServerActivity } from "../../engine/api/activity";
@@ -95,27 +94,6 @@ export function isRecurring(now: ActivitySpan, days: readonly (readonly Activity
     );
   };
   return days.filter(wasAsSlow).length >= minRecurringDays;
-}
-
-/** An engine's own finding that clients of the server wait or are refused has the cause, so it stands for these. */
-export function explainSuffering(findings: readonly Finding[]): Finding[] {
-  const isOwn = (finding: Finding): boolean => activityRules.some(({ code }) => code === finding.code);
-  const causes = findings.filter(
-    (one) => !isOwn(one) && ["degraded", "critical"].includes(one.level) && refusesClients(one),
-  );
-  return findings.map((finding) => {
-    if (!isOwn(finding)) return finding;
-    // A limit holds for the whole cluster, whichever server reported it.
-    const cause = causes.find(
-      ({ subject, facts }) =>
-        "limitKind" in facts ||
-        subject.kind === "cluster" ||
-        ("member" in subject && subject.member === finding.facts["member"]),
-    );
-    return cause === undefined
-      ? finding
-      : { ...finding, level: finding.level === "watch" ? "watch" : "degraded", explainedBy: cause.code };
-  });
 }
 
 /** Gives each server's throughput metric the rate of its clients alone. */

@@ -1,5 +1,7 @@
 import {
-  getShownLevel,
+  getProblemLevel,
+  getShortFindingMessage,
+  listCompanions,
   isProbablyDown,
   getAlarmLevel,
   getFindingCause,
@@ -28,7 +30,7 @@ import {
   isUninvestigated,
   listRepairs,
 } from "../../../contract/logic/diagnoses";
-import { applyOrigins } from "../../../contract/logic/origins";
+import { applyOrigins } from "../../problems/origins";
 import { isKnownMessageCode, printTable, addTranslatedText, type TableCell } from "../output";
 import { checkSuggestions, formatChecklist, readChecklist } from "../next-steps";
 import { formatOwnFault } from "../own-fault-text";
@@ -36,9 +38,9 @@ import { findReplacedCode } from "../replaced-code";
 import { formatRunHeadline, shortenRunId, toRunSummaryJson } from "../run-text";
 import { withClusterStatus, type PolledCluster } from "./status-source";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
-import { describeRecovery, pointToStatus } from "../../alerts/next-step";
+import { describeFailover, describeRecovery, pointToStatus } from "../../alerts/next-step";
 import { quoteShellArgs } from "../../ssh/quote";
-import { stripEnginePrefix } from "../run-text";
+import { describeClients, findProblem } from "../../../contract/logic/problems";
 import type { Assessment } from "../../../contract/model/assessment";
 import { judgeService, refusesClients } from "../../../contract/logic/service";
 
@@ -108,38 +110,59 @@ function formatOpenRuns({ translate }: CommandContext, { openRuns }: PolledClust
 }
 
 /** Gives the command that replaces a leader whose host is probably down, or the reason why that is not possible now. */
-function describeFailover({ translate }: CommandContext, finding: Finding, assessment: Assessment): Message | null {
+function adviseFailover({ translate }: CommandContext, finding: Finding, assessment: Assessment): Message | null {
   if (!isProbablyDown(finding)) return null;
-  const [failover] = listSuggestedActions(finding, assessment.findings, assessment.recoveries);
-  if (failover === undefined) return null;
-  const [objection] = failover.objections;
+  const [objection] = listSuggestedActions(finding, assessment.findings, assessment.recoveries)[0]?.objections ?? [];
   if (objection !== undefined) return createMessage("cli/failover-blocked", { reason: translate(objection) });
-  const target = failover.target === null ? [] : [failover.target];
-  const command = quoteShellArgs([
-    "evenkeel",
-    "recover",
-    assessment.name,
-    stripEnginePrefix(failover.action),
-    ...target,
-  ]);
-  return createMessage("cli/next.failover", { command });
+  return describeFailover(finding, assessment);
+}
+
+const maxCompanions = 5;
+
+/** Names the other findings of a problem that say something of their own. */
+function formatCompanions({ translate }: CommandContext, root: Finding, { findings }: Assessment): readonly string[] {
+  const companions = listCompanions(root, findings);
+  const count = companions.length - maxCompanions;
+  const titles = companions
+    .slice(0, maxCompanions)
+    .map((one) => translate(getShortFindingMessage(one, isKnownMessageCode)));
+  return [
+    ...titles.map((text) => translate(createMessage("alerts/also", { text }))),
+    ...(count > 0 ? [translate(createMessage("alerts/also.more", { count }))] : []),
+  ];
+}
+
+/** A finding that is expected says so in its remedy. */
+function describeHold(root: Finding, assessment: Assessment): Message | null {
+  const work = findProblem(assessment, root)?.heldBy?.work;
+  return work === undefined ? null : createMessage("problem/held", { ...work.facts, work: work.code });
+}
+
+/** A probable outage has no meaning of its own to print. */
+function describeMeaning(finding: Finding, assessment: Assessment): Message | null {
+  const problem = findProblem(assessment, finding);
+  if (problem !== undefined && isProbablyDown(finding)) return describeClients(problem, finding, assessment);
+  const meaning = getFindingMessage(finding, isKnownMessageCode, "meaning");
+  const concernsClients = finding.level !== "unknown" && refusesClients(finding);
+  return concernsClients && isKnownMessageCode(meaning.code) ? meaning : null;
 }
 
 function buildFindingText(context: CommandContext, finding: Finding, assessment: Assessment): FindingText {
   const { translate } = context;
   const { findings } = assessment;
-  const heading = `[${getShownLevel(finding)}] ${describeFinding(context, finding, assessment)}`;
+  const heading = `[${getProblemLevel(finding, findings)}] ${describeFinding(context, finding, assessment)}`;
   if (finding.expected !== undefined) return { heading, explanation: [], commands: [] };
   const diagnosis = formatDiagnosis(context, finding, findings);
   const ownCause = getFindingCause(finding, isKnownMessageCode);
-  const meaning = getFindingMessage(finding, isKnownMessageCode, "meaning");
-  const concernsClients = finding.level !== "unknown" && refusesClients(finding);
+  const meaning = describeMeaning(finding, assessment);
+  const hold = describeHold(finding, assessment);
   const next =
-    describeFailover(context, finding, assessment) ??
+    adviseFailover(context, finding, assessment) ??
     (isUninvestigated(finding, findings) ? null : describeRecovery(finding, assessment));
   return {
     heading: finding.threshold === undefined ? heading : `${heading} ${translate(finding.threshold)}`,
-    meaning: concernsClients && isKnownMessageCode(meaning.code) ? translate(meaning) : undefined,
+    meaning: meaning === null ? undefined : translate(meaning),
+    notes: [...formatCompanions(context, finding, assessment), ...(hold === null ? [] : [translate(hold)])],
     explanation: [...(ownCause === null ? [] : [translate(ownCause)]), ...(diagnosis?.explanation ?? [])],
     causeKey: ownCause === null ? diagnosis?.causeKey : undefined,
     commands: [...(diagnosis?.commands ?? []), ...(next === null ? [] : [translate(next)])],
@@ -159,6 +182,7 @@ function formatDetails(context: CommandContext, polled: PolledCluster, isWorstSa
   const count = accepted.length;
   return [
     ...lines.slice(isFirstSaid ? 1 : 0),
+    ...(assessment.events ?? []).map((one) => `[event] ${describeFinding(context, one, assessment)}`),
     ...(count === 0
       ? []
       : [context.translate(createMessage("cli/accepted-count", { count, name: quoteShellArgs([name]) }))]),
@@ -205,8 +229,12 @@ function formatAge({ translate }: CommandContext, all: readonly PolledCluster[])
   );
 }
 
+/** Scripts get every finding that says something of its own, also one that belongs to another's problem. */
 export function listFindingsForScripts(findings: readonly Finding[]): readonly Finding[] {
-  return listRootCauseFindings(findings).flatMap((root) => [...listReplacedSymptoms(root, findings), root]);
+  const apart = findings.map((one) => (one.explainedBy === null ? { ...one, causedBy: null } : one));
+  const originals = new Map(apart.map((one, at) => [one, findings[at] ?? one]));
+  const roots = listRootCauseFindings(apart).map((one) => originals.get(one) ?? one);
+  return roots.flatMap((root) => [...listReplacedSymptoms(root, findings), root]);
 }
 
 function toClusterData(
@@ -233,8 +261,13 @@ function toClusterData(
       ...addTranslatedText(context, getFindingMessage(finding, isKnownMessageCode)),
       ...{ code: finding.code, level: finding.level, subject: finding.subject },
       remedy: listAdvice(finding, assessment).map(context.translate).join(" "),
+      symptomOf: finding.causedBy ?? null,
       expectedDuring: finding.expected?.during ?? null,
       diagnosis: toDiagnosisJson(context, finding, assessment.findings),
+    })),
+    events: (assessment.events ?? []).map((event) => ({
+      ...addTranslatedText(context, getFindingMessage(event, isKnownMessageCode)),
+      ...{ code: event.code, subject: event.subject, exit: event.exit ?? null },
     })),
     openRuns: openRuns.map((run) => toRunSummaryJson(context, run)),
   };

@@ -48,6 +48,7 @@ export type CommonFinding = FindingUnder<
   | "limit"
   | "logs"
   | "platform"
+  | "problem"
   | "safety"
   | "team"
   | "verify"

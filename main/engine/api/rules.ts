@@ -3,6 +3,7 @@ import type { EvidenceId } from "../../../contract/model/metric";
 import type { FindingCode, FindingKind, HealthLevel, AffectedResource } from "../../../contract/model/health";
 import type { MessageCode, MessageParam, Message } from "../../../contract/i18n/message";
 import type { Measurements } from "../../../contract/model/thresholds";
+import type { FindingTrait } from "../../../contract/model/traits";
 
 type ConfirmedLevel = Exclude<HealthLevel, "ok" | "unknown">;
 
@@ -60,6 +61,8 @@ export interface DetectedProblem {
   readonly measured?: Measurements;
   /** What this occurrence leads to, if that differs from the declaration of its code, as it may with the server's role. */
   readonly consequences?: readonly Consequence[];
+  /** What this occurrence has beyond the traits of its code. */
+  readonly traits?: readonly FindingTrait[];
   /** Set if clients cannot write now, but the level is below critical because that normally ends within seconds. */
   readonly isBriefOutage?: true;
   readonly unconfirmedReason?: never;

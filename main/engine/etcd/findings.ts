@@ -34,7 +34,12 @@ const own: EngineFindings<keyof typeof messages, EtcdSnapshot> = {
     consequences: ["clients-refused now", "data-lost now"],
     checks: "states-its-cause",
   },
-  "etcd/AlarmNoSpace": { level: "critical", consequences: ["clients-refused now"], checks: [checkQuotaHolder] },
+  "etcd/AlarmNoSpace": {
+    level: "critical",
+    traits: ["whole-cluster"],
+    consequences: ["clients-refused now"],
+    checks: [checkQuotaHolder],
+  },
   "etcd/ApplyBehind": {
     level: "watch",
     kind: "data",

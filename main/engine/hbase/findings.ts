@@ -63,6 +63,7 @@ const own: EngineFindings<keyof typeof messages, HbaseSnapshot> = {
   },
   "hbase/NoZooKeeper": {
     level: "critical",
+    traits: ["whole-cluster"],
     consequences: ["some-clients-refused now", "clients-refused eventually"],
     explains: ["hbase/NoActiveMaster", "hbase/MasterStarting"],
     checks: [checkLinks(listZooKeeperLinksOfSubject)],

@@ -1,7 +1,5 @@
-import { collectTraits } from "../api/findings";
 import { declareTraits, type TraitDeclarations } from "../api/traits";
 import { daemonTraits } from "../shared/daemons/traits";
-import { findings } from "./findings";
 
 const own: TraitDeclarations = {
   lag: ["hdfs/figure.lag"],
@@ -25,5 +23,4 @@ const own: TraitDeclarations = {
   ],
 };
 
-// `defineEngine` adds the traits of the findings anyway, but the alert tests read them from this table.
-export const traits = { ...declareTraits("hdfs", own, daemonTraits), ...collectTraits(findings) };
+export const traits = declareTraits("hdfs", own, daemonTraits);

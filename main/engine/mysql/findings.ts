@@ -41,7 +41,7 @@ const own: EngineFindings<keyof typeof messages, MysqlSnapshot> = {
   },
   "mysql/CommitsHang": {
     level: "critical",
-    traits: ["interruption"],
+    traits: ["interruption", "whole-cluster"],
     consequences: ["clients-refused now"],
     explains: ["mysql/SemiSyncReplicasMissing"],
     checks: acknowledgementChecks,

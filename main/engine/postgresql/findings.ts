@@ -95,7 +95,7 @@ const own: EngineFindings<keyof typeof messages, PostgresClusterSnapshot> = {
   "postgresql/SynchronousStandbyMissing": {
     level: "critical",
     kind: "data",
-    traits: ["interruption"],
+    traits: ["interruption", "whole-cluster"],
     consequences: ["clients-refused now"],
     checks: [checkSynchronousStandbys],
   },

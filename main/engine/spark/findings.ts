@@ -101,6 +101,7 @@ const own: EngineFindings<keyof typeof messages, SparkSnapshot> = {
   },
   "spark/NoZooKeeper": {
     level: "degraded",
+    traits: ["whole-cluster"],
     consequences: { usually: ["clients-refused eventually"], ifCritical: ["clients-refused now"] },
     explains: ["spark/NoActiveMaster"],
     checks: [checkLinks(listStoreLinks)],

@@ -8,7 +8,7 @@ import { getFindingKind } from "../../../contract/logic/traits";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { maxEvidencePerFinding, type Finding } from "../../../contract/model/health";
 import type { FailureDomain, LossEffect, ReadinessFix } from "../../../contract/model/readiness";
-import { findServiceFault } from "../../platform/outage";
+import { findServiceFault } from "../../problems/service-fault";
 import type { ObservedCluster, ReadinessFacts } from "../facts";
 import { explainLoss, type LossCause, type PredictedLoss, listFailoverBlockers, predictLoss } from "../loss";
 import {

@@ -1,5 +1,10 @@
 // The sentence that opens a cluster's report.
-import { getAlarmLevel, getServiceLevel, listRootCauseFindings } from "../../../contract/logic/findings";
+import {
+  getAlarmLevel,
+  getServiceLevel,
+  listRootCauseFindings,
+  strandedWritesCode,
+} from "../../../contract/logic/findings";
 import { findPlannedStop } from "../../../contract/logic/platform";
 import { findAnswer } from "../../../contract/logic/readiness";
 import { getStoppedMs, isMostlyUnmonitored } from "../../../contract/model/history/period";
@@ -21,10 +26,12 @@ export function writeClusterSentence(
 ): string {
   const loss = describeLosses(formatter, events);
   const alarm = describeAlarm(formatter, report);
-  // Writes that are left on a fenced server are critical, but their outage is over.
+  // Lost writes are critical, but their outage is over.
   if (alarm.length > 0 && getServiceLevel(report.assessment) !== report.assessment.level) {
     const past = hasHistory(report.period) ? describePast(formatter, report) : [];
-    return formatter.join([...past, ...loss, formatter.translate("report/sentence.now.stranded")]);
+    const isStranded = report.assessment.findings.some(({ code }) => code === strandedWritesCode);
+    const now = formatter.translate(isStranded ? "report/sentence.now.stranded" : "report/sentence.now.lost");
+    return formatter.join([...past, ...loss, now]);
   }
   if (alarm.length > 0) return formatter.join([...alarm, ...(sumEventLosses(events).answer === "lost" ? loss : [])]);
   const now = describePresent(formatter, report);

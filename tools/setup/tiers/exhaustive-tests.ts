@@ -28,6 +28,8 @@ export const exhaustiveFiles: readonly string[] = [
   "logs/follower",
   "monitor/activity",
   "monitor/overload",
+  "problems/recorded-alerts",
+  "problems/silence",
   "readiness/agreement",
   "readiness/loss",
   "recovery/event-orders",

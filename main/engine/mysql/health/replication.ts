@@ -141,10 +141,16 @@ export const replicationRules: readonly Rule[] = [
   createLinkRule("mysql/ReceiverStopped", ({ channel }) =>
     channel.receiver === "running"
       ? null
-      : { facts: { summary: `mysql/receiver.${channel.receiver}`, ...describeError(channel.receiverError) } },
+      : {
+          facts: { summary: `mysql/receiver.${channel.receiver}`, ...describeError(channel.receiverError) },
+          // A receiver that keeps trying may only be waiting for its source to start.
+          traits: channel.receiver === "stopped" && channel.receiverError !== null ? ["server-error"] : [],
+        },
   ),
   createLinkRule("mysql/ApplierStopped", ({ channel }) =>
-    channel.applier === "running" ? null : { facts: describeError(channel.applierError) },
+    channel.applier === "running"
+      ? null
+      : { facts: describeError(channel.applierError), traits: channel.applierError === null ? [] : ["server-error"] },
   ),
   createLinkRule("mysql/ReplicaSilent", (link) => {
     const silentMs = measureUnreceivedMs(link);

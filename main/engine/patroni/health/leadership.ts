@@ -75,26 +75,26 @@ export const leadershipHealthRules: readonly PatroniHealthRule[] = [
     const named = listReportedLeaderNames(snapshot).filter((name) => name !== null);
     const missing = listPossiblyWritableMembers(snapshot);
     const unmonitoredLeaders = named.filter((name) => !snapshot.members.some((member) => member.name === name));
-    const params = {
-      named: named.map((name) => mapPatroniNameToMember(snapshot, name)).join(", "),
-      hasError: listRespondingMembers(snapshot).every(({ memberState }) => isOrderly(memberState.status))
-        ? "no"
-        : "yes",
+    const hasError = !listRespondingMembers(snapshot).every(({ memberState }) => isOrderly(memberState.status));
+    const detection = {
+      facts: {
+        named: named.map((name) => mapPatroniNameToMember(snapshot, name)).join(", "),
+        hasError: hasError ? "yes" : "no",
+      },
+      traits: hasError ? (["server-error"] as const) : [],
+      evidence: listProbeResponseIds(snapshot.members, "status", "cluster", "postmaster"),
     };
-    const evidence = listProbeResponseIds(snapshot.members, "status", "cluster", "postmaster");
     if (unmonitoredLeaders.length > 0)
       return {
-        facts: params,
-        evidence,
+        ...detection,
         unconfirmedReason: createMessage("patroni/leader-not-kept-here", { leader: unmonitoredLeaders.join(", ") }),
       };
     // Report the missing leader as unconfirmed if any member could not be read, because that member may be the
     // leader.
     return missing.length === 0 && snapshot.members.length > 0
-      ? { facts: params, evidence }
+      ? detection
       : {
-          facts: params,
-          evidence,
+          ...detection,
           unconfirmedReason: createMessage("patroni/not-all-seen", { members: joinMemberNames(missing) }),
         };
   }),

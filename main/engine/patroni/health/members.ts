@@ -88,6 +88,7 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
             state: member.memberState.status.state,
             hasError: isOrderly(member.memberState.status) ? "no" : "yes",
           },
+          traits: [isOrderly(member.memberState.status) ? "in-transition" : "server-error"],
         }
       : null,
   ),

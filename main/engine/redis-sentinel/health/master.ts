@@ -39,6 +39,7 @@ export const splitBrainRule: SentinelRule = {
       {
         subject: wholeClusterResource,
         facts: { members: joinMemberNames(masters), told: advertisedName, ...(isRejoining && { isRejoining: "yes" }) },
+        traits: isRejoining ? ["rejoining"] : [],
         evidence: masters.map(({ info }) => info.evidence.id),
       },
     ];

@@ -16,6 +16,7 @@ interface MemberDetection<ReadingName extends string> {
   readonly facts?: Readonly<Record<string, MessageParam>>;
   readonly level?: RuleLevel;
   readonly measured?: Measurements;
+  readonly traits?: DetectedProblem["traits"];
   readonly of?: ReadingName;
 }
 
@@ -43,6 +44,7 @@ export function createMemberHealthRuleFactory<
             facts: { member: member.member, ...seen.facts },
             evidence: [member[seen.of ?? defaultReading].evidence.id],
             ...(seen.level !== undefined && { level: seen.level }),
+            ...(seen.traits !== undefined && { traits: seen.traits }),
             ...(seen.measured !== undefined && { measured: seen.measured }),
           },
         ];

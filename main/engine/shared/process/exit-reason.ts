@@ -15,7 +15,7 @@ export type ExitReason = "crashed" | "asked" | "kept-down" | "starting" | "untol
 export function buildExitReasonCommand(control: string): Command | null {
   const known = parseServiceControl(control);
   return known?.kind === "systemd" && known.bootstrapUnit === undefined
-    ? buildShowUnitCommand(known, ["ActiveState", "Result", "ExecMainStatus", "Restart"])
+    ? buildShowUnitCommand(known, ["ActiveState", "Result", "ExecMainStatus", "Restart", "NRestarts", "MainPID"])
     : null;
 }
 

@@ -3,6 +3,7 @@ import { buildContainerRuntimeCommand } from "../control/container";
 import { runIfSudoAllows } from "../control/host-access";
 import { getUnderlyingProcessControl, parseServiceControl } from "../control/service-control";
 import { buildShowUnitCommand, findUnit, isGenericLauncherUnit } from "../control/systemd";
+import { buildExitReasonCommand, parseExitReason, type ExitReason } from "./exit-reason";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, HostSshClient } from "../../../ssh/access";
 
@@ -14,6 +15,27 @@ export async function readProcessExit(access: HostSshClient, controlSetting: str
   const command = buildExitCommand(controlSetting);
   const output = command && (await runIfSudoAllows(access, command, limits, false));
   return output && parseProcessExit(output.stdout);
+}
+
+export interface UnitExit {
+  readonly reason: ExitReason;
+  /** True if systemd has started the running process on its own, because the one before had exited. */
+  readonly wasRestartedAfterExit: boolean;
+}
+
+/** `pid` is the server's process, if it runs. Returns null unless one systemd unit runs the server. Throws SshError. */
+export async function readUnitExit(
+  access: HostSshClient,
+  controlSetting: string,
+  pid: number | null,
+): Promise<UnitExit | null> {
+  const command = buildExitReasonCommand(controlSetting);
+  const output = command && (await runIfSudoAllows(access, command, limits, false));
+  const shown = parseKeyValueLines(output?.stdout ?? "");
+  if (output === null || !shown.has("Result")) return null;
+  // NRestarts exists since systemd 235, and a start by hand resets it.
+  const wasRestartedAfterExit = Number(shown.get("NRestarts")) > 0 && shown.get("MainPID") === String(pid);
+  return { reason: parseExitReason(output.stdout), wasRestartedAfterExit };
 }
 
 function buildExitCommand(controlSetting: string): Command | null {

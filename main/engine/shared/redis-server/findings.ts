@@ -58,6 +58,7 @@ export function createRedisServerFindings<S>(topology: RedisTopology<S>): Findin
       level: "degraded",
       kind: "stopped",
       consequences: ["replication-stops now"],
+      explains: [`${engine}/GhostCounted`],
       checks: listRedisExitChecks(engine),
     },
     PersistenceFails: {

@@ -1,20 +1,32 @@
 // Lets proved causes decide how severe a problem is, and which server it is about.
-import type { Assessment } from "../model/assessment";
-import type { Finding } from "../model/health";
-import { findOrigin, serverAtFaultCode } from "./findings";
-import { getMostSevereLevel } from "./level";
-import { groupBy } from "./lists";
+import { findOrigin, serverAtFaultCode } from "../../contract/logic/findings";
+import { getMostSevereLevel } from "../../contract/logic/level";
+import { groupBy } from "../../contract/logic/lists";
+import type { Assessment } from "../../contract/model/assessment";
+import type { Finding } from "../../contract/model/health";
+import { getMemberLevel } from "../assess/levels";
+import { findMember } from "./scene";
 
 /** It can be applied again after the diagnoses have changed. */
+export function addServersAtFault(before: readonly Finding[]): readonly Finding[] {
+  if (before.every((one) => one.code !== serverAtFaultCode && findOrigin(one) === null)) return before;
+  const findings = removeServersAtFault(before).map(raiseLevel);
+  const symptoms = findings.filter((one) => blamesOtherServer(one, findings));
+  return [
+    ...groupBy(symptoms, (one) => findOrigin(one) ?? "").map(describeServerAtFault),
+    ...findings.map((one) => (symptoms.includes(one) ? linkToOrigin(one) : one)),
+  ];
+}
+
+/** For a command that looks for the causes after its poll. */
 export function applyOrigins(assessment: Assessment): Assessment {
-  const { findings: before } = assessment;
-  if (before.every((one) => one.code !== serverAtFaultCode && findOrigin(one) === null)) return assessment;
-  const findings = addServersAtFault(removeServersAtFault(before).map(raiseLevel));
-  const members = assessment.members.map((one) => {
-    const own = findings.filter((finding) => (findOrigin(finding) ?? findMember(finding)) === one.member);
-    return { ...one, level: getMostSevereLevel([one, ...own]) };
-  });
-  return { ...assessment, findings, members, level: getMostSevereLevel([assessment, ...findings]) };
+  const findings = addServersAtFault(assessment.findings);
+  if (findings === assessment.findings) return assessment;
+  const members = assessment.members.map((one) => ({
+    ...one,
+    level: getMostSevereLevel([one, { level: getMemberLevel(one, findings, true) }]),
+  }));
+  return { ...assessment, findings: [...findings], members, level: getMostSevereLevel([assessment, ...findings]) };
 }
 
 /** A server that is proved unable to write or to be reached needs an operator. It is critical only if clients are affected. */
@@ -26,15 +38,16 @@ function raiseLevel(finding: Finding): Finding {
 function removeServersAtFault(findings: readonly Finding[]): Finding[] {
   return findings
     .filter(({ code }) => code !== serverAtFaultCode)
-    .map((one) => (one.explainedBy === serverAtFaultCode ? { ...one, explainedBy: null } : one));
+    .map((one) =>
+      (one.causedBy?.code ?? one.explainedBy) === serverAtFaultCode
+        ? { ...one, causedBy: null, explainedBy: null }
+        : one,
+    );
 }
 
-function addServersAtFault(findings: readonly Finding[]): Finding[] {
-  const symptoms = findings.filter((one) => blamesOtherServer(one, findings));
-  return [
-    ...groupBy(symptoms, (one) => findOrigin(one) ?? "").map(describeServerAtFault),
-    ...findings.map((one): Finding => (symptoms.includes(one) ? { ...one, explainedBy: serverAtFaultCode } : one)),
-  ];
+function linkToOrigin(finding: Finding): Finding {
+  const subject = { kind: "member", member: findOrigin(finding) ?? "" } as const;
+  return { ...finding, causedBy: { code: serverAtFaultCode, subject }, explainedBy: serverAtFaultCode };
 }
 
 /** An outage keeps its place at the top, and a server that has a problem of its own needs no second one. */
@@ -60,10 +73,7 @@ function describeServerAtFault(symptoms: readonly [Finding, ...Finding[]]): Find
     consequences: collect(({ consequences = [] }) => consequences),
     evidence: collect(({ evidence }) => evidence),
     firstSeenAt: Math.min(...symptoms.map(({ firstSeenAt }) => firstSeenAt)),
+    causedBy: null,
     explainedBy: null,
   };
-}
-
-function findMember({ subject }: Finding): string | null {
-  return "member" in subject ? subject.member : null;
 }

@@ -1,16 +1,17 @@
+// Gathers what one cluster's poll cannot show: the state of the clusters that it relies on, and a planned stop or start.
 import { setTimeout as pause } from "node:timers/promises";
 import { isStale } from "../../contract/logic/level";
 import type { Assessment } from "../../contract/model/assessment";
 import type { PlannedStop, PlatformRun } from "../../contract/model/platform";
-import { addOutageCause, findServiceFault, measureAbsence } from "./outage";
 import type { Monitor } from "../monitor/monitor";
+import type { PlatformCircumstances } from "../problems/circumstances";
+import { findServiceFault, measureAbsence } from "../problems/service-fault";
 import type { LocalServices } from "../services";
 import type { PlatformStore } from "./store";
 import { findPlatformGraph } from "./graph";
 import { applyPollToStop } from "./planned-stops";
-import { addPlannedStop, addPlatformRun } from "./planned-work";
 
-interface ExplainDeps extends Pick<LocalServices, "inventory" | "core"> {
+interface PlatformDeps extends Pick<LocalServices, "inventory" | "core"> {
   readonly platforms: PlatformStore;
   readonly monitor: Pick<Monitor, "latest" | "refresh">;
   readonly isRecovering: (clusterId: string) => boolean;
@@ -18,24 +19,31 @@ interface ExplainDeps extends Pick<LocalServices, "inventory" | "core"> {
 
 const maxDependencyWaitMs = 5_000;
 
-/** Adds to an assessment what one cluster's poll cannot show: a cause in another cluster, and planned work. */
-export async function addPlatformFindings(deps: ExplainDeps, polled: Assessment): Promise<Assessment> {
-  const { platforms, inventory } = deps;
+export async function readPlatformCircumstances(
+  deps: PlatformDeps,
+  polled: Assessment,
+): Promise<PlatformCircumstances> {
+  const { platforms } = deps;
   const { clusterId } = polled;
-  const explained = await explainOutage(deps, polled);
+  const related = await readRelatedClusters(deps, polled);
   const run = platforms.findRun(clusterId);
   const isChanging = run !== null && isBeingChanged(run, clusterId);
   const stop = updateStop(deps, polled, isChanging);
-  const startsWithPlatform = (): boolean =>
-    findPlatformGraph(inventory.read(), clusterId)
-      .listRequired(clusterId)
-      .some((one) => (platforms.findStop(one.clusterId)?.members.length ?? 0) > 0);
-  const assessment = stop === undefined ? explained : addPlannedStop(explained, stop, startsWithPlatform());
-  return isChanging ? addPlatformRun(assessment, run) : assessment;
+  return {
+    ...related,
+    ...(stop && { stop, startsWithPlatform: isAnyRequiredStopped(deps, clusterId) }),
+    ...(isChanging && { run }),
+  };
+}
+
+function isAnyRequiredStopped({ inventory, platforms }: PlatformDeps, clusterId: string): boolean {
+  return findPlatformGraph(inventory.read(), clusterId)
+    .listRequired(clusterId)
+    .some((one) => (platforms.findStop(one.clusterId)?.members.length ?? 0) > 0);
 }
 
 function updateStop(
-  { platforms, isRecovering, core }: ExplainDeps,
+  { platforms, isRecovering, core }: PlatformDeps,
   polled: Assessment,
   isChanging: boolean,
 ): PlannedStop | undefined {
@@ -60,13 +68,16 @@ function isBeingChanged({ state, direction, stages }: PlatformRun, clusterId: st
   );
 }
 
-async function explainOutage({ inventory, monitor, core }: ExplainDeps, assessment: Assessment): Promise<Assessment> {
+async function readRelatedClusters(
+  { inventory, monitor, core }: PlatformDeps,
+  assessment: Assessment,
+): Promise<PlatformCircumstances> {
   const fault = assessment.level === "ok" ? undefined : findServiceFault(assessment);
-  if (fault === undefined) return assessment;
+  if (fault === undefined) return {};
   const graph = findPlatformGraph(inventory.read(), assessment.clusterId);
   const requiredIds = graph.listRequired(assessment.clusterId).map(({ clusterId }) => clusterId);
   const dependentNames = graph.listDependents(assessment.clusterId).map(({ name }) => name);
-  if (requiredIds.length + dependentNames.length === 0) return assessment;
+  if (requiredIds.length + dependentNames.length === 0) return {};
   // Whichever cluster is polled first after a power cut would otherwise raise an alarm of its own. The alarm for a single
   // lost server does not wait.
   const outdated = requiredIds.filter((id) => (monitor.latest(id)?.takenAt ?? 0) < fault.firstSeenAt);
@@ -78,5 +89,5 @@ async function explainOutage({ inventory, monitor, core }: ExplainDeps, assessme
   const required = requiredIds
     .flatMap((id) => monitor.latest(id) ?? [])
     .filter((one) => !isStale(one, Math.max(one.takenAt, assessment.takenAt)));
-  return addOutageCause(assessment, { required, dependentNames });
+  return { required, dependentNames };
 }

@@ -1,0 +1,136 @@
+// Notices that the data which clients get has gone backwards, across a restart or a change of leader.
+import { createHash } from "node:crypto";
+import { buildSubjectKey } from "../../../contract/logic/acceptance";
+import { isCrash } from "../../../contract/logic/findings";
+import { hasRecoveryTrait } from "../../../contract/logic/traits";
+import type { Acceptance } from "../../../contract/model/accepted-warnings";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { RunRecord } from "../../../contract/model/recovery";
+import type { DataPosition } from "../../engine/api/data-position";
+import { eventSpanMs, type EventRecord, type Loss, type SeenPosition, type ServerExit } from "./record";
+
+type Extent = Pick<Loss, "count" | "unit">;
+
+interface Known {
+  readonly runs: readonly RunRecord[];
+  readonly acceptances: readonly Acceptance[];
+}
+
+/** A count proves nothing about a crash that came later than this: the server may have saved, or clients have deleted. */
+const maxCountAgeMs = 2 * 60_000;
+/** Clients may delete a few keys between two polls. */
+const keptKeyShare = 0.5;
+
+export function noteLosses(
+  record: EventRecord,
+  { takenAt }: Assessment,
+  current: readonly DataPosition[],
+  known: Known,
+): EventRecord {
+  // A shard's scope changes while it is resharded.
+  const isOutdated = ({ member, scope }: SeenPosition): boolean =>
+    current.some((one) => one.member === member && one.scope !== scope);
+  const positions = new Map(record.positions.filter((one) => !isOutdated(one)).map((one) => [one.scope, one]));
+  let losses = record.losses.filter((loss) => !isClosed(loss, known.acceptances));
+  for (const now of current) {
+    const before = positions.get(now.scope);
+    const exit = record.exits.find((one) => one.member === now.member && one.noticedAtMs > (before?.seenAtMs ?? 0));
+    // The comparison waits for the log, because an orderly shutdown saves what a crash loses.
+    if (exit?.kind === "pending") continue;
+    positions.set(now.scope, describePosition(now, before, takenAt));
+    const loss = before && detectLoss(before, now, exit, takenAt);
+    if (loss && !known.runs.some((run) => hasReportedLoss(run, before.seenAtMs))) losses = addLoss(losses, loss, known);
+  }
+  return { ...record, positions: [...positions.values()], losses };
+}
+
+function describePosition(now: DataPosition, before: SeenPosition | undefined, seenAtMs: number): SeenPosition {
+  const { unit: _unit, origin: _origin, ...kept } = now;
+  if (before?.history !== now.history) return { ...kept, seenAtMs };
+  const hasWritten = (now.changeCount ?? 0) > (before.changeCount ?? 0);
+  return { ...kept, writtenAfter: hasWritten ? before.position : before.writtenAfter, seenAtMs };
+}
+
+function detectLoss(
+  before: SeenPosition,
+  now: DataPosition,
+  exit: ServerExit | undefined,
+  atMs: number,
+): Loss | undefined {
+  const isSuccessor = before.member !== now.member;
+  // A position that falls within one run of a server has been reset on purpose, as by RESET MASTER.
+  const hasRestarted = exit !== undefined && (exit.sign !== "reset" || isCrash(exit.kind));
+  if (!hasRestarted && (!isSuccessor || before.waitsForReplica === true)) return undefined;
+  const extent =
+    comparePositions(before, now) ?? (isSuccessor || exit === undefined ? null : compareCounts(before, now, exit));
+  if (extent === null || extent === "nothing-lost") return undefined;
+  const code = createHash("sha256")
+    .update(`${before.member} ${before.history} ${before.position}`)
+    .digest("hex")
+    .slice(0, 8);
+  return {
+    code,
+    member: now.member,
+    predecessor: isSuccessor ? before.member : null,
+    exit: exit?.kind ?? "unknown",
+    ...extent,
+    atMs,
+  };
+}
+
+/** Returns null if the two positions have no history in common. */
+function comparePositions(before: SeenPosition, now: DataPosition): Extent | "nothing-lost" | null {
+  const resumed = [now, now.origin].find((one) => one?.history === before.history);
+  if (resumed === undefined) return null;
+  const missing = before.position - resumed.position;
+  if (missing <= 0) return "nothing-lost";
+  if (before.changeCount === undefined) return { count: missing, unit: now.unit };
+
+  // The missing part may hold nothing but pings.
+  const hasLoadedSnapshot = before.member === now.member && before.changeCount > 0;
+  if (hasLoadedSnapshot) return { count: before.changeCount, unit: "changes" };
+  return resumed.position <= (before.writtenAfter ?? -1) ? { count: missing, unit: null } : "nothing-lost";
+}
+
+function compareCounts(before: SeenPosition, now: DataPosition, exit: ServerExit): Extent | null {
+  const { keyCount = 0, changeCount = 0, savedAt } = before;
+  const isRecent = exit.noticedAtMs - before.seenAtMs <= maxCountAgeMs;
+  const isEmptied = keyCount > 0 && now.keyCount === 0;
+  const hasFewerKeys = isEmptied || (isRecent && (now.keyCount ?? keyCount) < keyCount * keptKeyShare);
+  const wasUnsaved = savedAt === "never" || (savedAt !== undefined && isRecent && isCrash(exit.kind));
+  const lostKeyCount = hasFewerKeys ? keyCount - (now.keyCount ?? 0) : 0;
+  const lostChangeCount = wasUnsaved && keyCount > 0 ? changeCount : 0;
+  if (lostChangeCount > lostKeyCount && savedAt !== "never") return { count: lostChangeCount, unit: "changes" };
+  if (lostKeyCount > 0) return { count: lostKeyCount, unit: "keys" };
+  return lostChangeCount > 0 ? { count: 0, unit: null } : null;
+}
+
+/** A failover states its loss on its own, and so does any plan that an operator approved at the risk of data. */
+function hasReportedLoss(run: RunRecord, sinceMs: number): boolean {
+  if (run.state === "refused" || (run.endedAt ?? Infinity) < sinceMs) return false;
+  const concernsData = (run.effects ?? []).some(
+    ({ kind, isProtectionOnly }) => kind !== "change" && kind !== "interruption" && isProtectionOnly === undefined,
+  );
+  return concernsData || run.risk === "R3" || hasRecoveryTrait(run, "failover");
+}
+
+function findAcceptance({ code }: Loss, acceptances: readonly Acceptance[]): Acceptance | undefined {
+  return acceptances.find(({ key }) => key === buildSubjectKey("event", code));
+}
+
+function isClosed(loss: Loss, acceptances: readonly Acceptance[]): boolean {
+  return findAcceptance(loss, acceptances)?.untilMs === null;
+}
+
+/** A server that keeps crashing has one loss that grows. One that has been accepted never stands for a later one. */
+function addLoss(losses: readonly Loss[], loss: Loss, { acceptances }: Known): Loss[] {
+  const open = losses.find(
+    (one) =>
+      one.member === loss.member &&
+      loss.atMs - one.atMs < eventSpanMs &&
+      findAcceptance(one, acceptances) === undefined,
+  );
+  if (open === undefined) return [...losses, loss];
+  const count = open.unit === loss.unit ? open.count + loss.count : open.count;
+  return losses.map((one) => (one === open ? { ...one, count } : one));
+}
