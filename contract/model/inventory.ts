@@ -193,9 +193,11 @@ const memberChangeSchema = z.object({
 });
 export type MemberChangeSinceDiscovery = z.infer<typeof memberChangeSchema>;
 
-export const rediscoverySchema = discoverySchema
-  .omit({ clusters: true })
-  .extend({ changes: z.array(memberChangeSchema) });
+export const rediscoverySchema = discoverySchema.omit({ clusters: true }).extend({
+  changes: z.array(memberChangeSchema),
+  /** The old leaders whose fence is still to be made. Absent from earlier versions. */
+  unfenced: z.array(z.string()).optional(),
+});
 export type Rediscovery = z.infer<typeof rediscoverySchema>;
 
 /** A prompt that the user must answer while a connection is being established. */

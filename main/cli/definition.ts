@@ -41,6 +41,7 @@ export const optionDefinitions = {
   "host-for": { value: "address=host", isRepeatable: true },
   add: { value: "host", isRepeatable: true },
   remove: { value: "member", isRepeatable: true },
+  gone: {},
   "service-user": { value: "user" },
   "client-cert": { value: "file" },
   "client-key": { value: "file" },

@@ -8,6 +8,13 @@ import type { SharedHandlerFunctions } from "../inventory/request-helpers";
 import { runDiscovery, type DiscoveryServices } from "./find-cluster";
 import { getSavedLogins } from "../inventory/logins";
 
+/** The fences that a failover has left for hosts that it could not reach. */
+export interface PendingFences {
+  listMembers(cluster: Cluster): readonly string[];
+  /** Tells every installation that these members need no fence any more. */
+  drop(cluster: Cluster, members: readonly string[]): Promise<void>;
+}
+
 /**
  * Creates the handlers for "Discover again" and "Add a server". One request previews the changes and a second one saves
  * them.
@@ -15,6 +22,7 @@ import { getSavedLogins } from "../inventory/logins";
 export function createRediscoveryHandlers(
   deps: DiscoveryServices,
   editing: SharedHandlerFunctions,
+  fences: PendingFences,
 ): Pick<IpcRequestHandlers, "discovery:again" | "discovery:apply"> {
   /** The result of each cluster's latest rediscovery, keyed by cluster ID. It is kept until the user applies it. */
   const previews = new Map<string, { readonly discoveryId: string; readonly clusters: readonly DiscoveredCluster[] }>();
@@ -53,14 +61,19 @@ export function createRediscoveryHandlers(
       ...merged.problems,
       ...reached.flatMap((node) => explainNotAdded(node, merged, clusters)),
     ];
-    return { ...found, problems, changes: [...merged.changes] };
+    return { ...found, problems, changes: [...merged.changes], unfenced: [...fences.listMembers(saved)] };
   }
 
-  async function apply({ discoveryId, remove }: RequestInput<"discovery:apply">): Promise<void> {
+  async function apply({ discoveryId, remove, isGone }: RequestInput<"discovery:apply">): Promise<void> {
     const [clusterId, found] = [...previews].find(([, one]) => one.discoveryId === discoveryId) ?? [];
     if (clusterId === undefined || found === undefined)
       throw new RequestError("not-found", createMessage("discover/result-expired"));
+    const saved = editing.getCluster(clusterId);
+    const unfenced = fences.listMembers(saved).filter((member) => remove.includes(member));
+    if (unfenced.length > 0 && isGone !== true)
+      throw new RequestError("refused", createMessage("discover/remove-unfenced", { members: unfenced.join(", ") }));
     await saveRediscovery(deps, editing, { clusterId, clusters: found.clusters, remove });
+    await fences.drop(saved, unfenced);
     previews.delete(clusterId);
   }
 

@@ -83,10 +83,16 @@ export const hostRequests = {
   ]),
   /**
    * Saves the result of rediscovering a cluster (`discovery:again`). A server that was no longer found is deleted only
-   * if `remove` lists it. Fails while the cluster has a recovery in progress.
+   * if `remove` lists it, and an old leader that is not fenced only with `isGone`. Fails while the cluster has a recovery in progress.
    */
   "discovery:apply": defineRequest(() => [
-    z.object({ discoveryId: z.string().max(64), remove: z.array(z.string().max(255)).max(10_000) }).strict(),
+    z
+      .object({
+        discoveryId: z.string().max(64),
+        remove: z.array(z.string().max(255)).max(10_000),
+        isGone: z.literal(true).optional(),
+      })
+      .strict(),
     voidSchema,
   ]),
   /** Polls a discovered cluster once, without saving it, so that its topology can be shown. */

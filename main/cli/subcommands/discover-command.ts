@@ -14,7 +14,7 @@ import { addTranslatedText } from "../output";
 export const discoverCommand: CliCommandUsingBackend = {
   name: "discover",
   arguments: "<cluster>",
-  options: ["add", "remove", "user", "host-for", "service-user", "client-cert", "client-key", "dry-run"],
+  options: ["add", "remove", "gone", "user", "host-for", "service-user", "client-cert", "client-key", "dry-run"],
   examples: ["discover orders --dry-run", "discover orders --add db-4 --remove db-1"],
   access: "read",
   promptsForSecrets: true,
@@ -49,7 +49,11 @@ async function rediscoverCluster(context: CommandContext, name: string, options:
   const found = { ...reply, problems: reply.problems.filter((one) => !isAboutRetiredHost(one, saved, remove)) };
   await printDiscoveryRemarks(context, found, events, name);
   const hasChanges = remove.length > 0 || found.changes.some(({ kind }) => kind === "added" || kind === "updated");
-  if (!isDryRun) await sendCoreRequest(context, "discovery:apply", { discoveryId, remove: [...remove] });
+  const unfenced = options.gone === true ? [] : remove.filter((member) => found.unfenced?.includes(member));
+  if (isDryRun && unfenced.length > 0)
+    deps.err(translate(createMessage("discover/remove-unfenced", { members: unfenced.join(", ") })));
+  const removal = { remove: [...remove], ...(options.gone === true && { isGone: true as const }) };
+  if (!isDryRun) await sendCoreRequest(context, "discovery:apply", { discoveryId, ...removal });
   const problems = found.problems.map((one) => addTranslatedText(context, one));
   context.data({ changes: found.changes, removed: remove, problems, isApplied: !isDryRun });
   for (const change of found.changes) printChange(context, change, remove.includes(change.member));

@@ -1,4 +1,5 @@
 import type { AlertingSubsystem } from "../../alerts/alerting";
+import type { PendingFencingWatcher } from "../../automatic/fence-watcher";
 import type { AutoRecoveryScheduler } from "../../automatic/scheduler";
 import type { BackupTracking } from "../../backups/start";
 import type { ConnectionsAndCredentials } from "../../credentials/connections";
@@ -26,5 +27,6 @@ export interface HandlerDeps extends Services, CoreContext, ConnectionsAndCreden
   readonly follower: SettingsFollower;
   readonly suggestions: SuggestionChecker;
   readonly facts: SharedFacts;
+  readonly fences: PendingFencingWatcher;
   readonly byItself: AutoRecoveryScheduler;
 }

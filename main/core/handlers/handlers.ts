@@ -6,7 +6,8 @@ import { createReadinessHandlers } from "../../readiness/handlers";
 import { createBackupHandlers } from "../../backups/handlers";
 import { createAcceptanceHandlers } from "../../acceptance/handlers";
 import { createClusterHandlers } from "../../inventory/edit-cluster";
-import { createRediscoveryHandlers } from "../../discover/rediscover";
+import { createRediscoveryHandlers, type PendingFences } from "../../discover/rediscover";
+import { getFenceKey } from "../../team/fact-rules";
 import type { HandlerDeps } from "./handler-deps";
 import { createApplicationHandlers } from "./application";
 import { createCredentialHandlers } from "../../credentials/handlers";
@@ -55,10 +56,20 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
     ...deps.comparing.requests,
     ...createReadinessHandlers(deps, helpers),
     ...deps.rehearsals.requests,
-    ...createRediscoveryHandlers(deps, helpers),
+    ...createRediscoveryHandlers(deps, helpers, describePendingFences(deps)),
     ...deps.maintenanceRequests,
     ...deps.patching.requests,
     ...createConfigHandlers({ ...deps, editing: helpers }, () => handlers),
   };
   return handlers;
+}
+
+function describePendingFences({ fences, facts }: HandlerDeps): PendingFences {
+  return {
+    listMembers: (cluster) => fences.listUnsettled(cluster).map(({ member }) => member),
+    drop: async (cluster, members) => {
+      const dropped = fences.listUnsettled(cluster).filter(({ member }) => members.includes(member));
+      if (dropped.length > 0) await facts.closeFacts(cluster, dropped.map(getFenceKey));
+    },
+  };
 }

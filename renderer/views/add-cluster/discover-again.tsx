@@ -124,6 +124,8 @@ export function RediscoveryForm({ clusterId, mode, close, retired = [], settles 
   const remove = selected.filter((name) =>
     found?.changes.some(({ member, kind }) => member === name && kind === "not-found"),
   );
+  const [isGone, setGone] = useState(false);
+  const unfenced = remove.filter((name) => found?.unfenced?.includes(name));
   const isRunning = submitted !== null && found === null && refusal === null;
 
   useEffect(() => {
@@ -151,7 +153,7 @@ export function RediscoveryForm({ clusterId, mode, close, retired = [], settles 
   }
 
   async function save(discoveryId: string): Promise<void> {
-    const reply = await request("discovery:apply", { discoveryId, remove });
+    const reply = await request("discovery:apply", { discoveryId, remove, ...(isGone && { isGone }) });
     if (reply.ok) close();
     else setRefusal(reply.sentence);
   }
@@ -200,8 +202,21 @@ export function RediscoveryForm({ clusterId, mode, close, retired = [], settles 
               ))}
             </Stack>
           </Checkbox.Group>
+          {unfenced.length > 0 && (
+            <Alert color="red">
+              {t("discover/ui.unfenced", { members: unfenced.join(", ") })}
+              <Checkbox
+                mt="xs"
+                label={t("discover/ui.gone")}
+                checked={isGone}
+                onChange={(event) => setGone(event.currentTarget.checked)}
+              />
+            </Alert>
+          )}
           {hasChanges === true || Object.keys(submitted?.addressHosts ?? {}).length > 0 ? (
-            <Button onClick={() => void save(found.discoveryId)}>{t("discover/ui.save")}</Button>
+            <Button disabled={unfenced.length > 0 && !isGone} onClick={() => void save(found.discoveryId)}>
+              {t("discover/ui.save")}
+            </Button>
           ) : (
             <Text fw={600}>{t("discover/up-to-date")}</Text>
           )}

@@ -58,6 +58,7 @@ export function BackupsPage({
     <>
       <ClusterFindingList
         clusterId={clusterId}
+        engine={assessment.engine}
         findings={findings.filter(({ code }) => code.startsWith("backup/"))}
         isOld={false}
         recoveries={[]}

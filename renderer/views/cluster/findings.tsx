@@ -2,7 +2,6 @@ import { Button, Alert } from "@mantine/core";
 import { IconArrowRight, IconChevronDown, IconSearch, IconTool } from "@tabler/icons-react";
 import { Fragment, memo, type ReactElement, type ReactNode } from "react";
 import { isActivityFinding } from "../../../contract/logic/activity-text";
-import { findRunningCause } from "../../../contract/logic/run-effects";
 import {
   listSuggestedActions,
   selectTopSuggestedActions,
@@ -10,7 +9,9 @@ import {
 } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import {
-  getShownLevel,
+  failoverUnfinishedCode,
+  getProblemLevel,
+  isProbablyDown,
   listConsequentFindingsChronologically,
   listDownMembers,
   getFindingCause,
@@ -26,13 +27,14 @@ import {
   listRepairs,
   selectBestCauses,
 } from "../../../contract/logic/diagnoses";
+import { describeClients, findProblem } from "../../../contract/logic/problems";
 import type { Diagnosis } from "../../../contract/model/diagnosis";
 import { maxEvidencePerFinding, type Finding } from "../../../contract/model/health";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { useActionLabels } from "../../i18n/action-labels";
 import { isHostFinding } from "../../../contract/model/host-codes";
 import { useTranslator } from "../../i18n/translator";
-import { useHistoricalViewTime, useTimeDerivedValue } from "../../state/clock";
+import { useHistoricalViewTime } from "../../state/clock";
 import { CommandBlock } from "../../components/command-block";
 import { useOpenEvidenceDrawer } from "../../components/evidence-drawer";
 import { HealthLevelIcon } from "../../components/level-icon";
@@ -49,7 +51,9 @@ import { NeedsRole } from "../../components/needs-role";
 const maxConsequences = 4;
 const maxCriticalInCard = 3;
 
-type FindingsData = Pick<Assessment, "clusterId" | "findings" | "recoveries"> & { readonly isOld: boolean };
+type FindingsData = Pick<Assessment, "clusterId" | "engine" | "findings" | "problems" | "recoveries" | "traits"> & {
+  readonly isOld: boolean;
+};
 
 /**
  * Lists a cluster's findings (detected problems). The most severe one is shown with its related findings and recovery
@@ -57,13 +61,8 @@ type FindingsData = Pick<Assessment, "clusterId" | "findings" | "recoveries"> & 
  */
 export const ClusterFindingList = memo(function ClusterFindingList(assessment: FindingsData): ReactElement | null {
   const { t } = useTranslator();
-  const runs = useStore((state) => state.runs);
-  const own = Object.values(runs).filter(({ clusterId }) => clusterId === assessment.clusterId);
-  const nowMs = useTimeDerivedValue((now) => (own.some(({ endedAt }) => endedAt === null) ? now : 0));
   const roots = listDistinctRootCauses(assessment.findings);
-  const expected = roots.filter(
-    (one) => one.expected?.during === "run" || findRunningCause(one, own, nowMs) !== undefined,
-  );
+  const expected = roots.filter((one) => one.expected?.during === "run");
   const notice = expected.length === 0 ? null : <ExpectedFindings findings={expected} />;
   const [worst, ...rest] = roots.filter((one) => !expected.includes(one));
   if (worst === undefined) return notice;
@@ -115,6 +114,13 @@ function WorstFinding(props: FindingProps & { readonly alsoCritical: readonly Fi
   const diagnosis = getDiagnosis(finding, assessment.findings);
   const isAwaited = isAwaitingCause(finding, assessment.findings);
   const isRemedyShown = isNow && best === undefined && !isAwaited;
+  const level = getProblemLevel(finding, assessment.findings);
+  const problem = findProblem(assessment, finding);
+  const clients = problem && level === "critical" ? describeClients(problem, finding, assessment) : null;
+  // The title of a probable outage has named the lost hosts.
+  const links = listConsequentFindingsChronologically(finding, assessment.findings).filter(
+    (one) => one.level !== "unknown" || !(isProbablyDown(finding) || finding.code === failoverUnfinishedCode),
+  );
   const actionRows = shown.map((action) => (
     <ActionRow
       key={`${action.action} ${action.target}`}
@@ -124,14 +130,15 @@ function WorstFinding(props: FindingProps & { readonly alsoCritical: readonly Fi
     />
   ));
   return (
-    <section className="incident" data-level={getShownLevel(finding)} aria-label={t("ui/now")}>
-      <HealthLevelIcon level={getShownLevel(finding)} size={22} />
+    <section className="incident" data-level={level} aria-label={t("ui/now")}>
+      <HealthLevelIcon level={level} size={22} />
       <div style={{ gridColumn: "2 / 4" }}>
         <FindingTitle finding={finding} />
+        {clients !== null && <p className="strong">{translateMessage(clients)}</p>}
         {finding.reason !== undefined && <p>{translateMessage(finding.reason)}</p>}
         <FindingCause finding={finding} />
         {down.length > 0 && <p className="strong">{t("ui/servers-down", { members: formatNameList(down) })}</p>}
-        <ConsequenceChain links={listConsequentFindingsChronologically(finding, assessment.findings)} />
+        <ConsequenceChain links={links} />
         <FindingDetails finding={finding} remedy={diagnosis !== null ? "hidden" : isRemedyShown ? "shown" : "folded"} />
         {isNow && isAwaited && <p className="small dim">{t("ui/diagnosis.running")}</p>}
         {isNow && isActivityFinding(finding) && (
@@ -411,16 +418,17 @@ function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
   );
   const requested = action?.target == null ? null : { action: action.action, target: action.target };
   const age = useElapsedTimeText(finding.firstSeenAt);
+  const level = getProblemLevel(finding, findings);
   const diagnosis = getDiagnosis(finding, findings);
   const isNow = useHistoricalViewTime().atMs === undefined && !assessment.isOld;
   return (
     <li className="row" style={{ alignItems: "start" }}>
       <span style={{ paddingTop: 2 }}>
-        <HealthLevelIcon level={getShownLevel(finding)} />
+        <HealthLevelIcon level={level} />
       </span>
       <details className="grow bare">
         <summary>
-          <span className="told" data-level={getShownLevel(finding)} style={{ fontWeight: 500 }}>
+          <span className="told" data-level={level} style={{ fontWeight: 500 }}>
             {translateMessage(getFindingMessage(finding, has))}
           </span>{" "}
           <span className="dim small nowrap">{age}</span> <IconChevronDown size={12} className="dim" aria-hidden />

@@ -2,6 +2,7 @@
 import { Button, Group, Loader, Modal, Stack, Text } from "@mantine/core";
 import { useEffect, useState, type ReactElement, type ReactNode } from "react";
 import type { RequestName } from "../../../contract/ipc/channels";
+import { failoverUnfinishedCode } from "../../../contract/logic/findings";
 import type { Finding } from "../../../contract/model/health";
 import type { Login } from "../../../contract/model/inventory";
 import type { HostKeys } from "../../../contract/model/ssh/host-keys";
@@ -34,6 +35,7 @@ export function InventoryActions({ clusterId, finding }: FindingProps): ReactEle
   const { code, subject, facts, reason } = finding;
   if (suspendedPromptCodes.includes(reason?.code ?? "")) return <AskAgain clusterId={clusterId} />;
   if (code === "discover/SettingsContradicted") return <SettleSettings clusterId={clusterId} finding={finding} />;
+  if (code === failoverUnfinishedCode) return <RetireHost clusterId={clusterId} node={String(facts["node"])} />;
   if (subject.kind === "node" && facts["remedy"] === "discover/remedy.retire")
     return <RetireHost clusterId={clusterId} node={subject.node} />;
   if (subject.kind === "node" && facts["remedy"] === "discover/remedy.host-key")

@@ -12,6 +12,7 @@ import { ClusterAcceptances } from "./acceptances";
 import { ClusterFindingList } from "./findings";
 import { KeyMetricTiles } from "./key-metrics";
 import { LikelyCauseAlerts, ColocatedClusters } from "./colocated-clusters";
+import { RecentEvents } from "./recent-events";
 import { NoFindingsBanner } from "./no-findings-banner";
 import { Timeline } from "./timeline";
 import { selectWorkloadMetric } from "./timeline-model";
@@ -61,11 +62,15 @@ function HealthSummary({ assessment }: { readonly assessment: Assessment }): Rea
       {stop !== undefined && <StoppedBanner assessment={assessment} stop={stop} />}
       <ClusterFindingList
         clusterId={clusterId}
+        engine={assessment.engine}
+        traits={assessment.traits}
+        problems={assessment.problems}
         findings={stop === undefined ? findings : findings.filter((one) => one !== stop)}
         isOld={isOld}
         recoveries={isOld ? noRecoveries : recoveries}
       />
       {findings.length === 0 && <NoFindingsBanner assessment={assessment} />}
+      <RecentEvents events={assessment.events} />
       <KeyMetricTiles assessment={assessment} />
       <TopologyCard assessment={current} />
       <HealthFacts assessment={current} />
