@@ -126,6 +126,7 @@ describe("the message catalogue", () => {
       "redis-sentinel/title",
       "patroni/title",
       "ui/server.cpu",
+      "problem/server.ended",
     ]);
     const latin = Object.entries(chinese).filter(
       ([code, text]) => !/[\u4e00-\u9fff，：；]/.test(text) && !names.has(code),

@@ -5,7 +5,8 @@ import { listRootCauseFindings } from "../../../contract/logic/findings";
 import type { NamedMetric } from "../../../contract/model/health";
 import type { HourlyMetricRange } from "../../../contract/model/history/metric-history";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { buildAssessment } from "../../../main/assess/assess";
+import { assessPoll } from "../../../main/assess/assess";
+import { buildProblemsAlone } from "../../../main/problems/build";
 import {
   detectAnomalies,
   anomalyRules,
@@ -148,21 +149,23 @@ function rounds(
 /** Builds the assessment that the window, the report and the command line receive. */
 function assessed(now: ClusterMetricsWithEvidence, before: AnomalyHistory): Assessment {
   return createFakeEngine([]).open((engine) =>
-    buildAssessment({
-      cluster: fakeCluster,
-      engine: { ...engine, members: () => now.members },
-      members: [],
-      host: { ...engine, members: () => [] },
-      hosts: [],
-      evidence: now.evidence,
-      past: { ...before, days: new Map() },
-      transports: new Map(),
-      previous: null,
-      cycle: 1,
-      takenAt: 0,
-      tookMs: 0,
-      staleAfter: () => 0,
-    }),
+    buildProblemsAlone(
+      assessPoll({
+        cluster: fakeCluster,
+        engine: { ...engine, members: () => now.members },
+        members: [],
+        host: { ...engine, members: () => [] },
+        hosts: [],
+        evidence: now.evidence,
+        past: { ...before, days: new Map() },
+        transports: new Map(),
+        previous: null,
+        cycle: 1,
+        takenAt: 0,
+        tookMs: 0,
+        staleAfter: () => 0,
+      }),
+    ),
   );
 }
 

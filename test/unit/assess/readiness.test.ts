@@ -3,7 +3,8 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { DailyMetricMean } from "../../../contract/model/history/metric-history";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { FailureImpact } from "../../../contract/model/tolerance";
-import { buildAssessment } from "../../../main/assess/assess";
+import { assessPoll } from "../../../main/assess/assess";
+import { buildProblemsAlone } from "../../../main/problems/build";
 import { lostRedundancyRules } from "../../../main/assess/readiness";
 import { fakeCluster, createFakeEngine } from "../../support/fake-service";
 
@@ -37,34 +38,36 @@ it("reports nothing if the state was the same yesterday or yesterday's state is 
 it("appears in the assessment of an otherwise healthy cluster, but not alongside a worse finding", () => {
   const seen = (finding: HealthLevel | null, previous: Assessment | null = null): Assessment =>
     createFakeEngine([]).open((engine) =>
-      buildAssessment({
-        cluster: fakeCluster,
-        engine: {
-          ...engine,
-          failureImpact: () => ifGone("critical", "ok"),
-          health:
-            finding === "degraded"
-              ? [
-                  {
-                    code: "fake/Slow",
-                    level: finding,
-                    find: () => [{ subject: { kind: "cluster" }, facts: {}, evidence: [] }],
-                  },
-                ]
-              : [],
-        },
-        members: [],
-        host: engine,
-        hosts: [],
-        evidence: [],
-        past: { days: new Map([["no-successor", yesterday(0)]]), usual: new Map(), last: new Map() },
-        transports: new Map(),
-        previous,
-        cycle: 1,
-        takenAt: 0,
-        tookMs: 0,
-        staleAfter: () => 0,
-      }),
+      buildProblemsAlone(
+        assessPoll({
+          cluster: fakeCluster,
+          engine: {
+            ...engine,
+            failureImpact: () => ifGone("critical", "ok"),
+            health:
+              finding === "degraded"
+                ? [
+                    {
+                      code: "fake/Slow",
+                      level: finding,
+                      find: () => [{ subject: { kind: "cluster" }, facts: {}, evidence: [] }],
+                    },
+                  ]
+                : [],
+          },
+          members: [],
+          host: engine,
+          hosts: [],
+          evidence: [],
+          past: { days: new Map([["no-successor", yesterday(0)]]), usual: new Map(), last: new Map() },
+          transports: new Map(),
+          previous,
+          cycle: 1,
+          takenAt: 0,
+          tookMs: 0,
+          staleAfter: () => 0,
+        }),
+      ),
     );
   const codes = ({ level, findings }: Assessment): readonly unknown[] => [level, ...findings.map(({ code }) => code)];
   expect(codes(seen(null))).toEqual(["ok"]);

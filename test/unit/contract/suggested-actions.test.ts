@@ -67,12 +67,12 @@ describe("the suggested actions for a finding", () => {
     expect(dropped(["other"])).toEqual([]);
   });
 
-  it("are empty for an unconfirmed finding", () => {
+  it("are empty for an unconfirmed finding without a confirmed symptom", () => {
     for (const engine of engines)
       for (const name of ["one-node-silent", "garbled"]) {
         const { findings, recoveries } = engine.open((opened) => assessCase(opened, name));
-        for (const doubt of findings.filter(({ level }) => level === "unknown"))
-          expect(listSuggestedActions(doubt, findings, recoveries)).toEqual([]);
+        const doubts = findings.filter(({ level }) => level === "unknown");
+        for (const doubt of doubts) expect(listSuggestedActions(doubt, doubts, recoveries)).toEqual([]);
       }
   });
 

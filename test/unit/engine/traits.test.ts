@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { listTakeoverCandidates } from "../../../contract/logic/build-topology";
-import { findRunningCause } from "../../../contract/logic/run-effects";
+import { noCircumstances } from "../../../main/problems/circumstances";
+import { expectFromRun } from "../../../main/problems/work/runs";
 import { listRivalLeaders, listShownAgreementChecks } from "../../../contract/logic/statements/agreement";
 import { hasRecoveryTrait, hasRoleTrait, isLeaderChange } from "../../../contract/logic/traits";
 import { findFailoverOrSwitchover } from "../../../main/cli/subcommands/recover-commands";
@@ -167,7 +168,7 @@ it.each([
       subject: { kind: "member", member },
       firstSeenAt: 2,
     };
-    return findRunningCause(finding, [run], 3);
+    return expectFromRun(finding, [], { ...noCircumstances, runs: [run], assessment: { takenAt: 3 } })?.during;
   });
-  expect(causes).toEqual([run, undefined]);
+  expect(causes).toEqual(["run", undefined]);
 });

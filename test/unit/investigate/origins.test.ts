@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { getDiagnosis } from "../../../contract/logic/diagnoses";
 import { listRootCauseFindings } from "../../../contract/logic/findings";
-import { applyOrigins } from "../../../contract/logic/origins";
+import { applyOrigins } from "../../../main/problems/origins";
 import { listConfirmedAlerts } from "../../../main/alerts/confirm";
 import { createAlertTranslator } from "../../../main/alerts/text";
 import { catalogues } from "../../../main/catalogue";
@@ -9,6 +9,7 @@ import { listFindingsForScripts } from "../../../main/cli/subcommands/status-com
 import { redisReplicationEngine } from "../../../main/engine/redis-replication";
 import { createCause } from "../../../main/engine/shared/investigate/causes";
 import { checkLinks } from "../../../main/engine/shared/investigate/check-link";
+import { rebuildProblems } from "../../../tools/record/evaluate-case";
 import { editCase } from "../../support/field-cases";
 import { createInquiry, createServer } from "../../support/inquiry";
 
@@ -19,7 +20,7 @@ function createFinding(member, level, cause) {
   return { code: "x/Lagging", level, subject, facts: {}, evidence: [], firstSeenAt: 0, explainedBy: null, diagnosis };
 }
 
-const members = ["a", "b", "c"].map((member) => ({ member, level: "ok" }));
+const members = ["a", "b", "c"].map((member) => ({ member, level: "ok", role: { state: "known" } }));
 const apply = (...findings) => applyOrigins({ level: findings[0].level, members, findings });
 const listRoots = ({ findings }) =>
   listRootCauseFindings(findings).map(({ level, code, subject }) => `${level} ${code} ${subject.member}`);
@@ -47,8 +48,9 @@ it("scripts and alert routes still find the codes of the symptoms", () => {
   expect(codes).toEqual(["x/Lagging", "x/Lagging", "investigate/ServerAtFault"]);
 
   const basis = { cluster: { clusterId: "c" }, flapping: [], translator: createAlertTranslator(catalogues.en, "en") };
-  const [{ key }] = listConfirmedAlerts({ ...basis, assessment: plain });
-  expect(listConfirmedAlerts({ ...basis, assessment: blamed })).toMatchObject([
+  const undiagnosed = findings.map((one) => ({ ...one, diagnosis: undefined }));
+  const [{ key }] = listConfirmedAlerts({ ...basis, assessment: rebuildProblems({ ...plain, findings: undiagnosed }) });
+  expect(listConfirmedAlerts({ ...basis, assessment: rebuildProblems(plain) })).toMatchObject([
     { key, code: "x/Lagging", subject: "g2", title: "A fault on g1 affects g2, g3." },
   ]);
 });

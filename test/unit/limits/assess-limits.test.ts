@@ -3,7 +3,8 @@ import { createMessage } from "../../../contract/i18n/message";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { getDiagnosis } from "../../../contract/logic/diagnoses";
 import { judgeService } from "../../../contract/logic/service";
-import { buildAssessment } from "../../../main/assess/assess";
+import { assessPoll } from "../../../main/assess/assess";
+import { buildProblemsAlone } from "../../../main/problems/build";
 import { catalogues } from "../../../main/catalogue";
 import { etcd } from "../../../main/engine/etcd";
 import { hostMonitoringEngine } from "../../../main/engine/registry";
@@ -20,15 +21,17 @@ const series = "limit/elasticsearch/limit.fields/audit";
 /** Assesses a healthy cluster whose engine reports these limits. */
 function poll(limits, more = {}) {
   const engine = etcd.open((one) => one);
-  return buildAssessment({
-    cluster: { clusterId: "c", name: "c", engine: "etcd", nodes: [], members: [] },
-    engine: { ...engine, limits: () => limits },
-    members: replayCase(engine, "healthy"),
-    host: hostMonitoringEngine.open((one) => one),
-    ...{ transports: new Map(), hosts: [], evidence: [], previous: null, cycle: 1, takenAt: 0, tookMs: 0 },
-    staleAfter: () => 0,
-    ...more,
-  });
+  return buildProblemsAlone(
+    assessPoll({
+      cluster: { clusterId: "c", name: "c", engine: "etcd", nodes: [], members: [] },
+      engine: { ...engine, limits: () => limits },
+      members: replayCase(engine, "healthy"),
+      host: hostMonitoringEngine.open((one) => one),
+      ...{ transports: new Map(), hosts: [], evidence: [], previous: null, cycle: 1, takenAt: 0, tookMs: 0 },
+      staleAfter: () => 0,
+      ...more,
+    }),
+  );
 }
 
 const list = ({ findings }) => findings.map(({ level, code }) => `${level} ${code}`);

@@ -11,6 +11,7 @@ import { buildPatternReport } from "../../../main/logs/pattern-report";
 import { readGrowth } from "../../../main/logs/read-growth";
 import { buildMemberConfig } from "../../../main/monitor/gather";
 import { createLogMemoryStore } from "../../../main/store/log-memory";
+import { rebuildProblems } from "../../../tools/record/evaluate-case";
 import { parseLog } from "../../support/inquiry";
 import "../../../tools/setup/all-engines";
 
@@ -20,6 +21,11 @@ const hourMs = 3_600_000;
 const vacuumError = "ERROR:  found a loop in index 16384";
 const damagedPage = "app@shop ERROR:  invalid page in block 7 of relation base/5/16384";
 const formatLine = (atMs, text) => `${new Date(atMs).toISOString().replace("T", " ").slice(0, -1)} UTC [57] ${text}\n`;
+
+function assess(findings, members, takenAt) {
+  const polled = { engine: "postgresql", nodes: [], recoveries: [], setAside: [], staleAfterMs: 30_000 };
+  return rebuildProblems({ ...polled, findings, members, takenAt });
+}
 
 function createSite() {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-follower-"));
@@ -71,7 +77,7 @@ function createSite() {
       site.nowMs += 10_000;
       act();
       const roles = members.map(({ member }, at) => ({ member, role: { state: "known", value: site.roles[at] } }));
-      findings = await follower.listFindings(cluster, { findings: site.findings, members: roles, takenAt: site.nowMs });
+      findings = await follower.listFindings(cluster, assess(site.findings, roles, site.nowMs));
       await new Promise(setImmediate);
       // The follower's own write comes before this one.
       await store.save("other", []);
@@ -127,12 +133,12 @@ describe.skipIf(process.platform !== "linux")("following logs", { timeout: 60_00
 
   it("is degraded below the finding that requests fail", async () => {
     const site = await startSite();
-    site.open("assess/RequestsFailing", { consequences: ["some-clients-refused now"] });
-    expect(await site.repeat(70, vacuumError)).toMatchObject([
-      { level: "degraded", explainedBy: "assess/RequestsFailing" },
-    ]);
-    site.findings = [];
-    expect(await site.pass(10)).toMatchObject([{ level: "watch", explainedBy: null }]);
+    site.open("assess/RequestsFailing", { traits: ["measured"], consequences: ["some-clients-refused now"] });
+    const errors = (await site.repeat(70, vacuumError)).map((one) => ({ ...one, firstSeenAt: site.nowMs }));
+    const members = [{ member: "p1", node: "p1", role: { state: "known" } }];
+    const judge = (others) => assess([...errors, ...others], members, site.nowMs).findings[0];
+    expect(judge(site.findings)).toMatchObject({ level: "degraded", explainedBy: "assess/RequestsFailing" });
+    expect(judge([])).toMatchObject({ level: "watch", explainedBy: null });
   });
 
   it("does not report a burst, or the mistakes of clients", async () => {
@@ -150,20 +156,33 @@ describe.skipIf(process.platform !== "linux")("following logs", { timeout: 60_00
     expect(await site.pass(130, failTwice)).toMatchObject([{ facts: { pattern: "lost track of <*>" } }]);
   });
 
-  it.each([
+  const disturbances = [
     ["a finding", (site) => site.open("postgresql/ArchiveFailing")],
-    ["maintenance", (site) => site.open("assess/InMaintenance", { level: "watch" })],
     ["a recovery", (site) => (site.isRecovering = true)],
     ["a change of role", (site) => (site.roles = ["standby", "primary"])],
     ["a peer's restart", (site) => site.log("LOG:  starting PostgreSQL 15.4", "p2")],
-  ])("does not report what %s explains, unless it lasts", async (_, disturb) => {
+  ];
+
+  it.each(disturbances)("does not report what %s explains, unless it lasts", async (_, disturb) => {
     const site = await startSite();
     disturb(site);
-    expect(await site.repeat(70, damagedPage)).toEqual([]);
+    expect(await site.repeat(70, vacuumError)).toEqual([]);
     Object.assign(site, { findings: [], isRecovering: false });
-    expect(await site.repeat(40, damagedPage)).toEqual([]);
-    expect(await site.repeat(200, damagedPage)).toHaveLength(1);
+    expect(await site.repeat(40, vacuumError)).toEqual([]);
+    expect(await site.repeat(200, vacuumError)).toHaveLength(1);
   });
+
+  it.each([...disturbances, ["maintenance", (site) => site.open("assess/InMaintenance", { level: "watch" })]])(
+    "reports requests that keep failing on damaged data in spite of %s",
+    async (_, disturb) => {
+      const site = await startSite();
+      disturb(site);
+      await site.repeat(70, damagedPage);
+      // No log is read during a recovery.
+      site.isRecovering = false;
+      expect(await site.pass(70)).toMatchObject([{ level: "degraded" }]);
+    },
+  );
 
   it("is not blinded by a finding that has been open for long", async () => {
     const site = await startSite();

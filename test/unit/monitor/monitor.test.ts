@@ -42,7 +42,6 @@ function createTestMonitor(options: {
         started += 1;
         waiting.push({ resolve, reject });
       }),
-    inMaintenance: () => new Map(),
     getEngineForCluster: () => engineThatSees(options.isLost ?? (() => false)),
     host: createFakeEngine([]),
     loadPastMetrics: () => Promise.resolve({ days: new Map(), usual: new Map() }),

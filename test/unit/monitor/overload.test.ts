@@ -30,7 +30,6 @@ async function watchFleet(size: number) {
       inProgress.delete(node);
       return {};
     },
-    inMaintenance: () => new Map(),
     getEngineForCluster: () => engine,
     host: engine,
     loadPastMetrics: () => Promise.resolve({ days: new Map(), usual: new Map() }),

@@ -9,13 +9,15 @@ import { hdfs } from "../../../main/engine/hdfs";
 import { engines } from "../../../tools/setup/all-engines";
 import { zookeeper } from "../../../main/engine/zookeeper";
 import { buildClusterSummary } from "../../../main/inventory/summary";
-import { addOutageCause, findServiceFault } from "../../../main/platform/outage";
+import { findServiceFault } from "../../../main/problems/service-fault";
 import { applyPollToStop, applyRunToStop } from "../../../main/platform/planned-stops";
-import { addPlannedStop } from "../../../main/platform/planned-work";
+import { rebuildProblems } from "../../../tools/record/evaluate-case";
 import { buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
 import { editCase, listFindingLevels } from "../../support/field-cases";
 
 const minuteMs = 60_000;
+
+const addPlannedStop = (assessment, stop) => rebuildProblems(assessment, { platform: { stop } });
 
 function buildStop({ members }: Assessment): PlannedStop {
   const names = members.map(({ member }) => member);
@@ -28,7 +30,7 @@ function listLevels(polls: Readonly<Record<number, Assessment>>, first?: Planned
   return Object.entries(polls).map(([minute, polled]) => {
     const assessment = { ...polled, takenAt: Number(minute) * minuteMs };
     stop = stop && applyPollToStop(stop, assessment);
-    return (stop === undefined ? assessment : addPlannedStop(assessment, stop, false)).level;
+    return (stop === undefined ? assessment : addPlannedStop(assessment, stop)).level;
   });
 }
 
@@ -54,7 +56,7 @@ it.each(stoppable.map((engine) => [engine.id, engine] as const))(
     const polled = editCase(engine, id === "patroni" ? "all-stopped" : "healthy")
       .kill(/./)
       .assess();
-    const shown = { ...addPlannedStop(polled, buildStop(polled), false), staleAfterMs: minuteMs };
+    const shown = { ...addPlannedStop(polled, buildStop(polled)), staleAfterMs: minuteMs };
     const row = buildClusterSummary(buildCaseCluster(`${id}/healthy`), shown, null);
     expect(listFindingLevels(shown)).toEqual(["watch platform/PlannedStop"]);
     expect(getAlarmLevel(shown)).toBe("watch");
@@ -104,8 +106,10 @@ describe("a planned stop", () => {
   });
 
   it("is an outage of its own for a dependent cluster that it did not include", () => {
-    const required = [addPlannedStop(stopped, buildStop(stopped), false)];
-    const [cause] = addOutageCause(editCase(hdfs, "both-standby").assess(), { required, dependentNames: [] }).findings;
+    const required = [addPlannedStop(stopped, buildStop(stopped))];
+    const [cause] = rebuildProblems(editCase(hdfs, "both-standby").assess(), {
+      platform: { required, dependentNames: [] },
+    }).findings;
     expect(cause).toMatchObject({ code: "platform/DependencyStopped", level: "critical", facts: { operator: "ana" } });
   });
 });

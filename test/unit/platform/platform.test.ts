@@ -7,7 +7,8 @@ import type { Plan } from "../../../contract/model/recovery";
 import { emptyAlertState } from "../../../main/alerts/state";
 import { updateAlertsFromPoll } from "../../../main/alerts/track";
 import { catalogues } from "../../../main/catalogue";
-import { addOutageCause, findServiceFault } from "../../../main/platform/outage";
+import { findServiceFault } from "../../../main/problems/service-fault";
+import { rebuildProblems } from "../../../tools/record/evaluate-case";
 import { findPlatformGraph } from "../../../main/platform/graph";
 import { findUnapprovedChange } from "../../../main/platform/plan";
 import type { PlannedSteps } from "../../../main/engine/api/recovery";
@@ -25,7 +26,7 @@ const listRoots = ({ findings }: Assessment): string[] =>
     .filter(({ level }) => level !== "watch")
     .map(({ code }) => code);
 const explain = (assessment: Assessment, ...required: Assessment[]): Assessment =>
-  addOutageCause(assessment, { required, dependentNames: [] });
+  rebuildProblems(assessment, { platform: { required, dependentNames: [] } });
 
 describe("a platform's outage", () => {
   it("has one root cause in each cluster, which is a dependency only while that is down", () => {
@@ -51,7 +52,7 @@ describe("a platform's outage", () => {
 
   it("mentions other clusters only if some rely on it", () => {
     const describeOutage = (dependentNames) => {
-      const [outage] = addOutageCause(stoppedZooKeeper, { required: [], dependentNames }).findings;
+      const [outage] = rebuildProblems(stoppedZooKeeper, { platform: { required: [], dependentNames } }).findings;
       const messages = ["title", "meaning", "remedy"].map((part) =>
         getFindingMessage(outage, (code) => code in catalogues.en, part),
       );

@@ -3,7 +3,7 @@
 import { expect, it } from "vitest";
 import { listCaseNames } from "../../../tools/record/case";
 import { engines } from "../../../tools/setup/all-engines";
-import { readState, startFakeWatch, startMs } from "../../support/fake-watch";
+import { addFindings, readState, startFakeWatch, startMs } from "../../support/fake-watch";
 import { listServerFaults } from "../../support/recorded-faults";
 
 const faultSeconds = 150;
@@ -27,7 +27,7 @@ function describeCase(engineId, name) {
 function describePair(engineId, first, second) {
   const send = (state) => watchState(state).listFired().map(nameAlert);
   const alone = [...send(first.state), ...send(second.state).filter((one) => one.includes(` ${second.member}`))];
-  const together = send(readState(`${engineId}/${first.name}`, second.findings));
+  const together = send(addFindings(first.state, second.findings));
   const differences = [
     ...alone.filter((one) => !together.includes(one)).map((one) => `no ${one}`),
     ...together.filter((one) => !alone.includes(one)).map((one) => `also ${one}`),
@@ -37,7 +37,7 @@ function describePair(engineId, first, second) {
 
 function listPairs(faults) {
   const fit = (first, second) =>
-    first.member !== second.member && first.state.members.some(({ member }) => member === second.member);
+    first.member !== second.member && first.state.assessment.members.some(({ member }) => member === second.member);
   return faults.flatMap((first, at) =>
     faults.slice(at + 1).flatMap((second) => (fit(first, second) ? [[first, second]] : [])),
   );

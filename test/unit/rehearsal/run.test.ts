@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from "vitest";
 import { createWarning } from "../../../contract/model/warning";
 import { createMessage } from "../../../contract/i18n/message";
 import { listJournalledLeaderChanges } from "../../../contract/logic/leader-changes";
-import { findPlannedOperationCausingOutage } from "../../../contract/model/history/period";
+import { wasOutageOfRun } from "../../../contract/logic/earlier-history";
 import { defineEngine } from "../../../main/engine/api/engine";
 import { createMetricWithValue } from "../../../main/engine/shared/views/metric-values";
 import { createRecoveryRunner } from "../../../main/recovery/runner";
@@ -267,19 +267,19 @@ describe("a rehearsal", () => {
     ]);
   });
 
-  it("makes an outage planned only if that ends with it", async () => {
+  it("makes an outage in the history of an earlier version planned only if that ends with it", async () => {
     const { app } = createModel();
     await app.begin();
     const { startedAt, endedAt } = await app.waitForResult();
-    const findCause = (change) =>
-      findPlannedOperationCausingOutage(
+    const isPlanned = (change) =>
+      wasOutageOfRun(
         { episodes: [] },
         { runs: app.runner.runs(clusterId), fromMs: startedAt + 1, untilMs: endedAt, end: "over", ...change },
       );
 
-    expect(findCause({})).toBeDefined();
-    expect(findCause({ untilMs: endedAt + 60_000 })).toBeUndefined();
-    expect(findCause({ end: "lasts" })).toBeUndefined();
-    expect(findCause({ fromMs: startedAt - 1 })).toBeUndefined();
+    expect(isPlanned({})).toBe(true);
+    expect(isPlanned({ untilMs: endedAt + 60_000 })).toBe(false);
+    expect(isPlanned({ end: "lasts" })).toBe(false);
+    expect(isPlanned({ fromMs: startedAt - 1 })).toBe(false);
   });
 });

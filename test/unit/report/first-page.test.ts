@@ -2,10 +2,10 @@ import { utimesSync, writeFileSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
 import { getMonthInterval, getPreviousMonth } from "../../../contract/logic/calendar-month";
 import { sumLosses } from "../../../contract/logic/loss-total";
-import { corroborateFindings } from "../../../main/assess/lost-hosts";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { divideInterval } from "../../../main/report/first-page/health-strip";
 import { addExampleBackups } from "../../../tools/gallery/example-backups";
+import { rebuildProblems } from "../../../tools/record/evaluate-case";
 import { buildCaseAssessment, buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
 import { createRunnerHarness } from "../recovery/runner-harness";
 import { openReportSite } from "./report-site";
@@ -51,7 +51,7 @@ function watchMonth(interludes = [], isWatched = (_atMs: number) => true): void 
 describe("a monthly report", () => {
   it("opens with the outages, four figures and a line for each event", async () => {
     const [crashMs, rehearsalMs, cutMs] = [8, 14, 20].map((day) => start + day * dayMs + 12 * minuteMs);
-    const lost = { ...hostGone, findings: corroborateFindings(hostGone.findings) };
+    const lost = rebuildProblems(hostGone, { isUpstreamLost: true });
     const interludes = [
       [crashMs, 48_000, killed],
       [cutMs, 160_000, lost, failedOver],
@@ -105,20 +105,15 @@ describe("a monthly report", () => {
     expect(first).not.toMatch(/run-\d|Reason|NaN/);
   });
 
-  it("tells of an outage that is over as over, although its lost writes keep the cluster critical", async () => {
+  it.each([
+    ["team/StrandedWrites", "lost writes are still on the old primary"],
+    ["problem/DataLost", "a loss of data has not been accepted"],
+  ])("tells of an outage that is over as over, although %s keeps the cluster critical", async (code, words) => {
     watchMonth([[start + minuteMs, 48_000, killed]]);
     const facts = { member: "pg-1", successor: "pg-2", lostCount: 19 };
-    const stranded = {
-      ...killed.findings[0],
-      code: "team/StrandedWrites",
-      level: "critical",
-      explainedBy: null,
-      facts,
-    };
-    site.poll(orders, { ...healthy, level: "critical", findings: [stranded] }, end + hourMs + minuteMs);
-    expect(await site.write(month)).toContain(
-      "**One outage of 48 s. Critical now: lost writes are still on the old primary.**",
-    );
+    const loss = { ...killed.findings[0], code, level: "critical", traits: ["past-event"], facts };
+    site.poll(orders, { ...healthy, level: "critical", findings: [loss] }, end + hourMs + minuteMs);
+    expect(await site.write(month)).toContain(`**One outage of 48 s. Critical now: ${words}.**`);
   });
 
   it("does not vouch for the time that was not monitored", async () => {
@@ -160,7 +155,8 @@ describe("a monthly report", () => {
 
   it("finds the switchover of an old pause in a closed file of the journal", async () => {
     const atMs = start + dayMs + minuteMs;
-    watchMonth([[atMs + 2_000, 10_000, killed]]);
+    // Only the history of an earlier version, which has no problems, is judged by the runs.
+    watchMonth([[atMs + 2_000, 10_000, { ...killed, problems: undefined }]]);
     expect(await site.write(month)).toContain("**One outage of 10 s.");
     const clock = { nowMs: () => atMs, monotonicMs: () => 0 };
     const journal = openJournal(site.deps.getDataPath("journal-0001.log"), clock);

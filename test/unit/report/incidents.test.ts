@@ -3,7 +3,6 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { IncidentRecord } from "../../../contract/model/history/incident";
 import { summarizePeriod } from "../../../contract/model/history/period";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { corroborateFindings } from "../../../main/assess/lost-hosts";
 import { catalogues } from "../../../main/catalogue";
 import { selectIncidentLogLines } from "../../../main/incidents/causes";
 import { buildIncidentDetails } from "../../../main/incidents/details";
@@ -15,8 +14,8 @@ import {
   type MonitoringPeriod,
 } from "../../../main/store/monitoring-period";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { addPlannedStop } from "../../../main/platform/planned-work";
 import { measureAvailability } from "../../../main/report/scheduled/availability";
+import { rebuildProblems } from "../../../tools/record/evaluate-case";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 
 const startMs = Date.UTC(2026, 3, 12, 2);
@@ -85,6 +84,21 @@ function buildRun(
   } as never;
 }
 
+/** Earlier versions built no problems, so their history does not say what explained a finding. */
+function asEarlierVersion(id) {
+  const { problems: _problems, findings, ...assessment } = buildCaseAssessment(id, startMs - 1);
+  return { ...assessment, findings: findings.map(({ causedBy: _causedBy, ...finding }) => finding) };
+}
+
+/** A poll at this second that is judged with the run. */
+function pollDuring(run, id, seconds) {
+  const assessment = buildCaseAssessment(id, startMs - 1);
+  const findings = assessment.findings.map((one) => ({ ...one, firstSeenAt: at(seconds) }));
+  const steps = run.steps.map((one) => ({ ...one, endedAt: null }));
+  const runs = [run.state === "done" ? { ...run, state: "running", endedAt: null, steps } : run];
+  return rebuildProblems({ ...assessment, findings, takenAt: at(seconds) }, { runs });
+}
+
 const [healthy, killed] = ["postgresql/healthy", "postgresql/primary-killed"];
 
 describe("an incident", () => {
@@ -111,8 +125,15 @@ describe("an incident", () => {
 
   it("does not take in a planned run just before it", () => {
     const switchover = { ...buildRun("switchover", "pg-2", 3, 12), traits: ["switchover", "pauses-writes"] };
-    const past = replay({ 0: healthy, 5: killed, 10: healthy, 26: killed, 68: healthy }, {}, [switchover]);
-    expect(describeAll([past])).toMatchObject([{ detectedMs: at(26), lengthMs: 42_000, runIds: [] }]);
+    const earlier = asEarlierVersion(killed);
+    const pause = pollDuring({ ...switchover, steps: buildRun("", "pg-1", 3, 12).steps }, killed, 5);
+    for (const [planned, unplanned] of [
+      [earlier, earlier],
+      [pause, killed],
+    ]) {
+      const past = replay({ 0: healthy, 5: planned, 10: healthy, 26: unplanned, 68: healthy }, {}, [switchover]);
+      expect(describeAll([past])).toMatchObject([{ detectedMs: at(26), lengthMs: 42_000, runIds: [] }]);
+    }
   });
 
   it("continues if its cause returns within a minute, but not with a new cause", () => {
@@ -242,7 +263,7 @@ const failedOver = ((before: Assessment): Assessment => ({
 }))(buildCaseAssessment(healthy, startMs - 1));
 
 describe("the loss of a leader's host", () => {
-  const lost = { ...hostGone, findings: corroborateFindings(hostGone.findings) };
+  const lost = rebuildProblems(hostGone, { isUpstreamLost: true });
   const polls = { 0: healthy, 5: healthy, 10: lost, 50: lost, 95: failedOver, 100: failedOver };
   const failover = { ...buildRun("failover-on-attestation", "pg-2", 80, 96), traits: ["failover"] };
 
@@ -327,7 +348,7 @@ it("does not call a partial outage critical for lack of a cause", () => {
 describe("an approved stop", () => {
   const [sound, lost] = ["zookeeper/healthy", "zookeeper/quorum-lost"];
   const stop = { clusterId: "", operator: "ana", at: at(20), members: [], savepoints: {} };
-  const stopped = addPlannedStop(buildCaseAssessment(lost, startMs - 1), stop, false);
+  const stopped = rebuildProblems(buildCaseAssessment(lost, startMs - 1), { platform: { stop } });
 
   it("is planned time, neither an incident nor available", () => {
     const past = replay({ 0: sound, 15: sound, 25: stopped, 80: sound, 100: sound });
@@ -366,10 +387,10 @@ it.each([
   ["the server of a failed run", buildRun("rolling-restart", "pg-3", 4, 30, "failed"), true],
   ["a server that was down before the run", buildRun("rolling-restart", "pg-3", 10, 30), true],
 ])("the stop of %s", (_name, run, isProblem) => {
-  const { history } = replay({ 0: healthy, 5: "postgresql/standby-stopped", 25: healthy });
-  expect(
-    summarizePeriod(history, [run])
+  const id = "postgresql/standby-stopped";
+  const listProblemFlags = (stopped) =>
+    summarizePeriod(replay({ 0: healthy, 5: stopped, 25: healthy }).history, [run])
       .others.filter(({ finding }) => finding.code === "postgresql/ServerStopped")
-      .map((one) => one.isRunEffect !== true),
-  ).toEqual([isProblem]);
+      .map((one) => one.isRunEffect !== true);
+  expect([asEarlierVersion(id), pollDuring(run, id, 5)].flatMap(listProblemFlags)).toEqual([isProblem, isProblem]);
 });

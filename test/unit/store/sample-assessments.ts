@@ -2,6 +2,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { Finding } from "../../../contract/model/health";
 import { buildSeriesId } from "../../../contract/model/history/metric-history";
+import { rebuildProblems } from "../../../tools/record/evaluate-case";
 import { createMessage } from "../../../contract/i18n/message";
 
 export const lagSeriesId = buildSeriesId({ kind: "member", name: "db-2", figure: "postgresql/figure.lagBytes" });
@@ -89,5 +90,6 @@ export function buildFindingAssessment(
             explainedBy: null,
           },
         ];
-  return { ...buildLagAssessment(takenAt, 1), level: level ?? "ok", findings: [...findings], ...given };
+  const assessment = { ...buildLagAssessment(takenAt, 1), level: level ?? "ok", findings: [...findings], ...given };
+  return { ...assessment, problems: rebuildProblems({ ...assessment, setAside: [] }).problems };
 }

@@ -3,11 +3,10 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { getFindingMessage, listDistinctRootCauses } from "../../../contract/logic/findings";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import { buildTrayStatusSummary } from "../../../main/alerts/attention";
-import { corroborateFindings } from "../../../main/assess/lost-hosts";
 import { catalogues } from "../../../main/catalogue";
 import { engines } from "../../../tools/setup/all-engines";
 import { buildClusterSummary } from "../../../main/inventory/summary";
-import { assessCase } from "../../../tools/record/evaluate-case";
+import { assessCase, rebuildProblems } from "../../../tools/record/evaluate-case";
 import { fakeCluster } from "../../support/fake-service";
 
 describe.each([
@@ -21,7 +20,7 @@ describe.each([
     ...{ code: "linux/NodeUnreachable", level: "unknown", subject: { kind: "node", node: "db-1" } },
     ...{ facts: {}, reason, evidence: [], firstSeenAt: 0, explainedBy: null },
   };
-  const lost = { ...unseen, findings: corroborateFindings([...unseen.findings, host]) };
+  const lost = rebuildProblems({ ...unseen, findings: [...unseen.findings, host] }, { isUpstreamLost: true });
   const action = `${engine}/failover-on-attestation`;
   const withObjections = (objections) => ({
     ...lost,

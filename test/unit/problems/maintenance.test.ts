@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import { listMemberRoleChanges, type Maintenance } from "../../../contract/model/maintenance";
-import { getActiveMaintenance } from "../../../main/assess/maintenance";
+import { getActiveMaintenance } from "../../../main/problems/work/windows";
 import { engines } from "../../../tools/setup/all-engines";
 import { findAutoRecoveryBlocker } from "../../../main/automatic/policy";
 import { replayCase } from "../../../tools/record/case";

@@ -1,53 +1,61 @@
 import { describe, expect, it } from "vitest";
-import { setAsideExpected } from "../../../contract/logic/expected";
 import { getFindingMessage } from "../../../contract/logic/findings";
+import { listClusterOutages } from "../../../contract/logic/outages";
 import { alertChannelDefaults } from "../../../contract/model/alerts";
 import { summarizePeriod } from "../../../contract/model/history/period";
 import { emptyAlertState } from "../../../main/alerts/state";
-import { updateCoveredTimes } from "../../../main/alerts/symptoms";
-import { createAlertTranslator, formatAlertText, formatCauseAndRepair } from "../../../main/alerts/text";
+import { createAlertTranslator, formatAlertText } from "../../../main/alerts/text";
 import { updateAlertsFromPoll } from "../../../main/alerts/track";
-import { suppressMaintenanceFindings } from "../../../main/assess/maintenance";
-import { traits as hdfsTraits } from "../../../main/engine/hdfs/traits";
-import { listClusterOutages } from "../../../contract/logic/outages";
-import { markExpected } from "../../../main/intent/expectations";
-import { markFenced } from "../../../main/intent/fences";
-import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
+import { findings as hdfsFindings } from "../../../main/engine/hdfs/findings";
+import { buildProblems } from "../../../main/problems/build";
+import { noCircumstances } from "../../../main/problems/circumstances";
+import { emptyEventRecord } from "../../../main/problems/events/record";
+import { markFenced } from "../../../main/problems/failovers";
+import { emptyProblemMemory } from "../../../main/problems/memory";
+import { getCaseEngine } from "../../../tools/gallery/recorded-fleet";
+import { openWindows, readState } from "../../support/fake-watch";
 
 const beganMs = 1_000_000;
 
 /** A recorded state that began at `beganMs` and has lasted for some seconds. */
 function see(id, seconds) {
-  const recorded = buildCaseAssessment(id, beganMs);
+  const recorded = readState(id).assessment;
   const findings = recorded.findings.map((one) => ({ ...one, firstSeenAt: beganMs }));
-  return { ...recorded, findings, takenAt: beganMs + seconds * 1_000, tookMs: 500, staleAfterMs: 30_000 };
+  return { ...recorded, findings, takenAt: beganMs + seconds * 1_000, tookMs: 500 };
 }
 
 /** Returns the events that a default channel gets from these polls. */
-function send(polls, known = {}) {
-  let coveredAtMs;
+function send(polls, { leaders = ["pg-1"], soundSinceMs = null, translator = codesOnly, ...known } = {}) {
+  let memory = { ...emptyProblemMemory, leaders, soundSinceMs };
   const state = polls.reduce((before, assessment) => {
-    const findings = markExpected({
-      leaders: ["pg-1"],
-      soundSinceMs: null,
-      backups: new Map(),
-      runs: [],
-      assessment,
-      ...known,
-    });
-    coveredAtMs = updateCoveredTimes(coveredAtMs, assessment);
+    const causeRules = getCaseEngine(`${assessment.engine}/`).open(({ health }) => health);
+    const poll = { assessment, causeRules, isUpstreamLost: false, heardLeader: null, staleAfter: () => 30_000 };
+    const built = buildProblems(poll, { ...noCircumstances, ...known }, memory);
+    memory = built.memory;
     return updateAlertsFromPoll(before, {
-      coveredAtMs,
-      assessment: setAsideExpected({ ...assessment, findings }),
+      assessment: built.assessment,
       cluster: { clusterId: "c", name: "c", engine: assessment.engine },
       channels: [{ ...alertChannelDefaults, name: "ops" }],
       flapping: [],
-      translator: { has: () => true, format: ({ code }) => code },
+      translator,
     });
   }, emptyAlertState);
   return state.queues.flatMap(({ events }) => events);
 }
+const codesOnly = { has: () => true, format: ({ code }) => code };
+
+/** The log of each stopped server shows that it ended in this way. */
+function endAs(kind, { members }) {
+  const stopped = members.filter(({ roleTraits }) => roleTraits?.includes("stopped"));
+  const exit = { sign: "stopped", kind, wasLeader: false, startedAtMs: null, runningAtMs: null, noticedAtMs: beganMs };
+  return { ...emptyEventRecord, exits: stopped.map(({ member }) => ({ ...exit, member })) };
+}
 const listSent = (assessment, known) => send([assessment], known).map(({ code }) => code.split("/")[1]);
+
+function markError(finding, hasError) {
+  const traits = finding.traits.filter((one) => one !== "server-error");
+  return { ...finding, traits: hasError ? [...traits, "server-error"] : traits };
+}
 
 const stepOn = (member, startedAt = beganMs - 1_000) => ({
   step: { changes: true, node: member, title: { facts: { member } } },
@@ -93,53 +101,52 @@ describe("the outage of a run", () => {
 });
 
 describe("maintenance", () => {
-  function maintain(assessment, { isWanted = (_member) => true, sinceMs = 0 } = {}) {
-    const hosts = new Map(assessment.members.map(({ member, node }) => [member, node]));
-    const windows = new Map(
-      assessment.members.filter(isWanted).map(({ node }) => [node, { node, sinceMs, reason: "" }]),
-    );
-    return { ...assessment, ...suppressMaintenanceFindings(assessment.findings, windows, (one) => hosts.get(one)) };
+  function listSentInWindow(assessment, { isWanted = (_member) => true, sinceMs = 0, exit = "orderly" } = {}) {
+    const hosts = assessment.members.filter(isWanted).map(({ node }) => node);
+    const known = { windows: openWindows(hosts, sinceMs), events: endAs(exit, assessment) };
+    return listSent(assessment, known);
   }
 
   it.each([
     ["of all hosts covers an outage", 500, {}, []],
     ["covers it for ten minutes only", 601, {}, ["NoPrimary"]],
     ["of one host does not", 5, { isWanted: ({ member }) => member === "pg-1" }, ["NoPrimary"]],
+    ["does not cover a kill", 5, { exit: "killed" }, ["NoPrimary"]],
+    ["does not cover a stop that nothing shows to be orderly", 5, { exit: "unknown" }, ["NoPrimary"]],
     ["that began later does not", 5, { sinceMs: beganMs + 1 }, ["NoPrimary"]],
   ])("%s", (_what, seconds, window, sent) => {
-    expect(listSent(maintain(see("postgresql/primary-killed", seconds), window))).toEqual(sent);
+    expect(listSentInWindow(see("postgresql/primary-killed", seconds), window)).toEqual(sent);
   });
 
   it("covers the pause of shard allocation before the node is stopped", () => {
     const seen = see("elasticsearch/settings-left", 100);
     const paused = { ...seen, findings: seen.findings.filter(({ code }) => code.endsWith("AllocationDisabled")) };
-    const inWindow = maintain(paused, { isWanted: ({ member }) => member === "es3" });
-    expect([paused, inWindow].map((one) => listSent(one, { soundSinceMs: 0 }))).toEqual([["AllocationDisabled"], []]);
+    const inWindow = listSentInWindow(paused, { isWanted: ({ member }) => member === "es3" });
+    expect([listSent(paused, { soundSinceMs: 0 }), inWindow]).toEqual([["AllocationDisabled"], []]);
   });
 
   it("does not cover two primaries", () => {
-    expect(listSent(maintain(see("postgresql/two-primaries", 5)))).toContain("TwoPrimaries");
+    expect(listSentInWindow(see("postgresql/two-primaries", 5))).toContain("TwoPrimaries");
   });
 
   it("covers the replicas that a stopped broker takes away, if its own host is the one", () => {
     const assessment = see("kafka/member-killed", 60);
     const isStopped = ({ roleTraits }) => roleTraits?.includes("stopped") === true;
-    expect(listSent(maintain(assessment, { isWanted: isStopped }))).toEqual([]);
-    expect(
-      listSent(
-        maintain(assessment, { isWanted: (one) => one === assessment.members.find((other) => !isStopped(other)) }),
-      ),
-    ).not.toEqual([]);
+    const running = assessment.members.find((one) => !isStopped(one));
+    expect(listSentInWindow(assessment, { isWanted: isStopped })).toEqual([]);
+    expect(listSentInWindow(assessment, { isWanted: (one) => one === running })).toEqual(["ServerStopped"]);
   });
 
   it("covers the blocks that a stopped DataNode leaves with one replica", () => {
     const seen = see("hdfs/datanode-killed", 200);
     const lacking = seen.findings.find(({ code }) => code === "hdfs/BlocksUnderReplicated");
     const code = "hdfs/LastReplicas";
-    const last = { ...lacking, code, level: "degraded", explainedBy: null, traits: hdfsTraits[code] ?? [] };
+    const last = { ...lacking, code, level: "degraded", explainedBy: null, traits: hdfsFindings[code].traits };
     const assessment = { ...seen, findings: [last] };
-    const inWindow = maintain(assessment, { isWanted: ({ roleTraits }) => roleTraits?.includes("stopped") === true });
-    expect([listSent(assessment), listSent(inWindow)]).toEqual([["LastReplicas"], []]);
+    const inWindow = listSentInWindow(assessment, {
+      isWanted: ({ roleTraits }) => roleTraits?.includes("stopped") === true,
+    });
+    expect([listSent(assessment), inWindow]).toEqual([["LastReplicas"], []]);
   });
 
   it("makes an outage planned, unless it overruns", () => {
@@ -185,19 +192,19 @@ it.each([
 ])("a restarted master that awaits its demotion for %d s pages: %s", (seconds, pages) => {
   const seen = see("redis-sentinel/split-view", seconds);
   const split = seen.findings.find(({ code }) => code === "redis-sentinel/SplitView");
-  const findings = [{ ...split, facts: { ...split.facts, isRejoining: "yes" } }];
+  const findings = [{ ...split, traits: [...split.traits, "rejoining"] }];
   expect(listSent({ ...seen, findings }).includes("SplitView")).toBe(pages);
 });
 
 it.each([
-  [5, "no", []],
-  [31, "no", ["ApplierStopped"]],
-  [5, "yes", ["ApplierStopped"]],
+  [5, false, []],
+  [31, false, ["ApplierStopped"]],
+  [5, true, ["ApplierStopped"]],
 ])("an applier that is stopped %d s after a backup was seen, with error: %s, sends %j", (seconds, hasError, sent) => {
   const assessment = see("mysql/threads-stopped", 600);
   const stopped = assessment.findings.find(({ code }) => code === "mysql/ApplierStopped");
   const backup = { name: "mysqldump", firstSeenAtMs: beganMs, lastSeenAtMs: assessment.takenAt - seconds * 1_000 };
-  const findings = [{ ...stopped, facts: { hasError } }];
+  const findings = [markError(stopped, hasError)];
   expect(listSent({ ...assessment, findings }, { backups: new Map([[stopped.subject.member, backup]]) })).toEqual(sent);
 });
 
@@ -218,22 +225,18 @@ it("advises against starting a server that has been down since its fence", () =>
   const stopped = see("postgresql/old-primary-stopped", 20).findings.find(({ kind }) => kind === "stopped");
   const advise = (endedAt) => {
     const fence = { ...switchover, traits: [], state: "done", target: stopped.subject.member, endedAt };
-    return getFindingMessage(
-      markFenced(stopped, [fence], () => true),
-      () => true,
-      "remedy",
-    ).code;
+    return getFindingMessage(markFenced(stopped, { runs: [fence], isFence: () => true }), () => true, "remedy").code;
   };
   expect([advise(beganMs), advise(beganMs - 600_000)]).toEqual(["assess/stays-fenced", `${stopped.code}.remedy`]);
 });
 
 it.each([
-  ["no", []],
-  ["yes", ["NoLeader"]],
+  [false, []],
+  [true, ["NoLeader"]],
 ])("Patroni without a leader for a moment, with a crashed server: %s, sends %j", (hasError, sent) => {
   const assessment = see("patroni/no-leader", 10);
   const outage = assessment.findings.find(({ code }) => code === "patroni/NoLeader");
-  const findings = [{ ...outage, facts: { hasError } }];
+  const findings = [markError(outage, hasError)];
   expect(listSent({ ...assessment, findings }, { soundSinceMs: 0 })).toEqual(sent);
 });
 
@@ -245,7 +248,7 @@ it.each([
   ["hive/database-down", ["NoMetastore"]],
   ["redis-cluster/replica-link-down", ["ReplicaLinkDown"]],
   ["hbase/server-hung", ["DaemonHung"]],
-  ["cassandra/one-node-silent", ["NodeNotRead"]],
+  ["cassandra/one-node-silent", ["NodeUnreachable"]],
   ["elasticsearch/disk-full", ["IndicesBlockedByDisk"]],
   ["etcd/no-space", ["AlarmNoSpace"]],
   ["flink/application-killed", ["ApplicationEnded"]],
@@ -364,16 +367,28 @@ it.each([
 });
 
 it.each([
-  ["pg-2", 300, []],
-  ["pg-2", 601, ["ServerNotRead"]],
-  ["pg-3", 300, ["ServerNotRead"]],
-])("while a run starts %s, pg-2 that is unreadable for %d s sends %j", (member, seconds, sent) => {
-  const runs = [{ ...switchover, traits: ["start"], steps: [stepOn(member)] }];
-  expect(listSent(see("postgresql/one-node-silent", seconds), { runs })).toEqual(sent);
-});
+  ["pg-2", 300, "reachable", []],
+  ["pg-2", 300, "connecting", ["ServerNotRead"]],
+  ["pg-2", 601, "reachable", ["ServerNotRead"]],
+  ["pg-3", 300, "reachable", ["ServerNotRead"]],
+])(
+  "while a run starts %s, pg-2 that is unreadable for %d s on a host that is %s sends %j",
+  (member, seconds, state, sent) => {
+    const seen = see("postgresql/one-node-silent", seconds);
+    const nodes = seen.nodes.map((one) => (one.node === "pg-2" ? { ...one, reachability: { state } } : one));
+    const runs = [{ ...switchover, traits: ["start"], steps: [stepOn(member)] }];
+    expect(listSent({ ...seen, nodes }, { runs })).toEqual(sent);
+  },
+);
+
+function diagnose(assessment, cause) {
+  const diagnosis = { causes: [{ commands: [], ...cause }], ruledOut: [], unread: [], lastErrors: [], changes: [] };
+  const findings = assessment.findings.map((one) => (one.kind === "stopped" ? { ...one, diagnosis } : one));
+  return { ...assessment, findings };
+}
 
 it("adds a cause that is found while the page waits to be sent", () => {
-  const explained = see("postgresql/primary-killed", 8);
+  const explained = diagnose(see("postgresql/primary-killed", 8), { message: { code: "x/cause", facts: {} } });
   const findings = explained.findings.map((one) => ({ ...one, diagnosis: undefined, isInvestigating: true }));
   const early = { ...see("postgresql/primary-killed", 4), findings };
   expect(send([early])[0].remedy).not.toBe(send([explained])[0].remedy);
@@ -384,10 +399,11 @@ it("filters a server's words in an alert, and leaves the remedy whole", () => {
   const remedy = "Set masterauth to the master's password.";
   const catalogue = { "investigate/labelled": "{{text}}", "x/cause": "{{error}}", "x/repair": remedy };
   const message = { code: "x/cause", facts: { error: "password=hunter2" } };
-  const causes = [{ message, repair: { code: "x/repair", facts: {} }, commands: [] }];
-  const diagnosis = { causes, ruledOut: [], unread: [], lastErrors: [], changes: [] };
-  const finding = { code: "x/Down", level: "degraded", facts: {}, diagnosis };
-  expect(formatCauseAndRepair(finding, [], createAlertTranslator(catalogue, "en"))).toBe(
-    `password=[removed] ${remedy}`,
-  );
+  const stopped = diagnose(see("postgresql/standby-stopped", 100), {
+    message,
+    repair: { code: "x/repair", facts: {} },
+  });
+  const [page] = send([stopped], { translator: createAlertTranslator(catalogue, "en") });
+  expect(page.remedy).toContain("password=[removed]");
+  expect(page.remedy).toContain(remedy);
 });
