@@ -7,7 +7,7 @@ type Code = "problem/Crashed" | "problem/DataLost" | "problem/FailoverUnfinished
 /** Creates a finding that no poll shows, with what its declaration says. */
 export function createDeclaredFinding(
   code: Code,
-  occurrence: Pick<Finding, "subject" | "facts" | "firstSeenAt" | "exit" | "lostAmount">,
+  occurrence: Pick<Finding, "subject" | "facts" | "firstSeenAt" | "exit" | "lostAmount" | "traits">,
 ): Finding {
   const declared = commonFindings[code];
   if (!("level" in declared)) throw new Error(`${code} is declared without a level`);
@@ -17,9 +17,9 @@ export function createDeclaredFinding(
     code,
     level,
     kind,
-    traits: [...traits],
     consequences,
     ...occurrence,
+    traits: [...traits, ...(occurrence.traits ?? [])],
     evidence: [],
     causedBy: null,
     explainedBy: null,

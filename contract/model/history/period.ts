@@ -37,7 +37,7 @@ import {
   listLeaderChanges,
   omitVerdict,
 } from "../../logic/timeline";
-import { hasRecoveryTrait, hasRoleTrait } from "../../logic/traits";
+import { hasFindingTrait, hasRecoveryTrait } from "../../logic/traits";
 import { refusesClients } from "../../logic/service";
 import { listDowntimeEpisodes, listServiceIntervals } from "../../logic/service-history";
 
@@ -300,21 +300,12 @@ export function isPlannedOutage(history: Pick<EventHistory, "episodes">, outage:
 function listGraveEvents({
   episodes,
 }: Pick<EventHistory, "episodes">): readonly (TimeInterval & { finding: Finding })[] {
-  const wasLeader = ({ subject }: Finding, atMs: number): boolean =>
-    episodes.some(
-      ({ told, ...interval }) =>
-        told.kind === "role" &&
-        "member" in subject &&
-        told.member === subject.member &&
-        hasRoleTrait(told, "leads") &&
-        intervalsOverlap(interval, { fromMs: atMs - incidentGraceMs, untilMs: atMs }),
-    );
   return episodes.flatMap(({ told, fromMs }) => {
     if (told.kind !== "finding") return [];
     const { finding } = told;
     // A loss that nobody has accepted is recorded again whenever monitoring resumes.
     const isNewLoss = finding.code === dataLostCode && fromMs - finding.firstSeenAt <= incidentGraceMs;
-    const isGrave = isNewLoss || (finding.code === crashedCode && wasLeader(finding, fromMs));
+    const isGrave = isNewLoss || (finding.code === crashedCode && hasFindingTrait(finding, "interruption"));
     return isGrave ? [{ fromMs, untilMs: fromMs, finding }] : [];
   });
 }

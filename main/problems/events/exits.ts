@@ -14,6 +14,8 @@ import { eventSpanMs, type Crash, type EventRecord, type ServerExit, type Sighti
 
 /** A start time is computed from the host's uptime, so it differs a little in each poll. */
 const startToleranceMs = 10_000;
+/** A leader that was away for longer has had an outage or a successor, which is an incident already. */
+const briefAbsenceMs = 45_000;
 
 export function noteProcesses(
   record: EventRecord,
@@ -55,6 +57,7 @@ function describeSighting(
     isLeader: isAbsent(server) ? before?.isLeader === true : hasRoleTrait(server, "leads"),
     requestCount: isSilent ? before.requestCount : requestCount,
     seenAtMs: isSilent ? before.seenAtMs : seenAtMs,
+    ...(isAbsent(server) && before?.isReported && { isReported: true }),
   };
 }
 
@@ -77,7 +80,7 @@ function detectExit(
     startedAtMs: before?.startedAtMs ?? null,
     runningAtMs: before?.seenAtMs ?? null,
     noticedAtMs,
-    ...(isStillDown && last.isReported && { isReported: true }),
+    ...((before?.isReported ?? (isStillDown && last.isReported)) && { isReported: true }),
   };
 }
 
@@ -148,9 +151,13 @@ function hasHandled({ steps }: RunRecord, member: string, sinceMs: number): bool
 }
 
 function addCrash(crashes: readonly Crash[], exit: ServerExit, recordedAtMs: number): Crash[] {
-  const { member, kind, wasLeader, noticedAtMs } = exit;
+  const { member, kind, wasLeader, runningAtMs, noticedAtMs } = exit;
+  const lastSeenAtMs = runningAtMs ?? noticedAtMs;
+  // The exit on a lost host is noticed only at its return.
+  const atMs = kind === "host-crashed" ? lastSeenAtMs : noticedAtMs;
+  const hasInterrupted = wasLeader && recordedAtMs - lastSeenAtMs <= briefAbsenceMs;
   const count = (crashes.find((one) => one.member === member)?.count ?? 0) + 1;
-  const crash = { member, kind, wasLeader, count, atMs: noticedAtMs, recordedAtMs };
+  const crash = { member, kind, hasInterrupted, count, atMs, recordedAtMs };
   return [...crashes.filter((one) => one.member !== member), crash];
 }
 
@@ -158,13 +165,18 @@ function addCrash(crashes: readonly Crash[], exit: ServerExit, recordedAtMs: num
 export function noteReported(record: EventRecord, due: readonly DueProblem[]): EventRecord {
   const sent = due.filter(({ alertLevel }) => alertLevel === "critical" || alertLevel === "degraded");
   if (sent.length === 0) return record;
-  const isReported = (exit: ServerExit): boolean =>
-    exit.backAtMs === undefined && sent.some((one) => reports(one, exit));
-  return { ...record, exits: record.exits.map((one) => (isReported(one) ? { ...one, isReported: true } : one)) };
+  const isNamed = (member: string, wasLeader: boolean): boolean => sent.some((one) => reports(one, member, wasLeader));
+  return {
+    ...record,
+    servers: record.servers.map((one) => (isNamed(one.member, one.isLeader) ? { ...one, isReported: true } : one)),
+    exits: record.exits.map((one) =>
+      one.backAtMs === undefined && isNamed(one.member, one.wasLeader) ? { ...one, isReported: true } : one,
+    ),
+  };
 }
 
 /** An outage has not reported a follower that crashed long after it began. */
-function reports({ root, symptoms, absentMembers }: DueProblem, { member, wasLeader }: ServerExit): boolean {
+function reports({ root, symptoms, absentMembers }: DueProblem, member: string, wasLeader: boolean): boolean {
   if (!absentMembers.includes(member)) return false;
   if (!mayBeOutage(root) || root.subject.kind !== "cluster" || isPlatformOutage(root)) return true;
   if (wasLeader && hasFindingTrait(root, "interruption")) return true;

@@ -18,11 +18,12 @@ export function nameExit(kind: ExitKind): `problem/exit.${Exclude<ExitKind, "pen
 }
 
 export function listCrashEvents({ events, assessment }: Scene): Finding[] {
-  return events.crashes.map(({ member, kind, count, atMs, recordedAtMs }) =>
+  return events.crashes.map(({ member, kind, hasInterrupted, count, atMs, recordedAtMs }) =>
     createDeclaredFinding(crashedCode, {
       firstSeenAt: recordedAtMs,
       subject: { kind: "member", member },
       exit: kind,
+      traits: hasInterrupted ? ["interruption"] : [],
       facts: {
         member,
         ended: nameExit(kind),

@@ -12,6 +12,8 @@ const sightingSchema = z.object({
   /** A counter that falls when the server starts again, also within one process, as PostgreSQL does after a crash. */
   requestCount: z.number().nullable(),
   seenAtMs: z.number(),
+  /** Set once an alert about its absence was due. The exit of a hung server, or on a lost host, is noticed only later. */
+  isReported: z.literal(true).optional(),
 });
 export type Sighting = z.infer<typeof sightingSchema>;
 
@@ -35,9 +37,10 @@ export type ServerExit = z.infer<typeof exitSchema>;
 const crashSchema = z.object({
   member: z.string(),
   kind: exitKindSchema,
-  wasLeader: z.boolean(),
+  /** True for a leader that was back so soon that the polls may have shown no outage. */
+  hasInterrupted: z.boolean(),
   count: z.number(),
-  /** When the last of them was noticed, and when Evenkeel knew that it was a crash and was over. */
+  /** When the last of them happened, and when Evenkeel knew that it was a crash and was over. */
   atMs: z.number(),
   recordedAtMs: z.number(),
 });

@@ -71,7 +71,7 @@ export function createEventTracker(deps: TrackerDeps, clusterId: string): EventT
 
   function save(): void {
     const { servers, exits, crashes, losses } = record;
-    const digest = JSON.stringify([servers.map(({ pid }) => pid), exits, crashes, losses]);
+    const digest = JSON.stringify([servers.map(({ pid, isReported }) => [pid, isReported]), exits, crashes, losses]);
     deps.eventRecords.note(clusterId, { value: record, digest });
   }
 

@@ -71,6 +71,18 @@ it.each([
   expect(watch.listFired().map((one) => one.code)).toEqual([code]);
 });
 
+it.each([
+  [40, "problem/Crashed"],
+  [150, "linux/NodeUnreachable"],
+])("a host that loses power for %d s is sent once, as %s", (seconds, code) => {
+  const watch = startFakeWatch().pass(30, healthy, { pids: { "pg-2": 100 } });
+  const cutAtMs = watch.nowMs;
+  watch.pass(seconds, readState("postgresql/one-node-unreachable"));
+  watch.pass(60, healthy, { pids: { "pg-2": 200 }, exits: { "pg-2": "host-crashed" } });
+  expect(watch.listFired().map((one) => one.code)).toEqual([code]);
+  expect((watch.assessment.events ?? []).filter(({ facts }) => facts.at > cutAtMs)).toEqual([]);
+});
+
 describe("lost data", () => {
   const at = (position) => ({ ...healthy, positions: [{ member: "pg-1", scope: "", unit: "bytes", ...position }] });
   function change(before, after, { exit, ...known } = {}) {
