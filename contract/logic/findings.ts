@@ -260,8 +260,12 @@ export function getFindingMessage(
   const { code, facts, level } = finding;
   if (isFindingSeenOnlyOnce(finding))
     return { code: part === "title" ? seenOnceCode : `${seenOnceCode}.${part}`, facts: { ...facts, seenOnce: code } };
-  if (isProbablyDown(finding) && "lostHosts" in facts)
-    return { code: part === "title" ? probablyDownCode : `${probablyDownCode}.${part}`, facts };
+  if (isProbablyDown(finding) && "lostHosts" in facts) {
+    // An engine has its own advice if the leader's return can do harm.
+    const owner =
+      has(`${code}.probably-down.${part}`) && part === "remedy" ? `${code}.probably-down` : probablyDownCode;
+    return { code: part === "title" ? owner : `${owner}.${part}`, facts };
+  }
   if (part === "remedy" && finding.expected !== undefined) {
     const { work } = finding.expected;
     return { code: "assess/expected", facts: { ...work.facts, work: work.code } };

@@ -72,12 +72,12 @@ function describeServers(problem: DueProblem, assessment: Assessment, has: Alert
   return count > 0 ? [...sentences, createMessage("problem/servers.more", { count })] : sentences;
 }
 
-/** While servers are down, what the others lack goes without saying. Otherwise a warning on another server may be the cause. */
+/** While servers are down, what the others lack goes without saying. Otherwise a warning from elsewhere may be the cause. */
 function addsToPage(symptom: Finding, { headline, absentMembers }: DueProblem): boolean {
   if (symptom === headline || symptom.explainedBy !== null) return false;
   if (symptom.level === "critical") return true;
-  const isAboutOtherServer = symptom.subject.kind === "member" && findMember(symptom) !== findMember(headline);
-  return symptom.level === "degraded" && isAboutOtherServer && absentMembers.length === 0;
+  const isFromElsewhere = symptom.subject.kind !== "object" && findMember(symptom) !== findMember(headline);
+  return symptom.level === "degraded" && isFromElsewhere && absentMembers.length === 0;
 }
 
 function describeAbsence(server: Assessment["members"][number], { nodes, findings, setAside }: Assessment): Message {
@@ -131,6 +131,9 @@ function describeWayOut(
     return [...repairs, createMessage("investigate/on-host", { node: command.node, command: command.text })];
   if (command !== undefined) return [...repairs, pointToStatus(assessment.name)];
 
+  // A cluster has one run at a time.
+  if (assessment.findings.some(({ expected }) => expected?.during === "run"))
+    return [...repairs, pointToStatus(assessment.name)];
   const recovery = describeFailover(headline, assessment) ?? describeRecovery(root, assessment);
   if (recovery !== null) return [...repairs, recovery];
   const remedy = getFindingMessage(headline, has, "remedy");

@@ -9,7 +9,7 @@ import { isTimeoutMessage } from "../probe/probe";
 
 export interface Absence {
   readonly sinceMs: number;
-  /** True if it began with a timeout. A shutdown closes its connections, and a power cut or a hang does not. */
+  /** True if it began without an answer. A shutdown closes its connections, and a power cut or a hang does not. */
   readonly beganSilently: boolean;
 }
 
@@ -54,7 +54,7 @@ export function rememberServers(before: ProblemMemory, assessment: Assessment): 
   const isSound = members.every(({ role }) => role.state === "known") && !findings.some(isServerFailure);
   const absences = members.filter(isAbsent).map((server): [string, Absence] => {
     const absence = before.absences.get(server.member);
-    return [server.member, absence ?? { sinceMs: takenAt, beganSilently: hasTimedOut(server, assessment) }];
+    return [server.member, absence ?? { sinceMs: takenAt, beganSilently: isSilent(server, assessment) }];
   });
   const unreachable = nodes.filter(({ reachability }) => reachability.state === "unreachable");
   return {
@@ -66,9 +66,10 @@ export function rememberServers(before: ProblemMemory, assessment: Assessment): 
   };
 }
 
-function hasTimedOut({ node }: MemberHealthAndMetrics, assessment: Assessment): boolean {
-  return assessment.findings.some(
-    ({ subject, reason }) =>
-      reason !== undefined && isTimeoutMessage(reason) && findSubjectHost(subject, assessment) === node,
-  );
+const silentHostCodes: readonly string[] = ["ssh/silent", "ssh/unreachable", "ssh/lost-to-peers"];
+
+function isSilent({ node }: MemberHealthAndMetrics, assessment: Assessment): boolean {
+  return assessment.findings
+    .filter(({ subject }) => findSubjectHost(subject, assessment) === node)
+    .some(({ reason }) => reason !== undefined && (isTimeoutMessage(reason) || silentHostCodes.includes(reason.code)));
 }

@@ -4,6 +4,7 @@ import { createAlertTranslator } from "../../../main/alerts/text";
 import { catalogues } from "../../../main/catalogue";
 import {
   addFindings,
+  changeState,
   describeRun,
   endRun,
   openWindows,
@@ -81,6 +82,18 @@ it.each([
   watch.pass(60, healthy, { pids: { "pg-2": 200 }, exits: { "pg-2": "host-crashed" } });
   expect(watch.listFired().map((one) => one.code)).toEqual([code]);
   expect((watch.assessment.events ?? []).filter(({ facts }) => facts.at > cutAtMs)).toEqual([]);
+});
+
+it.each([
+  ["ssh/link-lost", []],
+  ["ssh/silent", ["linux/NodeUnreachable"]],
+  ["ssh/unreachable", ["linux/NodeUnreachable"]],
+])("a host that goes away with %s in a recurring window sends %j", (code, sent) => {
+  const lost = readState("postgresql/one-node-unreachable");
+  const findings = lost.assessment.findings.map((one) => ({ ...one, reason: { code, facts: { node: "pg-2" } } }));
+  const known = { windows: openWindows(["pg-2"], startMs, { isRecurring: true }) };
+  const watch = startFakeWatch().pass(30, healthy, known).pass(150, changeState(lost, { findings }), known);
+  expect(watch.listFired().map((one) => one.code)).toEqual(sent);
 });
 
 describe("lost data", () => {
@@ -164,6 +177,13 @@ it("one standby's paused replay does not hide another's lag", () => {
     "postgresql/ReplayPaused pg-3",
     "postgresql/ReplayBehind pg-2",
   ]);
+});
+
+it("a stall and the flow control behind it are one page, and neither returns after the repair", () => {
+  const [stalled, paused] = ["writes-stalled", "galera-flow-control"].map((name) => readState(`mysql/${name}`));
+  const watch = startFakeWatch({ translator }).pass(60, addFindings(stalled, paused.assessment.findings));
+  watch.pass(120, combineFaults(stalled, []));
+  expect(watch.listFired()).toMatchObject([{ level: "critical", remedy: expect.stringContaining("Flow control") }]);
 });
 
 it("a switchover that keeps clients waiting for 20 minutes is a page and an incident", () => {

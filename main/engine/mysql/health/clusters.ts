@@ -68,7 +68,7 @@ function findFlowControl(snapshot: MysqlSnapshot): readonly DetectedProblem[] {
         share,
         summary: `mysql/flow-control.${snapshot.clustering ?? "group"}`,
       },
-      level: share < flowControlDegradedShare ? "watch" : "degraded",
+      ...(share >= flowControlDegradedShare && { level: "degraded", consequences: ["clients-refused eventually"] }),
       evidence: listMembershipEvidence(servers),
     },
   ];
