@@ -3,6 +3,7 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import {
   getFindingMessage,
   getShortFindingMessage,
+  isCrash,
   listCompanions,
   listReplacedSymptoms,
 } from "../../contract/logic/findings";
@@ -10,6 +11,7 @@ import type { Assessment } from "../../contract/model/assessment";
 import type { AffectedResource, Finding } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import { listDueProblems, type DueProblem } from "../problems/due";
+import { nameExit } from "../problems/events/findings";
 import { type FindingEpisodes, flappingWindowMs, identifyEpisode } from "./flapping";
 import { describeRecovery } from "./next-step";
 import { formatPage } from "./page";
@@ -85,7 +87,14 @@ function formatWarning({ root, level }: DueProblem, { assessment, translator }: 
   const next = level === "degraded" && root.level !== "unknown" ? describeRecovery(root, assessment) : null;
   const format = (message: Message | null): readonly string[] => (message === null ? [] : [translator.format(message)]);
   const cause = formatCauseAndRepair(root, assessment.findings, translator);
-  return [...format(also), ...format(rest), cause, ...format(next)].join(" ");
+  return [...format(describeCrash(root)), ...format(also), ...format(rest), cause, ...format(next)].join(" ");
+}
+
+/** How a server ended is known before its investigation is done. */
+function describeCrash({ kind, subject, exit, diagnosis }: Finding): Message | null {
+  if (kind !== "stopped" || subject.kind !== "member" || exit === undefined || !isCrash(exit)) return null;
+  if (diagnosis !== undefined && diagnosis.causes.length > 0) return null;
+  return createMessage("problem/server.ended", { member: subject.member, ended: nameExit(exit) });
 }
 
 function describeFlapping({ finding, startTimes }: FindingEpisodes, poll: AlertBasis): Alert {

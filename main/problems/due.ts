@@ -23,7 +23,7 @@ export type DueProblem = OpenProblem & { readonly alertLevel: AlertLevel };
 /** Lists the problems to send now. One whose cause is being looked for waits a moment, so that one message carries both. */
 export function listDueProblems(assessment: Assessment): readonly DueProblem[] {
   return listProblems(assessment)
-    .filter(({ heldBy, headline }) => heldBy === undefined && hasLasted(headline, assessment))
+    .filter((problem) => problem.heldBy === undefined && hasLasted(problem, assessment))
     .filter((problem) => !isWaitingForCause(problem, assessment))
     .map((problem) => ({ ...problem, alertLevel: rateAlert(problem, assessment) }));
 }
@@ -33,11 +33,11 @@ function rateAlert({ headline, standsForHost }: OpenProblem, assessment: Assessm
   return standsForHost && isLostForLong(headline, assessment) ? "degraded" : headline.level;
 }
 
-function hasLasted(finding: Finding, { takenAt }: Assessment): boolean {
+function hasLasted({ headline: finding, startedAt }: OpenProblem, { takenAt }: Assessment): boolean {
   if (isFindingSeenOnlyOnce(finding)) return false;
   if (finding.isCorroborated === true || hasFindingTrait(finding, "past-event")) return true;
   const neededMs = Math.max(confirmAfterMs[finding.level], hasFindingTrait(finding, "forecast") ? forecastAfterMs : 0);
-  return takenAt - finding.firstSeenAt >= neededMs;
+  return takenAt - startedAt >= neededMs;
 }
 
 /**
@@ -63,8 +63,8 @@ export function isConclusive({ staleAfterMs, findings }: Assessment): boolean {
   return staleAfterMs > 0 && !findings.some(isFindingSeenOnlyOnce);
 }
 
-function isWaitingForCause({ root, headline }: OpenProblem, { findings, takenAt }: Assessment): boolean {
+function isWaitingForCause({ root, headline, startedAt }: OpenProblem, { findings, takenAt }: Assessment): boolean {
   const waitMs = mayBeOutage(headline) ? maxCauseWaitMs : warningCauseWaitMs;
-  if (headline.isCorroborated === true || takenAt - headline.firstSeenAt >= waitMs) return false;
+  if (headline.isCorroborated === true || takenAt - startedAt >= waitMs) return false;
   return isBeingInvestigated(root, findings);
 }

@@ -1,12 +1,12 @@
 // Gives each root its problem: what belongs to it, what clients get, what holds it back, and whether it is due.
-import { identifyFinding, isSameFinding, isSymptom, mayBeOutage } from "../../contract/logic/findings";
+import { identifyFinding, isCrash, isSameFinding, isSymptom, mayBeOutage } from "../../contract/logic/findings";
 import { getMostSevereLevel } from "../../contract/logic/level";
 import { judgeService } from "../../contract/logic/service";
 import { hasFindingTrait } from "../../contract/logic/traits";
 import type { Finding, FindingIdentity, Service } from "../../contract/model/health";
 import type { Problem } from "../../contract/model/problem";
 import { listUnreadHostFindings } from "./lost-hosts";
-import { listServers, type Scene } from "./scene";
+import { findMember, listServers, type Scene } from "./scene";
 import { findHold } from "./work/holds";
 
 interface Judged {
@@ -33,13 +33,20 @@ export function groupIntoProblems({ findings, setAside, events }: Judged, scene:
       headline: identify(headline),
       // The cast is safe because no finding has the level `ok`.
       level: getMostSevereLevel(all) as Problem["level"],
-      startedAt: headline.firstSeenAt,
+      startedAt: findStart(headline, scene),
       service: judgeOwnService(all, absentMembers, scene),
       absentMembers,
       ...(heldBy && { heldBy }),
       ...(lostHosts.includes(root) && { standsForHost: true as const }),
     };
   });
+}
+
+/** A server that crashes at each start has a new finding every time, although it never serves in between. */
+function findStart(headline: Finding, { memory }: Scene): number {
+  const absence = isCrash(headline.exit) ? memory.absences.get(findMember(headline) ?? "") : undefined;
+  const isDown = headline.kind === "stopped" && absence !== undefined;
+  return isDown ? Math.min(absence.sinceMs, headline.firstSeenAt) : headline.firstSeenAt;
 }
 
 function identify({ code, subject }: Finding): FindingIdentity {

@@ -88,7 +88,8 @@ export function startFakeWatch({ translator = codesOnly, confirms = false, minLe
   const rows = new Map();
   const channels = [{ ...alertChannelDefaults, name: "ops", minLevel }];
   const sent = [];
-  let [alerts, record, memory, episodes] = [emptyAlertState, emptyEventRecord, emptyProblemMemory, []];
+  let [alerts, record, memory] = [emptyAlertState, emptyEventRecord, emptyProblemMemory];
+  let episodes: ReturnType<typeof updateEpisodes> = [];
   let [period, previous] = [null, null];
 
   function noteEvents({ assessment, positions }, { pids = {}, exits = {}, ...known }) {
@@ -104,7 +105,7 @@ export function startFakeWatch({ translator = codesOnly, confirms = false, minLe
     return { ...work, events: record };
   }
 
-  function sendAlerts(assessment, { isMuted = false, runs = [] }) {
+  function sendAlerts(assessment, { isMuted = false, runs = noCircumstances.runs }) {
     if (runs.every(({ endedAt }) => endedAt !== null)) episodes = updateEpisodes(episodes, assessment);
     const cluster = { clusterId: "case", name: "c", engine: assessment.engine };
     const flapping = episodes.filter(({ isFlapping }) => isFlapping);

@@ -132,7 +132,7 @@ function isNews(
   const { member, kind, runningAtMs, noticedAtMs } = exit;
   if (runningAtMs === null || runs.some((run) => hasHandled(run, member, runningAtMs))) return false;
   // The finding about lost data says how the server ended.
-  if (record.losses.some((loss) => loss.member === member && loss.atMs >= noticedAtMs)) return false;
+  if (record.losses.some((loss) => loss.member === member && loss.lastAtMs >= noticedAtMs)) return false;
   // A command that polls once may find a crash of last week.
   const startedAtMs = record.servers.find((one) => one.member === member)?.startedAtMs ?? null;
   const latestMs = exit.sign === "reset" || startedAtMs === null ? runningAtMs : Math.max(runningAtMs, startedAtMs);

@@ -7,7 +7,7 @@ import type { Acceptance } from "../../../contract/model/accepted-warnings";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RunRecord } from "../../../contract/model/recovery";
 import type { DataPosition } from "../../engine/api/data-position";
-import { eventSpanMs, type EventRecord, type Loss, type SeenPosition, type ServerExit } from "./record";
+import { type EventRecord, type Loss, type SeenPosition, type ServerExit } from "./record";
 
 type Extent = Pick<Loss, "count" | "unit">;
 
@@ -20,6 +20,7 @@ interface Known {
 const maxCountAgeMs = 2 * 60_000;
 /** Clients may delete a few keys between two polls. */
 const keptKeyShare = 0.5;
+const crashLoopMs = 30_000;
 
 export function noteLosses(
   record: EventRecord,
@@ -75,6 +76,7 @@ function detectLoss(
     exit: exit?.kind ?? "unknown",
     ...extent,
     atMs,
+    lastAtMs: atMs,
   };
 }
 
@@ -127,10 +129,10 @@ function addLoss(losses: readonly Loss[], loss: Loss, { acceptances }: Known): L
   const open = losses.find(
     (one) =>
       one.member === loss.member &&
-      loss.atMs - one.atMs < eventSpanMs &&
+      loss.atMs - one.lastAtMs < crashLoopMs &&
       findAcceptance(one, acceptances) === undefined,
   );
   if (open === undefined) return [...losses, loss];
   const count = open.unit === loss.unit ? open.count + loss.count : open.count;
-  return losses.map((one) => (one === open ? { ...one, count } : one));
+  return losses.map((one) => (one === open ? { ...one, count, lastAtMs: loss.atMs } : one));
 }

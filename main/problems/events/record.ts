@@ -71,6 +71,8 @@ const lossSchema = z.object({
   count: z.number(),
   unit: z.enum(["bytes", "transactions", "changes", "keys"]).nullable(),
   atMs: z.number(),
+  /** When it last grew. */
+  lastAtMs: z.number(),
 });
 export type Loss = z.infer<typeof lossSchema>;
 

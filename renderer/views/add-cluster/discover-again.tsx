@@ -103,11 +103,14 @@ interface FormProps {
   readonly close: () => void;
   /** The members to select for removal, if the discovery does not find them. */
   readonly retired?: readonly string[];
+  /** Set if those members await their fence, which is then said before the discovery ends. */
+  readonly isUnfenced?: boolean;
   /** Set if saving settles a contradiction, even when no setting changes. */
   readonly settles?: boolean;
 }
 
-export function RediscoveryForm({ clusterId, mode, close, retired = [], settles = false }: FormProps): ReactElement {
+export function RediscoveryForm(props: FormProps): ReactElement {
+  const { clusterId, mode, close, retired = [], isUnfenced = false, settles = false } = props;
   const { t, translateMessage } = useTranslator();
   const hosts = useHostSuggestions();
   const [host, setHost] = useState("");
@@ -185,6 +188,9 @@ export function RediscoveryForm({ clusterId, mode, close, retired = [], settles 
             </Button>
           </Stack>
         </form>
+      )}
+      {isRunning && isUnfenced && (
+        <Alert color="red">{t("discover/ui.unfenced", { members: retired.join(", ") })}</Alert>
       )}
       {isRunning && <DiscoveryProgress />}
       {refusal !== null && <Alert color="orange">{translateMessage(refusal)}</Alert>}

@@ -35,7 +35,8 @@ export function InventoryActions({ clusterId, finding }: FindingProps): ReactEle
   const { code, subject, facts, reason } = finding;
   if (suspendedPromptCodes.includes(reason?.code ?? "")) return <AskAgain clusterId={clusterId} />;
   if (code === "discover/SettingsContradicted") return <SettleSettings clusterId={clusterId} finding={finding} />;
-  if (code === failoverUnfinishedCode) return <RetireHost clusterId={clusterId} node={String(facts["node"])} />;
+  if (code === failoverUnfinishedCode)
+    return <RetireHost clusterId={clusterId} node={String(facts["node"])} isUnfenced />;
   if (subject.kind === "node" && facts["remedy"] === "discover/remedy.retire")
     return <RetireHost clusterId={clusterId} node={subject.node} />;
   if (subject.kind === "node" && facts["remedy"] === "discover/remedy.host-key")
@@ -110,13 +111,19 @@ function SettleSettings({ clusterId, finding: { facts } }: FindingProps): ReactE
   );
 }
 
-function RetireHost({ clusterId, node }: HostProps): ReactElement {
+function RetireHost({
+  clusterId,
+  node,
+  isUnfenced = false,
+}: HostProps & { readonly isUnfenced?: boolean }): ReactElement {
   const { t } = useTranslator();
   const members = useStore((state) => state.assessments[clusterId]?.members);
   const retired = (members ?? []).filter((one) => one.node === node).map(({ member }) => member);
   return (
     <DialogButton title={t("discover/ui.retire", { node })} needs="discovery:apply">
-      {(close) => <RediscoveryForm clusterId={clusterId} mode="again" close={close} retired={retired} />}
+      {(close) => (
+        <RediscoveryForm clusterId={clusterId} mode="again" close={close} retired={retired} isUnfenced={isUnfenced} />
+      )}
     </DialogButton>
   );
 }

@@ -96,6 +96,25 @@ it.each([
   expect(watch.listFired().map((one) => one.code)).toEqual(sent);
 });
 
+it("a server that crashes at each slow start is sent during its maintenance", () => {
+  const silent = readState("postgresql/one-node-silent");
+  const unread = silent.assessment.members.find(({ role }) => role.state === "missing");
+  const subject = { kind: "member", member: "pg-3" };
+  const starting = changeState(healthy, {
+    members: healthy.assessment.members.map((one) =>
+      one.member === "pg-3" ? { ...unread, ...subject, node: "pg-3" } : one,
+    ),
+    findings: silent.assessment.findings.map((one) => ({ ...one, subject })),
+  });
+  const known = { windows: openWindows(["pg-3"], startMs), exits: { "pg-3": "crashed" } };
+  const watch = startFakeWatch({ translator }).pass(30, healthy, known);
+  for (const pid of [100, 200])
+    watch.pass(25, starting, { ...known, pids: { "pg-3": pid } }).pass(5, standbyStopped, known);
+  expect(watch.listFired()).toMatchObject([
+    { code: "postgresql/ServerStopped", remedy: expect.stringContaining("pg-3 crashed.") },
+  ]);
+});
+
 describe("lost data", () => {
   const at = (position) => ({ ...healthy, positions: [{ member: "pg-1", scope: "", unit: "bytes", ...position }] });
   function change(before, after, { exit, ...known } = {}) {
@@ -138,6 +157,18 @@ describe("lost data", () => {
     ["the missing part holds only pings", redis("a", 0, 9), redis("b", 0, 9, origin(100)), "orderly"],
   ])("is not reported when %s", (_what, before, after, exit) => {
     expect(listSent(change(before, after, { exit }))).toEqual([]);
+  });
+
+  it.each([
+    [10, 1],
+    [90, 2],
+  ])("that is lost again %d s later makes %d pages", (seconds, count) => {
+    const watch = startFakeWatch().pass(30, at(log(3_000)), { pids: { "pg-1": 100 } });
+    for (const pid of [200, 300]) {
+      const known = { pids: { "pg-1": pid }, exits: { "pg-1": "killed" } };
+      watch.pass(5, at(log(1_000)), known).pass(seconds, at(log(2_000 + pid)), known);
+    }
+    expect(listSent(watch)).toEqual(Array.from({ length: count }, () => "firing critical problem/DataLost"));
   });
 
   it("is not reported again after a failover that has stated it", () => {
