@@ -3,6 +3,7 @@ import { listExitedMembers, selectExitCauseLines } from "../../contract/logic/ex
 import { getFindingCause, getFindingMessage, isServerFailure } from "../../contract/logic/findings";
 import { nameOutage } from "../../contract/logic/statements/incident";
 import { isRunSideEffect, listFindingSpans } from "../../contract/logic/timeline";
+import { hasFindingTrait } from "../../contract/logic/traits";
 import { formatNameList } from "../../contract/logic/verdicts";
 import { isProved } from "../../contract/logic/diagnoses";
 import type { Cause } from "../../contract/model/diagnosis";
@@ -19,6 +20,7 @@ const maxCauses = 6;
 
 /** Lists the servers and hosts that had failed when an outage was detected. Those that failed last come first. */
 export function listFailures({ history, outage }: IncidentPart): readonly Finding[] {
+  if (outage.cause !== null && hasFindingTrait(outage.cause, "past-event")) return [];
   const start = { fromMs: outage.firstSignMs, untilMs: outage.fromMs + noticeDelayMs };
   // A lost host can be noticed after a short outage has ended, but the first poll shows a stopped process.
   const isLaterStop = ({ finding, fromMs }: { finding: Finding; fromMs: number }): boolean =>

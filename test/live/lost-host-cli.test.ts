@@ -22,6 +22,21 @@ describe.each(cases)("a leader's host without power", ({ engine, recipe = engine
   );
 });
 
+it.skipIf(checkLabRequirements("redis-replication") !== null)(
+  "live: redis-replication / lost-to-peers: an old master that awaits its fence is removed only if it is declared gone",
+  slow,
+  async () => {
+    const { cli, leader } = await failOverAsPrinted("redis-replication", "failover");
+    const remove = ["discover", "my orders", "--remove", leader];
+    await expect(cli(...remove)).rejects.toThrow(/Nothing was saved\. A failover has replaced/);
+    await expect(cli("check", "my orders")).rejects.toThrow(
+      /WARNING - my orders: \S+ has replaced \S+ which is not fenced/,
+    );
+    await cli(...remove, "--gone");
+    expect(await cli("status", "my orders")).not.toMatch(new RegExp(`^${leader} |not fenced`, "m"));
+  },
+);
+
 it.skipIf(checkLabRequirements("postgresql") !== null)(
   "live: postgresql / lost-to-peers: the commands that status prints lead from a lost host to a healthy cluster",
   slow,

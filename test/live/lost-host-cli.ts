@@ -36,4 +36,5 @@ export async function failOverAsPrinted(recipe: string, failover: string, prepar
   const command = await waitForCommand(cli, /\[critical\]/);
   expect(command.slice(0, 3)).toEqual(["recover", "my orders", failover]);
   await runPlanWithCli(cli, ...command);
+  return { cli, leader };
 }

@@ -197,7 +197,9 @@ export function listIncidents(
         (run) => run.approvedAt > interval.untilMs && run.approvedAt <= atMs && hasRecoveryTrait(run, "switchover"),
       );
     const findings = findingSpans.filter((one) => intervalsOverlap(one, interval)).map(({ finding }) => finding);
-    const failures = failureEpisodes
+    // An event says itself which server failed. One that failed shortly before has nothing to do with it.
+    const isEvent = loneEvents.some(({ fromMs }) => fromMs === interval.fromMs);
+    const failures = (isEvent ? [] : failureEpisodes)
       .filter(({ fromMs }) => Math.abs(fromMs - interval.fromMs) <= hostDelayMs)
       .filter(({ untilMs }) => untilMs >= interval.fromMs || interval.fromMs === interval.untilMs)
       .map(({ finding }) => finding);

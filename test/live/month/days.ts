@@ -53,9 +53,7 @@ export const days = [
   {
     name: "leader crashes while a replica is down for maintenance",
     sends: ["critical"],
-    // With its default snapshots, Redis comes back without the client's last writes.
-    alsoSends: { "redis-replication": ["critical"] },
-    run: async ({ evenkeel, lab, recipe, leader, replica, target, client, waitForAlert, settle }) => {
+    run: async ({ evenkeel, lab, leader, replica, target, client, waitForAlert, settle }) => {
       await evenkeel.run("maintenance", replica, "--reason", "update");
       await lab.run(replica, `systemctl stop ${target.unit}`);
       await lab.faults.kill(leader, target.unit);
@@ -64,10 +62,6 @@ export const days = [
       // A standby NameNode that won the election would fence the former one by killing it again.
       if (target.engine === "hdfs") await client.waitForWrite(3 * target.patienceMs);
       await lab.run(replica, `systemctl start ${target.unit}`);
-      if (recipe === "redis-replication") {
-        const [lossCode] = (await waitForAlert("problem/DataLost")).remedy.match(/\w+(?= --reason)/);
-        await evenkeel.run("accept", recipe, lossCode, "--reason", "the writes were repeated");
-      }
       await settle();
       await evenkeel.run("maintenance", replica, "--end");
     },

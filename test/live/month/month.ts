@@ -55,16 +55,11 @@ async function runDays({ lab, evenkeel, receiver, recipe }) {
       leader,
       replica: target.hosts.find((host) => host !== leader),
       settle: () => settle(site),
-      waitForAlert: async (code) => {
-        const find = () => listToday("firing").find((one) => code === undefined || one.code === code);
-        await expect.poll(find, patient).toBeDefined();
-        return find();
-      },
+      waitForAlert: () => expect.poll(() => listToday("firing"), patient).not.toEqual([]),
     });
     await settle(site);
     await pause(deliveryMs);
     const fired = listToday("firing");
-    const sends = [...day.sends, ...(day.alsoSends?.[recipe] ?? [])];
     console.log(
       [`${recipe}: ${day.name}`, ...fired.map(({ level, title, remedy }) => `  ${level}: ${title} ${remedy}`)].join(
         "\n",
@@ -75,8 +70,10 @@ async function runDays({ lab, evenkeel, receiver, recipe }) {
         fired.map(({ level }) => level),
         `${recipe}: ${day.name}`,
       )
-      .toEqual(sends);
-    await expect.poll(() => listToday("resolved", "withdrawn").length, patient).toBeGreaterThanOrEqual(sends.length);
+      .toEqual(day.sends);
+    await expect
+      .poll(() => listToday("resolved", "withdrawn").length, patient)
+      .toBeGreaterThanOrEqual(day.sends.length);
   }
   console.log(await evenkeel.run("incidents", recipe));
 }

@@ -171,6 +171,13 @@ describe("lost data", () => {
     expect(listSent(watch)).toEqual(Array.from({ length: count }, () => "firing critical problem/DataLost"));
   });
 
+  it("is not blamed on a standby that was down for a moment before", () => {
+    const watch = startFakeWatch().pass(30, at(log(3_000)), { pids: { "pg-1": 100 } });
+    watch.pass(5, standbyStopped, { pids: { "pg-1": 100 } }).pass(20, at(log(3_000)), { pids: { "pg-1": 100 } });
+    watch.pass(30, at(log(1_000)), { pids: { "pg-1": 200 }, exits: { "pg-1": "killed" } });
+    expect(watch.listIncidents()).toMatchObject([{ cause: { code: "problem/DataLost" } }]);
+  });
+
   it("is not reported again after a failover that has stated it", () => {
     const runs = [endRun(describeRun("pg-2", startMs, { traits: ["failover"] }), startMs + 30_000)];
     expect(listSent(change(log(3_000), log(1_000, { member: "pg-2" }), { runs }))).toEqual([]);
