@@ -45,7 +45,7 @@ export function buildProblems(
     ...rateLevels(findings, setAside, scene),
     ...applyStopToOffers(findings, scene),
     findings,
-    setAside: [...setAside],
+    setAside: linkSetAside(setAside, scene),
     problems,
     ...(events.length > 0 && { events }),
     ...(accepted.length > 0 && { accepted }),
@@ -66,6 +66,12 @@ function listFindings(scene: Scene): Finding[] {
     const marked = markFenced(markExit(finding, scene), scene);
     return { ...marked, causedBy: null, explainedBy: null, ...(diagnosis && { diagnosis }) };
   });
+}
+
+/** What a window has set aside sends nothing, but a report still shows which of it is an effect. */
+function linkSetAside(setAside: readonly Finding[], scene: Scene): Finding[] {
+  const inWindows = setAside.filter(({ explainedBy }) => explainedBy === null);
+  return [...linkSymptoms(inWindows, effectRules, scene), ...setAside.filter((one) => !inWindows.includes(one))];
 }
 
 function rateLevels(

@@ -1,4 +1,4 @@
-// Why a problem sends no alert yet. Each hold ends by itself, and the problem is then sent if it is still there.
+// Why a problem sends no alert yet. Each hold has a time limit, and the problem is then sent if it is still there.
 import { createMessage } from "../../../contract/i18n/message";
 import { mayBeOutage } from "../../../contract/logic/findings";
 import { findSubjectHost } from "../../../contract/logic/subjects";

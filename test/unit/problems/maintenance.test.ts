@@ -6,6 +6,8 @@ import { engines } from "../../../tools/setup/all-engines";
 import { findAutoRecoveryBlocker } from "../../../main/automatic/policy";
 import { replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/evaluate-case";
+import { buildProblemsAlone } from "../../../main/problems/build";
+import { openWindows, readState } from "../../support/fake-watch";
 
 const on = (node: string, untilMs: number): Maintenance => ({
   node,
@@ -71,4 +73,10 @@ it("lists what changed during maintenance and the action that restores it", () =
     ({ role }) => role.state === "known" && role.value === "zookeeper/role.leader",
   );
   expect(listMemberRoleChanges(on(leader?.member ?? "", 0), [assessed("zookeeper", "healthy", [])])).toEqual([]);
+});
+
+it("keeps the cause of a finding that is set aside", () => {
+  const windows = openWindows(["pg-2"], 0);
+  const { setAside } = buildProblemsAlone(readState("postgresql/one-node-unreachable"), { windows });
+  expect(setAside.flatMap(({ explainedBy }) => explainedBy ?? [])).toEqual(["linux/NodeUnreachable"]);
 });
