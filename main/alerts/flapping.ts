@@ -1,4 +1,4 @@
-import { identifyFinding, isFindingSeenOnlyOnce } from "../../contract/logic/findings";
+import { identifyFinding, isCrash, isFindingSeenOnlyOnce } from "../../contract/logic/findings";
 import { compareSeverity } from "../../contract/logic/level";
 import { listProblems, type OpenProblem } from "../../contract/logic/problems";
 import { hasFindingTrait } from "../../contract/logic/traits";
@@ -35,12 +35,14 @@ export function updateEpisodes(before: readonly FindingEpisodes[], assessment: A
   const { findings, takenAt } = assessment;
   const present = new Set(findings.map(identifyEpisode));
   const episodes = new Map(before.map((one) => [identifyEpisode(one.finding), one]));
-  for (const { headline: seen } of listProblems(assessment).filter(mayFlap)) {
+  for (const { headline: seen, startedAt } of listProblems(assessment).filter(mayFlap)) {
     const last = episodes.get(identifyEpisode(seen));
     const finding: Finding = isFindingSeenOnlyOnce(seen) ? { ...seen, level: "degraded", reason: undefined } : seen;
+    // A server that crashes at each start has one problem, although its finding comes and goes.
+    const isContinued = last?.isPresent === true || (isCrash(seen.exit) && startedAt <= (last?.startTimes.at(-1) ?? 0));
     const startTimes = [
       ...(last?.startTimes ?? []).filter((at) => takenAt - at < flappingWindowMs),
-      ...(last?.isPresent === true ? [] : [takenAt]),
+      ...(isContinued ? [] : [takenAt]),
     ];
     episodes.set(identifyEpisode(seen), {
       finding: last !== undefined && compareSeverity(last.finding.level, finding.level) < 0 ? last.finding : finding,

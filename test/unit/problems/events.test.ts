@@ -96,7 +96,7 @@ it.each([
   expect(watch.listFired().map((one) => one.code)).toEqual(sent);
 });
 
-it("a server that crashes at each slow start is sent during its maintenance", () => {
+it("a server that crashes at each slow start is sent once during its maintenance", () => {
   const silent = readState("postgresql/one-node-silent");
   const unread = silent.assessment.members.find(({ role }) => role.state === "missing");
   const subject = { kind: "member", member: "pg-3" };
@@ -108,7 +108,7 @@ it("a server that crashes at each slow start is sent during its maintenance", ()
   });
   const known = { windows: openWindows(["pg-3"], startMs), exits: { "pg-3": "crashed" } };
   const watch = startFakeWatch({ translator }).pass(30, healthy, known);
-  for (const pid of [100, 200])
+  for (const pid of [100, 200, 300, 400])
     watch.pass(25, starting, { ...known, pids: { "pg-3": pid } }).pass(5, standbyStopped, known);
   expect(watch.listFired()).toMatchObject([
     { code: "postgresql/ServerStopped", remedy: expect.stringContaining("pg-3 crashed.") },
