@@ -3,6 +3,7 @@ import { acceptedWarningSchema } from "./accepted-warnings";
 import { autoRecoveryPolicySchema } from "./automatic";
 import { clusterBackupsSchema, lastBackupSchema } from "./backups";
 import { clusterLoadDistributionSchema, runningTransferProgressSchema } from "./balance";
+import { clientCheckSchema } from "./client-check";
 import { clusterConsistencyReportSchema } from "./consistency";
 import { evidenceSchema, metricUnitSchema } from "./metric";
 import { findingSchema, healthLevelSchema, memberHealthAndMetricsSchema, hostHealthAndMetricsSchema } from "./health";
@@ -65,6 +66,8 @@ export const assessmentSchema = z.object({
   limits: clusterLimitsSchema.optional(),
   /** Absent if Evenkeel reads no backups for the engine. */
   backups: clusterBackupsSchema.optional(),
+  /** Absent if the cluster is not saved yet, or an earlier version polled. */
+  clientCheck: clientCheckSchema.optional(),
   tolerances: z.array(faultToleranceSchema),
   /** The predicted impact of losing each running server, if it can be predicted. */
   ifGone: z.array(failureImpactSchema),

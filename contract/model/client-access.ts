@@ -1,17 +1,12 @@
-// What an engine says about how clients get into a server. `main/monitor/client-access` judges it for the leaders.
+// What an engine says about the logins of its clients. `main/client-check/logins` judges it for the leaders.
 import type { MessageCode } from "../i18n/message";
 
 export interface ClientAccess {
-  /** The port that clients connect to, and the setting that chooses its addresses. */
-  readonly port: number;
-  readonly listenSetting: string;
-  /** Set if the server logs a connection that closes without a request. A sound server is then tested less often. */
-  readonly isTestLogged?: boolean;
   /** The cumulative number of failed logins, if the server counts them. */
   readonly refusedCount?: number | undefined;
   /** What to check if only that number is known, for a server whose clients have no passwords. */
   readonly refusalAdvice?: MessageCode;
-  /** Set if clients need this server although it is no leader. Its logins are then judged too, and its port is a `ServerPort`. */
+  /** Set if clients need this server although it is no leader. Its logins are then judged too. */
   readonly servesInEveryRole?: true;
   /** For a server that counts requests without a login too: the others' share of the latest requests. */
   readonly admittedShare?: number;

@@ -3,6 +3,7 @@ import { acceptanceSchema } from "./accepted-warnings";
 import { environments } from "./choices";
 import { autoRecoveryPolicySchema, autoRecoveryDelaySecondsSchema, maxLagBytesSchema } from "./automatic";
 import { backupSourceSchema } from "./backups";
+import { canaryApprovalSchema, clientCheckSettingsSchema } from "./client-check";
 import { findingCodeSchema } from "./health";
 import { escapeInvisibleChars } from "../logic/escape-invisible";
 import { messageSchema } from "../i18n/message";
@@ -111,6 +112,9 @@ export const clusterSchema = z.object({
   environment: environmentSchema.optional(),
   /** Whether polls read statements and key names, to keep their shapes. Absent, and so off, until the user is told or asked. */
   readsShapes: z.boolean().optional(),
+  clientCheck: clientCheckSettingsSchema.optional(),
+  /** Present while a canary is installed. */
+  canary: canaryApprovalSchema.optional(),
   /** The recoveries that may start automatically; absent means none. */
   automatic: autoRecoveryPolicySchema.optional(),
   /** The delay between announcing an automatic recovery and starting it; absent means the default. */

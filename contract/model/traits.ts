@@ -78,6 +78,8 @@ export type RecoveryTrait =
   /** Installs the check that keeps a replaced leader from starting as a leader. */
   | "start-check"
   | "removes-start-check"
+  | "installs-canary"
+  | "removes-canary"
   /** Changes a host but no cluster. It is in the journal, and not among the cluster's runs, which it must not block. */
   | "host-job"
   | "cluster-start"

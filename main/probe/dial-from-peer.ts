@@ -27,7 +27,7 @@ export async function dialFromPeer(
   const dialled = peer
     .dial(target, limits)
     .then((stream): PeerDialResult => {
-      closeTestConnection(stream, peer.node, protocol);
+      void closeTestConnection(stream, peer.node, protocol);
       return "reached";
     }, classifyDialError)
     .then((result) => (dial.result = result));
@@ -46,8 +46,12 @@ function classifyDialError(error: unknown): PeerDialResult {
   return /no route to host|(?:host|network) is (?:unreachable|down)/i.test(problem) ? "not-reached" : "unknown";
 }
 
-export function closeTestConnection(stream: Duplex, node: string, protocol: GreetingProtocol | undefined): void {
-  if (protocol === "mysql") void finishMysqlGreeting(stream, node);
+export async function closeTestConnection(
+  stream: Duplex,
+  node: string,
+  protocol: GreetingProtocol | undefined,
+): Promise<void> {
+  if (protocol === "mysql") await finishMysqlGreeting(stream, node);
   else stream.destroy();
 }
 

@@ -97,6 +97,8 @@ export interface PostgresCall {
   readonly isRoutine?: true;
   /** The time after which the server ends the statement, in place of the limit for routine ones. */
   readonly serverTimeoutMs?: number;
+  /** For a user's statement: it runs alone in a read-only transaction with this time limit, which is rolled back. */
+  readonly readOnlyWithinMs?: number;
   /** Closes the session after the call, because an open session prevents its database from being dropped. */
   readonly endsSession?: true;
 }

@@ -8,6 +8,7 @@ type Target = ConnectionTest["targets"][number];
 
 /** Leaves time for one retransmission. */
 const unansweredMs = 2_000;
+const greetingMs = 1_000;
 const limits = { deadlineMs: 10_000, maxBytes: 4_096 };
 
 /** Connects from the host to each target. Returns a line such as `10.0.0.7:9092 refused` for each. */
@@ -24,21 +25,23 @@ export async function testConnection(
   { host, port }: Target,
   protocol: ConnectionTest["protocol"],
 ): Promise<ConnectionOutcome> {
-  const dial: { outcome: ConnectionOutcome | null } = { outcome: null };
+  const dial: { outcome: ConnectionOutcome | null; closed?: Promise<void> } = { outcome: null };
   const dialled = access
     .dial({ kind: "tcp", host, port }, limits)
     .then((stream): ConnectionOutcome => {
-      closeTestConnection(stream, access.node, protocol);
+      dial.closed = closeTestConnection(stream, access.node, protocol);
       return "connected";
     }, classifyDialError)
     .then((outcome) => (dial.outcome = outcome));
   const isTimed = (await isDialling(access)) && !(await settlesWithin(dialled, unansweredMs));
   const isUnanswered = isTimed && (await isDialling(access));
+  // A command that exited before the greeting is over would count towards blocking the host.
+  if (dial.closed !== undefined) await settlesWithin(dial.closed, greetingMs);
   return dial.outcome ?? (isUnanswered ? "unanswered" : "unknown");
 }
 
 /** sshd passes on the text of `strerror` or `gai_strerror`, which glibc and musl word differently. */
-function classifyDialError(error: unknown): ConnectionOutcome {
+export function classifyDialError(error: unknown): ConnectionOutcome {
   const problem = error instanceof SshError && error.kind === "dial-refused" ? String(error.facts["problem"]) : "";
   if (/connection refused/i.test(problem)) return "refused";
   if (/no route to host|(?:host|network) (?:is )?(?:unreachable|down)/i.test(problem)) return "no-route";

@@ -9,6 +9,12 @@ import {
   maxLagBytesSchema,
   scheduledRecoverySchema,
 } from "../../model/automatic";
+import {
+  canaryApprovalSchema,
+  canaryIntervalSecondsSchema,
+  clientCheckSettingsSchema,
+  clientQuerySchema,
+} from "../../model/client-check";
 import { maintenanceSchema } from "../../model/maintenance";
 import { planSummarySchema } from "../../model/plan-summary";
 import { preflightSchema } from "../../model/preflight";
@@ -95,6 +101,24 @@ export const recoveryRequests = {
   "recovery:journal": defineRequest(() => [
     voidSchema,
     z.object({ barred: messageSchema.nullable(), problem: messageSchema.nullable() }),
+  ]),
+  "client-check:read": defineRequest(() => [
+    clusterId,
+    z.object({ settings: clientCheckSettingsSchema, approval: canaryApprovalSchema.nullable() }),
+  ]),
+  /** Plans the installation or the removal of a canary. `recovery:approve` runs the plan. */
+  "client-check:plan-canary": defineRequest(() => [
+    clusterId.extend({ isInstalling: z.boolean() }),
+    planResponseSchema,
+  ]),
+  /** Null resets a setting, and one that is left out stays. */
+  "client-check:set-canary": defineRequest(() => [
+    clusterId.extend({ isWanted: z.boolean().nullish(), intervalSeconds: canaryIntervalSecondsSchema.nullish() }),
+    voidSchema,
+  ]),
+  "client-check:set-query": defineRequest(() => [
+    clusterId.extend({ query: clientQuerySchema.nullable() }),
+    voidSchema,
   ]),
   /** Plans a planned leader change and its way back. Without a target, the best candidate is taken. */
   "rehearsal:plan": defineRequest(() => [

@@ -31,7 +31,7 @@ export interface ServerActivity {
   /** Each reading has the cumulative counters of at most a few hundred operations. */
   readonly operations?: readonly Reading<OperationCounters>[];
   readonly catalogue?: Reading<ObjectCatalogue>;
-  /** How clients get in. A leader is then checked for a closed port and refused logins. */
+  /** How clients log in. A leader is then checked for refused logins. */
   readonly access?: ClientAccess;
   /** What an extension, grant or setting would add. */
   readonly notes?: readonly Message[];

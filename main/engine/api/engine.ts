@@ -1,4 +1,5 @@
 import type { ClusterLoadDistribution, RunningDataTransfer, LoadTable } from "../../../contract/model/balance";
+import type { ClientQuery } from "../../../contract/model/client-check";
 import type { ClusterConsistencyReport } from "../../../contract/model/consistency";
 import type { LimitReading } from "../../../contract/model/limits";
 import type { FindingCode } from "../../../contract/model/health";
@@ -14,6 +15,7 @@ import { createVersionRule, addVersionChecksToRecovery, type EngineVersionPolicy
 import { dataDiffersRule, heedDataDifferences } from "../shared/verify/known-differences";
 import type { EngineComparison } from "../shared/verify/api";
 import type { HostActivity, ServerActivity } from "./activity";
+import type { ClientEndpoint, ClientQueryRequest, EngineCanary } from "./clients";
 import type { DataPosition } from "./data-position";
 import {
   collectConsequences,
@@ -102,6 +104,11 @@ export interface EngineDefinition<F extends SettingFields, P extends Probes, S> 
    * but down, because a command that starts during an outage sees no others.
    */
   peerLinks?(snapshot: S): readonly ReplicationConnection[];
+  /** Lists where the running servers take clients. Other hosts then try to connect there. */
+  listEndpoints?(snapshot: S): readonly ClientEndpoint[];
+  readonly canary?: EngineCanary<S>;
+  /** Added by `withClientRouting` for the SQL engines. Returns null if no server leads. */
+  buildClientQuery?(snapshot: S, query: ClientQuery): ClientQueryRequest | null;
   /** Lists the clusters of other engines that a member relies on, so that the platform view can name one as a cause. */
   dependencies?(memberConfig: MemberConfig<F>): MemberDependencies;
   /** The engine whose service this one provides too. A dependency on that engine can then be on a cluster of this one. */

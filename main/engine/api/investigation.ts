@@ -10,26 +10,8 @@ import type { MemberConfig, SettingFields } from "./member";
 export interface EngineDiagnostics<F extends SettingFields, S> {
   /** Lists a server's directories and files, as it sees them. The snapshot may lack a stopped server's readings. */
   listFiles(memberConfig: MemberConfig<F>, snapshot: S): ServerFiles;
-  /** Lists the client ports of the running servers, if no reading would show that one is closed to other hosts. */
-  listPorts?(snapshot: S): readonly ServerPort[];
   /** Says why the largest content of a full disk has grown, such as the slot that holds WAL. Null keeps its general advice. */
   explainContent?(inquiry: Inquiry<S>, content: MeasuredContent): Promise<Cause | null>;
-}
-
-export interface ServerPort {
-  readonly member: string;
-  readonly node: string;
-  /** The address that clients are given. */
-  readonly host: string;
-  readonly port: number;
-  /** The setting that chooses the address. */
-  readonly setting: string;
-  /** True if the members connect to it too. Any other port may be closed to them on purpose. */
-  readonly isForMembers: boolean;
-  /** True if the server leads partitions or regions, whose clients no other server can answer. */
-  readonly leadsData?: boolean;
-  /** Set if the server logs a connection that sends nothing. It is then tested less often. */
-  readonly isTestLogged?: boolean;
 }
 
 export type InvestigationTable<S> = Readonly<Record<FindingCode, Investigation<S>>>;

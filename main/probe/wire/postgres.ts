@@ -200,12 +200,28 @@ function adaptConnectedStream(stream: Duplex): Duplex {
 function sendStatement(session: Session, call: PostgresCall, deadlineMs: number): SentStatement {
   const { statement, isRoutine, serverTimeoutMs } = call;
   corkUntilNextTick(session.stream);
+  if (call.readOnlyWithinMs !== undefined) return sendReadOnly(session, statement, call.readOnlyWithinMs);
   setStatementTimeout(session, serverTimeoutMs ?? (isRoutine ? Math.max(minStatementTimeoutMs, 2 * deadlineMs) : null));
   const name = isRoutine && nameStatement(session, statement);
   const sent = session.client.query<Record<string, string | null>>({ text: statement, ...(name && { name }) });
   // If the session ends before this statement's turn, the statement is repeated and nobody awaits this attempt.
   sent.catch(() => undefined);
   return sent;
+}
+
+/**
+ * The extended protocol takes one statement, so the text cannot end the transaction. Nothing is set for the session, which
+ * a connection pooler would pass on to the application.
+ */
+async function sendReadOnly({ client }: Session, statement: string, timeLimitMs: number): SentStatement {
+  await client.query(`BEGIN READ ONLY; SET LOCAL statement_timeout TO ${Math.ceil(timeLimitMs)}`);
+  const query = { text: statement, queryMode: "extended" };
+  const [result] = await Promise.allSettled([
+    client.query<Record<string, string | null>>(query),
+    client.query("ROLLBACK"),
+  ]);
+  if (result.status === "rejected") throw result.reason;
+  return result.value;
 }
 
 /**
