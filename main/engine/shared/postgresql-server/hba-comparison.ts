@@ -41,6 +41,32 @@ export function mayAdmitReplication(rules: readonly HbaRule[], addresses: readon
   );
 }
 
+/**
+ * Says how a role with a password can log in from one of these addresses. It is `unknown` if that depends on a host name,
+ * a group or a file.
+ */
+export function findPasswordLogin(
+  rules: readonly HbaRule[],
+  { user, database }: Pick<HbaRule, "user" | "database">,
+  addresses: readonly string[],
+): "plain" | "tls" | "refused" | "unknown" {
+  const known = addresses.filter((address) => !isLoopback(address) && toAddressBits(address) !== null);
+  const isAdmitted = (type: string): boolean =>
+    known.some((address) => {
+      const method = findMethod(rules, { type, user, database, address, prefix: toAddressBits(address), method: "" });
+      return acceptsSameLogin(method, "password");
+    });
+  if (isAdmitted("hostnossl")) return "plain";
+  if (isAdmitted("hostssl")) return "tls";
+  const isUnclear = (rule: HbaRule): boolean =>
+    rule.type !== "local" &&
+    (/^[@/]/.test(rule.user) || ["all", user].includes(rule.user)) &&
+    (/^[@/]/.test(rule.user) ||
+      /^[@/]/.test(rule.database) ||
+      (rule.prefix === null && !isLoopback(rule.address) && rule.address !== "all"));
+  return known.length === 0 || rules.some(isUnclear) ? "unknown" : "refused";
+}
+
 /** A comparison takes quadratic time, and a reading of the rules serves many polls. */
 const compareRules = memoizeByObject((before: readonly HbaRule[]) =>
   memoizeByObject((after: readonly HbaRule[]): readonly HbaRule[] =>
