@@ -16,7 +16,7 @@ import type { JvmStats } from "./readings/jvm";
 import type { CassandraNode, CassandraSnapshot } from "./snapshot";
 
 export function listCassandraActivity({ nodes }: CassandraSnapshot): readonly ServerActivity[] {
-  return nodes.map(({ member, memberConfig, readings, previous }) => {
+  return nodes.map(({ member, readings, previous }) => {
     const tables = compareReadings(previous && sumTableRequests(previous), sumTableRequests(readings), (before, now) =>
       sumGrowthByOwner("table", before, now, (table) => table),
     );
@@ -26,8 +26,6 @@ export function listCassandraActivity({ nodes }: CassandraSnapshot): readonly Se
       programs: ["java"],
       ...describeIncrease(compareReadings(previous?.jvm, readings.jvm, compareRequests), tables),
       access: {
-        port: memberConfig.settings.port,
-        listenSetting: "rpc_address",
         servesInEveryRole: true,
         refusedCount: readings.jvm.kind === "value" ? readings.jvm.value.clients.refusedLoginCount : undefined,
       },

@@ -77,7 +77,8 @@ export const elasticsearch = defineEngine({
       return address === null ? [] : listLinksToLeader(followers, leader, address);
     }),
   health: [...availabilityRules, ...shardRules, writeWaitRule, ...loadRules],
-  diagnostics: { ...searchDiagnostics, listPorts: listHttpPorts },
+  listEndpoints: listHttpPorts,
+  diagnostics: searchDiagnostics,
   dismissalSetting: "dismissedFindings",
   balance: assessSearchBalance,
   readLoad: readNodeLoad,

@@ -6,6 +6,7 @@ import { findings } from "./findings";
 import { assessFlinkBalance } from "./views/balance";
 import { assessFlinkConsistency } from "./views/consistency";
 import { listFlinkDependencies } from "./dependencies";
+import { listJobManagerPorts } from "./client-ports";
 import { flinkDiagnostics } from "./diagnostics";
 import { flinkDiscovery } from "./discovery";
 import { assessFlinkFailureImpact } from "./failure-impact";
@@ -60,6 +61,7 @@ export const flink = defineEngine(
     tolerance: assessFlinkFaultTolerance,
     failureImpact: assessFlinkFailureImpact,
     logs: flinkLogs,
+    listEndpoints: listJobManagerPorts,
     diagnostics: flinkDiagnostics,
     recoveries: flinkRecoveries,
     safety: {

@@ -11,7 +11,6 @@ import {
   listTimedCommands,
   sumGrowthByOwner,
 } from "../shared/load/increases";
-import { listenSetting } from "./client-ports";
 import { getValue } from "./probes";
 import type { CallMetrics } from "./readings/beans";
 import type { HbaseSnapshot } from "./snapshot";
@@ -35,7 +34,7 @@ const redirects = ["RegionMovedException", "multiResponseTooLarge"];
 
 /** Only reads and writes are counted, and Evenkeel's polls send none. */
 export function listHbaseActivity({ servers }: HbaseSnapshot): readonly ServerActivity[] {
-  return servers.flatMap(({ member, memberConfig, readings: { calls, server, regions }, previous }) => {
+  return servers.flatMap(({ member, readings: { calls, server, regions }, previous }) => {
     if (calls === undefined || server === undefined) return [];
     const recent = getValue(compareReadings(previous?.calls, calls, compareCalls));
     const work = compareReadings(previous?.server, server, (before, now, elapsedMs) =>
@@ -48,8 +47,6 @@ export function listHbaseActivity({ servers }: HbaseSnapshot): readonly ServerAc
       programs: ["java"],
       ...describeIncrease(work, ...tables),
       access: {
-        port: memberConfig.settings.port,
-        listenSetting,
         servesInEveryRole: true,
         refusedCount: getValue(calls)?.refusedLoginCount,
         refusalAdvice: "access/refusal.hadoop.remedy",

@@ -1,5 +1,5 @@
 import { listHbaseActivity } from "./activity";
-import { listRegionServerPorts } from "./client-ports";
+import { listHbaseEndpoints } from "./client-ports";
 import { findings } from "./findings";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
@@ -71,7 +71,8 @@ export const hbase = defineEngine({
   tolerance: assessHbaseTolerance,
   failureImpact: assessHbaseFailureImpact,
   logs: hbaseLogs,
-  diagnostics: { ...hbaseDiagnostics, listPorts: listRegionServerPorts },
+  listEndpoints: listHbaseEndpoints,
+  diagnostics: hbaseDiagnostics,
   recoveries: [
     startCluster,
     restartDaemon,

@@ -1,7 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { groupBy } from "../../../contract/logic/lists";
 import type { ServerActivity } from "../api/activity";
-import { parseAddress } from "../shared/hadoop/configuration";
 import {
   type OperationWork,
   type WorkIncrease,
@@ -39,8 +38,6 @@ export function listHdfsActivity({ nameNodes }: HdfsSnapshot): readonly ServerAc
       programs: ["java"],
       ...describeIncrease(compareReadings(answerBefore, answer, compareCalls), users),
       access: {
-        port: parseAddress(memberConfig.settings.name, memberConfig.settings.port).port,
-        listenSetting: "dfs.namenode.rpc-bind-host",
         refusedCount: answer.kind === "value" ? (answer.value.clientCalls.refusedLoginCount ?? undefined) : undefined,
         refusalAdvice: "access/refusal.hadoop.remedy",
       },

@@ -11,6 +11,7 @@ import { listHdfsLimits } from "./limits";
 import { findings } from "./findings";
 import { assessHdfsBalance, listRunningHdfsBalancerJobs } from "./views/balance";
 import { assessHdfsConsistency } from "./views/consistency";
+import { listNameNodePorts } from "./client-ports";
 import { hdfsDiagnostics } from "./diagnostics";
 import { hdfsDiscovery } from "./discovery";
 import { buildHdfsDiagram } from "./views/drawing";
@@ -99,6 +100,7 @@ export const hdfs = defineEngine(
     inspectReboot: inspectHdfsReboot,
     failureImpact: assessHdfsFailureImpact,
     logs: hdfsLogs,
+    listEndpoints: listNameNodePorts,
     diagnostics: hdfsDiagnostics,
     backups: {
       tools: ["hdfs-image"],

@@ -7,6 +7,7 @@ import { declareTraits } from "../api/traits";
 import { groupDaemonsByKind } from "../shared/daemons/daemon-groups";
 import { daemonMessages } from "../shared/daemons/messages";
 import { mergeWithSharedMessages } from "../shared/messages";
+import { listHivePorts } from "./client-ports";
 import { hiveDiagnostics } from "./diagnostics";
 import { hiveDiscovery } from "./discovery";
 import { hiveComparison } from "./drift";
@@ -67,6 +68,7 @@ export const hive = defineEngine({
   tolerance: assessHiveTolerance,
   failureImpact: assessHiveFailureImpact,
   logs: hiveLogs,
+  listEndpoints: listHivePorts,
   diagnostics: hiveDiagnostics,
   recoveries: [startCluster, restartDaemon, rollingRestart, stopCluster],
   safety: hiveSafetyFacts,

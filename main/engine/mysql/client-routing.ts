@@ -35,6 +35,26 @@ export const mysqlClientRoutingAdapter: ClientRoutingEngineAdapter<typeof mysqlS
     variables.kind === "value"
       ? { instanceId: identify(variables.value).instanceId, isLeader: acceptsWrites(variables.value) }
       : null,
+  listenSetting: "bind_address",
+  // A test ends in a refused login, which MariaDB logs.
+  isTestLogged: () => true,
+  buildQueryCall: ({ clientTls }, { host, port }, { statement, user, database, timeLimitMs }) => ({
+    kind: "mysql",
+    login: {
+      target: { kind: "tcp", host, port },
+      user,
+      password: "required",
+      ...(clientTls && { tls: { serverName: "", caFile: "", certFile: "", keyFile: "" } }),
+    },
+    prelude: [
+      ...(database === "" ? [] : [`USE \`${database.replaceAll("`", "``")}\``]),
+      // MariaDB runs only the first comment, and MySQL only the second.
+      `SET SESSION sql_mode = DEFAULT, sql_select_limit = 100 /*M!100101 , max_statement_time = ${timeLimitMs / 1_000} */ /*!50708 , max_execution_time = ${timeLimitMs} */`,
+      "SET SESSION TRANSACTION READ ONLY",
+    ],
+    statement,
+    endsSession: true,
+  }),
   createProbe: ({ user, clientUser, clientTls, usesPassword }, target) => ({
     ask: {
       kind: "mysql",

@@ -1,4 +1,8 @@
-import { createPostgresqlIdentityProbe, getPostgresqlServerIdentity } from "../shared/client-routing/postgresql";
+import {
+  buildPostgresqlQueryCall,
+  createPostgresqlIdentityProbe,
+  getPostgresqlServerIdentity,
+} from "../shared/client-routing/postgresql";
 import { clientDatabaseSettings, promotionCommandSettings } from "../shared/client-routing/settings";
 import type { ClientRoutingEngineAdapter } from "../shared/client-routing/with-client-routing";
 import type { PatroniProbes } from "./probes";
@@ -14,5 +18,7 @@ export const patroniClientRoutingAdapter: ClientRoutingEngineAdapter<typeof patr
   },
   locateServer: ({ settings }) => ({ host: settings.postgresHost, port: settings.postgresPort }),
   identifyServer: ({ server }) => getPostgresqlServerIdentity(server),
+  listenSetting: "postgresql.listen",
   createProbe: createPostgresqlIdentityProbe,
+  buildQueryCall: buildPostgresqlQueryCall,
 };

@@ -1,5 +1,6 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
+import { patroniCanary } from "./canary";
 import { findings } from "./findings";
 import { patroniBackups } from "./backups";
 import { readPostgresqlLoad } from "../shared/load/postgresql";
@@ -80,6 +81,7 @@ export const patroni = defineEngine(
       snapshot: buildPatroniSnapshot,
       members: listPatroniMembers,
       peerLinks: listPatroniPeerLinks,
+      canary: patroniCanary,
       versions: patroniVersions,
       provides: "postgresql",
       dependencies: ({ settings: { storeKind, storeHost } }) => ({
@@ -92,13 +94,7 @@ export const patroni = defineEngine(
       readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
       isSettledByOnePoll,
       listPositions: listPatroniPositions,
-      activity: ({ members }) =>
-        listActivity(
-          "patroni",
-          members,
-          (one) => one.server,
-          (one) => one.memberConfig.settings.postgresPort,
-        ),
+      activity: ({ members }) => listActivity("patroni", members, (one) => one.server),
       limits: ({ members }) => members.flatMap((one) => listKeyLimits("patroni", one, one.server)),
       balance: computePatroniBalance,
       consistency: checkPatroniConsistency,

@@ -1,4 +1,8 @@
-import { createPostgresqlIdentityProbe, getPostgresqlServerIdentity } from "../shared/client-routing/postgresql";
+import {
+  buildPostgresqlQueryCall,
+  createPostgresqlIdentityProbe,
+  getPostgresqlServerIdentity,
+} from "../shared/client-routing/postgresql";
 import { clientDatabaseSettings, promotionCommandSettings, fenceSettings } from "../shared/client-routing/settings";
 import type { ClientRoutingEngineAdapter } from "../shared/client-routing/with-client-routing";
 import type { PostgresqlProbes } from "./readings/probes";
@@ -14,5 +18,7 @@ export const postgresqlClientRoutingAdapter: ClientRoutingEngineAdapter<typeof p
   },
   locateServer: ({ settings: { host, port } }) => ({ host, port }),
   identifyServer: ({ state }) => getPostgresqlServerIdentity(state),
+  listenSetting: "listen_addresses",
   createProbe: createPostgresqlIdentityProbe,
+  buildQueryCall: buildPostgresqlQueryCall,
 };

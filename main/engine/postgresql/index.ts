@@ -1,5 +1,6 @@
 import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
+import { postgresqlCanary } from "./canary";
 import { findings } from "./findings";
 import { postgresqlBackups } from "./backups";
 import { readPostgresqlLoad } from "../shared/load/postgresql";
@@ -82,17 +83,12 @@ export const postgresql = defineEngine(
     remember: rememberPrimary,
     members: listPostgresqlMembers,
     peerLinks: listReplicationLinks,
+    canary: postgresqlCanary,
     versions: postgresqlVersions,
     health: postgresqlHealthRules,
     readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
     listPositions: listPostgresqlPositions,
-    activity: ({ servers }) =>
-      listActivity(
-        "postgresql",
-        servers,
-        (one) => one.state,
-        (one) => one.memberConfig.settings.port,
-      ),
+    activity: ({ servers }) => listActivity("postgresql", servers, (one) => one.state),
     limits: ({ servers }) => servers.flatMap((one) => listKeyLimits("postgresql", one, one.state)),
     balance: computePostgresqlBalance,
     consistency: checkPostgresqlConsistency,

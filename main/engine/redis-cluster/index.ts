@@ -41,6 +41,7 @@ import { clusterSafety } from "./safety";
 import { listShardPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { listClusterPorts } from "./client-ports";
 import { clusterDiagnostics } from "./diagnostics";
 import { traits } from "./traits";
 import { inspectRedisReboot } from "../shared/redis-server/next-start/reboot";
@@ -78,6 +79,7 @@ export const redisClusterEngine = defineEngine(
     hasShapes: true,
     listPositions: listShardPositions,
     activity: ({ nodes }) => describeRedisActivity("redis-cluster", nodes),
+    listEndpoints: listClusterPorts,
     diagnostics: clusterDiagnostics,
     readLoad: readRedisClusterLoad,
     balance: assessRedisClusterBalance,

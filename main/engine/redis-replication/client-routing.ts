@@ -11,5 +11,8 @@ export const redisClientRoutingAdapter: ClientRoutingEngineAdapter<typeof replic
   leaderChanges: { "redis-replication/switchover": "promotion", "redis-replication/failover": "attested-promotion" },
   locateServer: ({ settings }) => parseAddress(settings.announced),
   identifyServer: ({ info }) => getRedisServerIdentity(info),
+  listenSetting: "bind",
+  // With TLS, a server logs a connection that ends before the handshake.
+  isTestLogged: ({ tls }) => tls,
   createProbe: createRedisIdentityProbe,
 };

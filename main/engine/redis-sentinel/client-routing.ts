@@ -16,5 +16,8 @@ export const sentinelClientRoutingAdapter: ClientRoutingEngineAdapter<
   leaderChanges: { "redis-sentinel/failover": "election", "redis-sentinel/failover-after-loss": "election" },
   locateServer: ({ settings: { kind, host, port } }) => (kind === "data" ? { host, port } : null),
   identifyServer: ({ info }) => getRedisServerIdentity(info),
+  listenSetting: "bind",
+  // With TLS, a server logs a connection that ends before the handshake.
+  isTestLogged: ({ tls }) => tls,
   createProbe: createRedisIdentityProbe,
 };

@@ -36,6 +36,7 @@ import { sentinelSafety } from "./safety/facts";
 import { listRedisPositions } from "../shared/redis-server/data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
+import { listSentinelPorts } from "./client-ports";
 import { sentinelDiagnostics } from "./diagnostics";
 import { traits } from "./traits";
 import { inspectSentinelReboot } from "./reboot";
@@ -79,6 +80,7 @@ export const redisSentinelEngine = defineEngine(
       hasShapes: true,
       listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
       activity: ({ members }) => describeRedisActivity("redis-sentinel", members),
+      listEndpoints: listSentinelPorts,
       diagnostics: sentinelDiagnostics,
       readLoad: readRedisLoad,
       balance: assessSentinelBalance,

@@ -14,6 +14,8 @@ type RaisedElsewhere = Pick<FindingDeclaration<unknown>, "traits" | "consequence
 
 /** The findings that belong to no engine. */
 export const commonFindings: Readonly<Record<CommonFinding, FindingDeclaration<unknown> | RaisedElsewhere>> = {
+  "access/CanaryFails": { traits: ["interruption"], consequences: ["clients-refused now"], checks: [] },
+  "access/CanaryUnusable": { consequences: [] },
   "access/LeaderUnreachable": {
     consequences: { usually: ["some-clients-refused eventually"], ifCritical: ["clients-refused now"] },
     checks: [checkClientPort],
@@ -23,6 +25,12 @@ export const commonFindings: Readonly<Record<CommonFinding, FindingDeclaration<u
     consequences: { usually: ["some-clients-refused now"], ifCritical: ["clients-refused now"] },
     checks: [checkClientPort],
   },
+  "access/QueryFails": {
+    traits: ["interruption"],
+    consequences: ["some-clients-refused now"],
+    checks: "states-its-cause",
+  },
+  "access/QueryUnchecked": { consequences: ["some-clients-refused unchecked"] },
   "assess/ByteRateDropped": { consequences: [] },
   "assess/CertificateEnded": { consequences: ["some-clients-refused now", "replication-stops on-restart"] },
   "assess/CertificateEnds": { consequences: ["some-clients-refused eventually"] },

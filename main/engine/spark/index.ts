@@ -6,6 +6,7 @@ import { createConditionEvaluator } from "../api/recovery";
 import { groupDaemonsByKind } from "../shared/daemons/daemon-groups";
 import { daemonMessages } from "../shared/daemons/messages";
 import { mergeWithSharedMessages } from "../shared/messages";
+import { listMasterPorts } from "./client-ports";
 import { sparkDiagnostics } from "./diagnostics";
 import { sparkDiscovery } from "./discovery/index";
 import { sparkComparison } from "./drift";
@@ -64,6 +65,7 @@ export const spark = defineEngine({
   tolerance: assessSparkTolerance,
   failureImpact: assessSparkFailureImpact,
   logs: sparkLogs,
+  listEndpoints: listMasterPorts,
   diagnostics: sparkDiagnostics,
   recoveries: [
     startCluster,

@@ -8,6 +8,7 @@ import { daemonMessages } from "../shared/daemons/messages";
 import { findings } from "./findings";
 import { assessYarnBalance } from "./balance";
 import { assessYarnConsistency } from "./consistency";
+import { listResourceManagerPorts } from "./client-ports";
 import { yarnDiagnostics } from "./diagnostics";
 import { yarnDiscovery } from "./discovery";
 import { buildYarnDiagram } from "./drawing";
@@ -84,6 +85,7 @@ export const yarn = defineEngine(
     inspectReboot: yarnFileChecks.inspectReboot,
     failureImpact: assessYarnFailureImpact,
     logs: yarnLogs,
+    listEndpoints: listResourceManagerPorts,
     diagnostics: yarnDiagnostics,
     recoveries: [
       startCluster,

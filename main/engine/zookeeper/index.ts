@@ -67,7 +67,8 @@ export const zookeeper = defineEngine(
     inspectReboot: inspectZookeeperReboot,
     failureImpact: assessZookeeperFailureImpact,
     logs: zookeeperLogs,
-    diagnostics: { ...zookeeperDiagnostics, listPorts: listClientPorts },
+    listEndpoints: listClientPorts,
+    diagnostics: zookeeperDiagnostics,
     recoveries: [
       startCluster,
       restartServer,

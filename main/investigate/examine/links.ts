@@ -21,7 +21,7 @@ export function listNeededLinks<F extends SettingFields, P extends Probes, S>(
       return [{ from: source, to: peer, host, port }];
     },
   );
-  const toPorts = (engine.diagnostics?.listPorts?.(snapshot) ?? []).flatMap(
+  const toPorts = (engine.listEndpoints?.(snapshot) ?? []).flatMap(
     ({ member, node, host, port, setting, isForMembers }): Link[] => {
       const from = members.find((one) => one.node !== node)?.member;
       return from === undefined || !isForMembers

@@ -2,15 +2,10 @@ import type { ClientAccess, LoginRefusal } from "../../../../contract/model/clie
 import type { MysqlServer } from "../snapshot";
 
 /** MariaDB logs refused logins by default, and MySQL 8 only with `log_error_verbosity = 3`. */
-export function describeMysqlAccess(
-  { memberConfig, status }: MysqlServer,
-  servers: readonly MysqlServer[],
-): ClientAccess {
+export function describeMysqlAccess({ status }: MysqlServer, servers: readonly MysqlServer[]): ClientAccess {
   const isReplicationUser = (account: string): boolean =>
     servers.some(({ lastState }) => lastState?.channels.some(({ user }) => user === account));
   return {
-    port: memberConfig.settings.port,
-    listenSetting: "bind_address",
     refusedCount: status.kind === "value" ? status.value.failureCounters.get("Aborted_connects") : undefined,
     parseRefusal: (line) => {
       const refusal = parseRefusal(line);

@@ -4,8 +4,8 @@ import {
   parseConnectionOutcomes,
   type ConnectionOutcome,
 } from "../../../probe/parse/connection-outcomes";
+import type { ClientEndpoint } from "../../api/clients";
 import type { EngineDefinition } from "../../api/engine";
-import type { ServerPort } from "../../api/investigation";
 import type { MemberConfig, MemberProbeResults, SettingFields } from "../../api/member";
 import type { DetectedProblem } from "../../api/rules";
 import { findContainer } from "../control/container";
@@ -29,7 +29,7 @@ export interface OwnAddress {
   /** The name of the server's setting that determines the address. */
   readonly setting: string;
   /** Set if other hosts should try the port too, because no reading would show that it is closed to them. */
-  readonly test?: Pick<ServerPort, "setting" | "isForMembers" | "leadsData" | "isTestLogged">;
+  readonly test?: Pick<ClientEndpoint, "setting" | "isForMembers" | "leadsData" | "isTestLogged">;
 }
 
 export interface AddressCheckAdapter<F extends SettingFields, P extends Probes> {
@@ -48,7 +48,7 @@ interface AddressProbes {
 
 export type SnapshotWithAddressCheck<S> = S & {
   readonly unreachableAddresses: readonly DetectedProblem[];
-  readonly testedPorts: readonly ServerPort[];
+  readonly testedPorts: readonly ClientEndpoint[];
 };
 
 const checkEveryMs = 300_000;
@@ -76,9 +76,7 @@ export function withAddressCheck<F extends SettingFields, P extends Probes, S ex
       unreachableAddresses: members.flatMap((member) => detectUnreachableAddresses(adapter, member)),
       testedPorts: members.flatMap((member) => listTestedPorts(adapter, member)),
     }),
-    ...(engine.diagnostics && {
-      diagnostics: { listPorts: ({ testedPorts }: SnapshotWithAddressCheck<S>) => testedPorts, ...engine.diagnostics },
-    }),
+    listEndpoints: (snapshot) => [...snapshot.testedPorts, ...(engine.listEndpoints?.(snapshot) ?? [])],
     health: [
       ...engine.health,
       {
@@ -92,7 +90,7 @@ export function withAddressCheck<F extends SettingFields, P extends Probes, S ex
 function listTestedPorts<F extends SettingFields, P extends Probes>(
   adapter: AddressCheckAdapter<F, P>,
   { memberConfig, readings }: MemberProbeResults<F, P>,
-): readonly ServerPort[] {
+): readonly ClientEndpoint[] {
   const { member, node } = memberConfig;
   return adapter
     .listOwnAddresses(readings, memberConfig)

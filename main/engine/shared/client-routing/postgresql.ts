@@ -1,5 +1,6 @@
+import type { ClientQuery } from "../../../../contract/model/client-check";
 import { parseSqlRows } from "../../../probe/parse/rows";
-import { ParseError, type Probe, type Reading } from "../../../probe/probe";
+import { ParseError, type PostgresCall, type Probe, type Reading } from "../../../probe/probe";
 import type { MemberClientRoutingStatus, ServerInstanceIdAndRole } from "./routing";
 import type { RoutingSettings } from "./settings";
 
@@ -27,6 +28,26 @@ export function createPostgresqlIdentityProbe(
     ...(settings.clientTls && { tls: { serverName: "", caFile: "", certFile: "", keyFile: "" } }),
   } as const;
   return { ask: { kind: "postgres", login, statement: identityStatement, endsSession: true }, parse: parseIdentity };
+}
+
+/** Counting whole rows makes the server compute every column, and lets none of them leave it. */
+export function buildPostgresqlQueryCall(
+  settings: RoutingSettings & { readonly database: string },
+  { host, port }: { readonly host: string; readonly port: number },
+  { statement, user, database, timeLimitMs }: ClientQuery,
+): PostgresCall {
+  return {
+    kind: "postgres",
+    login: {
+      target: { kind: "tcp", host, port },
+      user,
+      database: database || settings.clientDatabase || settings.database,
+      ...(settings.clientTls && { tls: { serverName: "", caFile: "", certFile: "", keyFile: "" } }),
+    },
+    statement: `SELECT count(evenkeel_query.*) FROM (\n${statement}\n) evenkeel_query`,
+    readOnlyWithinMs: timeLimitMs,
+    endsSession: true,
+  };
 }
 
 export function getPostgresqlServerIdentity(

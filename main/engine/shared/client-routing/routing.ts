@@ -22,6 +22,7 @@ export interface MemberClientRoutingStatus {
   readonly settings: RoutingSettings;
   /** The address at which the other members reach this one. */
   readonly serverHost: string;
+  readonly serverPort: number;
   /** The server's identity and role, read over a direct connection; null if it did not respond. */
   readonly server: { readonly instanceId: string; readonly isLeader: boolean } | null;
   /**

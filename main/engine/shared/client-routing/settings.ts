@@ -50,3 +50,12 @@ export type RoutingSettings = MemberConfig<typeof clientAddressSettings>["settin
   Partial<
     MemberConfig<typeof clientDatabaseSettings & typeof promotionCommandSettings & typeof fenceSettings>["settings"]
   >;
+
+/** Returns a member's client address, or null if it has none. An engine's own type of settings lacks these fields. */
+export function findClientTarget(
+  settings: object,
+  serverPort: number,
+): { readonly host: string; readonly port: number; readonly usesTls: boolean } | null {
+  const { clientHost = "", clientPort = 0, clientTls = false } = settings as Partial<RoutingSettings>;
+  return clientHost === "" ? null : { host: clientHost, port: clientPort || serverPort, usesTls: clientTls };
+}

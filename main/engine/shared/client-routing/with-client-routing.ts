@@ -1,5 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import type { ClientQuery } from "../../../../contract/model/client-check";
 import { ValueUnavailableError, ParseError, type Probe, type Probes, type Readings } from "../../../probe/probe";
+import type { ClientEndpoint, ClientQueryRequest } from "../../api/clients";
 import type { EngineDefinition } from "../../api/engine";
 import type { MemberProbeResults, SettingFields, MemberConfig } from "../../api/member";
 import type { RecoveryAction } from "../../api/recovery";
@@ -10,13 +12,14 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { addClientRoutingSteps, checkIsOnlyLeader, listHostsToPowerOff, type LeaderChangeMethod } from "./promotion";
 import {
+  findSoleLeaderForRouting,
   prefixMessageCodeWithEngine,
   type SnapshotWithClientRouting,
   type ClientRoutingEngineId,
   type MemberClientRoutingStatus,
   type ServerInstanceIdAndRole,
 } from "./routing";
-import { clientAddressSettings, type RoutingSettings } from "./settings";
+import { clientAddressSettings, findClientTarget, type RoutingSettings } from "./settings";
 
 /** An engine that uses `withClientRouting` merges these into its own messages. */
 export const clientRoutingMessages = { en, "zh-CN": zhCN };
@@ -32,6 +35,15 @@ export interface ClientRoutingEngineAdapter<F extends SettingFields, P extends P
   readonly routerNames?: readonly string[];
   /** Returns the address of the member's data server, or null if the member has none. */
   locateServer(memberConfig: MemberConfig<F>): { readonly host: string; readonly port: number } | null;
+  /** The server's setting that chooses the addresses on which it listens. */
+  readonly listenSetting: string;
+  isTestLogged?(settings: MemberConfig<F>["settings"]): boolean;
+  /** For the SQL engines. */
+  buildQueryCall?(
+    settings: MemberConfig<F>["settings"] & RoutingSettings,
+    target: { readonly host: string; readonly port: number },
+    query: ClientQuery,
+  ): ClientQueryRequest["call"];
   identifyServer(readings: Readings<P>): MemberClientRoutingStatus["server"];
   /**
    * Creates the probe that connects to the client address (a virtual IP, proxy or DNS name). The probe must open a new
@@ -115,6 +127,14 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
         );
       return { ...snapshot, clientRouting };
     },
+    listEndpoints: (snapshot) => [
+      ...listServerEndpoints(adapter, snapshot.clientRouting),
+      ...(engine.listEndpoints?.(snapshot) ?? []),
+    ],
+    ...(adapter.buildQueryCall && {
+      buildClientQuery: ({ clientRouting }: SnapshotWithClientRouting<S>, query: ClientQuery) =>
+        buildClientQuery(adapter, clientRouting, query),
+    }),
     health: [...engine.health, ...createClientAddressRules<S>(id)],
     recoveries: engine.recoveries.map(extend),
     describeClients: ({ clientRouting }) =>
@@ -136,14 +156,52 @@ function readSettings<F extends SettingFields>(
   return memberConfig.settings as MemberConfig<F>["settings"] & RoutingSettings;
 }
 
+/** The cast is safe because the settings are those of the member, which `readSettings` has widened. */
+function getOwnSettings<F extends SettingFields>({
+  settings,
+}: MemberClientRoutingStatus): MemberConfig<F>["settings"] & RoutingSettings {
+  return settings as MemberConfig<F>["settings"] & RoutingSettings;
+}
+
+function listServerEndpoints<F extends SettingFields, P extends Probes>(
+  adapter: ClientRoutingEngineAdapter<F, P>,
+  members: readonly MemberClientRoutingStatus[],
+): readonly ClientEndpoint[] {
+  const leader = findSoleLeaderForRouting(members);
+  return members
+    .filter(({ server }) => server !== null)
+    .map((one) => ({
+      member: one.member,
+      node: one.node,
+      host: one.serverHost,
+      port: one.serverPort,
+      setting: adapter.listenSetting,
+      isForMembers: false,
+      isSole: one === leader,
+      isTestLogged: adapter.isTestLogged?.(getOwnSettings<F>(one)) === true,
+    }));
+}
+
+function buildClientQuery<F extends SettingFields, P extends Probes>(
+  adapter: ClientRoutingEngineAdapter<F, P>,
+  members: readonly MemberClientRoutingStatus[],
+  query: ClientQuery,
+): ClientQueryRequest | null {
+  const leader = members.find(({ server }) => server?.isLeader === true);
+  if (leader === undefined || adapter.buildQueryCall === undefined) return null;
+  const routed = [leader, ...members].find(({ clientAddress }) => clientAddress !== null) ?? leader;
+  const own = { host: leader.serverHost, port: leader.serverPort };
+  const target = findClientTarget(routed.settings, routed.serverPort) ?? own;
+  return { node: leader.node, call: adapter.buildQueryCall(getOwnSettings<F>(routed), target, query) };
+}
+
 function findTarget<F extends SettingFields, P extends Probes>(
   adapter: ClientRoutingEngineAdapter<F, P>,
   memberConfig: MemberConfig<F>,
 ): { readonly host: string; readonly port: number } | null {
-  const { clientHost, clientPort } = readSettings(memberConfig);
   const server = adapter.locateServer(memberConfig);
-  if (server === null || clientHost === "") return null;
-  return { host: clientHost, port: clientPort === 0 ? server.port : clientPort };
+  const target = server && findClientTarget(memberConfig.settings, server.port);
+  return target && { host: target.host, port: target.port };
 }
 
 function createProbes<F extends SettingFields, P extends Probes>(
@@ -180,6 +238,7 @@ function describeMember<F extends SettingFields, P extends Probes>(
     isReachable: reachability.state === "reachable",
     settings: readSettings(memberConfig),
     serverHost: server.host,
+    serverPort: server.port,
     server: adapter.identifyServer(readings),
     clientAddress: target === null ? null : { text: formatAddress(target), answer: own.clientAddress },
     hostAddresses: target === null ? null : own.clientAddressHolder,

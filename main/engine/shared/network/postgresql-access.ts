@@ -22,9 +22,7 @@ const refusalPatterns: readonly (readonly [LoginRefusal["reason"], RegExp])[] = 
 ];
 
 /** PostgreSQL counts no refused logins, and only logs them. */
-export function describePostgresAccess(port: number, listenSetting: string): ClientAccess {
-  return { port, listenSetting, parseRefusal };
-}
+export const postgresAccess: ClientAccess = { parseRefusal };
 
 function parseRefusal(line: string): Omit<LoginRefusal, "atMs"> | null {
   for (const [reason, pattern] of refusalPatterns) {
