@@ -24,6 +24,7 @@ export const commandNames: readonly string[] = [
     "runs",
   ],
   ...[
+    "clients",
     "backups",
     "restore",
     "platform",

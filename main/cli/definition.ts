@@ -76,6 +76,8 @@ export const optionDefinitions = {
   "binary-logs": { value: "directory" },
   before: { value: "table" },
   table: { value: "table" },
+  database: { value: "database" },
+  "time-limit": { value: "seconds" },
   source: { value: "source" },
   host: { value: "host" },
   directory: { value: "directory" },
