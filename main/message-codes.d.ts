@@ -29,7 +29,7 @@ import type files from "./files/messages.en.json";
 import type imports from "./import/messages.en.json";
 import type limits from "./limits/messages.en.json";
 import type logs from "./logs/messages.en.json";
-import type access from "./monitor/client-access/messages.en.json";
+import type access from "./client-check/messages.en.json";
 import type probe from "./probe/messages.en.json";
 import type readiness from "./readiness/messages.en.json";
 import type recovery from "./recovery/messages.en.json";

@@ -1,8 +1,10 @@
 import { carryLastLags } from "../../contract/logic/statements/replication-lag";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Evidence } from "../../contract/model/metric";
+import type { ClientCheckStatus } from "../../contract/model/client-check";
 import type { BackupStatus } from "../../contract/model/backups";
 import { isFindingSeenOnlyOnce } from "../../contract/logic/findings";
+import { hasRoleTrait } from "../../contract/logic/traits";
 import { buildSeriesId } from "../../contract/model/history/metric-history";
 import type { Finding, HealthLevel, MemberHealthAndMetrics, HostHealthAndMetrics } from "../../contract/model/health";
 import { hostUnreachableCode } from "../../contract/model/host-codes";
@@ -23,6 +25,7 @@ import { activityRules, applyClientRates, type JudgedServer } from "./activity/f
 import { assessLimits, limitRules } from "../limits/assess-limits";
 import { findLimits } from "../../contract/logic/thresholds";
 import { backupRules } from "./backups";
+import { listClientCheckFindings } from "./client-check";
 import { certificateRules } from "./certificates";
 import { capacityRules, forecastSeries, type DailyMeansBySeries } from "./capacity-forecast";
 import { detectAnomalies, anomalyRules, type AnomalyHistory } from "./anomalies";
@@ -33,6 +36,7 @@ import { lostRedundancyRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 import { deriveRiskLevel } from "../../contract/logic/plan-risk";
 import type { ThresholdSetting } from "../../contract/model/thresholds";
+import type { TraitTable } from "../../contract/model/traits";
 import { followFindings } from "./follow-findings";
 import { getHostLevel, getMemberLevel } from "./levels";
 import { assessRedundancy } from "./redundancy";
@@ -57,6 +61,7 @@ export interface AssessmentInput<
   readonly thresholds?: readonly ThresholdSetting[] | undefined;
   readonly sharedFindings?: readonly Finding[] | undefined;
   readonly activity?: readonly JudgedServer[] | undefined;
+  readonly clientCheck?: ClientCheckStatus | undefined;
   /** The members of the snapshot, if the caller has listed them already. */
   readonly entries?: readonly EngineMember[];
   /** Metric history. If it is absent, no forecasts are made and no anomalies are detected. */
@@ -158,17 +163,19 @@ export function assessPoll<
     detected.length > 0
       ? consistency.witnesses
       : trackUnexplainedDisagreements(traits, consistency.witnesses, input.previous, takenAt);
-  const found = [
-    ...detected,
-    ...evaluateRules(disagreementRules, { checks, takenAt, isOneShot: input.isOneShot }),
-    ...evaluateRules(backupRules, input.backups ?? []),
-  ].map((finding) => ({
+  const declare = (finding: Finding): Finding => ({
     ...addClusterName(finding, cluster, engine.health),
     traits: [...(traits[finding.code] ?? []), ...(finding.traits ?? [])],
     consequences:
       finding.consequences ??
       lookUpConsequences((finding.code in host.consequences ? host : engine).consequences, finding),
-  }));
+  });
+  const reported = [
+    ...detected,
+    ...evaluateRules(disagreementRules, { checks, takenAt, isOneShot: input.isOneShot }),
+    ...evaluateRules(backupRules, input.backups ?? []),
+  ].map(declare);
+  const found = [...reported, ...judgeClientCheck(input, reported, entries).map(declare)];
   const findings = followFindings(adviseClusterStart(found, engine, snapshot, entries.length), input);
   const level = getMostSevereLevel(findings);
   const members = entries.map((entry): MemberHealthAndMetrics => ({
@@ -200,6 +207,7 @@ export function assessPoll<
     }),
     consistency: { ...consistency, witnesses: checks },
     ...(engine.backups && { backups: { tools: [...engine.backups.tools], sources: [...(input.backups ?? [])] } }),
+    ...(input.clientCheck && { clientCheck: input.clientCheck }),
     ...assessRedundancy(members, {
       counts: engine.tolerance(snapshot),
       ifGone: failureImpacts,
@@ -217,6 +225,22 @@ export function assessPoll<
     heardLeader: findHeardLeader(engine, snapshot, cutOff),
     staleAfter: input.staleAfter,
   };
+}
+
+function judgeClientCheck(
+  input: Pick<AssessmentInput<never, never, never, never, never, never>, "clientCheck" | "cluster" | "isOneShot"> & {
+    readonly engine: { readonly traits: TraitTable };
+  },
+  findings: readonly Finding[],
+  entries: readonly EngineMember[],
+): readonly Finding[] {
+  const { clientCheck, cluster, engine, isOneShot = false } = input;
+  if (clientCheck?.canary === undefined && clientCheck?.query === undefined) return [];
+  const isAnyServerAway = entries
+    .map((one) => addRoleTraits(engine.traits, one))
+    .some((one) => one.role.state !== "known" || hasRoleTrait(one, "stopped") || hasRoleTrait(one, "hung"));
+  const clusterName = quoteShellArgs([cluster.name]);
+  return listClientCheckFindings(clientCheck, { findings, isAnyServerAway, isOneShot, clusterName });
 }
 
 function findHeardLeader<F extends SettingFields, P extends Probes, S>(

@@ -29,6 +29,7 @@ export const replyFilters: {
   "recovery:plan-rest": restrictResponse,
   "recovery:plan-undo": restrictResponse,
   "restore:plan": restrictResponse,
+  "client-check:plan-canary": restrictResponse,
   "recovery:approve": restrictOneRun,
   "recovery:stop": restrictOneRun,
   "recovery:resolve": restrictOneRun,

@@ -20,6 +20,7 @@ export interface CoreContext extends LocalServices {
   readonly leaders: LastLeaderStore;
   readonly engineMemory: EngineMemoryStore;
   readonly eventRecords: EngineMemoryStore;
+  readonly portRecords: EngineMemoryStore;
   readonly comparisons: ComparisonStore;
   readonly acceptances: AcceptanceStore;
   readonly platforms: PlatformStore;
@@ -71,6 +72,7 @@ export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreC
     leaders,
     engineMemory,
     eventRecords: openEngineMemoryStore({ path: getDataPath("events.json"), corruptionHandling, listClusterIds }),
+    portRecords: openEngineMemoryStore({ path: getDataPath("ports.json"), corruptionHandling, listClusterIds }),
     platforms: openPlatformStore(getDataPath("platform.json"), corruptionHandling),
     getEngineForCluster: (cluster) => {
       const compared = addComparisonResults(findEngine(cluster), cluster, comparisons);

@@ -33,6 +33,9 @@ import { applyRunToStop } from "../platform/planned-stops";
 import { startBackupTracking, type BackupTracking } from "../backups/start";
 import { startSelfChecks } from "./self-checks";
 import { startCopyingIncidentActivity } from "../incidents/activity";
+import { followCanaryRun } from "../client-check/canary/approval";
+import type { ClientCheck } from "../client-check/start";
+import { startClientChecks } from "./start-client-check";
 import { startHostWork } from "./start-host-work";
 import { startMonitor } from "./start-monitor";
 import { startRecoveryRunner } from "./start-runner";
@@ -105,7 +108,10 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     getMonitor: (): Monitor => monitor,
     isRecovering: (clusterId): boolean => runner.isRecoveryActive(clusterId),
   });
+  const clientCheck: ClientCheck = startClientChecks(context, connections, () => ({ monitor, runner, performer }));
+  let canaryRecorded = Promise.resolve();
   const monitor = startMonitor(context, connections, testedBackups, {
+    clientCheck,
     investigator,
     suggestions,
     listRuns: (clusterId): readonly RunRecord[] => runner.runs(clusterId),
@@ -146,7 +152,9 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     recovery,
     observer: monitor,
     trust,
+    checkClients: (run, isServing) => clientCheck.checkRun(run, isServing),
     onRunChanged: (run) => {
+      canaryRecorded = canaryRecorded.then(() => followCanaryRun(inventory, run));
       comparing.noteRun(run);
       context.platforms.setStop(run.clusterId, applyRunToStop(context.platforms.findStop(run.clusterId), run));
       byItself.onRunChanged(run);
@@ -271,6 +279,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
       const platformsSaved = context.platforms.close();
       investigator.close();
       monitor.close();
+      clientCheck.close();
       connections.prompts.close();
       if (holdsJournal) await closeControl?.();
       // Close the components that write to disk before closing the connections, so that an unresponsive host cannot
@@ -281,6 +290,8 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
       await context.leaders.close();
       await context.engineMemory.close();
       await context.eventRecords.close();
+      await context.portRecords.close();
+      await canaryRecorded;
       await platformsSaved;
       await context.history.close();
       await context.past.close();

@@ -36,7 +36,8 @@ export function startMonitor(
     investigator,
     listRuns,
     listUnfenced,
-  }: Required<Pick<MonitorDeps, "startsAfter" | "announce" | "isRecovering">> & {
+    clientCheck,
+  }: Required<Pick<MonitorDeps, "startsAfter" | "announce" | "isRecovering" | "clientCheck">> & {
     readonly listRuns: (clusterId: string) => readonly RunRecord[];
     readonly listUnfenced: (cluster: Cluster) => readonly OldLeaderAwaitingFencing[];
     readonly facts: SharedFacts;
@@ -98,6 +99,7 @@ export function startMonitor(
     watch: core.watch,
     startsAfter,
     isRecovering,
+    clientCheck,
     listBackups: backups.listForPoll,
     explain: async (...polled) => suggestions.apply(await buildProblems(...polled)),
     remember: context.engineMemory.note,

@@ -27,7 +27,10 @@ import type { RecoveryRunnerDeps } from "../recovery/runner-deps";
 import { getOperatorName } from "../ipc/caller";
 import { explainReadOnly } from "../../contract/logic/read-only";
 
-interface RunnerStartOptions extends Pick<Parameters<typeof createRecoveryRunner>[0], "trust" | "performer"> {
+interface RunnerStartOptions extends Pick<
+  Parameters<typeof createRecoveryRunner>[0],
+  "trust" | "performer" | "checkClients"
+> {
   readonly observer: Monitor;
   readonly recovery: ReturnType<typeof openJournalWithLock>;
   readonly facts: SharedFactsPort;
@@ -40,7 +43,7 @@ const pollEveryMs = 500;
 export function startRecoveryRunner(
   context: CoreContext,
   { access, wire, resolve }: ConnectionsAndCredentials,
-  { recovery, observer, trust, performer, facts, onRunChanged }: RunnerStartOptions,
+  { recovery, observer, trust, performer, facts, checkClients, onRunChanged }: RunnerStartOptions,
 ): RecoveryRunner {
   const { core, clock, operator, announce, getEngineForCluster, inventory, preferences, debugLog } = context;
   const deps: RecoveryRunnerDeps = {
@@ -48,6 +51,7 @@ export function startRecoveryRunner(
     observer,
     performer,
     facts,
+    ...(checkClients && { checkClients }),
     findSignOfLife: (cluster, host) =>
       findSignOfLife(
         access,

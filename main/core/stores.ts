@@ -87,8 +87,8 @@ export function openStores(at: (file: string) => string, clock: Clock, corruptio
   const inventory = openJsonDocument<Cluster[]>(at("inventory.json"), () => z.array(clusterSchema), [], {
     ...corruptionHandling,
     // If the list of saved clusters is restored from its backup, turn off automatic recovery for every cluster. The
-    // user may have disabled automatic recovery after the backup was made.
-    fallback: (clusters) => clusters.map(({ automatic: _withdrawn, ...cluster }) => cluster),
+    // user may have disabled automatic recovery, or removed a canary, after the backup was made.
+    fallback: (clusters) => clusters.map(({ automatic: _withdrawn, canary: _removed, ...cluster }) => cluster),
   });
   const preferences = openPreferences(at("preferences.json"), corruptionHandling);
   const debugLog = createDebugLog({

@@ -16,13 +16,12 @@ import { buildProblemsAlone } from "../problems/build";
 import type { ClusterObserver } from "../recovery/ports";
 import type { SshConnectionPool } from "../ssh/access";
 import { followActivity, type ActivityDeps } from "./activity/follow";
-import { followClientAccess } from "./client-access/follow";
-import { findSshPort } from "./client-access/port";
 import { wasHostBusy } from "./busy-hosts";
+import type { ClientCheckPort } from "./client-check-port";
 import { listPolledMembers, pollClusterMembers, type ClusterPollResults } from "./gather";
 import { startLivenessMonitor } from "./liveness";
 import { prepareLivenessChecks } from "./liveness-checks";
-import { createPeerReachabilityCheck, type PeerReachabilityCheck } from "./peer-check";
+import { createPeerReachabilityCheck, findSshPort, type PeerReachabilityCheck } from "./peer-check";
 import { choosePollTicket, createPollQueue, slowPollMs, type PollTicket } from "./poll-queue";
 import {
   createMemberCounter,
@@ -90,6 +89,7 @@ export interface MonitorDeps {
   /** Loads the stored history of a cluster's metrics. Never rejects. */
   readonly loadPastMetrics: (clusterId: string, shown: () => MetricsWithLimits) => Promise<MetricBaselines>;
   readonly activity?: ActivityDeps;
+  readonly clientCheck?: ClientCheckPort;
   /** Returns the findings that follow from what installations have recorded on the hosts. */
   readonly readSharedFindings?: (cluster: Cluster, isHealthy: boolean) => Promise<readonly Finding[]>;
   readonly listThresholds?: () => readonly ThresholdSetting[] | undefined;
@@ -348,7 +348,10 @@ export function createMonitor(options: MonitorDeps): Monitor {
 
   return {
     add,
-    remove,
+    remove: (clusterId) => {
+      remove(clusterId);
+      deps.clientCheck?.remove(clusterId);
+    },
     refresh: async (clusterId) => {
       if (connectionCheck !== null) await connectionCheck;
       await watched.get(clusterId)?.pace.now();
@@ -384,6 +387,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
       watched.get(cluster.clusterId)?.steadiness.disturb(deps.clock.monotonicMs());
       const snapshot = engine.snapshot(seen.members);
       if (engine.remember) deps.remember?.(cluster.clusterId, engine.remember(snapshot));
+      deps.clientCheck?.noteSnapshot(cluster, engine, snapshot);
       return { snapshot, takenAt: startedAt };
     },
     distrust: (ready) => {
@@ -484,7 +488,6 @@ function createPollCycle(
         last: RecentMetricSamples;
       } | null = null;
       let count = 0;
-      const checkAccess = followClientAccess(deps, cluster, engine.traits);
       const follower = deps.activity && engine.activity && followActivity(deps.activity, cluster.clusterId);
       return async (isOneShot: boolean, usualPurpose: ProbePurpose): Promise<PollResult> => {
         const purpose = follower?.isUnsettled() ? "cycle" : usualPurpose;
@@ -506,8 +509,8 @@ function createPollCycle(
         onObserved(seen as never);
         const snapshot = engine.snapshot(seen.members);
         if (engine.remember) deps.remember?.(cluster.clusterId, engine.remember(snapshot));
-        const links = engine.peerLinks?.(snapshot) ?? [];
-        if (deps.watch || isOneShot) deps.peers.note(links);
+        deps.clientCheck?.noteSnapshot(cluster, engine, snapshot);
+        if (deps.watch || isOneShot) deps.peers.note(engine.peerLinks?.(snapshot) ?? []);
         if (isOneShot) await deps.peers.runForNewLinks();
         const storedHistory = await deps.loadPastMetrics(cluster.clusterId, () => ({
           members: engine.members(snapshot),
@@ -524,16 +527,17 @@ function createPollCycle(
         const hostSnapshot = host.snapshot(hostsSeen.members);
         const servers = engine.activity?.(snapshot) ?? [];
         const activity = await follower?.note({
-          servers,
+          servers: deps.clientCheck?.subtractOwnRequests(cluster, servers) ?? servers,
           members: entries,
           hosts: host.hostActivity?.(hostSnapshot) ?? [],
           pauseMs,
         });
-        const accessFindings = await checkAccess({
+        const processes = listProcessReadings(seen.members, servers);
+        const checked = await deps.clientCheck?.notePoll(cluster, {
           servers: activity ?? [],
           members: entries,
-          links,
-          ports: engine.diagnostics?.listPorts?.(snapshot) ?? [],
+          traits: engine.traits,
+          processes,
           previous: previous?.assessment ?? null,
         });
         count += 1;
@@ -549,7 +553,8 @@ function createPollCycle(
           host,
           hostSnapshot,
           hosts: hostsSeen.members,
-          sharedFindings: [...(sharedFindings ?? []), ...accessFindings],
+          sharedFindings: [...(sharedFindings ?? []), ...(checked?.findings ?? [])],
+          clientCheck: checked?.status,
           thresholds: deps.listThresholds?.(),
           past: { ...storedHistory, last },
           transports: new Map(cluster.nodes.map(({ node }) => [node, deps.access.node(node).transport()])),
@@ -566,8 +571,9 @@ function createPollCycle(
           staleAfter: deps.staleAfter,
         });
         const readings = {
-          processes: listProcessReadings(seen.members, servers),
+          processes,
           positions: engine.listPositions?.(snapshot) ?? [],
+          lostWrites: checked?.losses ?? [],
         };
         const assessment = (await deps.explain?.(cluster, poll, readings)) ?? buildProblemsAlone(poll);
         previous = {

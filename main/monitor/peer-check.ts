@@ -1,3 +1,4 @@
+import type { Cluster } from "../../contract/model/inventory";
 import type { ReplicationConnection } from "../engine/api/member";
 import { dialFromPeer, isResponding, settlesWithin, type PeerDialResult } from "../probe/dial-from-peer";
 import { testConnection } from "../probe/test-connections";
@@ -178,4 +179,8 @@ export function logUnlessClosed(error: unknown): void {
 
 function isNetworkError(error: Error): boolean {
   return error instanceof SshError && networkErrorKinds.includes(error.kind);
+}
+
+export function findSshPort({ nodes }: Cluster, name: string): number {
+  return nodes.find(({ node }) => node === name)?.login.port ?? 22;
 }

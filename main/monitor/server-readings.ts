@@ -10,10 +10,21 @@ export interface ProcessReading {
   readonly requestCount: number | null;
 }
 
+/** Acknowledged writes that a leader lacked when it accepted a new one. */
+export interface LostWrites {
+  readonly member: string;
+  readonly count: number;
+  /** When the first and the last of them were sent. */
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 export interface ServerReadings {
   /** By member. */
   readonly processes: ReadonlyMap<string, ProcessReading>;
   readonly positions: readonly DataPosition[];
+  /** The acknowledged writes of the canary that a leader has been found to lack since the last poll. */
+  readonly lostWrites?: readonly LostWrites[];
 }
 
 /** Each engine has its own type of readings, but all read the server's process as `liveness`. */

@@ -31,6 +31,7 @@ const features = {
     "saved-secrets",
     "unmatched-passwords",
   ],
+  "client-check": ["canary/approval", "handlers", "start"],
   attach: ["control-server", "open-stream", "restrict-reply", "roles", "server-session", "tickets", "within-role"],
   discover: ["find-cluster", "follow/start", "merge", "preview-cluster", "rediscover"],
   import: ["decode", "handlers", "read-hosts", "yaml-reader"],
@@ -81,6 +82,7 @@ const features = {
 /** The folders of `main/engine/shared` that engines may import whole. See docs/development/adding-an-engine.md. */
 const openSharedFolders = [
   "advertised-addresses",
+  "canary",
   "config-files",
   "daemons",
   "hadoop",
@@ -446,6 +448,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "main/ipc/": ["contract/", "main/files/", "main/ipc/", "main/store/lock", "main/store/secrets", "zod", "node:"],
   "main/attach/": wiring,
   "main/automatic/": wiring,
+  "main/client-check/": wiring,
   "main/credentials/": wiring,
   "main/assess/acceptance": [
     "contract/",

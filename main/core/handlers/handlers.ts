@@ -5,6 +5,7 @@ import { createPlatformHandlers } from "../../platform/handlers";
 import { createReadinessHandlers } from "../../readiness/handlers";
 import { createBackupHandlers } from "../../backups/handlers";
 import { createAcceptanceHandlers } from "../../acceptance/handlers";
+import { createClientCheckHandlers } from "../../client-check/handlers";
 import { createClusterHandlers } from "../../inventory/edit-cluster";
 import { createRediscoveryHandlers, type PendingFences } from "../../discover/rediscover";
 import { getFenceKey } from "../../team/fact-rules";
@@ -47,6 +48,7 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
     ...createLoadHandlers(deps, helpers.getCluster),
     ...createPlatformHandlers(deps, helpers),
     ...createClusterHandlers({ ...deps, ...helpers }),
+    ...createClientCheckHandlers(deps, helpers),
     ...createThresholdHandlers(deps, helpers),
     ...createReadOnlyHandlers(deps, helpers),
     ...createAcceptanceHandlers(deps, helpers),

@@ -48,8 +48,10 @@ export function listLossFindings({ events, assessment }: Scene): Finding[] {
   );
 }
 
-function describeLoss({ member, predecessor, exit, count, unit, atMs }: Loss): Finding["facts"] {
-  const facts = { member, count, at: atMs, extent: `problem/extent.${unit ?? "latest"}` };
+function describeLoss({ member, predecessor, exit, count, unit, canary, atMs }: Loss): Finding["facts"] {
+  const measured = canary && { canaryCount: canary.count, from: canary.fromMs, extent: "problem/extent.canary" };
+  const facts = { member, count, at: atMs, extent: `problem/extent.${unit ?? "latest"}`, ...measured };
+  if (predecessor === null && exit === "unknown" && canary) return { ...facts, headline: "problem/DataLost.canary" };
   if (predecessor === null) return { ...facts, ended: nameExit(exit) };
   return { ...facts, predecessor, headline: "problem/DataLost.takeover" };
 }

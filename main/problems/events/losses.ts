@@ -7,6 +7,7 @@ import type { Acceptance } from "../../../contract/model/accepted-warnings";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RunRecord } from "../../../contract/model/recovery";
 import type { DataPosition } from "../../engine/api/data-position";
+import type { LostWrites } from "../../monitor/server-readings";
 import { type EventRecord, type Loss, type SeenPosition, type ServerExit } from "./record";
 
 type Extent = Pick<Loss, "count" | "unit">;
@@ -45,6 +46,43 @@ export function noteLosses(
   return { ...record, positions: [...positions.values()], losses };
 }
 
+/** What the canary has lost is reported even if a plan foresaw it, because only this says how far back the loss goes. */
+export function noteLostWrites(
+  record: EventRecord,
+  lost: readonly LostWrites[],
+  atMs: number,
+  known: Known,
+): EventRecord {
+  let { losses } = record;
+  for (const { member, ...canary } of lost) {
+    const isSame = (one: Loss): boolean =>
+      one.lastAtMs >= canary.untilMs && findAcceptance(one, known.acceptances) === undefined;
+    const same = losses.findLast(isSame);
+    const code = hashLoss(`${member} ${canary.fromMs}`);
+    const added: Loss = {
+      code,
+      member,
+      predecessor: null,
+      exit: "unknown",
+      count: 0,
+      unit: null,
+      canary,
+      atMs,
+      lastAtMs: atMs,
+    };
+    const joined = same?.canary
+      ? { ...canary, count: canary.count + same.canary.count, fromMs: same.canary.fromMs }
+      : canary;
+    losses =
+      same === undefined ? [...losses, added] : losses.map((one) => (one === same ? { ...one, canary: joined } : one));
+  }
+  return losses === record.losses ? record : { ...record, losses };
+}
+
+function hashLoss(identity: string): string {
+  return createHash("sha256").update(identity).digest("hex").slice(0, 8);
+}
+
 function describePosition(now: DataPosition, before: SeenPosition | undefined, seenAtMs: number): SeenPosition {
   const { unit: _unit, origin: _origin, ...kept } = now;
   if (before?.history !== now.history) return { ...kept, seenAtMs };
@@ -65,10 +103,7 @@ function detectLoss(
   const extent =
     comparePositions(before, now) ?? (isSuccessor || exit === undefined ? null : compareCounts(before, now, exit));
   if (extent === null || extent === "nothing-lost") return undefined;
-  const code = createHash("sha256")
-    .update(`${before.member} ${before.history} ${before.position}`)
-    .digest("hex")
-    .slice(0, 8);
+  const code = hashLoss(`${before.member} ${before.history} ${before.position}`);
   return {
     code,
     member: now.member,
@@ -133,6 +168,9 @@ function addLoss(losses: readonly Loss[], loss: Loss, { acceptances }: Known): L
       findAcceptance(one, acceptances) === undefined,
   );
   if (open === undefined) return [...losses, loss];
+  // The canary may have noticed this loss first.
+  if (open.canary !== undefined && open.unit === null)
+    return losses.map((one) => (one === open ? { ...open, ...loss, code: open.code, atMs: open.atMs } : one));
   const count = open.unit === loss.unit ? open.count + loss.count : open.count;
   return losses.map((one) => (one === open ? { ...one, count, lastAtMs: loss.atMs } : one));
 }

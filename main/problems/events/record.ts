@@ -70,6 +70,8 @@ const lossSchema = z.object({
   exit: exitKindSchema,
   count: z.number(),
   unit: z.enum(["bytes", "transactions", "changes", "keys"]).nullable(),
+  /** The canary's acknowledged writes among it, and when the first and the last were sent. */
+  canary: z.object({ count: z.number(), fromMs: z.number(), untilMs: z.number() }).optional(),
   atMs: z.number(),
   /** When it last grew. */
   lastAtMs: z.number(),

@@ -8,7 +8,7 @@ import type { Circumstances } from "../circumstances";
 import type { DueProblem } from "../due";
 import { noteCrashes, noteExitKind, noteProcesses, noteReported } from "./exits";
 import { judgeExit } from "./judge-exit";
-import { noteLosses } from "./losses";
+import { noteLosses, noteLostWrites } from "./losses";
 import { readExitEvidence, type ExitReaderDeps } from "./read-exit";
 import { emptyEventRecord, eventRecordSchema, type EventRecord, type ServerExit } from "./record";
 
@@ -76,10 +76,11 @@ export function createEventTracker(deps: TrackerDeps, clusterId: string): EventT
   }
 
   return {
-    notePoll: async (cluster, assessment, { processes, positions }, work) => {
+    notePoll: async (cluster, assessment, { processes, positions, lostWrites = [] }, work) => {
       record = noteProcesses(record, assessment, processes);
       await readPendingExits(cluster, assessment);
-      record = noteCrashes(noteLosses(record, assessment, positions, work), assessment, work);
+      record = noteLostWrites(noteLosses(record, assessment, positions, work), lostWrites, assessment.takenAt, work);
+      record = noteCrashes(record, assessment, work);
       save();
       return record;
     },

@@ -23,6 +23,8 @@ export interface ExecutionDeps extends StepCheckDeps {
   readonly performer: RecoveryStepExecutor;
   /** Returns how a host that should be off still answers, or null if it does not. */
   readonly findSignOfLife?: (cluster: Cluster, host: PoweredOffHost) => Promise<Message | null>;
+  /** Tries the cluster as a client would, and returns a check that it passed before the run and fails now. */
+  readonly checkClients?: (run: RunRecord, isServing: boolean) => Promise<Message | null>;
 }
 
 /** A run in progress. All changes to its record go through this object, so that they cannot overwrite each other. */
@@ -174,7 +176,8 @@ export function endRun(
   steps: readonly RunStep[] = live.run().steps,
 ): void {
   // The pause after a run would hold back the automatic failover that the start check is installed for.
-  const isSettled = state === "done" && hasRecoveryTrait(live.run(), "start-check");
+  const isSettled =
+    state === "done" && hasRecoveryTrait(live.run(), "start-check", "installs-canary", "removes-canary");
   live.record({
     // A run continues past an independent part whose outcome is unknown, but that outcome must still be established.
     ...transitionRun(live.run(), steps.some(isStepInFlight) ? "in-doubt" : state),

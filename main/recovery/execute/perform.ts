@@ -38,7 +38,7 @@ export function createRecoveryStepExecutor(deps: {
   readonly wire: ServiceClient;
   readonly clock: Clock;
   readonly loadPrograms: () => Promise<KnownPrograms>;
-}): RecoveryStepExecutor {
+}): Required<RecoveryStepExecutor> {
   const buildDurableDeps = (access: HostSshClient, reboots: true | undefined): DetachedCommandDeps => ({
     reboots,
     access,

@@ -2,7 +2,13 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import { findSuccessCaveat } from "../../../contract/logic/run-caveat";
 import { getStateAfterRollback } from "../plan/guards";
 import { pollClusterBeforeSteps } from "./check-step";
-import { endRun, type ExecutionDeps, type ActiveRecoveryRunHandle, type RunExecutionContext } from "./live-run";
+import {
+  endRun,
+  redactMessage,
+  type ExecutionDeps,
+  type ActiveRecoveryRunHandle,
+  type RunExecutionContext,
+} from "./live-run";
 import { wasStepSent } from "../journal/run-state";
 import { concludeRun, listFailedParts } from "./partial-goal";
 import type { Condition } from "../../engine/api/recovery";
@@ -20,6 +26,8 @@ const criticalSettleMs = 5_000;
 const partialGoalWaitMs = 15_000;
 /** Clients cannot write while their address has not followed, and a rehearsal can end that by going back. */
 const rehearsalAddressWaitMs = 45_000;
+/** A server may open its port, and a cluster accept writes, a little after its own report says so. */
+const clientWaitMs = 20_000;
 
 /**
  * Verifies that the cluster has reached the recovery's intended end state, in two consecutive polls. If the plan sets a
@@ -89,7 +97,28 @@ export async function verifyRecoveryGoalReached(
     await deps.pause(deps.pollEveryMs);
   } while (deps.clock.monotonicMs() < until);
   if (success === null) endRun(deps, live, "in-doubt", missing);
-  else endRun(deps, live, ...concludeRun(live.run(), success));
+  else await concludeWithClients(deps, live, work, success);
+}
+
+/** A run is not done while a server that should be serving fails a check that it passed before. */
+async function concludeWithClients(
+  deps: ExecutionDeps,
+  live: ActiveRecoveryRunHandle,
+  work: RunExecutionContext,
+  success: Message,
+): Promise<void> {
+  const isServing = findSuccessCaveat({ verdict: success }) === null;
+  const until = deps.clock.monotonicMs() + clientWaitMs;
+  let failure = (await deps.checkClients?.(live.run(), isServing)) ?? null;
+  while (failure !== null && deps.clock.monotonicMs() < until) {
+    await deps.pause(2 * deps.pollEveryMs);
+    // The poll tells the client check which servers run now.
+    await pollClusterBeforeSteps(deps, work.cluster, []);
+    failure = (await deps.checkClients?.(live.run(), isServing)) ?? null;
+  }
+  if (failure === null) return endRun(deps, live, ...concludeRun(live.run(), success));
+  const verdict = createMessage("recovery/clients-refused", { ...failure.facts, finding: failure.code });
+  endRun(deps, live, "failed", redactMessage(verdict) ?? verdict);
 }
 
 function isAboutClientAddress(condition: Condition): boolean {

@@ -1,3 +1,4 @@
+import type { RecoveryTrait } from "../../../contract/model/traits";
 import type { Engine } from "../../engine/api/engine";
 import type { SettingFields } from "../../engine/api/member";
 import type { PlanLookup, PlannedSteps, RecoveryAction } from "../../engine/api/recovery";
@@ -7,6 +8,7 @@ import type { Probes } from "../../probe/probe";
 /** A recovery that a feature puts together for any engine. No view offers it, and the engine's safety rules apply to it. */
 export interface ComposedRecovery {
   readonly action: string;
+  readonly traits?: readonly RecoveryTrait[];
   readonly baseEffect: RecoveryAction<unknown>["baseEffect"];
   plan<F extends SettingFields, P extends Probes, S>(
     engine: Engine<F, P, S>,
@@ -24,6 +26,7 @@ export function bindToEngine<F extends SettingFields, P extends Probes, S>(
 ): RecoveryAction<S> {
   const recovery: RecoveryAction<S> = {
     action: composed.action,
+    traits: composed.traits ?? [],
     baseEffect: composed.baseEffect,
     answers: [],
     verifyWithinMs: composedVerifyMs,

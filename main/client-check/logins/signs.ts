@@ -1,7 +1,7 @@
 // Collects the signs of refused logins from a leader's counter or log.
 import type { ClientAccess, LoginRefusal } from "../../../contract/model/client-access";
 import type { LogExcerpt } from "../../engine/api/investigation";
-import { isAnythingLost, type Loss, type Traffic } from "./clientele";
+import { isAnythingLost, type Loss, type Traffic } from "../clientele";
 import { minRefusals, type LoginSigns } from "./judge";
 import { testLoginUser } from "../../probe/probe";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { followServerPorts } from "../../../main/monitor/client-access/server-ports";
+import { openAccess, rateServer } from "./fake-access";
 
 /** `answer` gives the outcome of a connection to a host's port. Each poll is a minute after the last. */
 function follow(answer, { isWatching = false } = {}) {
@@ -11,13 +11,12 @@ function follow(answer, { isWatching = false } = {}) {
     setting: "",
     isForMembers: true,
   }));
-  const connect = ({ to }, port) => Promise.resolve(answer(to, port));
-  const failed = (error) => expect.fail(error);
-  const test = followServerPorts({ connect, isWatching, isReady: () => true, getSshPort: () => 22, failed });
   let nowMs = 0;
+  const dial = (_from, port, to) => answer(to, port);
+  const { poll } = openAccess({ nodes: ["a", "b", "c"], dial, isWatching, nowMs: () => nowMs });
   return async () => {
-    const findings = await test({ ports, rates: new Map(), nowMs: (nowMs += 60_000), isInDoubt: false });
-    await new Promise((resolve) => setImmediate(resolve));
+    nowMs += 60_000;
+    const findings = await poll({ endpoints: ports });
     return findings.map(({ level, facts }) => `${level} ${facts.member}`);
   };
 }
@@ -54,21 +53,15 @@ function watchServers(declared = {}, isWatching = true) {
   const ports = names.map((name) => ({ member: name, node: name, host: name, port: 9092, ...declared }));
   let firewalled = "";
   let nowMs = 0;
-  const follow = followServerPorts({
-    connect: ({ to }, port) => Promise.resolve(port !== 22 && firewalled.includes(to) ? "unanswered" : "connected"),
-    isWatching,
-    isReady: () => true,
-    getSshPort: () => 22,
-    failed: (error) => expect.unreachable(String(error)),
-  });
+  const dial = (_from, port, to) => (port !== 22 && firewalled.includes(to) ? "unanswered" : "connected");
+  const { poll } = openAccess({ nodes: names, dial, isWatching, nowMs: () => nowMs });
   return async (count, perSecond, closed = "") => {
     firewalled = closed;
-    const rates = new Map(names.map((name, at) => [name, perSecond[at]]));
     let findings = [];
     for (let done = 0; done < count; done += 1) {
       nowMs += 5_000;
-      findings = await follow({ ports, rates, nowMs, isInDoubt: false });
-      await new Promise((resolve) => setImmediate(resolve));
+      const servers = names.map((name, at) => rateServer(name, nowMs, perSecond[at]));
+      findings = await poll({ endpoints: ports, servers });
     }
     return findings.map(({ facts, level, consequences }) => `${facts.member} ${level} ${consequences}`);
   };
@@ -105,4 +98,48 @@ it("says nothing of client ports that were never open to the members", async () 
 
 it("needs no history for a port that the members use", async () => {
   expect(await watchServers({ leadsData: true, isForMembers: true }, false)(1, [], "a")).toEqual([partialOutage]);
+});
+
+/** Each call of `check` is a command that polls once, a minute after the last. */
+function runCommands(declared = {}) {
+  const nodes = ["a", "b", "c"];
+  const endpoints = nodes.map((node) => ({ member: node, node, host: node, port: 3306, ...declared }));
+  const stored = { records: {} };
+  const dials = [];
+  let nowMs = 0;
+  const check = async (answer, hosts = nodes) => {
+    nowMs += 60_000;
+    const dial = (from, port, to) => (dials.push({ from, to, port }), answer(from, port));
+    const { poll } = openAccess({ nodes: hosts, dial, isWatching: false, stored, nowMs: () => nowMs });
+    const findings = await poll({ endpoints: endpoints.filter(({ node }) => hosts.includes(node)) });
+    return findings.map(({ level, facts }) => `${level} ${facts.member}`);
+  };
+  return { check, dials };
+}
+
+it("a command knows which ports an earlier one found open", async () => {
+  const { check } = runCommands();
+  expect(await check(() => "connected")).toEqual([]);
+  expect(await check(() => "refused")).toEqual(["critical a", "critical b", "critical c"]);
+});
+
+it("a command does not wait again for a port that was never open", async () => {
+  const { check, dials } = runCommands();
+  await check(() => "unanswered");
+  dials.length = 0;
+  expect(await check(() => "unanswered")).toEqual([]);
+  expect(dials).toEqual([]);
+});
+
+it("a check in every minute leaves fewer test logins than fail2ban bans for", async () => {
+  const { check, dials } = runCommands({ isTestLogged: true });
+  for (let minute = 0; minute < 10; minute += 1) await check(() => "connected");
+  expect(dials.filter(({ to }) => to === "a")).toHaveLength(4);
+});
+
+it("a port that is open to one member raises nothing while that member is away", async () => {
+  const { check } = runCommands();
+  const answer = (from, port) => (from === "b" || port === 22 ? "connected" : "unanswered");
+  await check(answer);
+  expect(await check(answer, ["a", "c"])).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { describePostgresAccess } from "../../../main/engine/shared/network/postgresql-access";
-import { followLeader } from "../../../main/monitor/client-access/follow";
+import { postgresAccess } from "../../../main/engine/shared/network/postgresql-access";
+import { openAccess, rateServer } from "./fake-access";
 
 const none = "critical clients-refused now";
 const wrongPassword = (user) => `FATAL:  password authentication failed for user "${user}"`;
@@ -8,27 +8,36 @@ const busy = { rate: 50, accounts: ["shop"] };
 const idle = { rate: 0, accounts: [] };
 
 /** Polls a leader every five seconds. `poll` returns the distinct verdicts, in order. */
-function watchLeader({ isCounted = false, peers = ["b", "c"], protocol, peerPort = 5432 } = {}) {
+function watchLeader({ isCounted = false, peers = ["b", "c"], isTestLogged = false, peerPort = 5432 } = {}) {
   const calls = { dials: 0, logReads: 0 };
   const lines = [];
   let atMs = 0;
   let outcomeOf;
-  const follow = followLeader(
-    ({ from }, port) => ((calls.dials += 1), Promise.resolve(outcomeOf(from, port))),
-    () => ((calls.logReads += 1), Promise.resolve({ lines, problem: null })),
-  );
-  const links = peers.map((from) => ({ from, to: "a", protocol, target: { host: "a", port: peerPort } }));
+  const access = openAccess({
+    nodes: ["a", ...peers],
+    dial: (from, port) => ((calls.dials += 1), outcomeOf(from, port)),
+    nowMs: () => atMs,
+    readLog: () => ((calls.logReads += 1), Promise.resolve({ lines, problem: null })),
+  });
+  const links = peers.map((from) => ({ from, to: "a", target: { host: "a", port: peerPort } }));
+  const endpoints = [
+    { member: "a", node: "a", host: "a", port: 5432, isForMembers: false, isSole: true, isTestLogged },
+  ];
   async function poll(count, { rate, accounts }, { refusal = "", isInDoubt = false, dial = () => "connected" } = {}) {
     const verdicts = new Set();
     outcomeOf = dial;
     for (let done = 0; done < count; done += 1) {
       atMs += 5_000;
       if (refusal !== "") lines.push(...Array(10).fill({ at: atMs - 1, text: refusal }));
-      const access = isCounted ? { port: 5432, refusedCount: lines.length } : describePostgresAccess(5432, "");
-      const found = await follow(
-        { atMs, requestsPerSecond: rate, accounts },
-        { access, links, sshPort: 22, isInDoubt },
-      );
+      const logins = isCounted ? { refusedCount: lines.length } : postgresAccess;
+      const servers = [rateServer("a", atMs, rate, { access: logins, accounts })];
+      const [found = null] = await access.poll({
+        endpoints,
+        links,
+        servers,
+        leaders: ["a"],
+        isReplicationBroken: isInDoubt,
+      });
       verdicts.add(found && `${found.level} ${found.consequences}`);
     }
     return [...verdicts];
@@ -91,10 +100,10 @@ it("needs no history for an account that the server shuts out", async () => {
   ]);
 });
 
-it("reads no log of a busy server, and leaves no test login on it", async () => {
-  const { poll, calls } = watchLeader({ protocol: "mysql" });
+it("reads no log of a busy server, and leaves one test login on it in ten minutes", async () => {
+  const { poll, calls } = watchLeader({ isTestLogged: true });
   await poll(200, busy);
-  expect(calls).toEqual({ dials: 0, logReads: 0 });
+  expect(calls).toEqual({ dials: 2, logReads: 0 });
 });
 
 describe("a leader's port", () => {

@@ -1,58 +1,10 @@
-// The one rule for a server that answers Evenkeel, but not its clients.
+// The one rule for a server that answers Evenkeel, but refuses its clients' logins.
 import { groupBy } from "../../../contract/logic/lists";
 import type { ClientAccess, LoginRefusal } from "../../../contract/model/client-access";
 import type { Finding } from "../../../contract/model/health";
-import { type Loss, type Traffic } from "./clientele";
+import type { Loss, Traffic } from "../clientele";
 
 export type AccessProblem = Pick<Finding, "code" | "level" | "facts" | "consequences">;
-
-/** Every testing host reaches the leader's host, but not its port. */
-export interface ClosedPort {
-  readonly host: string;
-  readonly testers: readonly string[];
-  readonly isRefused: boolean;
-}
-
-/** One host's silence may be its own firewall. */
-function isClosedToAll({ testers, isRefused }: ClosedPort): boolean {
-  return testers.length > 1 || isRefused;
-}
-
-/** The testing hosts stand in for clients, unless clients are seen to work. */
-export function judgeClosedPort(how: ClosedPort, loss: Loss): AccessProblem {
-  const code = "access/LeaderUnreachable";
-  const facts = { host: how.host, testers: how.testers.join(", ") };
-  if (!loss.isServing && (isClosedToAll(how) || loss.hasCollapsed))
-    return { code, level: "critical", facts, consequences: ["clients-refused now"] };
-  return {
-    code,
-    level: "degraded",
-    facts: { ...facts, headline: "access/LeaderUnreachable.partly" },
-    consequences: ["some-clients-refused eventually"],
-  };
-}
-
-export interface ServerPortSigns {
-  readonly isForMembers: boolean;
-  readonly leadsData: boolean;
-  /** Whether this server still completes requests. */
-  readonly isServing: boolean;
-  readonly how: ClosedPort;
-  /** Whether every server's port is closed, and no client is seen to work. */
-  readonly isClusterClosed: boolean;
-  /** Whether the cluster lost most of its requests when this port closed. */
-  readonly hasLostClients: boolean;
-}
-
-/** One of several servers is critical only if its clients have no other, or evidently found none. */
-export function judgeServerPort(signs: ServerPortSigns): Pick<Finding, "level" | "consequences"> {
-  if (signs.isClusterClosed) return { level: "critical", consequences: ["clients-refused now"] };
-  const isDataCutOff = signs.leadsData && !signs.isServing && isClosedToAll(signs.how);
-  if (isDataCutOff || signs.hasLostClients) return { level: "critical", consequences: ["some-clients-refused now"] };
-  if (signs.isForMembers) return { level: "degraded", consequences: ["some-clients-refused now"] };
-  // A port that only clients need may just have been closed to the members.
-  return { level: "watch", consequences: ["some-clients-refused eventually"] };
-}
 
 export interface LoginSigns {
   readonly now: Traffic;
