@@ -8,6 +8,7 @@ import {
 } from "../model/history/event-history";
 import type { RunRecord } from "../model/recovery";
 import { isServerFailure } from "./findings";
+import { applyMeasurements } from "./measured-service";
 import { plannedStopCode } from "./platform";
 import { maxAwaitedMs } from "./service";
 import { hasChangedLeader } from "./statements/client-redirect";
@@ -40,7 +41,8 @@ const pollDelayMs = 30_000;
 
 export function reviewDowntime(history: Pick<EventHistory, "episodes">, runs: readonly RunRecord[]): Downtime {
   const confirmed = listConfirmedOutages(history, runs);
-  const withOutages = markCritical(markAwaitedLosses(history.episodes), confirmed);
+  const inferred = markCritical(markAwaitedLosses(history.episodes), confirmed);
+  const withOutages = applyMeasurements(history.episodes, inferred, runs);
   const stopped = listStoppedIntervals(history, runs);
   const unplanned = stopped.filter((one) => wasDownBefore(withOutages, one));
   const stops = stopped.filter((one) => !unplanned.includes(one));

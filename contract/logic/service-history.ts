@@ -5,6 +5,7 @@ import type { EventHistory, TimeInterval } from "../model/history/event-history"
 export interface ServiceInterval extends TimeInterval {
   readonly level: HealthLevel;
   readonly service: Service;
+  readonly isMeasured?: true;
 }
 
 /** Earlier versions stored only the level, and so does an outage that was confirmed afterwards. */
@@ -19,7 +20,13 @@ const serviceByLevel: Readonly<Record<HealthLevel, Service>> = {
 export function listServiceIntervals({ episodes }: Pick<EventHistory, "episodes">): ServiceInterval[] {
   return episodes.flatMap(({ told, fromMs, untilMs }) =>
     told.kind === "level"
-      ? { fromMs, untilMs, level: told.level, service: told.service ?? serviceByLevel[told.level] }
+      ? {
+          fromMs,
+          untilMs,
+          level: told.level,
+          service: told.service ?? serviceByLevel[told.level],
+          ...(told.isMeasured && { isMeasured: true }),
+        }
       : [],
   );
 }

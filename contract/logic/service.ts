@@ -2,24 +2,47 @@
 import type { Assessment } from "../model/assessment";
 import type { Finding, MemberHealthAndMetrics, Service } from "../model/health";
 import { leadsTo } from "./consequences";
-import { hasRoleTrait } from "./traits";
+import { hasFindingTrait, hasRoleTrait } from "./traits";
 
 export function refusesClients(finding: Finding): boolean {
   return leadsTo(finding, "clients-refused now", "some-clients-refused now");
 }
 
-type Poll = Pick<Assessment, "findings" | "setAside" | "members" | "takenAt">;
+type Poll = Pick<Assessment, "findings" | "setAside" | "members" | "takenAt" | "clientCheck">;
 
 /** Every engine gives up on a silent server within this time by default. One that it keeps for longer answers it. */
 export const maxAwaitedMs = 120_000;
+
+export function judgeService(poll: Poll): Service {
+  const { failure = null } = poll.clientCheck?.canary ?? {};
+  if (isServiceMeasured(poll)) return failure?.service ?? "all";
+  const inferred = inferService(poll);
+  return failure === null || inferred === "none" ? inferred : failure.service;
+}
+
+/** A canary feels a lost leader or quorum as every client does. It does not feel a refused account, or another table's fault. */
+export function isServiceMeasured(poll: Poll): boolean {
+  const state = poll.clientCheck?.canary?.state;
+  if (state !== "writing" && state !== "failing") return false;
+  return poll.clientCheck?.query?.state !== "failing" && listRefusals(poll).every(isFeltByCanary);
+}
+
+function isFeltByCanary(finding: Finding): boolean {
+  if (hasFindingTrait(finding, "interruption")) return true;
+  return finding.causedBy != null && hasFindingTrait(finding, "measured");
+}
 
 /**
  * A finding that maintenance has set aside counts, because clients feel it all the same. A warning does not: it is a state
  * that clients ride out, or a limit that someone chose.
  */
-export function judgeService(poll: Poll): Service {
-  const { findings, setAside, members } = poll;
-  const refusals = [...findings, ...setAside].filter((one) => one.level !== "watch" && refusesClients(one));
+function listRefusals({ findings, setAside }: Poll): readonly Finding[] {
+  return [...findings, ...setAside].filter((one) => one.level !== "watch" && refusesClients(one));
+}
+
+function inferService(poll: Poll): Service {
+  const { members } = poll;
+  const refusals = listRefusals(poll);
   const confirmed = refusals.filter(({ level }) => level !== "unknown");
   if (confirmed.some((one) => leadsTo(one, "clients-refused now"))) return "none";
   if (confirmed.length > 0) return "part";

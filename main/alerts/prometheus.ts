@@ -1,4 +1,5 @@
 // Exports the state of all clusters in the Prometheus text format, version 0.0.4.
+import type { CanaryStatus } from "../../contract/model/client-check";
 import type { AlertChannelStatus } from "../../contract/model/alerts";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import type { BackupStatus } from "../../contract/model/backups";
@@ -31,6 +32,9 @@ const helpTexts = {
   member_lag_bytes: "Replication lag of a member.",
   member_lag_seconds: "Replication lag of a member.",
   member_lag_entries: "Replication lag of a member in log entries or transactions.",
+  canary_writable: "1 while the canary's writes are acknowledged. Absent while it measures nothing.",
+  canary_write_seconds: "The median duration of the canary's latest writes, over SSH.",
+  canary_lag_seconds: "How far the canary's writes on a replica are behind.",
   backup_sources: "Confirmed backup sources; 0 means that no backup is known.",
   backup_readable: "1 if the last reading of the backup source succeeded.",
   backup_last_success_timestamp_seconds: "When the last successful backup ended.",
@@ -118,6 +122,7 @@ function sampleCluster({ summary, assessment }: ClusterMetricsSource, nowMs: num
     ...ifGone
       .filter(({ level }) => level !== "unknown")
       .map(({ member, level }): Sample => ["member_replaceable", { member }, level !== "critical"]),
+    ...sampleCanary(assessment.clientCheck?.canary),
     ...nodes.map(({ node, reachability }): Sample => [
       "host_reachable",
       { host: node },
@@ -161,4 +166,16 @@ function sampleLag(traits: TraitTable | undefined, { member, figures }: MemberHe
     const metric = lagMetrics[figure.unit];
     return metric === undefined ? [] : [[metric[0], { member }, figure.value / metric[1]]];
   });
+}
+
+function sampleCanary(canary: CanaryStatus | undefined): readonly Sample[] {
+  if (canary?.state === "failing") return [["canary_writable", {}, false]];
+  if (canary?.state !== "writing" || canary.latencyMs === null) return [];
+  return [
+    ["canary_writable", {}, true],
+    ["canary_write_seconds", {}, canary.latencyMs / 1_000],
+    ...canary.lags.flatMap(({ member, lagMs }): Sample[] =>
+      lagMs === null ? [] : [["canary_lag_seconds", { member }, lagMs / 1_000]],
+    ),
+  ];
 }

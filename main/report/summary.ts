@@ -120,8 +120,14 @@ function describeAvailability(formatter: ReportFormatter, period: PeriodSummary)
   const well = `${percent}%`;
   return [
     formatter.translate(dueMs < watchedMs ? "report/watched.with-stops" : "report/watched", { watched, well }),
+    describeBasis(formatter, period),
     ...describeRecoveryTime(formatter, incidents),
   ];
+}
+
+function describeBasis({ translate }: ReportFormatter, { measuredMs = 0, watchedMs }: PeriodSummary): string {
+  if (measuredMs === 0) return translate("report/basis.inferred");
+  return translate("report/basis.measured", { share: formatShare(Math.min(measuredMs, watchedMs), watchedMs) });
 }
 
 /** Describes the times when the cluster was not monitored, its health was unknown, or its notifications were muted. */

@@ -22,6 +22,7 @@ import {
 } from "./event-evidence";
 import {
   convertLogLinesToEventRows,
+  convertPausesToEventRows,
   updateMonitoringPeriod,
   type EventIntervalRow,
   type MonitoringPeriod,
@@ -136,11 +137,10 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
 
   return {
     note: (assessment, lookupEvidence = () => null) => {
-      const {
-        watch,
-        changed,
-        amended = [],
-      } = updateMonitoringPeriod(watches.get(assessment.clusterId) ?? null, assessment);
+      const before = watches.get(assessment.clusterId) ?? null;
+      const { watch, changed, amended: diagnosed = [] } = updateMonitoringPeriod(before, assessment);
+      // The client check ends before its poll does, so a pause can end between the two.
+      const amended = [...diagnosed, ...convertPausesToEventRows(assessment, (before?.seenMs ?? 0) - 60_000)];
       if (watch === null) return null;
       watches.set(assessment.clusterId, watch);
       waiting.watches.set(`${watch.clusterId} ${watch.fromMs}`, watch);

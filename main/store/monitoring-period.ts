@@ -4,7 +4,7 @@ import { hasFindingTrait, hasRoleTrait } from "../../contract/logic/traits";
 import { maxEvidencePerFinding, type Finding } from "../../contract/model/health";
 import type { LogLine } from "../../contract/model/logs";
 import type { HistoryEvent } from "../../contract/model/history/event-history";
-import { isAwaitedUnread, judgeService } from "../../contract/logic/service";
+import { isAwaitedUnread, isServiceMeasured, judgeService } from "../../contract/logic/service";
 import { findPlannedWork, listProblems } from "../../contract/logic/problems";
 
 /**
@@ -171,10 +171,11 @@ function listObservedStates(assessment: Assessment, previousPollMs: number): Rea
   const service = judgeService(assessment);
   const plannedWork = findPlannedWork(assessment);
   const awaitsUnread = members.some(isAwaitedUnread);
+  const isMeasured = isServiceMeasured(assessment);
   const worst = findings.filter((one) => one.level === level).map(({ firstSeenAt }) => firstSeenAt);
   const shown = new Map<string, ObservedState>([
     [
-      `level ${level} ${service}${plannedWork ? " planned" : ""}${awaitsUnread ? " awaiting" : ""}`,
+      `level ${level} ${service}${plannedWork ? " planned" : ""}${awaitsUnread ? " awaiting" : ""}${isMeasured ? " measured" : ""}`,
       {
         told: {
           kind: "level",
@@ -183,6 +184,7 @@ function listObservedStates(assessment: Assessment, previousPollMs: number): Rea
           ...(plannedWork && { plannedWork }),
           ...(plannedWork === null && { isUnplanned: true }),
           ...(awaitsUnread && { awaitsUnread }),
+          ...(isMeasured && { isMeasured }),
         },
         sinceMs: Math.min(takenAt, ...worst),
       },
@@ -218,6 +220,23 @@ function getFindingKey(
 ): string {
   const marks = [isCorroborated && " corroborated", causedBy != null && " symptom", heldBy !== undefined && " held"];
   return `finding ${code} ${level} ${JSON.stringify(subject)}${marks.filter(Boolean).join("")}`;
+}
+
+/** Returns the canary's pauses that have begun or grown since the poll at `sinceMs`. A pause that grows keeps its row. */
+export function convertPausesToEventRows(
+  { clusterId, clientCheck }: Assessment,
+  sinceMs: number,
+): readonly EventIntervalRow[] {
+  return (clientCheck?.canary?.pauses ?? [])
+    .filter(({ untilMs }) => untilMs >= sinceMs)
+    .map(({ fromMs, untilMs, service }) => ({
+      clusterId,
+      watchMs: 0,
+      key: `pause ${service}`,
+      fromMs,
+      overMs: untilMs,
+      told: { kind: "pause", service },
+    }));
 }
 
 const minuteMs = 60_000;

@@ -20,6 +20,8 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
     plannedWork: messageSchema.optional(),
     /** Set on an outage that no work explained. Earlier versions left that open, or set only `plannedWork`. */
     isUnplanned: z.literal(true).optional(),
+    /** Set while a canary wrote, and would have felt whatever refused clients. Its pauses then replace `service`. */
+    isMeasured: z.literal(true).optional(),
     previousPollMs,
   }),
   /**
@@ -40,6 +42,8 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
     roleTraits: traitsSchema.optional(),
     previousPollMs,
   }),
+  /** No write of the canary was acknowledged. Unlike the others, these times do not depend on the polls. */
+  z.object({ kind: z.literal("pause"), service: serviceSchema }),
   /** A running setting or a version was found to have changed. */
   z.object({ kind: z.literal("configuration"), member: z.string(), message: messageSchema }),
   /**

@@ -38,6 +38,7 @@ import {
   omitVerdict,
 } from "../../logic/timeline";
 import { hasFindingTrait, hasRecoveryTrait } from "../../logic/traits";
+import { listMeasuredIntervals } from "../../logic/measured-service";
 import { refusesClients } from "../../logic/service";
 import { listDowntimeEpisodes, listServiceIntervals } from "../../logic/service-history";
 
@@ -60,6 +61,8 @@ export const incidentSchema = timeIntervalSchema.extend({
   criticalMs: z.number(),
   /** The time in which all or some clients were refused. */
   downMs: z.number().optional(),
+  /** Set if a canary measured all of that time. Otherwise it is inferred from the polls. */
+  isMeasured: z.literal(true).optional(),
   /** The run, maintenance or handover that explained it from start to end. */
   plannedWork: messageSchema.optional(),
   /** The finding that caused the incident; null if no critical root cause was recorded. */
@@ -118,6 +121,8 @@ export const periodSummarySchema = timeIntervalSchema.extend({
   suspectedMs: z.number(),
   /** The remaining time in which the service was not known. It counts like time without monitoring. */
   blindMs: z.number(),
+  /** The time in which a canary measured the service. For the rest, it is inferred from the polls. */
+  measuredMs: z.number().optional(),
   incidents: z.array(incidentSchema),
   /** The times in which an operator had stopped the cluster. They count towards no level. */
   stops: z.array(timeIntervalSchema.extend({ end: endSchema, operator: z.string(), at: z.number() })).optional(),
@@ -127,7 +132,15 @@ export const periodSummarySchema = timeIntervalSchema.extend({
    */
   planned: z.array(incidentSchema).optional(),
   /** The cluster's health level in each interval of the period, which reports draw as a timeline. */
-  levels: z.array(timeIntervalSchema.extend({ level: healthLevelSchema, service: serviceSchema })).optional(),
+  levels: z
+    .array(
+      timeIntervalSchema.extend({
+        level: healthLevelSchema,
+        service: serviceSchema,
+        isMeasured: z.literal(true).optional(),
+      }),
+    )
+    .optional(),
   /** The leader changes and recovery runs that happened outside any incident, such as planned work. */
   between: incidentSchema.pick({ takeovers: true, runs: true }),
   /**
@@ -215,12 +228,14 @@ export function listIncidents(
       events[0] ??
       findings.find((one) => one.level === "degraded" && refusesClients(one)) ??
       null;
-    const plannedWork = findWorkThroughout(history, interval);
+    // Only the reviewed history has the verdict on a pause that no poll saw.
+    const plannedWork = findWorkThroughout(history, interval) ?? findWorkThroughout({ episodes }, interval);
     return {
       ...interval,
       ...(plannedWork && { plannedWork }),
       criticalMs: sumOverlapMs(critical, interval),
       downMs: sumOverlapMs(downtimes, interval),
+      ...(isMeasuredThroughout(episodes, interval) && { isMeasured: true }),
       cause,
       ...(events.length > 0 && { events }),
       ...(confirmedBy !== undefined && { confirmedBy }),
@@ -245,6 +260,11 @@ export function listIncidents(
     else intervals.push(next);
   }
   return intervals.map((interval, at) => build(interval, intervals[at + 1]?.fromMs));
+}
+
+function isMeasuredThroughout(episodes: EventHistory["episodes"], interval: TimeInterval): boolean {
+  const lengthMs = interval.untilMs - interval.fromMs;
+  return lengthMs > 0 && sumOverlapMs(listMeasuredIntervals(episodes), interval) >= lengthMs;
 }
 
 /** Planned work separates two outages that are close in time, and so does a new cause after the cluster was sound again. */
@@ -400,9 +420,10 @@ export function summarizePeriod(recorded: EventHistory, runs: readonly RunRecord
 function measureService(
   history: EventHistory,
   possibleOutages: readonly TimeInterval[],
-): Pick<PeriodSummary, "availableMs" | "partialMs" | "unavailableMs" | "suspectedMs" | "blindMs"> {
+): Pick<PeriodSummary, "availableMs" | "partialMs" | "unavailableMs" | "suspectedMs" | "blindMs" | "measuredMs"> {
   const intervals = listServiceIntervals(history);
   const probable = history.episodes.filter(({ told }) => told.kind === "finding" && isProbablyDown(told.finding));
+  const measured = listMeasuredIntervals(history.episodes);
   const suspicions = uniteIntervals(
     [...possibleOutages, ...probable].map(({ fromMs, untilMs }) => ({
       fromMs: Math.max(fromMs, history.fromMs),
@@ -414,11 +435,15 @@ function measureService(
     const own = intervals.filter((one) => one.service === service);
     return windows.reduce((sum, window) => sum + sumOverlapMs(own, window), 0);
   };
+  // A suspicion does not count against writes that were acknowledged.
+  const doubted = intervals.filter(({ service, isMeasured }) => service === "all" && isMeasured !== true);
+  const doubtedMs = suspicions.reduce((sum, window) => sum + sumOverlapMs(doubted, window), 0);
   return {
-    availableMs: sumMs("all") - sumMs("all", suspicions),
+    measuredMs: sumOverlapMs(measured, history),
+    availableMs: sumMs("all") - doubtedMs,
     partialMs: sumMs("part"),
     unavailableMs: sumMs("none"),
-    suspectedMs: sumMs("all", suspicions) + sumMs("unknown", suspicions),
+    suspectedMs: doubtedMs + sumMs("unknown", suspicions),
     blindMs: sumMs("unknown") - sumMs("unknown", suspicions),
   };
 }

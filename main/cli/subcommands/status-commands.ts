@@ -42,7 +42,8 @@ import { describeFailover, describeRecovery, pointToStatus } from "../../alerts/
 import { quoteShellArgs } from "../../ssh/quote";
 import { describeClients, findProblem } from "../../../contract/logic/problems";
 import type { Assessment } from "../../../contract/model/assessment";
-import { judgeService, refusesClients } from "../../../contract/logic/service";
+import { toClientCheckJson } from "./client-commands";
+import { isServiceMeasured, judgeService, refusesClients } from "../../../contract/logic/service";
 
 /** The monitoring-plugin exit code for each health level. `nagiosStatusNames` lists the status name for each code. */
 const pluginExitCodes: Readonly<Record<HealthLevel, number>> = {
@@ -248,6 +249,8 @@ function toClusterData(
   return {
     ...{ clusterId, name, engine, environment, ...status, tolerates, takenAt },
     service: lateness !== null || (service === "all" && isUndeclared) ? "unknown" : service,
+    serviceBasis: isServiceMeasured(assessment) ? "measured" : "inferred",
+    clientCheck: toClientCheckJson(context, assessment.clientCheck),
     stopped: findPlannedStop(assessment.findings)?.facts ?? null,
     ageMs,
     pollDelayMs: row.pollDelayMs ?? 0,

@@ -34,10 +34,14 @@ export function describeAvailability({ translate, length }: ReportFormatter, per
   }
   const basis = isMostlyUnmonitored(period)
     ? translate("report/note.of-length", { length: length(period.watchedMs) })
-    : translate("report/note.of-monitored");
+    : translate(isMostlyMeasured(period) ? "report/note.measured" : "report/note.of-monitored");
   const unknownMs = period.blindMs + period.suspectedMs;
   const note = unknownMs === 0 ? basis : translate("report/note.with-unknown", { basis, length: length(unknownMs) });
   return { label, text: `${percent}%`, tone: "plain", note };
+}
+
+function isMostlyMeasured({ measuredMs = 0, watchedMs }: PeriodSummary): boolean {
+  return measuredMs >= 0.95 * watchedMs;
 }
 
 export function describeDowntime({ translate, length }: ReportFormatter, period: PeriodSummary): KeyFigure {
