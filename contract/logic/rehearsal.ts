@@ -9,7 +9,8 @@ export function describeRehearsalRoute({ from, to, back }: RehearsalPlan): Messa
   return createMessage(back.isCertain ? "rehearsal/route.steered" : "rehearsal/route.elected", { from });
 }
 
-export function describeMeasurement({ clientAddress: address }: RehearsalPlan): Message {
+export function describeMeasurement({ clientAddress: address, hasCanary }: RehearsalPlan): Message {
+  if (hasCanary) return createMessage("rehearsal/measures.canary");
   return address === null
     ? createMessage("rehearsal/measures.servers")
     : createMessage("rehearsal/measures.address", { address });

@@ -4,6 +4,8 @@ import { messageSchema } from "../i18n/message";
 
 export const canaryIntervalSecondsSchema = z.number().int().min(1).max(60);
 
+export const defaultQueryLimitMs = 5_000;
+
 export const clientQuerySchema = z.object({
   statement: z.string().min(1).max(4_000),
   user: z.string().min(1).max(255),

@@ -11,6 +11,8 @@ export const interruptionSchema = z.discriminatedUnion("state", [
     isBelowResolution: z.boolean(),
     /** The client address that was sampled. Null if the cluster has none, and the servers' roles were sampled. */
     clientAddress: z.string().nullable(),
+    /** Set if the samples were the canary's writes. Otherwise they were the servers' own reports. */
+    isByCanary: z.literal(true).optional(),
   }),
   z.object({ state: z.literal("not-measured"), reason: messageSchema }),
 ]);

@@ -17,6 +17,7 @@ export const rehearsalPlanSchema = z.object({
   }),
   /** The address through which the interruptions are measured. */
   clientAddress: z.string().nullable(),
+  hasCanary: z.literal(true).optional(),
   /** Differs from that of `out`, so that the approval of a switchover starts no rehearsal. */
   fingerprint: z.string(),
 });

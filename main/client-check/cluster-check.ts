@@ -43,6 +43,7 @@ export interface ClusterCheck {
   notePoll(poll: Omit<AccessPoll, keyof PortScene>): Promise<CheckedPoll>;
   /** Returns the canary, if one is installed. With `isBeingInstalled`, its run stands for the approval. */
   findCanary(isBeingInstalled?: boolean): Canary | null;
+  measureSilenceMs: Canary["measureSilenceMs"];
   /** Runs the application's query now. Returns null if there is none. */
   tryQuery(): Promise<QueryStatus | null>;
   /** When the query began to fail. Null if it never passed in this process, and undefined while it passes. */
@@ -122,6 +123,7 @@ export function createClusterCheck(deps: ClusterCheckDeps): ClusterCheck {
       return { findings, status, losses: canary?.takeLosses() ?? [] };
     },
     findCanary,
+    measureSilenceMs: (tester, node) => canary?.measureSilenceMs(tester, node) ?? 0,
     tryQuery,
     getQueryFailureMs: () => queryFailureMs,
     ports: deps.ports,

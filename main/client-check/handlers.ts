@@ -2,6 +2,7 @@
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { ClientCheckSettings, ClientQuery } from "../../contract/model/client-check";
 import type { Cluster } from "../../contract/model/inventory";
+import type { AnyEngine } from "../engine/api/engine";
 import type { SharedHandlerFunctions } from "../inventory/request-helpers";
 import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
 import type { Services } from "../services";
@@ -16,19 +17,6 @@ export function createClientCheckHandlers(
   deps: HandlerDeps,
   { getCluster, note }: SharedHandlerFunctions,
 ): Pick<IpcRequestHandlers, RequestName> {
-  function requireCanary(cluster: Cluster): void {
-    if (deps.getEngineForCluster(cluster).open(({ canary }) => canary === undefined))
-      refuse(createMessage("access/canary.none"));
-  }
-
-  function checkQuery(cluster: Cluster, query: ClientQuery): ClientQuery {
-    if (deps.getEngineForCluster(cluster).open((engine) => engine.buildClientQuery === undefined))
-      refuse(createMessage("access/query.none"));
-    const statement = trimStatement(query.statement);
-    const fault = findStatementFault(statement);
-    return fault === null ? { ...query, statement } : refuse(fault);
-  }
-
   async function change<K extends keyof ClientCheckSettings>(
     { clusterId, name, clientCheck }: Cluster,
     key: K,
@@ -53,7 +41,7 @@ export function createClientCheckHandlers(
     "client-check:plan-canary": async ({ clusterId, isInstalling }) => {
       deps.fleet.syncLogins();
       const cluster = getCluster(clusterId);
-      requireCanary(cluster);
+      requireCanary(deps.getEngineForCluster(cluster));
       const response = await deps.runner.plan(cluster, isInstalling ? canaryInstallation : canaryRemoval, cluster.name);
       const isGone = response.state === "refused" && response.objections[0]?.code === "recovery/nothing-to-do";
       if (!isGone) return response;
@@ -61,15 +49,27 @@ export function createClientCheckHandlers(
       return { state: "refused", objections: [createMessage("access/canary.not-installed")] };
     },
     "client-check:set-canary": async ({ clusterId, isWanted, intervalSeconds }) => {
-      requireCanary(getCluster(clusterId));
+      requireCanary(deps.getEngineForCluster(getCluster(clusterId)));
       if (isWanted !== undefined) await change(getCluster(clusterId), "wantsCanary", isWanted);
       if (intervalSeconds !== undefined) await change(getCluster(clusterId), "canaryIntervalSeconds", intervalSeconds);
     },
     "client-check:set-query": async ({ clusterId, query }) => {
       const cluster = getCluster(clusterId);
-      await change(cluster, "query", query && checkQuery(cluster, query));
+      await change(cluster, "query", query && checkQuery(deps.getEngineForCluster(cluster), query));
     },
   };
+}
+
+export function requireCanary(engine: AnyEngine): void {
+  if (engine.open(({ canary }) => canary === undefined)) refuse(createMessage("access/canary.none"));
+}
+
+/** Returns the query as it is stored. */
+export function checkQuery(engine: AnyEngine, query: ClientQuery): ClientQuery {
+  if (engine.open((opened) => opened.buildClientQuery === undefined)) refuse(createMessage("access/query.none"));
+  const statement = trimStatement(query.statement);
+  const fault = findStatementFault(statement);
+  return fault === null ? { ...query, statement } : refuse(fault);
 }
 
 function refuse(reason: Message): never {

@@ -7,16 +7,17 @@ import type { RunRecord } from "../../contract/model/recovery";
 import { addRoleTraits } from "../engine/api/traits";
 import type { ClientCheckPort } from "../monitor/client-check-port";
 import { wasStepSent } from "../recovery/journal/run-state";
-import type { Canary } from "./canary/run";
 import { describeCanaryFailure, findRegression, type Work } from "./gate";
+import { startMeasuring, type CanaryMeasurement } from "./interruption/by-canary";
 import { openClusterCheck, type ClientCheckDeps, type OpenCheck } from "./open-check";
 
 export interface ClientCheck extends ClientCheckPort {
   /** Tries the cluster as a client would, and returns a check that it passed before the work and fails now. */
-  findRegression(clusterId: string, work: Work): Promise<Message | null>;
+  findRegression(this: void, clusterId: string, work: Work): Promise<Message | null>;
   /** Returns why a run that has reached its goal is not done. `isServing` is what the engine's own rules say. */
   checkRun(run: RunRecord, isServing: boolean): Promise<Message | null>;
-  findCanary(clusterId: string): Canary | null;
+  /** Resolves to null if the cluster has no canary. */
+  startMeasuring(this: void, clusterId: string): Promise<CanaryMeasurement | null>;
   close(): void;
 }
 
@@ -85,7 +86,11 @@ export function startClientCheck(
       const nodes = run.steps.filter((one) => wasStepSent(one) && one.step.changes).map(({ step }) => step.node);
       return findRegression(check, { sinceMs: run.approvedAt, nodes, isServing });
     },
-    findCanary: (clusterId) => checks.get(clusterId)?.check.findCanary() ?? null,
+    startMeasuring: async (clusterId) => {
+      const canary = checks.get(clusterId)?.check.findCanary() ?? null;
+      return canary && startMeasuring(canary);
+    },
+    measureSilenceMs: (clusterId, tester, node) => checks.get(clusterId)?.check.measureSilenceMs(tester, node) ?? 0,
     close: () => [...checks.keys()].forEach(remove),
   };
 }

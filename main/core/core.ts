@@ -34,6 +34,7 @@ import { startBackupTracking, type BackupTracking } from "../backups/start";
 import { startSelfChecks } from "./self-checks";
 import { startCopyingIncidentActivity } from "../incidents/activity";
 import { followCanaryRun } from "../client-check/canary/approval";
+import { addCanaryToSnapshots } from "../client-check/silence";
 import type { ClientCheck } from "../client-check/start";
 import { startClientChecks } from "./start-client-check";
 import { startHostWork } from "./start-host-work";
@@ -60,7 +61,11 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
   );
   const context: typeof opened = {
     ...opened,
-    getEngineForCluster: (cluster) => backups.addToSnapshots(opened.getEngineForCluster(cluster), cluster),
+    getEngineForCluster: (cluster) =>
+      addCanaryToSnapshots(backups.addToSnapshots(opened.getEngineForCluster(cluster), cluster), cluster, {
+        isInstalled: () => opened.findCluster(cluster.clusterId)?.canary !== undefined,
+        measureSilenceMs: (tester, node) => clientCheck.measureSilenceMs(cluster.clusterId, tester, node),
+      }),
   };
   const { clock, inventory, debugLog } = context;
   const connections = createConnectionsAndCredentials(context, (node) =>
@@ -187,10 +192,17 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     monitor,
     runner,
   });
-  const rehearsals = startRehearsals({ ...context, ...connections, monitor, runner, fleet });
+  const rehearsals = startRehearsals({
+    ...context,
+    ...connections,
+    monitor,
+    runner,
+    fleet,
+    startMeasuring: clientCheck.startMeasuring,
+  });
   const hostWork = startHostWork(
     { ...context, ...connections, log, monitor, runner, fleet },
-    { facts, follower, notifier, readiness },
+    { clientCheck, facts, follower, notifier, readiness },
   );
   const handlers = createHandlers({
     ...context,

@@ -1,4 +1,5 @@
 import type { Notifier } from "../alerts/notifier";
+import type { ClientCheck } from "../client-check/start";
 import type { SettingsFollower } from "../discover/follow/start";
 import { createSharedHandlerFunctions } from "../inventory/request-helpers";
 import { createMaintenanceHandlers } from "../maintenance/handlers";
@@ -13,6 +14,7 @@ export interface HostWork {
 }
 
 interface Features {
+  readonly clientCheck: ClientCheck;
   readonly facts: SharedFacts;
   readonly follower: SettingsFollower;
   readonly notifier: Notifier;
@@ -20,7 +22,8 @@ interface Features {
 }
 
 /** Connects maintenance windows, and the patching that opens them. */
-export function startHostWork(services: Services, { facts, follower, notifier, readiness }: Features): HostWork {
+export function startHostWork(services: Services, features: Features): HostWork {
+  const { clientCheck, facts, follower, notifier, readiness } = features;
   const { clock, core, inventory, monitor } = services;
   const maintenanceRequests = createMaintenanceHandlers({
     ...services,
@@ -36,6 +39,8 @@ export function startHostWork(services: Services, { facts, follower, notifier, r
   });
   const patching = startPatching({
     ...services,
+    startMeasuring: clientCheck.startMeasuring,
+    findRegression: clientCheck.findRegression,
     listHostLabels: () => readiness.store.decisions().read().labels,
     followSettings: (clusterId) => follower.catchUp(clusterId),
     notify: (cluster, messages) => notifier.noteRecovery(cluster, messages, false),

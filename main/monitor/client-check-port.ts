@@ -33,5 +33,7 @@ export interface ClientCheckPort {
     readonly status: ClientCheckStatus;
     readonly losses: readonly LostWrites[];
   }>;
+  /** Returns for how long the canary's requests from one host to another have got no answer, or 0. */
+  measureSilenceMs(clusterId: string, tester: string, node: string): number;
   remove(clusterId: string): void;
 }

@@ -258,6 +258,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
     const peers = createPeerReachabilityCheck({
       ...deps,
       getSshPort: (node) => findSshPort(cluster, node),
+      measureSilenceMs: (peer, node) => deps.clientCheck?.measureSilenceMs(cluster.clusterId, peer, node) ?? 0,
       isRecovering: () => deps.isRecovering?.(cluster.clusterId) === true,
     });
     let listChecks: ReturnType<typeof prepareLivenessChecks> | undefined;

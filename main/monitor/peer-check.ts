@@ -1,5 +1,5 @@
 import type { Cluster } from "../../contract/model/inventory";
-import type { ReplicationConnection } from "../engine/api/member";
+import { canarySilenceMs, type ReplicationConnection } from "../engine/api/member";
 import { dialFromPeer, isResponding, settlesWithin, type PeerDialResult } from "../probe/dial-from-peer";
 import { testConnection } from "../probe/test-connections";
 import type { SshConnectionPool } from "../ssh/access";
@@ -37,6 +37,8 @@ export interface PeerReachabilityCheckDeps {
    */
   readonly isRecovering: () => boolean;
   readonly getSshPort: (node: string) => number;
+  /** Returns for how long a canary's requests from a peer to the host have got no answer. */
+  readonly measureSilenceMs?: (peer: string, node: string) => number;
 }
 
 /**
@@ -68,6 +70,7 @@ export function createPeerReachabilityCheck({
   access,
   isRecovering,
   getSshPort,
+  measureSilenceMs = () => 0,
 }: PeerReachabilityCheckDeps): PeerReachabilityCheck {
   const linksByHost = new Map<string, readonly ReplicationConnection[]>();
   /**
@@ -119,7 +122,9 @@ export function createPeerReachabilityCheck({
     const hasReconnected = link.state === "broken" && isReady(node);
     if (peers.length > 0 && !dialResults.includes("reached") && !own.hasAnswered && !hasReconnected) {
       if (isReady(node) && isRecovering()) return;
-      failures.set(node, (failures.get(node) ?? 0) + 1);
+      // A canary that has been trying from the same peers for longer stands for the second check.
+      const isLasting = peers.every((peer) => measureSilenceMs(peer, node) >= canarySilenceMs);
+      failures.set(node, (failures.get(node) ?? 0) + (isLasting ? checksToConfirm : 1));
       access.abandon(node, new SshError("lost-to-peers", node, { peers: peers.join(", ") }));
     } else if (failures.has(node)) {
       failures.set(node, 0);

@@ -1,10 +1,11 @@
 import type { Message } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
 import type { HostLabel } from "../../contract/model/readiness";
+import type { ClientCheck } from "../client-check/start";
 import type { Engine } from "../engine/api/engine";
 import type { Services } from "../services";
 
-export interface PatchDeps extends Services {
+export interface PatchDeps extends Services, Pick<ClientCheck, "startMeasuring" | "findRegression"> {
   readonly pause: (ms: number) => Promise<void>;
   /** Aborted when the core closes. */
   readonly closing: AbortSignal;

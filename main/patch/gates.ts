@@ -100,7 +100,16 @@ export async function checkClusters(
     const reason = checkInSync(engine, snapshot);
     if (reason !== null) return { notes: toNotes(name, [reason]), patienceMs: patienceMs.work };
   }
-  return toObstacle(faults, patienceMs.settling);
+  return (await checkClients(execution, watched)) ?? toObstacle(faults, patienceMs.settling);
+}
+
+/** No server may fail a client check that it passed before the patch, even if that is only a warning on another day. */
+async function checkClients({ deps, patch }: Execution, nodes: readonly string[]): Promise<Obstacle | null> {
+  for (const { clusterId, name } of listAffectedClusters(deps.inventory.read(), nodes)) {
+    const failure = await deps.findRegression(clusterId, { sinceMs: patch.approvedAt, nodes: [], isServing: true });
+    if (failure !== null) return { notes: toNotes(name, [failure]), patienceMs: patienceMs.busy };
+  }
+  return null;
 }
 
 /** No server on another host may be down. The absence of the wave's own servers causes findings, so those are not judged. */

@@ -6,9 +6,9 @@ import type { RunRecord } from "../../contract/model/recovery";
 import { findClientAddress } from "../engine/shared/client-routing/client-address";
 import { createProbeRunner } from "../probe/run-probes";
 import { wasStepSent } from "../recovery/journal/run-state";
-import { measureInterruption, type ServiceSampler } from "../rehearsal/measure";
-import { createServiceSampler } from "../rehearsal/sample";
-import { recordInterruption, startSampledRun } from "../rehearsal/sampled-run";
+import { measureInterruption, type ServiceSampler } from "../client-check/interruption/measure";
+import { createServiceSampler } from "../client-check/interruption/sample";
+import { recordInterruption, startSampledRun } from "../client-check/interruption/sampled-run";
 import type { PatchDeps } from "./deps";
 import type { Execution } from "./execution";
 import type { ClusterView } from "./read";
@@ -31,7 +31,7 @@ export async function measureSwitchover(
   group: readonly string[],
   approve: () => Promise<RunRecord>,
 ): Promise<RunRecord> {
-  const { ended } = await startSampledRun(deps, createSampler(deps, cluster, group), approve);
+  const { ended } = await startSampledRun(deps, cluster.clusterId, createSampler(deps, cluster, group), approve);
   const { run } = recordInterruption(deps, await ended, findClientAddress(snapshot));
   const { handover, approvedAt: at, steps } = run;
   if (steps.some(wasStepSent) && handover?.interruption !== undefined)
@@ -46,9 +46,16 @@ export async function measureMovingLeads(
   cause: Message,
   approve: () => Promise<RunRecord>,
 ): Promise<RunRecord> {
-  const { ended } = await startSampledRun(deps, createSampler(deps, cluster, []), approve, maxElectionSampleCount);
-  const [run, samples] = await ended;
-  const length = measureInterruption({ samples, writesPausedAt: null, clientAddress: null, movesLeads: true });
+  const { ended } = await startSampledRun(
+    deps,
+    cluster.clusterId,
+    createSampler(deps, cluster, []),
+    approve,
+    maxElectionSampleCount,
+  );
+  const { run, samples, measured } = await ended;
+  const length =
+    measured ?? measureInterruption({ samples, writesPausedAt: null, clientAddress: null, movesLeads: true });
   if (run.steps.some(wasStepSent)) patch.interruptions.push({ name: cluster.name, at: run.approvedAt, cause, length });
   return run;
 }

@@ -2,15 +2,13 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { Clock } from "../clock";
 import type { AnyEngine } from "../engine/api/engine";
 import type { ClusterObserver } from "../recovery/ports";
-import type { RecoveryRunner } from "../recovery/runner";
+import type { SamplingDeps } from "../client-check/interruption/sampled-run";
 import type { ClusterState } from "./compare";
-import type { ServiceSampler } from "./measure";
+import type { ServiceSampler } from "../client-check/interruption/measure";
 
-export interface RehearsalDeps {
+export interface RehearsalDeps extends SamplingDeps {
   readonly clock: Clock;
   readonly newId: () => string;
-  readonly pause: (ms: number) => Promise<void>;
-  readonly runner: RecoveryRunner;
   readonly observer: ClusterObserver;
   readonly findCluster: (clusterId: string) => Cluster | null;
   readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
@@ -20,6 +18,4 @@ export interface RehearsalDeps {
   readonly readState: (cluster: Cluster) => Promise<ClusterState>;
   /** `members` are those that may lead in the rehearsed group. */
   readonly createSampler: (cluster: Cluster, members: readonly string[]) => ServiceSampler;
-  /** Aborted when Evenkeel exits. */
-  readonly closing: AbortSignal;
 }

@@ -6,7 +6,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { LeaderChangeOutcome } from "../../contract/model/leader-change";
 import type { Plan, RunRecord } from "../../contract/model/recovery";
 import { isStepInFlight } from "../recovery/journal/run-state";
-import type { ServiceSample } from "./measure";
+import type { ServiceSample } from "../client-check/interruption/measure";
 import { describeRiskToData } from "./harm";
 import type { RehearsalDraft } from "./plan";
 

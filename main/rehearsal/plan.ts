@@ -11,7 +11,7 @@ import { createSnapshotConditionChecker } from "../recovery/execute/observe";
 import type { RehearsalDeps } from "./deps";
 import { listEndedWork, listHarmObjections } from "./harm";
 import { chooseRoute, type Route, type TrialRestart } from "./route";
-import { findCriticalFinding } from "./sample";
+import { findCriticalFinding } from "../client-check/interruption/sample";
 
 export interface RehearsalDraft {
   readonly plan: RehearsalPlan;
@@ -91,6 +91,7 @@ function buildPlan(cluster: Cluster, route: Route, out: Plan, clientAddress: str
       isCertain,
     },
     clientAddress,
+    ...(cluster.canary !== undefined && { hasCanary: true }),
     fingerprint: createHash("sha256")
       .update(JSON.stringify(["rehearsal", out.fingerprint, from, isCertain]))
       .digest("hex"),

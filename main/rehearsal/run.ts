@@ -17,8 +17,8 @@ import {
   type EndedHalf,
   type Verdict,
 } from "./judge";
-import type { ServiceSampler } from "./measure";
-import { recordInterruption, startSampledRun } from "./sampled-run";
+import type { ServiceSampler } from "../client-check/interruption/measure";
+import { recordInterruption, startSampledRun } from "../client-check/interruption/sampled-run";
 import type { RehearsalDraft } from "./plan";
 
 export interface RehearsalExecution {
@@ -83,7 +83,7 @@ async function startHalf(
   typed: string,
 ): Promise<StartedHalf> {
   const { deps, rehearsalId, reason } = rehearsal;
-  const { run, ended } = await startSampledRun(deps, rehearsal.sample, () =>
+  const { run, ended } = await startSampledRun(deps, rehearsal.draft.cluster.clusterId, rehearsal.sample, () =>
     deps.runner.approve(plan.planId, plan.fingerprint, typed, reason, { rehearsalId, half }),
   );
   return { run, ended: ended.then((sampled) => recordInterruption(deps, sampled, rehearsal.draft.plan.clientAddress)) };

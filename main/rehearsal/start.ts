@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
+import type { ClientCheck } from "../client-check/start";
 import { findCaller, runAsCaller } from "../ipc/caller";
 import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
 import { createProbeRunner } from "../probe/run-probes";
@@ -13,7 +14,7 @@ import type { RehearsalDeps } from "./deps";
 import { draftRehearsal, type RehearsalDraft } from "./plan";
 import { readClusterState } from "./read-state";
 import { startRehearsal, type RehearsalExecution } from "./run";
-import { createServiceSampler } from "./sample";
+import { createServiceSampler } from "../client-check/interruption/sample";
 
 export interface Rehearsals {
   readonly requests: Pick<IpcRequestHandlers, Extract<keyof IpcRequestHandlers, `rehearsal:${string}`>>;
@@ -23,7 +24,8 @@ export interface Rehearsals {
 type RehearsalServices = Pick<
   Services,
   "clock" | "access" | "wire" | "monitor" | "runner" | "fleet" | "findCluster" | "getEngineForCluster"
->;
+> &
+  Pick<ClientCheck, "startMeasuring">;
 
 export function startRehearsals(services: RehearsalServices): Rehearsals {
   const { clock, access, wire, monitor, runner, getEngineForCluster } = services;
@@ -41,6 +43,7 @@ export function startRehearsals(services: RehearsalServices): Rehearsals {
     readState: (cluster) => readClusterState(monitor, createQuerySender(services, closing.signal), cluster),
     createSampler: (cluster, group) =>
       createServiceSampler({ clock, access, take }, getEngineForCluster(cluster), cluster, group),
+    startMeasuring: services.startMeasuring,
     closing: closing.signal,
   };
   return { requests: createRehearsalHandlers(deps, () => services.fleet.syncLogins()), close: () => closing.abort() };

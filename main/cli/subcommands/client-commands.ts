@@ -1,6 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { describeClientCheck } from "../../../contract/logic/statements/client-check";
 import type { Assessment } from "../../../contract/model/assessment";
+import { defaultQueryLimitMs } from "../../../contract/model/client-check";
 import { quoteShellArgs } from "../../ssh/quote";
 import { approvalOptions, approveAndRunPlan, checkApprovalOptions, requireWritableJournal } from "../approve-plan";
 import {
@@ -13,8 +14,6 @@ import {
 } from "../context";
 import type { CliCommandUsingBackend, ParsedCliOptions } from "../definition";
 import { addTranslatedText } from "../output";
-
-const defaultTimeLimitMs = 5_000;
 
 export const clientCommands: readonly CliCommandUsingBackend[] = [
   {
@@ -68,7 +67,7 @@ export const clientCommands: readonly CliCommandUsingBackend[] = [
 ];
 
 function parseTimeLimitMs(seconds: string | undefined): number {
-  if (seconds === undefined) return defaultTimeLimitMs;
+  if (seconds === undefined) return defaultQueryLimitMs;
   const limitMs = Math.round(Number(seconds) * 1_000);
   if (limitMs >= 100 && limitMs <= 30_000) return limitMs;
   throw new UsageError([createMessage("cli/time-limit-invalid", { value: seconds })]);

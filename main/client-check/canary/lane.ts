@@ -1,8 +1,8 @@
 // Writes one lane of a canary as a client would: to one server while that works, and otherwise to whichever now accepts writes.
-import { setTimeout as pause } from "node:timers/promises";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { canarySlotCount, type CanaryLane } from "../../engine/api/clients";
 import type { LostWrites } from "../../monitor/server-readings";
+import { settlesWithin } from "../../probe/dial-from-peer";
 import type { RequestFailure } from "../classify-failure";
 import { createLedger } from "./ledger";
 import { createPathPool, identifyPath, listPaths, type Path, type PathDeps } from "./paths";
@@ -14,6 +14,7 @@ export interface LaneDeps extends PathDeps {
   readonly firstSlot: number;
   readonly getIntervalMs: () => number;
   readonly onOutcome: (outcome: Outcome) => void;
+  readonly onLate: () => void;
   readonly onLoss: (loss: LostWrites) => void;
 }
 
@@ -25,8 +26,8 @@ export interface LaneWriter {
   suspend(reason: Message): void;
   getRecord(): LaneRecord;
   getAddress(lane: CanaryLane): string | null;
-  /** Returns since when every attempt from a host to a member has gone unanswered, or null if one has not. */
-  findSilence(tester: string, member: string): { readonly fromMs: number; readonly untilMs: number } | null;
+  /** Returns for how long one host has been trying a server on another without any answer, or 0. */
+  measureSilenceMs(tester: string, node: string): number;
   close(): void;
 }
 
@@ -34,7 +35,9 @@ export interface LaneWriter {
 const rivalWaitMs = 100;
 const claimMs = 2_000;
 /** An attempt that takes longer is not waited for. */
-const patienceMs = 1_000;
+const patienceMs = 900;
+/** An attempt reports its silence after two seconds, and ends after five. */
+const maxSilenceAgeMs = 4_000;
 const maxPendingWrites = 2;
 /** How long the server's own host vouches for a server that the other hosts cannot reach. */
 const controlMs = 3_000;
@@ -70,7 +73,7 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
   }
 
   function noteSilence({ tester, server }: Path, isSilent: boolean, startedAtMs: number): void {
-    const key = `${tester} ${server.member}`;
+    const key = `${tester} ${server.node}`;
     if (isSilent) silences.set(key, { fromMs: silences.get(key)?.fromMs ?? startedAtMs, untilMs: deps.nowMs() });
     else silences.delete(key);
   }
@@ -89,7 +92,8 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
     const { server, isControl } = path;
     const startedAtMs = deps.nowMs();
     const fail = (failure: RequestFailure): void => {
-      noteSilence(path, failure.kind === "unanswered", startedAtMs);
+      // A proxy that does not answer says nothing of the server behind it.
+      if (server !== lane.clientAddress) noteSilence(path, failure.kind === "unanswered", startedAtMs);
       if (isExpected && !isControl) noteFailure(lane, path, failure, startedAtMs);
     };
     const result = await pool.ask(path, (send) => server.read(send, slot), fail);
@@ -129,6 +133,7 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
     const loss = own.noteAcknowledged(token, deps.nowMs());
     current = { key: identifyPath(path), member: server.member, askedAtMs: startedAtMs };
     wasInterrupted = false;
+    silences.clear();
     pool.keepOnly([path, ...replicaPaths]);
     report("writing", null, startedAtMs);
     if (loss !== null) deps.onLoss(loss);
@@ -149,7 +154,7 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
     const found = await findFirst(reads);
     // A connection through a proxy stays with the server that it reached.
     if (found === null) return expected === lane.clientAddress ? pool.keepOnly(replicaPaths) : undefined;
-    if (lane.hasOneLeader) await Promise.race([Promise.all(reads), pause(rivalWaitMs)]);
+    if (lane.hasOneLeader) await settlesWithin(Promise.all(reads), rivalWaitMs);
     if (hasRival(lane, found)) return report("suspended", createMessage("access/canary.two-leaders"), startedAtMs);
     if (pendingWrites < maxPendingWrites && !pool.isBusy(found)) await write(lane, found);
   }
@@ -163,7 +168,11 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
     const isUntried = record.last === null || record.last.state === "unusable";
     const path = isUntried ? first : usual;
     if (path === undefined) return search(lane, paths);
-    if (pool.isBusy(path)) return deps.nowMs() - (known?.askedAtMs ?? 0) < patienceMs ? undefined : search(lane, paths);
+    if (pool.isBusy(path)) {
+      if (deps.nowMs() - (known?.askedAtMs ?? 0) < patienceMs) return;
+      if (known !== null) deps.onLate();
+      return search(lane, paths);
+    }
     if (known !== null) known.askedAtMs = deps.nowMs();
     if (await read(lane, path, true)) await write(lane, path);
   }
@@ -192,7 +201,12 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
     },
     getRecord: () => record,
     getAddress: (lane) => listWriters(lane).find((one) => one === lane.clientAddress)?.address ?? null,
-    findSilence: (tester, member) => silences.get(`${tester} ${member}`) ?? null,
+    measureSilenceMs: (tester, node) => {
+      const silence = silences.get(`${tester} ${node}`);
+      return silence === undefined || deps.nowMs() - silence.untilMs > maxSilenceAgeMs
+        ? 0
+        : deps.nowMs() - silence.fromMs;
+    },
     close: () => pool.close(),
   };
 }

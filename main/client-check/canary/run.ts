@@ -7,8 +7,8 @@ import type { LostWrites } from "../../monitor/server-readings";
 import { createLaneWriter, type LaneDeps, type LaneWriter } from "./lane";
 import { listPauses, minPauseMs, type LaneRecord, type Outcome } from "./pauses";
 
-export interface CanaryDeps extends Omit<LaneDeps, "onOutcome" | "onLoss"> {
-  /** Asks for a poll, because a pause has begun or ended, or writes were lost. */
+export interface CanaryDeps extends Omit<LaneDeps, "onOutcome" | "onLoss" | "onLate"> {
+  /** Asks for a poll, because an answer is late, a pause has begun or ended, or writes were lost. */
   readonly changed: () => void;
   readonly failed: (error: unknown) => void;
 }
@@ -19,13 +19,21 @@ export interface Canary {
   start(): void;
   /** Writes every lane now, and again for a few seconds while that fails. */
   tryNow(): Promise<void>;
-  /** Writes five times as often until the result is called. That returns when each lane's writes were acknowledged. */
-  hurry(): () => readonly (readonly number[])[];
+  /** Writes five times as often until the result is called. */
+  hurry(): () => HurriedWrites;
   readReplicas(): Promise<void>;
   getStatus(): CanaryStatus;
   takeLosses(): readonly LostWrites[];
-  findSilence: LaneWriter["findSilence"];
+  measureSilenceMs: LaneWriter["measureSilenceMs"];
   close(): void;
+}
+
+export interface HurriedWrites {
+  /** One list for each lane. */
+  readonly acknowledgedAtMs: readonly (readonly number[])[];
+  readonly intervalMs: number;
+  /** True if a gap may be the fault of Evenkeel's own connections, or of the canary's account. */
+  readonly hasDoubt: boolean;
 }
 
 interface Lane {
@@ -39,6 +47,8 @@ const maxLanes = 16;
 const latencyCount = 15;
 const hurriedShare = 0.2;
 const retryMs = 500;
+/** A server that is often slow must not be polled all the time. */
+const latePollMs = 15_000;
 
 /** sshd logs each connection that fails, so a long outage is tried less often. A refused login is not tried again soon. */
 function choosePauseMs({ last, open }: LaneRecord, intervalMs: number): number {
@@ -52,7 +62,8 @@ function choosePauseMs({ last, open }: LaneRecord, intervalMs: number): number {
 export function createCanary(deps: CanaryDeps): Canary {
   const lanes = new Map<string, Lane>();
   let route: CanaryRoute = { kind: "open", lanes: [] };
-  let [isStarted, isHurried, wasFailing] = [false, false, false];
+  let [isStarted, isHurried, hasDoubt, wasFailing] = [false, false, false, false];
+  let lateAtMs = -Infinity;
   let latenciesMs: readonly number[] = [];
   let lags: CanaryStatus["lags"] = [];
   let losses: readonly LostWrites[] = [];
@@ -64,6 +75,7 @@ export function createCanary(deps: CanaryDeps): Canary {
       latenciesMs = [...latenciesMs, endedAtMs - startedAtMs].slice(-latencyCount);
       lanes.get(id)?.acknowledgedAtMs?.push(endedAtMs);
     }
+    hasDoubt ||= state === "unknown" || state === "unusable";
     if (state === "writing" && !wasFailing) return;
     const isFailing = listPauses(listRecords()).failure !== null;
     if (isFailing !== wasFailing) deps.changed();
@@ -75,6 +87,11 @@ export function createCanary(deps: CanaryDeps): Canary {
       ...deps,
       getIntervalMs,
       onOutcome: (outcome) => noteOutcome(lane.id, outcome),
+      onLate: () => {
+        if (deps.nowMs() - lateAtMs < latePollMs) return;
+        lateAtMs = deps.nowMs();
+        deps.changed();
+      },
       onLoss: (loss) => {
         losses = [...losses, loss];
         deps.changed();
@@ -119,7 +136,7 @@ export function createCanary(deps: CanaryDeps): Canary {
     };
     // Each attempt is left to finish, so a server that answers late still counts.
     while (!isSettled() && deps.nowMs() - startedAtMs < 3 * minPauseMs) {
-      const next = pause(retryMs, undefined, { ref: false });
+      const next = pause(retryMs);
       await Promise.race([attempt(own), next]);
       if (!isSettled()) await next;
     }
@@ -161,14 +178,15 @@ export function createCanary(deps: CanaryDeps): Canary {
     tryNow: async () => void (await Promise.all([...lanes.values()].map(tryLane))),
     hurry: () => {
       const wasStarted = isStarted;
-      [isStarted, isHurried] = [true, true];
+      [isStarted, isHurried, hasDoubt] = [true, true, false];
+      const intervalMs = getIntervalMs();
       const followed = [...lanes.values()].map((own) => (own.acknowledgedAtMs = []));
       lanes.forEach(tick);
       return () => {
         [isStarted, isHurried] = [wasStarted, false];
         for (const own of lanes.values()) own.acknowledgedAtMs = undefined;
         if (!isStarted) for (const { timer } of lanes.values()) clearTimeout(timer);
-        return followed;
+        return { acknowledgedAtMs: followed, intervalMs, hasDoubt };
       };
     },
     readReplicas: async () => {
@@ -183,7 +201,8 @@ export function createCanary(deps: CanaryDeps): Canary {
       losses = [];
       return taken;
     },
-    findSilence: (tester, member) => [...lanes.values()][0]?.writer.findSilence(tester, member) ?? null,
+    measureSilenceMs: (tester, node) =>
+      Math.max(0, ...[...lanes.values()].map(({ writer }) => writer.measureSilenceMs(tester, node))),
     close: () => {
       isStarted = false;
       [...lanes.keys()].forEach(removeLane);

@@ -37,9 +37,19 @@ export interface MemberProbeResults<F extends SettingFields, P extends Probes> {
   readonly previous?: Readings<P>;
   /** The value that the engine's `remember` method last returned for this cluster, possibly before a restart. */
   readonly memory?: unknown;
+  /** Present if the cluster has a canary. */
+  readonly canary?: CanaryEvidence;
   /** The certificates of the services that are queried over TLS. */
   readonly certificates?: readonly Reading<ServiceCertificate>[];
 }
+
+export interface CanaryEvidence {
+  /** By host: for how long the canary's requests from this member's host to that one have got no answer at all. */
+  readonly unansweredMs: Readonly<Record<string, number>>;
+}
+
+/** Longer than a network loss that clients ride out. Both hosts' own connections and the canary's must be silent for this long. */
+export const canarySilenceMs = 4_000;
 
 export interface EngineMember {
   readonly member: string;

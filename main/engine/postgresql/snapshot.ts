@@ -1,6 +1,6 @@
 import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { MemberProbeResults, ReplicationConnection } from "../api/member";
+import type { CanaryEvidence, MemberProbeResults, ReplicationConnection } from "../api/member";
 import type { Reading } from "../../probe/probe";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { computeBufferCacheDelta, type BufferCacheAccessDelta } from "../shared/postgresql-server/blocks";
@@ -79,6 +79,7 @@ export interface PostgresServerSnapshot extends ReplicationSlotDiskUsage, Server
   readonly repmgrd: Reading<readonly string[]>;
   /** The members that have received WAL or a keepalive from this server since the previous poll. */
   readonly receivers: readonly string[];
+  readonly canary?: CanaryEvidence | undefined;
   /**
    * The rate at which a primary wrote WAL, or a standby received it, since the previous poll. Null until the server has
    * been polled twice.
@@ -191,7 +192,7 @@ function hasIncreased<T>(before: Reading<T>, now: Reading<T>, of: (value: T) => 
 }
 
 function buildServer(
-  { memberConfig, reachability, readings, previous, memory }: Readings,
+  { memberConfig, reachability, readings, previous, memory, canary }: Readings,
   receivers: readonly string[],
   memberConfigs: readonly PostgresqlMemberConfig[],
 ): PostgresServerSnapshot {
@@ -211,6 +212,7 @@ function buildServer(
     ledLast: recallIfLedLast(memory, memberConfig.member),
     previousState,
     receivers,
+    canary,
     walBytesPerSecond: previous === undefined ? null : computeWalRate(previous.state, readings.state),
     blocks: previous === undefined ? null : computeBufferCacheDelta(previous.state, readings.state),
     transactionRate: measureTransactionRate(previous?.state, readings.state),

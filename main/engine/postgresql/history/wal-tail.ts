@@ -7,13 +7,13 @@ import type { PostgresServerSnapshot } from "../snapshot";
 import { buildCommandAsPostgresUser } from "../tools";
 import { findTimeline } from "./timelines";
 import { getSegmentStartBytes, walPageBytes, walRangeFunctions } from "./wal-files";
-import { walWalkerProgram } from "./wal-walker";
+import { usersWalWalkerProgram, walWalkerProgram } from "./wal-walker";
 
 /** What the WAL of a server that is down holds after a given position. */
 export interface WalTail {
-  /** Includes PREPARE TRANSACTION, which a client also relies on. */
+  /** Includes PREPARE TRANSACTION, which a client also relies on, and leaves out the commits of a canary. */
   readonly commitCount: number;
-  /** Where the last of those records ends, not counting page headers inside it. */
+  /** Where the last commit ends, even a canary's, not counting page headers inside it. */
   readonly lastCommitBytes: number;
   /** True if the WAL is known to have no record after the position. */
   readonly isEmpty: boolean;
@@ -34,6 +34,8 @@ export interface WalTail {
 }
 
 export const maxWalReadBytes = 512 << 20;
+/** pg_waldump shows a message's prefix only from version 14, and awk is slow. A canary writes this much in several hours. */
+const maxWalkedBytes = 4 << 20;
 /** Short for a hung server, because its disk may hang too and clients are waiting for the failover. */
 const deadlinesMs = { stopped: 15_000, running: 3_000 };
 
@@ -92,9 +94,11 @@ function getProcessState({ memberState }: PostgresServerSnapshot): "stopped" | "
   return memberState.kind === "stopped" ? "stopped" : "running";
 }
 
-function buildWalTailCommand(server: PostgresServerSnapshot): Command {
+function buildWalTailCommand(server: PostgresServerSnapshot, isForUsers: boolean): Command {
   const { binDirectory, dataDirectory } = server.memberConfig.settings;
-  const args = [`${binDirectory}/pg_waldump`, dataDirectory, `${maxWalReadBytes}`, `${walPageBytes}`, walWalkerProgram];
+  const args = isForUsers
+    ? ["", dataDirectory, `${maxWalkedBytes}`, `${walPageBytes}`, usersWalWalkerProgram]
+    : [`${binDirectory}/pg_waldump`, dataDirectory, `${maxWalReadBytes}`, `${walPageBytes}`, walWalkerProgram];
   const argv = ["/bin/sh", "-c", script, "sh", ...args] as const;
   return buildCommandAsPostgresUser(server.memberConfig, argv, getProcessState(server));
 }
@@ -107,9 +111,19 @@ export function lookUpWal(
 ): Reading<WalTail> | null {
   const timeline = findTimeline(server);
   if (timeline === null || lookUp === undefined) return null;
-  return lookUp(server.node, {
-    ask: { kind: "run", command: { ...buildWalTailCommand(server), stdin: `${timeline} ${fromBytes}\n` } },
-    parse: parseWalTail,
-    deadlineMs: deadlinesMs[getProcessState(server)],
-  });
+  const read = (isForUsers: boolean): Reading<WalTail> | null =>
+    lookUp(server.node, {
+      ask: {
+        kind: "run",
+        command: { ...buildWalTailCommand(server, isForUsers), stdin: `${timeline} ${fromBytes}\n` },
+      },
+      parse: parseWalTail,
+      deadlineMs: deadlinesMs[getProcessState(server)],
+    });
+  const all = read(false);
+  if (server.canary === undefined || all?.kind !== "value" || all.value.commitCount === 0) return all;
+  // Unless the second reading gets past the last commit, the canary's commits stay in the count.
+  const users = read(true);
+  const isComplete = users?.kind === "value" && (users.value.readToBytes ?? 0) >= all.value.lastCommitBytes;
+  return isComplete ? { ...all, value: { ...all.value, commitCount: users.value.commitCount } } : all;
 }

@@ -22,3 +22,20 @@ function stop(why) { print "error in WAL record at " lsn(previous ? previous : f
  if (kind == "0:4") resume = at + (size - at % size) % size
  if (kind ~ /^1:(0|1|3|8|11)$/ && at > from) print "rmgr: Transaction len: 0/" total ", tx: 0, lsn: " lsn(start) ", desc: COMMIT" }
 END { exit code || at < to }`;
+
+/**
+ * The same program, without the commits of the canary. It knows them by the prefix of their logical message, which begins 50
+ * bytes into a record of resource manager 21. The four numbers spell `\0\0evenkeel_canar`.
+ */
+export const usersWalWalkerProgram = walWalkerProgram
+  .replace(
+    " line++;",
+    ` if (line == 0) { xid = $2; prefix = "" }
+ if (line == 6 || line == 7) prefix = prefix " " $1 " " $2
+ line++;`,
+  )
+  .replace(
+    " if (kind ~",
+    ` if (kind ~ /^21:/ && prefix == " 1986330624 1701539429 1667198053 1918987873") canary[xid] = 1
+ if (!(xid in canary) && kind ~`,
+  );

@@ -103,7 +103,7 @@ function assessMissingWal(
           message: createMessage("postgresql/warning.lacks", { ...names, bytes: unsent.minBytes }),
         })
       : {};
-  if (!hasUnsentCommits(unsent)) return {};
+  if (!hasUnsentCommits(unsent) || unsent.wal.commitCount === 0) return {};
   const bytes = unsent.wal.lastCommitBytes - unsent.fromBytes;
   const areUnconfirmed = hasEveryConfirmedCommit(snapshot, target, lookUpSetup(failedPrimary, lookUp));
   const code = areUnconfirmed ? "postgresql/warning.lacks-unconfirmed" : "postgresql/warning.lacks-commits";

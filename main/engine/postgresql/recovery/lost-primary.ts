@@ -6,6 +6,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../snapshot";
+import { isSilenceProved } from "../../shared/canary/silence";
 import { findTimeline } from "../history/timelines";
 import { isMajorVersionBelow } from "../versions";
 import { mayBePrimary } from "./role-checks";
@@ -146,7 +147,7 @@ const idleSilenceMs = 35_000;
 /**
  * Finds a standby that recently received a message from the unreachable primary, which shows that the primary is still
  * running. "Recently" means within 10 seconds, or within 35 seconds if the message arrived after Evenkeel lost contact
- * with the primary's host. The `streaming` status alone proves nothing, because it persists for a minute after a power
+ * with the primary's host. A canary shortens that. The `streaming` status alone proves nothing, because it persists for a minute after a power
  * failure.
  */
 export function findRecentlyStreamingStandby(
@@ -157,6 +158,7 @@ export function findRecentlyStreamingStandby(
   return listStandbys(snapshot).find((one) => {
     if (!mayStreamFrom(snapshot, one, source)) return false;
     const lastContactMs = one.memberState.state.receiverIdleMs ?? 0;
+    if (isSilenceProved(one.canary, source.node, lastContactMs)) return false;
     const isMessageAfterOutage =
       reachability.state !== "unreachable" || one.state.evidence.takenAt - lastContactMs > reachability.since;
     return lastContactMs < (isMessageAfterOutage ? idleSilenceMs : busySilenceMs);

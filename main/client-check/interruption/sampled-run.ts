@@ -1,12 +1,26 @@
 // Samples a cluster's service during a change of leader, and records the interruption in the run.
-import type { RunRecord } from "../../contract/model/recovery";
-import { wasStepSent } from "../recovery/journal/run-state";
-import type { RehearsalDeps } from "./deps";
-import type { EndedHalf } from "./judge";
+import type { Interruption } from "../../../contract/model/leader-change";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { wasStepSent } from "../../recovery/journal/run-state";
+import type { RecoveryRunner } from "../../recovery/runner";
+import type { CanaryMeasurement } from "./by-canary";
 import { chooseSamplePauseMs, measureInterruption, type ServiceSample, type ServiceSampler } from "./measure";
 
-type SamplingDeps = Pick<RehearsalDeps, "pause" | "runner" | "closing">;
-type SampledRun = readonly [RunRecord, readonly ServiceSample[]];
+export interface SamplingDeps {
+  readonly pause: (ms: number) => Promise<void>;
+  readonly runner: RecoveryRunner;
+  /** Aborted when Evenkeel exits. */
+  readonly closing: AbortSignal;
+  /** Resolves to null if the cluster has no canary. */
+  readonly startMeasuring?: (clusterId: string) => Promise<CanaryMeasurement | null>;
+}
+
+interface SampledRun {
+  readonly run: RunRecord;
+  readonly samples: readonly ServiceSample[];
+  /** The canary's measurement, which replaces what the samples suggest. */
+  readonly measured: Interruption | null;
+}
 
 const maxBaselineAttempts = 4;
 const retryPauseMs = 1_000;
@@ -14,18 +28,29 @@ const retryPauseMs = 1_000;
 /** After the run, up to `maxLateSampleCount` more samples wait for the service to return. */
 export async function startSampledRun(
   deps: SamplingDeps,
+  clusterId: string,
   sample: ServiceSampler,
   approve: () => Promise<RunRecord>,
   maxLateSampleCount = 0,
 ): Promise<{ readonly run: RunRecord; readonly ended: Promise<SampledRun> }> {
   const over = new AbortController();
-  const sampling = sampleUntil(deps, sample, await takeBaseline(deps, sample), over.signal, maxLateSampleCount);
+  const baseline = await takeBaseline(deps, sample);
+  const finishMeasuring = await deps.startMeasuring?.(clusterId);
+  const sampling = sampleUntil(deps, sample, baseline, over.signal, maxLateSampleCount);
+  const conclude = async (ending: Promise<RunRecord>): Promise<SampledRun> => {
+    const finished = Promise.all([ending.finally(() => over.abort()), sampling]);
+    // The canary must return to its usual pace however the run ends.
+    await Promise.allSettled([finished]);
+    const measured = (await finishMeasuring?.()) ?? null;
+    const [run, samples] = await finished;
+    return { run, samples, measured };
+  };
   try {
     const run = await approve();
-    return { run, ended: Promise.all([deps.runner.ended(run.runId).finally(() => over.abort()), sampling]) };
+    return { run, ended: conclude(deps.runner.ended(run.runId)) };
   } catch (error) {
     over.abort();
-    await sampling;
+    await Promise.all([sampling, finishMeasuring?.()]);
     throw error;
   }
 }
@@ -63,14 +88,14 @@ async function sampleUntil(
 
 export function recordInterruption(
   deps: SamplingDeps,
-  [run, samples]: SampledRun,
+  { run, samples, measured }: SampledRun,
   clientAddress: string | null,
-): EndedHalf {
+): { readonly run: RunRecord; readonly service: ServiceSample } {
   deps.closing.throwIfAborted();
   const [first, service] = [samples[0], samples.at(-1)];
   if (first === undefined || service === undefined) throw new Error("a run has at least one sample");
   const writesPausedAt = run.steps.find((one) => one.pausesWrites && wasStepSent(one))?.startedAt ?? null;
-  const interruption = measureInterruption({ samples, writesPausedAt, clientAddress });
+  const interruption = measured ?? measureInterruption({ samples, writesPausedAt, clientAddress });
   const { from = null, to = null } = run.handover ?? {};
   const elected = service.leader === from ? null : service.leader;
   return { run: deps.runner.amend(run.runId, { handover: { from, to: to ?? elected, interruption } }), service };

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { findEngineById } from "../../../main/engine/registry";
-import { judgeClients } from "../../../main/rehearsal/clients";
+import { judgeClients } from "../../../main/client-check/interruption/clients";
 import { replayCase } from "../../../tools/record/case";
 import { observeRecording } from "../../../tools/record/recorded-patch";
-import { measureInterruption } from "../../../main/rehearsal/measure";
+import { measureInterruption } from "../../../main/client-check/interruption/measure";
 
 /**
  * One sample of 10 ms every 100 ms. A letter names the leader, in upper case if it serves. A dash means none, a question

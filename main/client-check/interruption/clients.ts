@@ -1,11 +1,11 @@
 // Decides from one snapshot whether clients are served.
-import { leadsTo } from "../../contract/logic/consequences";
-import { hasRoleTrait } from "../../contract/logic/traits";
-import { lookUpConsequences } from "../engine/api/consequences";
-import type { Engine } from "../engine/api/engine";
-import { addRoleTraits } from "../engine/api/traits";
-import { findClientAddressFault } from "../engine/shared/client-routing/client-address";
-import { listCriticalProblems } from "../recovery/execute/success-verdict";
+import { leadsTo } from "../../../contract/logic/consequences";
+import { hasRoleTrait } from "../../../contract/logic/traits";
+import { lookUpConsequences } from "../../engine/api/consequences";
+import type { Engine } from "../../engine/api/engine";
+import { addRoleTraits } from "../../engine/api/traits";
+import { findClientAddressFault } from "../../engine/shared/client-routing/client-address";
+import { listCriticalProblems } from "../../recovery/execute/success-verdict";
 import type { ServiceSample } from "./measure";
 
 type SampledEngine<S> = Pick<Engine<never, never, S>, "id" | "health" | "consequences" | "traits" | "members">;

@@ -1,13 +1,13 @@
 // Reads whether clients can write, many times a second. A sample is a poll that reuses every slow reading.
-import { createMessage, type Message } from "../../contract/i18n/message";
-import type { Cluster } from "../../contract/model/inventory";
-import type { Clock } from "../clock";
-import type { AnyEngine } from "../engine/api/engine";
-import { findClientAddressFault } from "../engine/shared/client-routing/client-address";
-import { pollClusterMembers, type ClusterPollResults } from "../monitor/gather";
-import type { ProbeRunner } from "../probe/run-probes";
-import { createSnapshotConditionChecker } from "../recovery/execute/observe";
-import type { SshConnectionPool } from "../ssh/access";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { Cluster } from "../../../contract/model/inventory";
+import type { Clock } from "../../clock";
+import type { AnyEngine } from "../../engine/api/engine";
+import { findClientAddressFault } from "../../engine/shared/client-routing/client-address";
+import { pollClusterMembers, type ClusterPollResults } from "../../monitor/gather";
+import type { ProbeRunner } from "../../probe/run-probes";
+import { createSnapshotConditionChecker } from "../../recovery/execute/observe";
+import type { SshConnectionPool } from "../../ssh/access";
 import { judgeClients } from "./clients";
 import type { ServiceSampler } from "./measure";
 

@@ -1,0 +1,145 @@
+// The canary against servers that fail on demand, on a fake clock.
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { createCanary } from "../../../main/client-check/canary/run";
+import { sumGaps } from "../../../main/client-check/interruption/by-canary";
+import { ServiceProtocolError } from "../../../main/probe/wire-error";
+import { SshError } from "../../../main/ssh/ssh-error";
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "Date", "performance"] }));
+afterEach(() => void vi.useRealTimers());
+
+const nodes = ["a", "b", "c"];
+const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+const pass = (seconds) => vi.advanceTimersByTimeAsync(seconds * 1_000);
+
+/** `site.answer(from, to)` says what the network and the server do with a request. */
+async function startCanary({ clientAddress } = {}) {
+  const site = { leaders: ["a"], tokens: {}, writers: [], isSshSilent: false, answer: () => "ok" };
+  const getHost = (node) => ({
+    node,
+    state: () => ({ state: "ready" }),
+    read: () => (site.isSshSilent ? wait(60_000) : Promise.resolve()),
+  });
+  async function call({ node: from }, { to }, deadlineMs) {
+    const answer = site.isSshSilent ? "silent" : site.answer(from, to);
+    await wait(answer === "silent" ? deadlineMs : 5);
+    if (answer === "refused") throw new SshError("dial-refused", from, { problem: "Connection refused" });
+    if (answer !== "ok") throw new ServiceProtocolError(answer, {});
+  }
+  const createServer = (node, to = node) => ({
+    member: node,
+    node,
+    address: `${to}:1`,
+    read: (send) =>
+      send({ to }).then(() => ({ token: site.tokens[node] ?? null, acceptsWrites: site.leaders.includes(node) })),
+    write: async (send, _slot, token) => {
+      await send({ to });
+      site.writers.push(node);
+      for (const one of site.copies ?? nodes) site.tokens[one] = token;
+    },
+  });
+  const canary = createCanary({
+    nodes,
+    getHost,
+    nowMs: () => Date.now(),
+    writerId: "me",
+    firstSlot: 1,
+    getIntervalMs: () => 1_000,
+    openClient: () => ({ call, close: () => undefined }),
+    countRequest: () => undefined,
+    changed: () => undefined,
+    failed: (error) => expect.unreachable(String(error)),
+  });
+  onTestFinished(() => canary.close());
+  const writers = nodes.map((node) => createServer(node));
+  const lane = { id: "", hasOneLeader: true, writers, replicas: writers.slice(1) };
+  canary.noteRoute({
+    kind: "open",
+    lanes: [{ ...lane, clientAddress: clientAddress && createServer("a", clientAddress) }],
+  });
+  canary.start();
+  await pass(5.5);
+  const listSeconds = () =>
+    canary.getStatus().pauses.map(({ fromMs, untilMs }) => Math.round((untilMs - fromMs) / 1_000));
+  return { site, canary, listSeconds };
+}
+
+it.each(["refused", "silent"])("measures an outage until a successor writes, if the leader is %s", async (fault) => {
+  const { site, canary, listSeconds } = await startCanary();
+  site.answer = (_from, to) => (to === "a" ? fault : "ok");
+  await pass(20);
+  expect(canary.getStatus()).toMatchObject({ state: "failing", failure: { service: "none" } });
+  expect(canary.measureSilenceMs("b", "a") > 15_000).toBe(fault === "silent");
+  site.leaders = ["b"];
+  await pass(5);
+  expect(canary.getStatus()).toMatchObject({ state: "writing", failure: null });
+  expect(Math.abs(listSeconds()[0] - 20)).toBeLessThanOrEqual(1);
+  expect([canary.takeLosses(), canary.measureSilenceMs("b", "a")]).toEqual([[], 0]);
+});
+
+it("reports the writes that a successor lacks", async () => {
+  const { site, canary } = await startCanary();
+  site.copies = ["a"];
+  await pass(3);
+  const reading = canary.readReplicas();
+  await pass(0.1);
+  await reading;
+  expect(canary.getStatus().lags).toContainEqual({ member: "b", lagMs: 3_000 });
+  Object.assign(site, { leaders: ["b"], copies: nodes });
+  await pass(5);
+  expect(canary.takeLosses()).toMatchObject([{ member: "b", count: 3 }]);
+});
+
+it.each([
+  ["Evenkeel's own connections are lost", { isSshSilent: true }, "unknown"],
+  ["one testing host cannot reach the leader", { answer: (from) => (from === "b" ? "silent" : "ok") }, "writing"],
+  [
+    "the leader is cut off from the other members only",
+    { answer: (from, to) => (to === "a" && from !== "a" ? "silent" : "ok") },
+    "unknown",
+  ],
+  ["its own login is refused", { answer: () => "login-refused" }, "unusable"],
+])("records no downtime if %s", async (_name, fault, state) => {
+  const { site, canary, listSeconds } = await startCanary();
+  Object.assign(site, fault);
+  await pass(30);
+  expect([canary.getStatus().state, listSeconds()]).toEqual([state, []]);
+  Object.assign(site, { isSshSilent: false, answer: () => "ok" });
+  await pass(310);
+  expect([canary.getStatus().state, listSeconds()]).toEqual(["writing", []]);
+});
+
+it("does not write while two servers say that they lead", async () => {
+  const { site, canary } = await startCanary();
+  site.leaders = ["b", "c"];
+  site.writers.length = 0;
+  await pass(10);
+  expect([canary.getStatus().state, site.writers]).toEqual(["suspended", []]);
+});
+
+it("writes through the client address, and to the servers if that refuses its login", async () => {
+  const { site, canary, listSeconds } = await startCanary({ clientAddress: "proxy" });
+  site.answer = (_from, to) => (to === "proxy" ? "refused" : "ok");
+  await pass(5);
+  expect(canary.getStatus()).toMatchObject({ state: "failing", address: "proxy:1" });
+  site.answer = (_from, to) => (to === "proxy" ? "login-refused" : "ok");
+  await pass(5);
+  expect([canary.getStatus(), listSeconds()]).toMatchObject([
+    { state: "writing", address: null },
+    [expect.any(Number)],
+  ]);
+});
+
+it.each([
+  [[[0, 200, 400, 3_600, 3_800]], { durationMs: 3_000, isBelowResolution: false }],
+  [[[0, 200, 500, 700]], { durationMs: 300, isBelowResolution: true }],
+  [
+    [
+      [0, 2_200],
+      [1_000, 3_200],
+    ],
+    { durationMs: 3_000, isBelowResolution: false },
+  ],
+])("sums the gaps of a run's writes %j", (acknowledgedAtMs, interruption) => {
+  expect(sumGaps({ acknowledgedAtMs, intervalMs: 200, hasDoubt: false }, null)).toMatchObject(interruption);
+});
