@@ -10,6 +10,7 @@ import { weekdays } from "../../contract/model/windows";
 import { rejectInvalidSource } from "../backups/handlers";
 import { findEngine } from "../engine/find-engine";
 import { requireData } from "../verify/start";
+import { listClientCheckItems } from "./client-check";
 import { hasShapes } from "./describe-cluster";
 import { listValueItem, type Item, type Request, type RequestBuilder } from "./item";
 import { refuse } from "./mistakes";
@@ -26,6 +27,7 @@ export function listClusterItems(
   return [
     ...listSwitchItems(given, cluster),
     ...listShapesItem(given, cluster),
+    ...listClientCheckItems(given, cluster),
     ...listSettingItems(given, cluster, commands),
     ...listThresholdItems(given.thresholds, cluster.name),
     ...listBackupItems(given, cluster),

@@ -1,4 +1,5 @@
 // Writes a saved cluster as its entry in the file.
+import { describeClientCheck } from "./client-check";
 import { formatInterval, formatSize } from "../../contract/logic/amounts";
 import { autoRecoveryKinds, defaultAutoRecoveryDelaySeconds, defaultMaxLagBytes } from "../../contract/model/automatic";
 import type { Cluster } from "../../contract/model/inventory";
@@ -28,6 +29,7 @@ export function describeCluster(
     environment,
     ...(state.preferences.readOnlyClusters?.includes(clusterId) === true && { "read-only": true }),
     ...(hasShapes(cluster) && cluster.readsShapes !== true && { shapes: false }),
+    ...describeClientCheck(cluster),
     ...describeSettings(cluster).config,
     thresholds: describeThresholds(state.preferences, clusterId),
     ...(verifyEveryMs !== null && { "verify-every": formatInterval(verifyEveryMs) }),

@@ -1,4 +1,5 @@
 // The format of the configuration file. The schemas are built on demand, because most processes never read one.
+import { canaryIntervalSecondsSchema, clientQuerySchema } from "../../contract/model/client-check";
 import { z } from "zod";
 import { createMessage, languages } from "../../contract/i18n/message";
 import { isTimeZone } from "../../contract/i18n/time-zone";
@@ -114,6 +115,15 @@ function defineHost() {
   }).partial();
 }
 
+function defineClientQuery() {
+  return defineMapping({
+    statement: defineText(),
+    account: defineText(),
+    database: defineText().optional(),
+    "time-limit-ms": defineNumber(clientQuerySchema.shape.timeLimitMs).optional(),
+  });
+}
+
 function defineCluster() {
   const settings = defineNamed(z.union([z.string(), z.number(), z.boolean()], { error: "config/expected.text" }));
   return defineMapping({
@@ -125,6 +135,13 @@ function defineCluster() {
     environment: defineChoice(environments).optional(),
     "read-only": defineSwitch().optional(),
     shapes: defineSwitch().optional().describe("Whether polls read the shapes of statements"),
+    canary: defineSwitch()
+      .optional()
+      .describe("False holds a canary back. True needs the approval of: clients install-canary"),
+    "canary-seconds": defineNumber(canaryIntervalSecondsSchema)
+      .optional()
+      .describe("The interval of the canary's writes"),
+    "client-query": defineClientQuery().nullish().describe("The application's own query"),
     settings: settings.nullish().describe("Corrections for all members. A custom command is file:PATH."),
     "member-settings": defineNamed(settings).nullish(),
     thresholds: defineThresholds().nullish(),
