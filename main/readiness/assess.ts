@@ -8,6 +8,7 @@ import { buildSubjectKey, canBeAccepted, includeAccepted } from "../../contract/
 import { getDifferenceSubject, getFindingSubject, listFacts } from "../assess/acceptance";
 import { answerBackup } from "./answers/backup";
 import { answerOldLeader, answerReboot } from "./answers/boot";
+import { offerCanary } from "./answers/canary";
 import { answerClients } from "./answers/clients";
 import { answerCopies, answerSettings } from "./answers/comparisons";
 import { answerHostLoss, type DomainPrediction, predictDomainLosses } from "./answers/host-loss";
@@ -57,7 +58,7 @@ function answerQuestions(
   return {
     "host-loss": addLimits(facts, answerHostLoss(facts, predictions, failoverFix)),
     recovery: answerRecovery(facts),
-    clients: answerClients(facts),
+    clients: offerCanary(facts, answerClients(facts)),
     backup: answerBackup(facts),
     reboot: answerReboot(facts),
     "old-leader": answerOldLeader(facts),

@@ -1,6 +1,7 @@
 import { copyFileSync, mkdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
+import { setTimeout as pause } from "node:timers/promises";
 import { formatMessage } from "../../contract/i18n/format-message";
 import type { Message } from "../../contract/i18n/message";
 import { catalogues } from "../../main/catalogue";
@@ -45,7 +46,7 @@ function explainClusterFailure(error: unknown): never {
   });
 }
 
-/** Discovers the cluster over SSH and saves it, as a user would in the app. */
+/** Discovers the cluster over SSH, saves it and installs its canary, as a user would in the app. */
 async function addDemoCluster(lab: EmbeddedCluster, directory: string): Promise<void> {
   const resolveNull = (): Promise<null> => Promise.resolve(null);
   const core = createCore({
@@ -61,7 +62,7 @@ async function addDemoCluster(lab: EmbeddedCluster, directory: string): Promise<
     sshConfigPath: lab.sshConfigPath,
     interactive: false,
     watch: false,
-    mayRecover: false,
+    mayRecover: true,
   });
   const sendRequest = async <N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> => {
     const reply = await core.handle(name, argument);
@@ -73,7 +74,14 @@ async function addDemoCluster(lab: EmbeddedCluster, directory: string): Promise<
     const [cluster] = found.clusters;
     if (cluster === undefined)
       throw new Error(["it was not discovered.", ...found.problems.map(formatInEnglish)].join(" "));
-    await sendRequest("discovery:keep", { name: "demo", cluster });
+    const { clusterId } = await sendRequest("discovery:keep", { name: "demo", cluster });
+    await sendRequest("cluster:refresh", { clusterId });
+    const planned = await sendRequest("client-check:plan-canary", { clusterId, isInstalling: true });
+    if (planned.state === "refused") throw new Error(planned.objections.map(formatInEnglish).join(" "));
+    const { planId, fingerprint } = planned.plan;
+    let run = await sendRequest("recovery:approve", { planId, fingerprint, typed: "", reason: "demo" });
+    while (run.endedAt === null) run = (await pause(200, await sendRequest("recovery:runs", { clusterId })))[0] ?? run;
+    if (run.state !== "done") throw new Error(formatInEnglish(run.verdict ?? { code: run.state, facts: {} }));
   } finally {
     await core.close();
   }

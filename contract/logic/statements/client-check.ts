@@ -19,7 +19,7 @@ function listBriefly(members: readonly string[]): string {
   return members.length <= 6 ? members.join(", ") : `${members.slice(0, 5).join(", ")} (+${members.length - 5})`;
 }
 
-function describeCanary({ state, reason, latencyMs, address, lags }: CanaryStatus): readonly Message[] {
+export function describeCanary({ state, reason, latencyMs, address, lags }: CanaryStatus): readonly Message[] {
   if (state !== "writing") return [createMessage(`access/canary.state.${state}`), ...(reason ? [reason] : [])];
   const code = address === null ? "access/canary.state.writing" : "access/canary.state.writing-through";
   const [slowest] = lags.filter(({ lagMs }) => lagMs !== 0);

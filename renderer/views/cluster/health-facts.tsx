@@ -1,13 +1,15 @@
 import { Popover } from "@mantine/core";
-import { IconCrown, IconDatabaseExport, IconEqual, IconStack2, type Icon } from "@tabler/icons-react";
+import { IconCrown, IconDatabaseExport, IconEqual, IconPencil, IconStack2, type Icon } from "@tabler/icons-react";
 import { memo, useMemo, type ReactElement, type ReactNode } from "react";
 import type { Message } from "../../../contract/i18n/message";
+import { describeCanary } from "../../../contract/logic/statements/client-check";
 import { summarizeBackups } from "../../../contract/logic/statements/last-backup";
 import { describeLeadership } from "../../../contract/logic/statements/leadership";
 import { describeExceededTolerance } from "../../../contract/logic/statements/tolerance";
 import { hasTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { LastBackup } from "../../../contract/model/backups";
+import type { CanaryStatus } from "../../../contract/model/client-check";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { Leadership } from "../../../contract/model/topology";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
@@ -40,6 +42,7 @@ export function HealthFacts({ assessment }: { readonly assessment: Assessment })
       role="group"
       aria-label={t("ui/facts")}
     >
+      {assessment.clientCheck?.canary && <CanaryFact clusterId={clusterId} canary={assessment.clientCheck.canary} />}
       <LeaderFact clusterId={clusterId} leadership={leadership} isNow={isNow} />
       <RedundancyFact tolerances={tolerances} shortages={shortages} />
       <BackupFact clusterId={clusterId} backup={backup} />
@@ -90,6 +93,37 @@ function TabLink(props: {
     >
       {children}
     </button>
+  );
+}
+
+const canaryLevels = {
+  writing: undefined,
+  failing: "critical",
+  unknown: "unknown",
+  unusable: "watch",
+  suspended: "unknown",
+} as const;
+
+function CanaryFact({
+  clusterId,
+  canary,
+}: {
+  readonly clusterId: string;
+  readonly canary: CanaryStatus;
+}): ReactElement {
+  const { t, translateMessage } = useTranslator();
+  const [, detail] = describeCanary(canary);
+  return (
+    <Fact
+      icon={IconPencil}
+      label={t("ui/canary")}
+      level={canaryLevels[canary.state]}
+      note={detail ? translateMessage(detail) : ""}
+    >
+      <TabLink clusterId={clusterId} page="recovery">
+        {t(`ui/canary.${canary.state}`, { tookMs: canary.latencyMs ?? 0 })}
+      </TabLink>
+    </Fact>
   );
 }
 

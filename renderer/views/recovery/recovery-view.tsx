@@ -18,6 +18,7 @@ import type { RecoveryActionAndTarget } from "../../state/route";
 import { unwrapOrShowError, navigateWithoutHistory, useStore } from "../../state/store";
 import { useRecoveryRefusal } from "../../state/server-link";
 import { AutoRecoveryCard } from "./auto-recovery-card";
+import { ClientCheckCard } from "./client-check-card";
 import { NextSteps } from "./next-steps";
 import { RecoveryActionList } from "./offers";
 import { PlanView } from "./plan-view";
@@ -156,6 +157,11 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
             isBlocked={obstacle !== null}
             isPlanning={rehearsing.isPlanning}
             plan={rehearsing.draw}
+          />
+          <ClientCheckCard
+            status={assessment.clientCheck}
+            isBlocked={obstacle !== null}
+            planCanary={(isInstalling) => void draw(request("client-check:plan-canary", { clusterId, isInstalling }))}
           />
         </>
       )}
