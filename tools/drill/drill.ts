@@ -14,7 +14,7 @@ import { drillTargets } from "./targets";
  * By default each round has one fault (`--fault NAME`) that lasts `--lasts SECONDS`, with automatic recovery after a
  * notice of `--notice SECONDS`. With `--by-hand`, automatic recovery is off and the first action suggested on the
  * overview page is run ten seconds after a finding appears. With `--fencing`, every server has a fencing command that
- * cuts the power of its host. Automatic recovery includes the start check, unless `--no-start-check` is given.
+ * cuts the power of its host. Automatic recovery includes the start check, unless `--no-start-check` is given. `--canary` installs a canary.
  *
  * With `--sequences`, each round draws a configuration and its steps from its own seed. The named clusters run
  * side by side, each for `--rounds N` or until `--minutes N` have passed. `--repeat ENGINE:SEED` runs that round first.
@@ -28,6 +28,7 @@ const { values, positionals } = parseArgs({
     seed: { type: "string", default: "1" },
     "by-hand": { type: "boolean", default: false },
     fencing: { type: "boolean", default: false },
+    canary: { type: "boolean", default: false },
     "no-start-check": { type: "boolean", default: false },
     fault: { type: "string", multiple: true },
     notice: { type: "string", default: String(defaultAutoRecoveryDelaySeconds) },
@@ -62,6 +63,7 @@ const roundCount = readNumber("rounds", values.repeat.length > 0 ? 0 : 1, minute
 const seed = readNumber("seed", 0);
 const settings = {
   hasFencing: values.fencing,
+  hasCanary: values.canary,
   wantsStartCheck: !values["no-start-check"] && !values["by-hand"],
   noticeSeconds: readNumber("notice", 1),
   lastsMs: readNumber("lasts", 1) * 1000,

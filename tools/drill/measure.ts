@@ -4,7 +4,7 @@ import { autoRecoveryKinds } from "../../contract/model/automatic";
 import { computeMedian } from "../bench/measure";
 import { startLab } from "../lab/start-lab";
 import { openLabConsole, summarizeRun } from "../lab/console";
-import { addCluster, installStartCheck } from "./operator";
+import { addCluster, installCanary, installStartCheck } from "./operator";
 import { startPowerController } from "./power-controller";
 import { runDrillRound, type RoundOutcome, type DrillRound } from "./round";
 import type { DrillTarget } from "./drill-target";
@@ -18,6 +18,7 @@ export interface MeasureOptions extends Pick<DrillRound, "noticeSeconds" | "last
   /** Whether to set fencing commands, in engines that have a failover from an unreachable host. */
   readonly hasFencing: boolean;
   readonly wantsStartCheck: boolean;
+  readonly hasCanary: boolean;
 }
 
 type CompletedRound = DrillRound & RoundOutcome & { readonly hasStartCheck: boolean };
@@ -72,7 +73,7 @@ async function runRoundsOnNewLab(
   recipe: string,
   subject: DrillTarget,
   pending: DrillRound[],
-  { hasFencing, wantsStartCheck }: MeasureOptions,
+  { hasFencing, wantsStartCheck, hasCanary }: MeasureOptions,
 ): Promise<CompletedRound[]> {
   const completed: CompletedRound[] = [];
   const lab = await startLab(recipe);
@@ -85,6 +86,7 @@ async function runRoundsOnNewLab(
         const clusterId = await addCluster(evenkeel, subject, recipe);
         await controller?.configureFencing(evenkeel, clusterId);
         const hasStartCheck = wantsStartCheck && (await installStartCheck(evenkeel));
+        if (hasCanary) await installCanary(evenkeel, clusterId);
         const outcome = await runDrillRound(lab, subject, evenkeel, round);
         completed.push({ ...round, ...outcome, hasStartCheck });
         printRound(round, outcome);

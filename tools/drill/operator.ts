@@ -34,6 +34,18 @@ export async function installStartCheck(evenkeel: LabConsole): Promise<boolean> 
   return true;
 }
 
+export async function installCanary(evenkeel: LabConsole, clusterId: string): Promise<void> {
+  await evenkeel.until((seen) => listProblems(seen).length === 0);
+  const planned = await evenkeel.ask("client-check:plan-canary", { clusterId, isInstalling: true });
+  if (planned.state === "refused") throw new Error(`the canary was refused: ${JSON.stringify(planned.objections)}`);
+  const { planId, fingerprint } = planned.plan;
+  const { runId } = await evenkeel.ask("recovery:approve", { planId, fingerprint, typed: "", reason: "drill" });
+  const seen = await evenkeel.until(({ clientCheck }) => clientCheck?.canary?.state === "writing").catch(() => null);
+  if (seen !== null) return;
+  const run = (await evenkeel.ask("recovery:runs", { clusterId })).find((one) => one.runId === runId);
+  throw new Error(`the canary was not installed: ${JSON.stringify(run && summarizeRun(run))}`);
+}
+
 const isOfThisCluster = ({ subject }: Assessment["findings"][number]): boolean =>
   subject.kind !== "object" || !subject.object.endsWith(foreignChannel);
 

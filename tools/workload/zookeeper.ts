@@ -26,7 +26,7 @@ function encodeRequest(statement: string): Buffer {
 }
 
 /** The server answers a session's requests in their order. */
-async function connect(host: string): Promise<Connection> {
+export async function connect(host: string): Promise<Connection> {
   const socket = dial({ host, port, noDelay: true });
   await once(socket, "connect");
   const waiting: ((response: Buffer | Error) => void)[] = [];
