@@ -63,8 +63,7 @@ const hostTimeZoneSchema = z
   .max(50);
 export type HostTimeZone = z.infer<typeof hostTimeZoneSchema>;
 
-/** The position at which reading a member's log continues. The caller passes it back unchanged. */
-export const logCursorSchema = z
+const sourceCursorSchema = z
   .object({
     member: z.string().max(400),
     /**
@@ -92,6 +91,12 @@ export const logCursorSchema = z
     hungSince: z.number().nullable(),
   })
   .strict();
+
+/** The position at which reading a member's log continues. The caller passes it back unchanged. */
+export const logCursorSchema = sourceCursorSchema.extend({
+  /** The position in the log of a second process, such as PostgreSQL under Patroni. */
+  additional: sourceCursorSchema.optional(),
+});
 export type LogCursor = z.infer<typeof logCursorSchema>;
 
 /** The maximum number of lines kept while following logs. The oldest lines are dropped. */
@@ -115,6 +120,8 @@ export const logsSchema = z.object({
       reason: messageSchema.nullable(),
       /** The position from which to read further lines; null if this log cannot be followed. */
       cursor: logCursorSchema.nullable(),
+      /** Set if the file that the server lists as its current log was read. */
+      isListed: z.literal(true).optional(),
       /** Read only on request. */
       exit: processExitSchema.optional(),
     }),

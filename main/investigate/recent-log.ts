@@ -32,6 +32,6 @@ export function createRecentLogReader(
       cluster.members.filter((one) => one.member === member),
       { mostLines: lineCount },
     );
-    return { lines, problem: sources[0]?.reason ?? null };
+    return { lines, problem: sources[0]?.reason ?? null, isListed: sources[0]?.isListed === true };
   };
 }

@@ -70,6 +70,24 @@ function findFault(
   return serverErrors?.test(line) ? "server" : undefined;
 }
 
+/**
+ * The output of a command that a server runs has no time, and belongs to the server's report after it. With that line's time,
+ * no line of another log comes between them.
+ */
+export function dateCommandOutput(
+  lines: readonly LogLine[],
+  logs: Pick<EngineLogs<SettingFields>, "parseTime">,
+): readonly LogLine[] {
+  let nextAt: number | null = null;
+  const date = (line: LogLine): LogLine => {
+    if (logs.parseTime(line.text) === null)
+      return line.text.startsWith("\t") ? line : { ...line, at: nextAt ?? line.at };
+    nextAt = line.at;
+    return line;
+  };
+  return lines.toReversed().map(date).toReversed();
+}
+
 /** Merges several logs by timestamp and returns the last `maxLines` lines. Lines from the same log keep their order. */
 export function mergeLogLines(logs: readonly (readonly LogLine[])[], maxLines: number): readonly LogLine[] {
   const all = logs.flat();

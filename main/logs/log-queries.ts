@@ -24,16 +24,18 @@ export interface LogQuery<T = LogResponse> {
 const maxTailBytes = 1 << 20;
 
 /**
- * Shell snippet that sets `file` to the log's path, which is normally `$1`. If a keyword is given in `$6`, then `$1` is
- * a list of log paths, such as PostgreSQL's current_logfiles, and the path is taken from the line that starts with that
- * keyword. The keyword `*` instead selects the newest file that has a number where `$1` has that character.
+ * Shell snippet that sets `file` to the log's path, which is normally `$1`. If keywords are given in `$6`, then `$1` is
+ * a list of log paths, such as PostgreSQL's current_logfiles, and the path is that of the first keyword that starts a line,
+ * which is left in `word`. The keyword `*` instead selects the newest file that has a number where `$1` has that character.
  */
-const resolvePathScript = `file=$1
+const resolvePathScript = `file=$1 word=
 if [ "$6" = '*' ]; then
   for one in "\${1%%[*]*}"[0-9]*"\${1#*[*]}"; do [ ! -e "$one" ] || [ "$file" -nt "$one" ] || file=$one; done
   set -- "$1" "$2" "$3" "$4" "$5"
 elif [ -n "$6" ]; then
-  name=$(sed -n "s/^$6 //p" "$1" | head -n 1) && [ -n "$name" ] || exit
+  listed=$(cat -- "$1") || exit
+  for word in $6; do name=$(printf '%s\\n' "$listed" | sed -n "s/^$word //p" | head -n 1); [ -z "$name" ] || break; done
+  [ -n "$name" ] || exit
   case $name in /*) file=$name ;; *) file=\${1%/*}/$name ;; esac
 fi`;
 
@@ -47,8 +49,8 @@ exec 3<"$file" || exit
 [ -z "$6" ] || [ "$(stat -L -c %u /proc/self/fd/3)" = "$(stat -c %u -- "$1")" ] || { echo "$file: not its owner's" >&2; exit 1; }`;
 
 /**
- * Prints the file's inode, size and start offset, followed by the last lines or the lines after a given offset. If the
- * file has been rotated, the rest of the old file is read first. Every process that the script starts exits on its own.
+ * Prints the file's inode, size, start offset and keyword, followed by the last lines or the lines after a given offset. If
+ * the file has been rotated, the rest of the old file is read first, unless the server has changed its format. Every process that the script starts exits on its own.
  */
 const tailScript = `${resolvePathScript}
 ${openLogScript}
@@ -57,10 +59,11 @@ size=\${at#*:} from=$3
 if [ "$2" != "\${at%:*}" ] || [ "$from" -gt "$size" ]; then
   from=0
   [ -n "$2" ] && old=$(find "\${file%/*}" -maxdepth 1 -type f -inum "$2" ! -name '*.gz' 2>/dev/null | head -n 1)
+  case $old in *.csv | *.json) [ -z "$word" ] || [ "\${old##*.}" = "\${file##*.}" ] || old= ;; esac
   [ -z "$old" ] || { exec 4<"$old"; [ "$(stat -L -c %i /proc/self/fd/4)" = "$2" ] || old=; }
 fi
 [ "$((size - from))" -gt "$4" ] && from=$((size - $4))
-echo "$at:$from"
+echo "$at:$from\${word:+ $word}"
 [ -n "$old" ] || [ "$from" != "$size" ] || exit 0
 {
   [ -n "$old" ] && tail -c "+$(($3 + 1))" <&4 | head -c "$4"
@@ -97,7 +100,7 @@ export function buildLogQueries(source: LogSource, lineCount: number, position: 
     count,
     word,
   ];
-  const query = { command: { argv }, isRoot: false, read: createTailParser(Number(offset), lineCount) };
+  const query = { command: { argv }, isRoot: false, read: createTailParser(source, Number(offset), lineCount) };
   if (source.kind !== "file") return [query, elevateLogQueryToRoot(query)];
   const plain: Command = { argv: ["tail", "-n", count, "--", source.path], runAs: "root" };
   const end: LogQuery = { command: plain, isRoot: true, read: (text) => ({ text, position: null, isFull: true }) };
@@ -114,7 +117,13 @@ type FileLogSource = Extract<LogSource, { kind: "file" | "listed" | "numbered" }
 
 function getPathAndKeyword(source: FileLogSource): readonly [path: string, word: string] {
   if (source.kind === "numbered") return [source.pattern, "*"];
-  return source.kind === "listed" ? [source.list, source.word] : [source.path, ""];
+  if (source.kind === "file") return [source.path, ""];
+  return [source.list, [source.word, ...Object.keys(source.converters ?? {})].join(" ")];
+}
+
+/** The one place at which a log's records become plain lines, so that none of its readers knows of another format. */
+function convertRecords(source: FileLogSource, word: string, records: string): string {
+  return (source.kind === "listed" ? source.converters?.[word]?.(records) : undefined) ?? records;
 }
 
 function buildJournalQuery({ unit, uid }: JournalLogSource, lineCount: number, which: readonly string[]): LogQuery {
@@ -191,7 +200,7 @@ old=$(find "\${file%/*}" -maxdepth 1 -type f -name "\${file##*/}[.-]*[0-9]" ! -n
 [ -z "$old" ] || file=\${old#* }
 ${openLogScript}
 [ -z "$old" ] || [ "$(stat -L -c %i /proc/self/fd/3)" = "$(stat -c %i -- "$file")" ] || exit
-stat -L -c %s /proc/self/fd/3 || exit
+stat -L -c "%s $word" /proc/self/fd/3 || exit
 tail -c "+$(($3 + 1))" <&3 | head -c "$4"`;
 
 /** The complete lines within a byte range of a log file. */
@@ -213,8 +222,12 @@ export function buildLogSliceQuery(
   const [path, word] = getPathAndKeyword(source);
   const numbers = [Math.floor(hostMs / 1_000), from, bytes].map(String);
   const read = (stdout: string): LogFileSlice => {
-    const [size = "", ...lines] = stdout.split("\n").slice(0, -1);
-    return { sizeBytes: Number(size), text: lines.slice(from === 0 ? 0 : 1).join("\n") };
+    const [head = "", ...lines] = stdout.split("\n").slice(0, -1);
+    const [size, format = ""] = head.split(" ");
+    return {
+      sizeBytes: Number(size),
+      text: convertRecords(source, format, lines.slice(from === 0 ? 0 : 1).join("\n")),
+    };
   };
   return { command: { argv: ["/bin/sh", "-c", sliceScript, "sh", path, ...numbers, "", word] }, isRoot: false, read };
 }
@@ -234,9 +247,9 @@ function createJournalParser(lineCount: number): LogQuery["read"] {
  * Creates the parser for the tail script's output. An unfinished last line is left for the next read, and a truncated
  * first line is dropped.
  */
-function createTailParser(offset: number, lineCount: number): LogQuery["read"] {
+function createTailParser(source: FileLogSource, offset: number, lineCount: number): LogQuery["read"] {
   return (stdout) => {
-    const [, inode, size, from] = /^(\d+):(\d+):(\d+)\n/.exec(stdout) ?? [];
+    const [, inode, size, from, word = ""] = /^(\d+):(\d+):(\d+)(?: (\w+))?\n/.exec(stdout) ?? [];
     if (inode === undefined) return { text: stdout, position: null, isFull: false };
     const body = stdout.slice(stdout.indexOf("\n") + 1);
     const completeLines = body.slice(0, body.lastIndexOf("\n") + 1);
@@ -245,6 +258,7 @@ function createTailParser(offset: number, lineCount: number): LogQuery["read"] {
     // Count the lines received, including a last line that has no newline yet.
     const receivedLineCount = body.match(/\n|[^\n]$/g)?.length ?? 0;
     const isFull = isCut || receivedLineCount >= lineCount;
-    return { text: isCut ? completeLines.slice(completeLines.indexOf("\n") + 1) : completeLines, position, isFull };
+    const records = isCut ? completeLines.slice(completeLines.indexOf("\n") + 1) : completeLines;
+    return { text: convertRecords(source, word, records), position, isFull };
   };
 }

@@ -51,8 +51,13 @@ export async function readGrowth(
   const located = await readExcerpt(deps, server, { mostLines: locateLineCount });
   if (located === null) return null;
   if (located.source !== memory.source) return lookAtLog(deps, server, memory);
-  const { zone, isRoot } = located.cursor;
-  return readAppended(deps, server, { ...memory, locatedAtMs: deps.nowMs() }, { ...memory.cursor, zone, isRoot });
+  return readAppended(deps, server, { ...memory, locatedAtMs: deps.nowMs() }, renew(memory.cursor, located.cursor));
+}
+
+/** Keeps the positions, and takes how to read from a log that has just been located. */
+function renew({ additional, ...cursor }: LogCursor, located: LogCursor): LogCursor {
+  const renewed = { ...cursor, zone: located.zone, isRoot: located.isRoot };
+  return additional && located.additional ? { ...renewed, additional: renew(additional, located.additional) } : renewed;
 }
 
 async function lookAtLog(
@@ -78,7 +83,8 @@ async function readAppended(
 ): Promise<Growth | null> {
   const source = findSource(deps, server, cursor);
   const startedAtMs = deps.nowMs();
-  if (source?.kind === "file" && (await readPosition(deps.access.node(server.member.node), source)) === cursor.position)
+  const isOneFile = source?.kind === "file" && cursor.additional === undefined;
+  if (isOneFile && (await readPosition(deps.access.node(server.member.node), source)) === cursor.position)
     return { memory: { ...memory, cursor, readAtMs: startedAtMs }, restartsAtMs: [] };
 
   // The shell that stays open spares the host a login, but it drops standard error, which is a part of a container's log.
@@ -87,7 +93,7 @@ async function readAppended(
     mostLines: readLimits.fileLineCount,
     after: [cursor],
   });
-  return excerpt && addExcerpt({ ...memory, cursor }, excerpt, deps.nowMs());
+  return excerpt && addExcerpt({ ...memory, cursor, source: excerpt.source }, excerpt, deps.nowMs());
 }
 
 function share(access: HostSshClient): HostSshClient {
@@ -136,5 +142,6 @@ function findSource(deps: ReadLogsDeps, { engine, member }: FollowedServer, curs
 }
 
 function describeSource(deps: ReadLogsDeps, server: FollowedServer, cursor: LogCursor): string {
-  return JSON.stringify([server.member.node, findSource(deps, server, cursor)]);
+  const cursors = cursor.additional === undefined ? [cursor] : [cursor, cursor.additional];
+  return JSON.stringify([server.member.node, ...cursors.map((one) => findSource(deps, server, one))]);
 }

@@ -16,7 +16,7 @@ import type { SettingFields, MemberConfig } from "../engine/api/member";
 import { ValueUnavailableError } from "../probe/probe";
 import type { SshConnectionPool, HostSshClient } from "../ssh/access";
 import { getErrorText, SshError } from "../ssh/ssh-error";
-import { parseLogLines, mergeLogLines } from "./explain-lines";
+import { dateCommandOutput, parseLogLines, mergeLogLines } from "./explain-lines";
 import { parseHostTimeZone, buildTimeZoneCommand } from "./host-zone";
 import { buildLogQueries, elevateLogQueryToRoot, type LogQuery } from "./log-queries";
 import { readLogAroundTime } from "./read-earlier";
@@ -86,15 +86,14 @@ export async function readLogs(
       members.map(async (member) => {
         const memberConfig = context.resolveMemberConfig(opened, member);
         if (after === undefined) {
-          const [tail, exit] = await Promise.all([
-            readTail(context, opened.logs, memberConfig),
+          const [end, exit] = await Promise.all([
+            readEnds(context, opened.logs, memberConfig, atMs),
             withExit ? readExit(deps, memberConfig) : null,
           ]);
-          const end = exit === null ? tail : { ...tail, source: { ...tail.source, exit } };
-          return atMs === undefined ? end : addEarlierLines(context, opened.logs, memberConfig, end, atMs);
+          return exit === null ? end : { ...end, source: { ...end.source, exit } };
         }
         const cursor = after.find((one) => one.member === memberConfig.member);
-        return cursor === undefined ? null : readAfterCursor(context, opened.logs, memberConfig, cursor);
+        return cursor === undefined ? null : readContinuations(context, opened.logs, memberConfig, cursor);
       }),
     ),
   );
@@ -149,10 +148,85 @@ function getLineCount({ lineCount, maxJournalLineCount = Infinity }: LogReadCont
   return kind === "journal" || kind === "container" ? Math.min(lineCount, maxJournalLineCount) : lineCount;
 }
 
+/** A member's own log, or that of a second process. */
+type LogPart = "own" | "additional";
+
+function getPart(source: { readonly kind: string; readonly isAdditional?: true } | undefined): LogPart {
+  return source?.isAdditional === true ? "additional" : "own";
+}
+
+/** Reads the end of a member's logs, and the lines around `atMs`. */
+async function readEnds(
+  context: LogReadContext,
+  logs: EngineLogConfig,
+  memberConfig: MemberConfig<SettingFields>,
+  atMs: number | undefined,
+): Promise<LogReadResult> {
+  const read = async (part: LogPart): Promise<LogReadResult> => {
+    const end = await readTail(context, logs, memberConfig, part);
+    return atMs === undefined ? end : addEarlierLines(context, logs, memberConfig, end, atMs);
+  };
+  const own = await read("own");
+  return hasHostFailed(own) ? own : joinReads(logs, own, await read("additional"));
+}
+
+/** Reads what was appended to a member's logs. An additional one is looked for again when the server turns to it. */
+async function readContinuations(
+  context: LogReadContext,
+  logs: EngineLogConfig,
+  memberConfig: MemberConfig<SettingFields>,
+  { additional, ...cursor }: LogCursor,
+): Promise<LogReadResult | null> {
+  const own = await readAfterCursor(context, logs, memberConfig, cursor);
+  if (own === null) return null;
+  if (additional === undefined) {
+    const isDue = own.source.reason === null && (cursor.position === null || isRedirected(logs, own));
+    if (!isDue) return own;
+    const found = await readTail(context, logs, memberConfig, "additional");
+    return joinReads(logs, own, { ...found, lines: selectLater(found.lines, own) });
+  }
+  const added = hasHostFailed(own) ? null : await readAfterCursor(context, logs, memberConfig, additional);
+  const joined = added === null ? own : joinReads(logs, own, added);
+  return addCursor(joined, added?.source.cursor ?? additional);
+}
+
+/** A failed read has a cursor only if the host timed out or is unreachable. Its other logs would fail in the same way. */
+function hasHostFailed({ source }: LogReadResult): boolean {
+  return source.reason !== null && source.cursor !== null;
+}
+
+function isRedirected(logs: EngineLogConfig, { lines }: LogReadResult): boolean {
+  return logs?.isRedirected?.(lines.map(({ text }) => text)) === true;
+}
+
+/** An additional log that cannot be read is no failure, because most servers have none. */
+function joinReads(logs: EngineLogConfig, own: LogReadResult, additional: LogReadResult): LogReadResult {
+  if (additional.source.reason !== null || logs === null) return own;
+  if (own.source.reason !== null && own.source.cursor === null) return additional;
+  // Lines without a time sort first, and are the first to be cut off.
+  const isMerged = additional.lines.length === 0 || additional.lines.some(({ at }) => at !== null);
+  const added = additional.source.isListed ? dateCommandOutput(additional.lines, logs) : additional.lines;
+  const ask = `${own.source.ask}\n${additional.source.ask}`;
+  const joined: LogReadResult = {
+    source: { ...own.source, ask, ...(additional.source.isListed && isMerged && { isListed: true }) },
+    lines: mergeLogLines([own.lines, added], Infinity),
+    isFull: own.isFull || additional.isFull,
+  };
+  return addCursor(joined, additional.source.cursor);
+}
+
+function addCursor(read: LogReadResult, additional: LogCursor | null): LogReadResult {
+  const { cursor } = read.source;
+  return cursor === null || additional === null
+    ? read
+    : { ...read, source: { ...read.source, cursor: { ...cursor, additional } } };
+}
+
 async function readTail(
   context: LogReadContext,
   logs: EngineLogConfig,
   memberConfig: MemberConfig<SettingFields>,
+  part: LogPart,
 ): Promise<LogReadResult> {
   const { member, node } = memberConfig;
   let last: LogReadResult = {
@@ -161,18 +235,36 @@ async function readTail(
     isFull: false,
   };
   let empty: LogReadResult | null = null;
-  for (const [at, source] of (logs?.sources(memberConfig) ?? []).entries())
+  let abandoned: LogReadResult | null = null;
+  const sources = logs?.sources(memberConfig) ?? [];
+  for (const [at, source] of [...sources.entries()].filter(([, one]) => getPart(one) === part))
     for (const query of buildLogQueries(source, getLineCount(context, source), null)) {
       const from: ReadPosition = { source: at, lastAt: null, position: null, zone: [], hungSince: null };
       const read = await readLogSource(context, logs, memberConfig, source, query, from);
-      if (read.lines.some((line) => context.needsServerLines !== true || !isServiceManagerLine(line))) return read;
+      if (isAbandoned(logs, memberConfig, read)) {
+        abandoned = markAbandoned(read);
+        break;
+      }
+      // The file that a server lists is its log even while it is empty.
+      if (read.source.isListed) return read;
+      const needsServerLines = context.needsServerLines === true || abandoned !== null;
+      if (read.lines.some((line) => !needsServerLines || !isServiceManagerLine(line))) return read;
       if (read.source.reason === null) empty ??= read;
-      // A failed read has a cursor only if the host timed out or is unreachable. In that case, skip the remaining log
-      // sources, because they would fail in the same way.
-      else if (read.source.cursor !== null) return empty ?? read;
+      else if (hasHostFailed(read)) return abandoned ?? empty ?? read;
       else last = read;
     }
-  return empty ?? last;
+  return abandoned ?? empty ?? last;
+}
+
+/** A log that is no longer written proves nothing. Output that a second process has left is still that of the first. */
+function isAbandoned(logs: EngineLogConfig, memberConfig: MemberConfig<SettingFields>, read: LogReadResult): boolean {
+  const isShared = logs?.sources(memberConfig).some((one) => getPart(one) === "additional") === true;
+  return !isShared && read.source.isListed !== true && isRedirected(logs, read);
+}
+
+function markAbandoned(read: LogReadResult): LogReadResult {
+  const reason = createMessage("logs/not-written", { member: read.source.member });
+  return { ...read, source: { ...read.source, reason, cursor: null } };
 }
 
 /**
@@ -237,10 +329,12 @@ async function readAfterCursor(
   const link = context.access.node(memberConfig.node).state();
   const ageMs = context.nowMs() - cursor.readAt;
   if (link.state === "ready" && link.since === cursor.hungSince) return null;
-  if (cursor.position === null)
-    return link.state === "ready" && ageMs >= retryIntervalMs ? readTail(context, logs, memberConfig) : null;
-  if (cursor.isRoot && !(link.state === "ready" && link.isRoot) && ageMs < sudoIntervalMs) return null;
   const source = logs?.sources(memberConfig)[cursor.source];
+  if (cursor.position === null) {
+    const isDue = link.state === "ready" && ageMs >= retryIntervalMs;
+    return isDue ? readTail(context, logs, memberConfig, getPart(source)) : null;
+  }
+  if (cursor.isRoot && !(link.state === "ready" && link.isRoot) && ageMs < sudoIntervalMs) return null;
   if (source === undefined) return null;
   const read = async (position: string | null): Promise<LogReadResult | null> => {
     const query = buildLogQueries(source, getLineCount(context, source), position).find(
@@ -249,9 +343,27 @@ async function readAfterCursor(
     return query === undefined ? null : readLogSource(context, logs, memberConfig, source, query, cursor);
   };
   const next = await read(cursor.position);
+  if (next !== null && isAbandoned(logs, memberConfig, next)) return readSuccessor(context, logs, memberConfig, next);
   // If the journal has more new messages than the limit, drop the cursor and read the newest messages. After a cursor,
   // journalctl returns the oldest messages first, so the reader would never catch up with a busy journal.
   return source.kind === "journal" && next?.isFull === true ? read(null) : next;
+}
+
+/** Follows a server that has turned to another log. Of that log, only the lines since then are new. */
+async function readSuccessor(
+  context: LogReadContext,
+  logs: EngineLogConfig,
+  memberConfig: MemberConfig<SettingFields>,
+  last: LogReadResult,
+): Promise<LogReadResult> {
+  const successor = await readTail(context, logs, memberConfig, "own");
+  if (successor.source.reason !== null) return markAbandoned(last);
+  return { ...successor, lines: [...last.lines, ...selectLater(successor.lines, last)] };
+}
+
+function selectLater(lines: readonly LogLine[], earlier: LogReadResult): readonly LogLine[] {
+  const sinceMs = earlier.lines[0]?.at ?? -Infinity;
+  return lines.filter(({ at }) => at === null || at >= sinceMs);
 }
 
 async function readLogSource(
@@ -292,7 +404,12 @@ async function readLogSource(
   const position = response.value.position ?? from.position;
   const lastAt = lines.at(-1)?.at ?? from.lastAt;
   return {
-    source: { ...sourceInfo, reason: null, cursor: position === null ? null : { ...cursor, position, lastAt, zone } },
+    source: {
+      ...sourceInfo,
+      reason: null,
+      cursor: position === null ? null : { ...cursor, position, lastAt, zone },
+      ...(source.kind === "listed" && { isListed: true }),
+    },
     lines: isFollowed && isFull ? prependGapMarker(lines) : lines,
     isFull,
   };

@@ -74,6 +74,8 @@ export interface LogExcerpt {
   /** Oldest first. */
   readonly lines: readonly LogLine[];
   readonly problem: Message | null;
+  /** True if the lines include those of the file that the server lists as its current log. */
+  readonly isListed?: boolean;
   /** How the service manager saw the process end. Read only for a server that has exited or keeps restarting. */
   readonly exit?: ProcessExit;
 }

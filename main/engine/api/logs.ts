@@ -8,8 +8,13 @@ import type { SettingFields, MemberConfig } from "./member";
  * the polls.
  */
 export interface EngineLogs<F extends SettingFields> {
-  /** Returns the log sources, which are tried in order until one can be read. */
-  sources(memberConfig: MemberConfig<F>): readonly LogSource[];
+  /**
+   * Returns the log sources, which are tried in order until one can be read. Those that are additional, such as the log of a
+   * second process, are tried in the same way, and their lines are merged with the others.
+   */
+  sources(memberConfig: MemberConfig<F>): readonly (LogSource & { readonly isAdditional?: true })[];
+  /** Returns true if a server's output ends with its announcement that it logs elsewhere from now on. */
+  isRedirected?(texts: readonly string[]): boolean;
   /**
    * Extracts a line's timestamp as written, such as `2026-11-24T10:58:12.345Z`, or null if it has none. The zone may
    * also be `+08` or `CST`; without a zone, the host's local time is assumed.
@@ -41,7 +46,13 @@ export type LogSource =
    * current path, after the keyword `word` (such as `stderr`). A relative path is resolved against the directory of
    * `list`.
    */
-  | { readonly kind: "listed"; readonly list: string; readonly word: string }
+  | {
+      readonly kind: "listed";
+      readonly list: string;
+      readonly word: string;
+      /** The keywords that are tried after `word`. Each has the function that gives its records the format of `word`. */
+      readonly converters?: Readonly<Record<string, (records: string) => string>>;
+    }
   /** The newest of the log files whose paths differ only in a number, which `pattern` has a `*` for. */
   | { readonly kind: "numbered"; readonly pattern: string }
   /** The journald log of a systemd unit. For a user unit, `uid` identifies its owner. */

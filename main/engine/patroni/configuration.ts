@@ -14,6 +14,7 @@ const configurationKeys = {
     "verify_client",
     "username",
     "data_dir",
+    "dir",
     "unix_socket_directories",
     "host",
     "hosts",
@@ -23,7 +24,7 @@ const configurationKeys = {
     "protocol",
     "scheme",
   ],
-  sections: ["restapi", "authentication", "postgresql", "parameters", "bootstrap", "dcs", ...storeKinds],
+  sections: ["restapi", "authentication", "postgresql", "parameters", "bootstrap", "dcs", "log", ...storeKinds],
 };
 
 /**
@@ -38,7 +39,7 @@ for one; do
   if [ -r "$one" ]; then ${buildYamlFilter("file", configurationKeys)} <"$one"; echo file-next; else echo closed; fi
 done
 [ "$found" ] || echo closed
-tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n 's/^PATRONI_\\(SCOPE\\|NAMESPACE\\|NAME\\|RESTAPI_LISTEN\\|RESTAPI_USERNAME\\|RESTAPI_CONNECT_ADDRESS\\|POSTGRESQL_CONNECT_ADDRESS\\|POSTGRESQL_DATA_DIR\\|ETCD3\\{0,1\\}_HOSTS\\{0,1\\}\\|CONSUL_HOST\\)=/environment \\1=/p'
+tr '\\n\\0' ' \\n' <"/proc/$pid/environ" | sed -n 's/^PATRONI_\\(SCOPE\\|NAMESPACE\\|NAME\\|RESTAPI_LISTEN\\|RESTAPI_USERNAME\\|RESTAPI_CONNECT_ADDRESS\\|POSTGRESQL_CONNECT_ADDRESS\\|POSTGRESQL_DATA_DIR\\|LOG_DIR\\|ETCD3\\{0,1\\}_HOSTS\\{0,1\\}\\|CONSUL_HOST\\)=/environment \\1=/p'
 exit 0
 `.trim();
 
@@ -67,6 +68,8 @@ export interface PatroniConfiguration {
   readonly postgresAddress: string | null;
   readonly dataDirectory: string | null;
   readonly socketDirectory: string | null;
+  /** If set, Patroni logs to `patroni.log` in this directory instead of its output. */
+  readonly logDirectory: string | null;
   readonly store: {
     readonly kind: string;
     readonly isTls: boolean;
@@ -118,6 +121,7 @@ export function parsePatroniConfig(text: string): PatroniConfiguration {
   return {
     isReadable,
     scope: value("scope"),
+    logDirectory: value("log", "dir"),
     namespace: namespace?.replace(/^\/+|\/+$/g, "") ?? null,
     name: value("name"),
     listen: value("restapi", "listen"),

@@ -50,21 +50,6 @@ function findUpstream(snapshot: PatroniSnapshot, replica: PatroniMember): Upstre
   return { host, port, member: upstream.member };
 }
 
-/** PostgreSQL writes to Patroni's output, unless its logging collector is on. */
-function withServerLog(inquiry: Inquiry<PatroniSnapshot>): Inquiry<PatroniSnapshot> {
-  const readLog: typeof inquiry.readLog = async (server) => {
-    const [directory] = listHostPaths(server, [server.files.directories[0]?.path ?? ""]);
-    if (directory === undefined) return inquiry.readLog(server);
-    const collected = await inquiry.readLog(server, {
-      kind: "listed",
-      list: `${directory}/current_logfiles`,
-      word: "stderr",
-    });
-    return collected.lines.length > 0 ? collected : inquiry.readLog(server);
-  };
-  return { ...inquiry, readLog };
-}
-
 export const topology: PostgresTopology<PatroniSnapshot> = {
   engine: "patroni",
   findDetails: (snapshot, name) => {
@@ -82,7 +67,6 @@ export const topology: PostgresTopology<PatroniSnapshot> = {
   cures: { missingSlot: [], missingWal: reinitialize, divergence: reinitialize },
   // Patroni gives every member the same limits, so a lower one only awaits a restart.
   raiseLimits: ({ member }) => ({ recoveries: [{ action: "patroni/restart-server", target: member }] }),
-  withServerLog,
 };
 
 function listStoreLinks(inquiry: Inquiry<PatroniSnapshot>): readonly Link[] {
@@ -113,10 +97,8 @@ const exitRefiners = {
   "patroni/log.bad-configuration": explainStartRefusal<PatroniSnapshot>("patroni"),
   "patroni/log.system-id": explainForeignData,
 };
-const checkPatroniExit = refineCauses(checkExit<PatroniSnapshot>(exitCures), exitRefiners);
-export const checkServerExit: Check<PatroniSnapshot> = (inquiry) => checkPatroniExit(withServerLog(inquiry));
-const checkPort = checkPortConflict<PatroniSnapshot>("patroni");
-export const checkServerPort: Check<PatroniSnapshot> = (inquiry) => checkPort(withServerLog(inquiry));
+export const checkServerExit = refineCauses(checkExit<PatroniSnapshot>(exitCures), exitRefiners);
+export const checkServerPort = checkPortConflict<PatroniSnapshot>("patroni");
 /** Patroni cannot reinitialize a member while it does not run itself, so these name no recovery. */
 export const ownExitChecks = listExitChecks<PatroniSnapshot>("patroni", [refineCauses(checkExit(), exitRefiners)]);
 

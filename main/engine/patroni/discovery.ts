@@ -207,6 +207,7 @@ function buildMemberSettings(
   configuration: PatroniConfiguration,
   server: ReturnType<typeof findManagedServer>,
 ): PatroniMemberConfig["settings"] {
+  const { logDirectory } = configuration;
   const listen = parseHostPort(configuration.listen ?? "0.0.0.0:8008", 8008);
   const postgres = parseHostPort(
     configuration.postgresAddress ?? context.address,
@@ -243,7 +244,7 @@ function buildMemberSettings(
     control: serializeServiceControl(process.service),
     processName: process.name,
     configFile: "",
-    logFile: process.outputFile,
+    logFile: process.outputFile || (logDirectory?.startsWith("/") ? `${logDirectory}/patroni.log` : ""),
     storeKind: configuration.store?.kind ?? "",
     storeHost: store?.host ?? "",
     storePort: store?.port ?? 0,

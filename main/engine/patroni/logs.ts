@@ -1,6 +1,7 @@
-import type { EngineLogs } from "../api/logs";
+import type { EngineLogs, LogSource } from "../api/logs";
 import { createStartFailurePatterns } from "../shared/logs/log-patterns";
 import { postgresqlLogFaults } from "../shared/postgresql-server/log-faults";
+import { describeCollectedLog, isRedirected } from "../shared/postgresql-server/log-sources";
 import { parseServerLogTime } from "../shared/postgresql-server/log-time";
 import { postgresqlStartFailures } from "../shared/postgresql-server/start-failures";
 import { mapPathToHost } from "../shared/control/container";
@@ -19,13 +20,17 @@ const parsePatroniTime = createLocalTimeParser(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d
  */
 export const patroniLogs: EngineLogs<typeof patroniSettings> = {
   sources: ({ settings }) => {
-    const file =
-      settings.logFile === "" ? null : mapPathToHost(parseServiceControl(settings.control), settings.logFile);
-    return [
-      ...listServiceLogSources(settings.control),
-      ...(file === null ? [] : [{ kind: "file", path: file } as const]),
-    ];
+    const toHostPath = (path: string): string | null =>
+      path === "" ? null : mapPathToHost(parseServiceControl(settings.control), path);
+    const [file, directory] = [toHostPath(settings.logFile), toHostPath(settings.dataDirectory)];
+    const output = listServiceLogSources(settings.control);
+    // PostgreSQL writes to Patroni's output, unless its logging collector is on.
+    const collected = directory === null ? [] : [describeCollectedLog(directory)];
+    const [own, additional]: readonly [readonly LogSource[], readonly LogSource[]] =
+      file === null ? [output, collected] : [[{ kind: "file", path: file }], [...collected, ...output]];
+    return [...own, ...additional.map((source) => ({ ...source, isAdditional: true }) as const)];
   },
+  isRedirected,
   parseTime: (line) => parsePatroniTime(line) ?? parseServerLogTime(line),
   ...postgresqlLogFaults,
   marks: postgresqlLogMarks,

@@ -69,7 +69,6 @@ export const topology: PostgresTopology<Snapshot> = {
     recoveries: [],
     commands: limits.map((limit) => ({ node, text: `ALTER SYSTEM SET ${limit};` })),
   }),
-  withServerLog: (inquiry) => inquiry,
 };
 
 const repoint = "postgresql/point-at-primary";

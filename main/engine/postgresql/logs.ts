@@ -1,6 +1,7 @@
 import type { EngineLogs } from "../api/logs";
 import { createStartFailurePatterns } from "../shared/logs/log-patterns";
 import { postgresqlLogFaults } from "../shared/postgresql-server/log-faults";
+import { describeCollectedLog, isRedirected } from "../shared/postgresql-server/log-sources";
 import { parseServerLogTime } from "../shared/postgresql-server/log-time";
 import { postgresqlStartFailures } from "../shared/postgresql-server/start-failures";
 import { listServiceLogSources } from "../shared/control/logs";
@@ -15,12 +16,12 @@ export const postgresqlLogs: EngineLogs<typeof postgresqlSettings> = {
     const { logFile, control } = memberConfig.settings;
     const file = logFile === "" ? null : translateContainerPathToHost(memberConfig, logFile);
     return [
-      // With logging_collector on, output moves from stderr to rotating files. current_logfiles names the active one.
-      { kind: "listed", list: `${findHostDataDirectory(memberConfig)}/current_logfiles`, word: "stderr" },
+      describeCollectedLog(findHostDataDirectory(memberConfig)),
       ...(file === null ? [] : [{ kind: "file", path: file } as const]),
       ...listServiceLogSources(control),
     ];
   },
+  isRedirected,
   parseTime: parseServerLogTime,
   ...postgresqlLogFaults,
   marks: postgresqlLogMarks,

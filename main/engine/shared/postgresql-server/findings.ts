@@ -1,8 +1,9 @@
 import type { FindingCode } from "../../../../contract/model/health";
 import type { Findings } from "../../api/findings";
+import { checkLogs } from "../investigate/check-logs";
 import { checkDirectories } from "../investigate/check-paths";
 import { checkArchiver } from "./investigate/archiving";
-import { checkServerLog, listSlowLinkChecks } from "./investigate/checks";
+import { listSlowLinkChecks } from "./investigate/checks";
 import type { PostgresTopology } from "./investigate/server";
 import { checkConnectionHolders, checkHolder, checkPause } from "./investigate/sessions";
 import type { PostgresqlEngineId } from "./messages";
@@ -29,7 +30,7 @@ export function createPostgresqlServerFindings<S>(
       level: "critical",
       kind: "data",
       consequences: ["data-lost now"],
-      checks: [checkServerLog(topology, /invalid page in block|page verification failed/)],
+      checks: [checkLogs({ failure: /invalid page in block|page verification failed/ })],
     },
     ConfigurationBroken: { level: "degraded", consequences: ["start-fails on-restart"], checks: "states-its-cause" },
     ConnectionLimitReached: { level: "watch", consequences: ["some-clients-refused now"] },
@@ -93,7 +94,7 @@ export function createPostgresqlServerFindings<S>(
     WritesStalled: {
       level: "critical",
       consequences: ["clients-refused now"],
-      checks: [checkDirectories(), checkServerLog(topology, /could not (?:write|extend|fsync)/)],
+      checks: [checkDirectories(), checkLogs({ failure: /could not (?:write|extend|fsync)/ })],
     },
   };
 }

@@ -15,18 +15,13 @@ import type { PostgresTopology } from "./server";
 
 const failure = /archive command (?:failed|was terminated)/;
 
-export function checkArchiver<S>(
-  { engine, withServerLog }: PostgresTopology<S>,
-  select: ServerSelector<S> = selectSubject,
-): Check<S> {
-  return (given) => {
-    const inquiry = withServerLog(given);
-    return checkEach(select(inquiry), async (server) => {
+export function checkArchiver<S>({ engine }: PostgresTopology<S>, select: ServerSelector<S> = selectSubject): Check<S> {
+  return (inquiry) =>
+    checkEach(select(inquiry), async (server) => {
       const lastAttempt = await narrowToLastAttempt(inquiry, server);
       const result = await checkLog(lastAttempt, server, { signs: listSigns(engine), failure });
       return hasCause(result) ? result : ((await checkExistingFile(engine, lastAttempt, server)) ?? result);
     });
-  };
 }
 
 /** An earlier attempt may have failed for a reason that has been removed since. */

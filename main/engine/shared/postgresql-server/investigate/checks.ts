@@ -2,7 +2,6 @@
 import type { Check, Inquiry, InvestigatedServer } from "../../../api/investigation";
 import { selectLeaders, selectSubject } from "../../investigate/causes";
 import { checkBackupJob } from "../../investigate/check-backup";
-import { checkLogs } from "../../investigate/check-logs";
 import { checkDirectories } from "../../investigate/check-paths";
 import { checkArchiver } from "./archiving";
 import type { PostgresTopology } from "./server";
@@ -18,10 +17,6 @@ export function listStreamingChecks<S>(topology: PostgresTopology<S>, select = s
 
 export function listSlowLinkChecks<S>(topology: PostgresTopology<S>): readonly Check<S>[] {
   return [checkUpstreamLink(topology), checkDirectories<S>()];
-}
-
-export function checkServerLog<S>(topology: PostgresTopology<S>, failure: RegExp): Check<S> {
-  return (inquiry) => checkLogs<S>({ failure })(topology.withServerLog(inquiry));
 }
 
 /** A backup that has timed out waiting for its WAL reports only that. The archiver knows why. */

@@ -31,8 +31,6 @@ export interface PostgresTopology<S> {
   readonly cures: Readonly<Record<"missingSlot" | "missingWal" | "divergence", readonly string[]>>;
   /** Gives the commands or recoveries with which a standby gets limits such as `max_connections = 200`. */
   readonly raiseLimits: (standby: PausedStandby, limits: readonly string[]) => Partial<Cause>;
-  /** Returns an inquiry that reads PostgreSQL's own log, if the engine's usual log is another. */
-  readonly withServerLog: (inquiry: Inquiry<S>) => Inquiry<S>;
 }
 
 export function findInvestigated(

@@ -37,7 +37,7 @@ export function checkReceiverLog<S>(
 ): Check<S> {
   const check: Check<S> = (inquiry) =>
     checkEach(select(inquiry), (server) =>
-      checkLog(topology.withServerLog(inquiry), server, {
+      checkLog(inquiry, server, {
         signs: listSigns(topology, inquiry, server),
         failure:
           /could not connect to the primary server|could not (?:receive data from|start) WAL stream|could not write to|terminating walreceiver due/,
