@@ -27,6 +27,10 @@ function sumKnown<T>(all: readonly T[], getAmount: (one: T) => number | null | u
   return all.some((one) => getAmount(one) != null) ? sumBy(all, (one) => getAmount(one) ?? 0) : null;
 }
 
+function sumIfAllKnown<T>(all: readonly T[], getAmount: (one: T) => number | undefined): number | undefined {
+  return all.every((one) => getAmount(one) !== undefined) ? (sumKnown(all, getAmount) ?? undefined) : undefined;
+}
+
 export function getRequestsPerSecond({ requests, observedMs }: ActivitySpan): number | null {
   return requests === null || observedMs === 0 ? null : (requests * 1_000) / observedMs;
 }
@@ -53,6 +57,8 @@ export function mergeSpans(spans: readonly ActivitySpan[]): ActivitySpan {
     sampleCount: sumBy(spans, (one) => one.sampleCount),
     requests: sumKnown(spans, (one) => one.requests),
     busyMs: sumKnown(spans, (one) => one.busyMs),
+    writtenRows: sumIfAllKnown(spans, (one) => one.writtenRows),
+    sightedRequests: sumKnown(spans, (one) => one.sightedRequests) ?? undefined,
     responseMs: mergeResponseTimes(spans.filter(({ responseMs }) => responseMs !== undefined)),
     failures: hasFailures ? mergeFailures(spans.flatMap((one) => one.failures ?? [])) : null,
     ...(caches.length > 0 && {
@@ -83,6 +89,7 @@ function mergeSessions(rows: readonly SessionRow[]): SessionRow[] {
     ...same[0],
     activeMs: sumBy(same, (one) => one.activeMs),
     seenCount: sumBy(same, (one) => one.seenCount),
+    ageMs: sumIfAllKnown(same, (one) => one.ageMs),
   }));
 }
 

@@ -35,6 +35,8 @@ const sessionRowSchema = z.object({
   activeMs: z.number(),
   /** How many sessions the samples caught. Fewer than ten cannot be ranked. */
   seenCount: z.number(),
+  /** For how long their statements had been running, in sum. Absent unless the server tells that in milliseconds. */
+  ageMs: z.number().optional(),
   /** The client whose lock they waited for. */
   blockedBy: z.string().optional(),
   isInsert: z.literal(true).optional(),
@@ -96,6 +98,10 @@ export const activitySpanSchema = z.object({
   requests: z.number().nullable(),
   busyMs: z.number().nullable(),
   failures: z.array(failureCountSchema).nullable(),
+  /** The rows that the clients have inserted, changed or deleted. */
+  writtenRows: z.number().optional(),
+  /** How many requests the samples prove that the server would count if they succeeded. */
+  sightedRequests: z.number().optional(),
   /** How long Evenkeel typically waited for the counters, including the network. */
   responseMs: z.number().optional(),
   /** The pages or blocks that requests asked the server's cache for, and those that it lacked. */

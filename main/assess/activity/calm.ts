@@ -18,6 +18,11 @@ export interface Calm {
   readonly errorShare: number;
   /** Includes the failures that may be deliberate. */
   readonly failureShare: number;
+  /** The requests that succeeded, and those that failed or were rolled back. */
+  readonly servedPerSecond: number;
+  readonly failedPerSecond: number;
+  /** Null if the server does not count them. */
+  readonly writtenRowsPerSecond: number | null;
   /** The clients that were connected most of the time, and at work if the engine can tell. */
   readonly regularClients: ReadonlySet<string>;
 }
@@ -66,6 +71,9 @@ export function describeCalm(all: readonly ActivitySpan[], minObservedMs = minCa
     timePerRequestMs: isIdle ? null : findMedian(working, getTimeWithUnfinishedMs),
     errorShare: findMedian(working, (span) => getShare(span, listErrors(span))) ?? 0,
     failureShare: findMedian(working, (span) => getShare(span, span.failures ?? [])) ?? 0,
+    servedPerSecond: findMedian(spans, getServedPerSecond) ?? 0,
+    failedPerSecond: findMedian(spans, getFailedPerSecond) ?? 0,
+    writtenRowsPerSecond: findMedian(spans, getWrittenRowsPerSecond),
     regularClients: new Set(total.clients.filter((client) => isRegular(client, spans, total))),
   };
 }
@@ -108,4 +116,21 @@ export function listErrors({ failures }: ActivitySpan): FailureCount[] {
 export function getShare({ requests }: ActivitySpan, failures: readonly FailureCount[]): number {
   const count = sumBy(failures, (one) => one.count);
   return count / Math.max(1, count, requests ?? 0);
+}
+
+export function getCountPerSecond({ observedMs }: ActivitySpan, failures: readonly FailureCount[]): number {
+  return (sumBy(failures, (one) => one.count) * 1_000) / Math.max(1, observedMs);
+}
+
+/** Includes the failures that may be deliberate. */
+export function getFailedPerSecond(span: ActivitySpan): number {
+  return getCountPerSecond(span, span.failures ?? []);
+}
+
+export function getServedPerSecond(span: ActivitySpan): number {
+  return Math.max(0, (getRequestsPerSecond(span) ?? 0) - getFailedPerSecond(span));
+}
+
+export function getWrittenRowsPerSecond({ writtenRows, observedMs }: ActivitySpan): number | null {
+  return writtenRows === undefined ? null : (writtenRows * 1_000) / Math.max(1, observedMs);
 }

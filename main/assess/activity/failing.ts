@@ -4,13 +4,24 @@ import { sumBy } from "../../../contract/logic/activity";
 import { groupBy } from "../../../contract/logic/lists";
 import type { ActivitySpan, FailureCount } from "../../../contract/model/activity";
 import type { LogLine } from "../../../contract/model/logs";
+import { unnamedError } from "../../engine/api/activity";
 import { getRateShare } from "./slow";
-import { getShare, listErrors, type Calm } from "./calm";
+import { getCountPerSecond, getFailedPerSecond, getShare, listErrors, type Calm } from "./calm";
+import {
+  areWritesLost,
+  haveWritesStopped,
+  isAllWorkLost,
+  isAnyOperationLost,
+  isUncountedWorkLost,
+  mayUsualWorkFail,
+} from "./lost-work";
 
 /** The errors in the recent part of a server's log. */
 export interface LoggedErrors {
   readonly rates: readonly { readonly kind: string; readonly perMs: number }[];
-  /** Why the log could not be read. */
+  /** True if none of them can have been that of a regular client. */
+  readonly sparesUsualClients?: boolean;
+  /** Why the log proves nothing: it could not be read, or the server does not write its errors to it. */
   readonly problem: Message | null;
 }
 
@@ -22,15 +33,44 @@ const calmFactor = 5;
 const plainRise = 0.2;
 /** This share needs no history. */
 export const plainShare = 0.5;
-/** Shares of the calm rate of requests. */
-const lostWork = { minFailedShare: 0.5, maxServedShare: 0.1 };
+/** The health checks of a few load balancers stay below this rate. */
+const maxCheckPerSecond = 3;
+const riseFactor = 1.5;
 const minPerMinute = 10;
 const logWindowMs = 30_000;
 const maxLoggedKinds = 10;
 
-export function isFailing(span: ActivitySpan, calm: Calm | null): boolean {
+/** `window` is the last minute, because some servers' statements are read less often than once a step. */
+export function isFailing(span: ActivitySpan, calm: Calm | null, window = span): boolean {
   const errors = listErrors(span);
-  return exceeds(span, errors, null) || (calm !== null && exceeds(span, errors, calm.errorShare));
+  if (calm === null) return exceeds(span, errors, null);
+  if (getCountPerSecond(span, errors) * 60 >= minPerMinute && isAnyOperationLost(window, calm)) return true;
+  return (exceeds(span, errors, null) || exceeds(span, errors, calm.errorShare)) && hasVictim(span, calm, window);
+}
+
+/**
+ * Errors that were as frequent in calm hurt nobody new, whatever their share has become. Those that are as rare as health checks
+ * count only if they can be work that used to succeed.
+ */
+function hasVictim(span: ActivitySpan, calm: Calm, window: ActivitySpan): boolean {
+  const errors = listErrors(span);
+  const perSecond = getCountPerSecond(span, errors);
+  if (isAllWorkLost(span, calm)) return true;
+  if (perSecond >= maxCheckPerSecond) {
+    const usual = listErrors(calm.total).filter(({ kind }) => errors.some((one) => one.kind === kind));
+    return perSecond >= getCountPerSecond(calm.total, usual) * riseFactor;
+  }
+  // The log is not read for a few rollbacks, so a calm may have a check's errors under that name.
+  const doubtfulPerSecond = getFailedPerSecond(span) - perSecond;
+  const usualPerSecond = Math.max(calm.failedPerSecond, getFailedPerSecond(calm.total)) - doubtfulPerSecond;
+  return perSecond >= usualPerSecond * riseFactor && mayUsualWorkFail(window, calm);
+}
+
+/** Returns true if the rollbacks are unusual, and more frequent than in calm. */
+export function haveRollbacksRisen(span: ActivitySpan, calm: Calm): boolean {
+  const perSecond = getFailedPerSecond(span);
+  const hasRisen = mayBeFailing(span, calm) && perSecond >= calm.failedPerSecond * riseFactor;
+  return hasRisen && (perSecond >= maxCheckPerSecond || mayUsualWorkFail(span, calm));
 }
 
 /** Returns true if the span would be failing, should its rollbacks turn out to be errors. */
@@ -66,35 +106,42 @@ export function countLoggedErrors(
 }
 
 /**
- * Returns true if the usual clients are at work, but the counters show little of it. PostgreSQL 15 publishes a session's
+ * Returns true if the usual clients are at work, but the counters show little of it, or no writes. PostgreSQL 15 publishes a session's
  * counts only once it has used a table, which a statement that is refused never does.
  */
 export function mayBeUncounted(span: ActivitySpan, calm: Calm | null): boolean {
-  if (calm === null || getRateShare(span, calm) > 0.5) return false;
+  if (calm === null || (getRateShare(span, calm) > 0.5 && !haveWritesStopped(span, calm))) return false;
   return (span.latencies ?? []).some(({ client }) => calm.regularClients.has(client));
 }
 
-/** Adds what the log says about the span's failures. */
-export function attributeFailures(span: ActivitySpan, logged: LoggedErrors | null, calm: Calm | null): ActivitySpan {
-  if (logged === null || logged.problem !== null) return attributeLostWork(span, calm);
-  if (logged.rates.length === 0) return span;
+/** Works out which of a step's failures are errors, from the log and from the work that is lost. */
+export function attributeFailures(
+  step: ActivitySpan,
+  logged: LoggedErrors | null,
+  calm: Calm | null,
+  window = step,
+): ActivitySpan {
+  const isLogProof = logged !== null && logged.problem === null;
+  const named = isLogProof ? addLoggedErrors(step, logged, calm) : step;
+  if (calm === null || named.failures === null || isFailing(named, calm, window)) return named;
+  if (isUncountedWorkLost(step, calm)) {
+    const count = step.sightedRequests ?? 0;
+    return { ...step, requests: (step.requests ?? 0) + count, failures: [{ kind: unnamedError, count }] };
+  }
+  // Writes also end for the night while a reader that rolls back begins, so a log without errors outweighs that sign alone.
+  const isLost =
+    isAllWorkLost(step, calm) || isAnyOperationLost(window, calm) || (!isLogProof && areWritesLost(step, calm));
+  return isLost ? { ...named, failures: named.failures.map(({ kind, count }) => ({ kind, count })) } : named;
+}
+
+function addLoggedErrors(span: ActivitySpan, logged: LoggedErrors, calm: Calm | null): ActivitySpan {
+  const mayBeCheck = sumBy(logged.rates, ({ perMs }) => perMs) * 1_000 < maxCheckPerSecond;
+  if (logged.rates.length === 0 || (mayBeCheck && logged.sparesUsualClients === true)) return span;
   const failures = logged.rates.map(({ kind, perMs }) => ({ kind, count: Math.round(perMs * span.observedMs) }));
   const counted = sumBy(span.failures ?? [], (one) => one.count);
   const uncounted = sumBy(failures, (one) => one.count) - counted;
   if (uncounted <= counted || !mayBeUncounted(span, calm)) return attributeRollbacks(span, logged);
   return { ...span, requests: (span.requests ?? 0) + uncounted, failures };
-}
-
-/**
- * Without a log, failures that may be deliberate count as errors only if they have taken the place of the usual work: they
- * are about as frequent as it was, and next to nothing succeeds.
- */
-function attributeLostWork(span: ActivitySpan, calm: Calm | null): ActivitySpan {
-  if (calm === null || calm.requestsPerSecond < 1 || span.failures === null || !mayBeFailing(span, calm)) return span;
-  const rateShare = getRateShare(span, calm);
-  const failedShare = rateShare * getShare(span, span.failures);
-  if (failedShare < lostWork.minFailedShare || rateShare - failedShare > lostWork.maxServedShare) return span;
-  return { ...span, failures: span.failures.map(({ kind, count }) => ({ kind, count })) };
 }
 
 /** Counts as many of the span's rollbacks as errors as the log accounts for. */

@@ -53,12 +53,17 @@ function describeFailures({ verdict: { failing } }: JudgedServer): Description |
     onsetAt: failing.sinceMs,
     share: failing.share,
     error: error === unnamedError ? "assess/error.unnamed" : error,
+    ...(failing.cause?.code === "assess/cause.table-gone" && {
+      ...failing.cause.facts,
+      headline: "assess/RequestsFailing.table-gone",
+    }),
   };
   return { facts, level: failing.isSevere ? "critical" : "degraded" };
 }
 
-function describeExtent({ isStalled, isQueue, victim }: NonNullable<Verdict["slow"]>): MessageCode {
+function describeExtent({ isStalled, isQueue, victim, comparedAtMs }: NonNullable<Verdict["slow"]>): MessageCode {
   if (isStalled) return "assess/slow.stalled";
+  if (comparedAtMs !== undefined) return "assess/slow.creep";
   if (isQueue) return "assess/slow.queue";
   return victim === null ? "assess/slow.server" : "assess/slow.victim";
 }
@@ -72,11 +77,13 @@ function describeSlowness({ verdict: { slow }, isRecurring }: JudgedServer): Des
     ...cause.facts,
     ...(slow.cause === null && { headline: "assess/RequestsSlow.unexplained" }),
     likelyCause: cause.code,
-    advice: `${cause.code}.remedy`,
+    advice:
+      slow.cause === null && slow.comparedAtMs !== undefined ? "assess/slow.creep.remedy" : `${cause.code}.remedy`,
     extent: describeExtent(slow),
     victim: shorten(victim ?? ""),
     timeMs,
     calmMs,
+    ...(slow.comparedAtMs !== undefined && { comparedAt: slow.comparedAtMs }),
     isRecurring,
     onsetAt: slow.sinceMs,
   };

@@ -8,8 +8,7 @@ import { describeChange, type Change } from "./markers";
 import { isSlower } from "./slow";
 import { getDurationMs, judge, takeLast, windowMs, type Situation, type Verdict } from "./verdict";
 
-export interface ServerHistory extends Pick<Situation, "steps" | "episode" | "calm" | "markers"> {
-  readonly calmSpans: readonly ActivitySpan[];
+export interface ServerHistory extends Pick<Situation, "steps" | "episode" | "calm" | "calmSpans" | "markers"> {
   /** The calm time that `calm` does not include yet. */
   readonly undescribedMs: number;
   /** For how long the steps have differed from calm. */
@@ -19,7 +18,7 @@ export interface ServerHistory extends Pick<Situation, "steps" | "episode" | "ca
   readonly verdict: Verdict;
 }
 
-export type Circumstances = Pick<Situation, "logged" | "isSerial" | "cpuCount" | "isOneShot">;
+export type Circumstances = Pick<Situation, "logged" | "origins" | "isSerial" | "cpuCount" | "isOneShot">;
 
 export const emptyHistory: ServerHistory = {
   steps: [],

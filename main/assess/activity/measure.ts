@@ -124,12 +124,13 @@ function subtract(before: number | null | undefined, now: number | null | undefi
 function subtractCounters(
   before: RequestCounters,
   now: RequestCounters,
-): Pick<ActivitySpan, "busyMs" | "failures" | "cache"> {
+): Pick<ActivitySpan, "busyMs" | "failures" | "cache" | "writtenRows"> {
   const failures = now.recent?.failures ?? subtractFailures(before.failures, now.failures);
   const reads = subtract(before.cache?.reads, now.cache?.reads);
   const misses = subtract(before.cache?.misses, now.cache?.misses);
   return {
     busyMs: now.recent?.busyMs ?? subtract(before.busyMs, now.busyMs),
+    writtenRows: now.recent?.writtenRows ?? subtract(before.writtenRows, now.writtenRows) ?? undefined,
     failures: failures && failures.filter(({ count }) => count > 0),
     ...(reads !== null && misses !== null && { cache: { reads, misses } }),
   };
@@ -147,9 +148,9 @@ function weighSample(
   { sessions }: ServerActivity,
   startMs: number,
   observedMs: number,
-): Pick<ActivitySpan, "sampledMs" | "sampleCount" | "sessions" | "clients" | "latencies"> {
+): Pick<ActivitySpan, "sampledMs" | "sampleCount" | "sessions" | "clients" | "latencies" | "sightedRequests"> {
   if (sessions?.kind !== "value") return { sampledMs: 0, sampleCount: 0, sessions: [], clients: [] };
-  const { active, clients, latencies } = sessions.value;
+  const { active, clients, latencies, justFinishedCount } = sessions.value;
   // An engine reuses an empty sample while its server is idle.
   const isReused = sessions.evidence.takenAt < startMs;
   return {
@@ -157,12 +158,13 @@ function weighSample(
     sampleCount: 1,
     sessions: active.map((group) => toSessionRow(group, observedMs)),
     clients: [...clients],
+    ...(justFinishedCount !== undefined && !isReused && { sightedRequests: (justFinishedCount * observedMs) / 1_000 }),
     latencies: isReused ? latencies && [] : latencies?.map((one) => ({ ...one, sampleCount: 1 })),
   };
 }
 
 function toSessionRow(
-  { what, client, wait, count, blockedBy, isInsert, longestMs = 0 }: ActiveSessions,
+  { what, client, wait, count, blockedBy, isInsert, longestMs = 0, meanMs }: ActiveSessions,
   observedMs: number,
 ): SessionRow {
   return {
@@ -171,6 +173,7 @@ function toSessionRow(
     wait,
     activeMs: count * observedMs,
     seenCount: count,
+    ...(meanMs !== undefined && { ageMs: count * meanMs }),
     ...(blockedBy !== undefined && { blockedBy }),
     ...(isInsert === true && { isInsert }),
     ...(longestMs >= longStatementMs && { isLong: true }),

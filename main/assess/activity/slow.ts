@@ -94,7 +94,11 @@ export function getRateShare(span: ActivitySpan, { requestsPerSecond }: Calm): n
   return requestsPerSecond < 1 ? 1 : (getRequestsPerSecond(span) ?? requestsPerSecond) / requestsPerSecond;
 }
 
-function isFelt({ timeMs, calmMs }: Slowdown, requestsPerMs: number, { isOpen, calm }: Comparison): boolean {
+export function isFelt(
+  { timeMs, calmMs }: Slowdown,
+  requestsPerMs: number,
+  { isOpen, calm }: Pick<Comparison, "calm" | "isOpen">,
+): boolean {
   const limit = isOpen ? limits.toStay : limits.toOpen;
   const addedMs = timeMs - calmMs;
   if (timeMs < calmMs * limit.factor || addedMs < limit.addedMs) return false;

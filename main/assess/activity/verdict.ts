@@ -4,8 +4,9 @@ import { getActiveSessions, mergeSpans, rankBy, sumBy } from "../../../contract/
 import type { ActivityMarker, ActivitySpan } from "../../../contract/model/activity";
 import { unnamedError } from "../../engine/api/activity";
 import { getShare, listErrors, type Calm } from "./calm";
-import { findLikelyCause, hasLostIndex } from "./causes";
-import { attributeFailures, isFailing, mayBeFailing, plainShare, type LoggedErrors } from "./failing";
+import { findLikelyCause, hasLostIndex, shorten } from "./causes";
+import { findCreep } from "./creep";
+import { attributeFailures, haveRollbacksRisen, isFailing, plainShare, type LoggedErrors } from "./failing";
 import { findVictim, getRateShare, isOverloaded, isSlower, type Slowdown } from "./slow";
 
 interface Trouble {
@@ -19,6 +20,8 @@ interface SlowPeriod extends Trouble, Slowdown {
   readonly isStalled: boolean;
   /** True while the delay has been short, without a cause and without lost work. Nobody could act on an alert about it. */
   readonly isSlight?: boolean;
+  /** Set if `calmMs` is not that of the calm, but of this earlier time. */
+  readonly comparedAtMs?: number;
 }
 
 export interface Verdict {
@@ -37,6 +40,9 @@ export interface Situation {
   /** Everything since the server was last calm, up to a few minutes. */
   readonly episode: readonly ActivitySpan[];
   readonly calm: Calm | null;
+  /** What the calm consists of, and some stored periods of the last days. Both are oldest first. */
+  readonly calmSpans: readonly ActivitySpan[];
+  readonly origins: readonly ActivitySpan[];
   readonly markers: readonly ActivityMarker[];
   readonly logged: LoggedErrors | null;
   readonly isSerial: boolean;
@@ -56,11 +62,14 @@ const severe = { rateShare: 0.1, timeMs: 1_000 };
 
 export function judge(situation: Situation): Verdict {
   const slowness = judgeSlowness(situation);
+  const slow = slowness.slow ?? judgeCreep(situation);
+  const failing = judgeFailures(situation);
   return {
     ...slowness,
-    failing: judgeFailures(situation),
-    doubtful: judgeRollbacks(situation),
-    overloaded: slowness.slow === undefined ? judgeOverload(situation) : undefined,
+    slow,
+    failing,
+    doubtful: failing === undefined ? judgeRollbacks(situation) : undefined,
+    overloaded: slow === undefined ? judgeOverload(situation) : undefined,
   };
 }
 
@@ -118,6 +127,23 @@ function judgeSlowness(situation: Situation): Verdict {
   return { slow: { ...slowdown, sinceMs, cause, isStalled, isSlight, isSevere: isSevere || open?.isSevere === true } };
 }
 
+function judgeCreep(situation: Situation): Verdict["slow"] {
+  const { steps, calm, calmSpans, origins, markers, isSerial, cpuCount, before } = situation;
+  const open = before.slow;
+  if (calm === null || (open === undefined && getDurationMs(steps) < windowMs)) return undefined;
+  const creep = findCreep(steps, [origins, calmSpans], { calm, isSerial, cpuCount, isOpen: open !== undefined });
+  if (creep === null) return undefined;
+
+  const { origin, ...slowdown } = creep;
+  const period = mergeSpans(steps);
+  const found = findLikelyCause({ calm: origin, period, markers });
+  // That the work itself makes the load explains nothing.
+  const cause =
+    found === null || found.facts["name"] === shorten(slowdown.victim ?? "") ? (open?.cause ?? null) : found;
+  const trouble = { sinceMs: open?.sinceMs ?? period.startMs, isSevere: open?.isSevere === true, cause };
+  return { ...slowdown, ...trouble, comparedAtMs: origin.startMs, isStalled: false, isSlight: false };
+}
+
 /** A repair must not be taken for the cause, which stays as it is until the repair has had a minute to work. */
 function chooseCause(
   { episode, markers, before }: Situation,
@@ -153,10 +179,14 @@ function addSeldomReadRows(
   };
 }
 
-function judgeFailures({ steps, calm, logged, isOneShot, before }: Situation): Verdict["failing"] {
+function judgeFailures({ steps, calm, logged, markers, isOneShot, before }: Situation): Verdict["failing"] {
   const open = before.failing;
-  const window = { steps: steps.map((step) => attributeFailures(step, logged, calm)), isOneShot };
-  const period = findLasting(window, open !== undefined, (step) => isFailing(step, isOneShot && !open ? null : calm));
+  // Merging the steps costs more than the rest of a verdict.
+  const minute = steps.some(({ failures }) => (failures ?? []).length > 0) ? mergeSpans(steps) : undefined;
+  const window = { steps: steps.map((step) => attributeFailures(step, logged, calm, minute)), isOneShot };
+  const period = findLasting(window, open !== undefined, (step) =>
+    isFailing(step, isOneShot && !open ? null : calm, minute),
+  );
   if (period === null) return undefined;
   const errors = rankBy(listErrors(period), ({ count }) => count);
   if (open === undefined && sumBy(errors, ({ count }) => count) < minErrors) return undefined;
@@ -168,14 +198,25 @@ function judgeFailures({ steps, calm, logged, isOneShot, before }: Situation): V
     share,
     sinceMs: open?.sinceMs ?? period.startMs,
     isSevere: (share >= plainShare && isUsualWorkLost) || open?.isSevere === true,
-    cause: createMessage(error === unnamedError ? "assess/cause.unnamed-error" : "assess/cause.error", { error }),
+    cause: nameError(error, markers, open?.cause ?? null),
   };
+}
+
+/** An error without a name is put down to a table that has just gone, unless that has come back. */
+function nameError(error: string, markers: readonly ActivityMarker[], earlier: Message | null): Message {
+  if (error !== unnamedError) return createMessage("assess/cause.error", { error });
+  if (earlier?.code === "assess/cause.table-gone") return earlier;
+  const isBack = ({ table, atMs }: ActivityMarker): boolean =>
+    markers.some((one) => one.kind === "table-created" && one.table === table && one.atMs >= atMs);
+  const gone = markers.filter((marker) => marker.kind === "table-dropped" && !isBack(marker));
+  if (gone.length !== 1) return createMessage("assess/cause.unnamed-error", { error });
+  return createMessage("assess/cause.table-gone", { table: gone[0]?.table ?? "" });
 }
 
 function judgeRollbacks({ steps, calm, logged, before }: Situation): Verdict["doubtful"] {
   if (calm === null || logged?.problem == null) return undefined;
   const period = findLasting({ steps, isOneShot: false }, before.doubtful !== undefined, (step) =>
-    mayBeFailing(step, calm),
+    haveRollbacksRisen(step, calm),
   );
   return period === null ? undefined : { share: getShare(period, period.failures ?? []), calmShare: calm.failureShare };
 }

@@ -40,6 +40,15 @@ export interface ServerActivity {
    * that a line reports to a client, without values, or null.
    */
   readonly parseLoggedError?: (line: string) => string | null;
+  /** Returns true if a line of that log names an account that none of these clients has. */
+  readonly isOfOtherClient?: (line: string, clients: readonly string[]) => boolean;
+  /** Set if those errors are only in the file that the server lists as its current log. */
+  readonly logsToListedFile?: boolean;
+  /**
+   * Why failed requests can go unnoticed on this server. The same code with the suffix `.remedy` gives the remedy. While it is
+   * set, a log without errors proves nothing.
+   */
+  readonly blindSpot?: Message | undefined;
 }
 
 /** The kind of a logged error whose text cannot be kept. */
@@ -58,7 +67,9 @@ export interface RequestCounters {
   /** Null if the server counts none. A kind that is not listed has not occurred. */
   readonly failures: readonly FailureCount[] | null;
   /** Amounts since the previous poll, for figures that only the engine can derive. They replace the differences. */
-  readonly recent?: Pick<RequestCounters, "busyMs" | "failures">;
+  readonly recent?: Pick<RequestCounters, "busyMs" | "failures" | "writtenRows">;
+  /** Rows that were inserted, changed or deleted. They show whether the writes among the requests succeed. */
+  readonly writtenRows?: number | undefined;
   readonly cache?: { readonly reads: number; readonly misses: number };
 }
 
@@ -69,6 +80,11 @@ export interface SessionSample {
   readonly clients: readonly string[];
   /** The sessions at work whose every request fails without being counted, and the number of the others at work. */
   readonly stuck?: { readonly kind: string; readonly count: number; readonly otherCount: number };
+  /**
+   * For a server that may count no request of a session whose statements all fail: the sessions that have finished, within the
+   * last second, a statement that it would count if that had succeeded.
+   */
+  readonly justFinishedCount?: number;
   /** The accounts of those clients, if their names say more than the account. */
   readonly accounts?: readonly string[];
   /** For each client that has just been at work, the median time of its sessions' latest statements. */
@@ -87,6 +103,8 @@ export interface ActiveSessions {
   readonly count: number;
   /** For how long the oldest of them has been running. */
   readonly longestMs?: number;
+  /** For how long they have been running on average. Omit it if the server tells only whole seconds. */
+  readonly meanMs?: number;
   /** The client whose lock they wait for. */
   readonly blockedBy?: string;
   /** Set if they add rows. */

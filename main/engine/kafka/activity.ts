@@ -1,4 +1,4 @@
-import { createMessage, type MessageCode } from "../../../contract/i18n/message";
+import { createMessage } from "../../../contract/i18n/message";
 import { type ServerActivity, convertReading } from "../api/activity";
 import {
   type Counts,
@@ -39,12 +39,13 @@ export function listKafkaActivity({ servers }: KafkaSnapshot): readonly ServerAc
 /** Kafka's protocol reports no requests. Without a source of metrics, the written messages stand in for them. */
 function describeBroker({ memberConfig, traffic, ends, previous }: KafkaServer) {
   const topics = compareReadings(previous?.ends, ends, (before, now) => compareEnds(before)(now));
-  const countMessages = (note: MessageCode) => ({
+  const countMessages = (gap: "no-source" | "not-exported") => ({
     ...describeIncrease(convertReading(topics, (rows) => ({ rows, failures: null, isTimed: false }))),
-    notes: [createMessage(note)],
+    notes: [createMessage(`kafka/activity.${gap}`)],
+    blindSpot: createMessage(`kafka/blind.${gap}`),
   });
-  if (memberConfig.settings.metricsSource === "") return countMessages("kafka/activity.no-source");
-  if (traffic.kind === "value" && traffic.value.requests === null) return countMessages("kafka/activity.not-exported");
+  if (memberConfig.settings.metricsSource === "") return countMessages("no-source");
+  if (traffic.kind === "value" && traffic.value.requests === null) return countMessages("not-exported");
   const work = compareReadings(previous?.traffic, traffic, compareRequests);
   const isUntimed = work.kind === "value" && !work.value.isTimed;
   return {

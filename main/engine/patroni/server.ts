@@ -51,7 +51,7 @@ export const serverStateSql = `SELECT pg_is_in_recovery() AS in_recovery,
   WHERE status = 'streaming') AS receiver_silent_ms, a.commit_waits,
  (SELECT json_object_agg(application_name, flush_lsn - '0/0' ORDER BY flush_lsn) FROM pg_stat_replication
   WHERE flush_lsn IS NOT NULL) AS acknowledged,
- a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.idle_in_transaction_ms, d.hit_blocks, d.read_blocks, d.transactions, d.rollbacks, d.deadlocks, d.conflicts, d.active_ms,
+ a.connections, current_setting('max_connections') AS max_connections, a.lock_waits, a.idle_in_transaction_ms, d.hit_blocks, d.read_blocks, d.transactions, d.rollbacks, d.deadlocks, d.conflicts, d.written_rows, d.active_ms,
  ${healthStatsSelectSql}
 FROM (SELECT sum(blks_hit) AS hit_blocks, sum(blks_read) AS read_blocks,
   sum(xact_commit + xact_rollback) AS transactions, ${requestSumsSql} FROM pg_stat_database d) d

@@ -20,6 +20,7 @@ export function listZookeeperActivity({ servers }: EnsembleSnapshot): readonly S
       unit: "request",
       programs: ["java"],
       ...describeIncrease(measureClientWork(server), compare(server, listPaths)),
+      blindSpot: lacksCounters ? createMessage("zookeeper/blind.uncounted") : undefined,
       notes: [createMessage(lacksCounters ? "zookeeper/activity.uncounted" : "zookeeper/activity.note")],
     };
   });

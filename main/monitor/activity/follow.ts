@@ -2,6 +2,7 @@
 import { mergeSpans, sumBy, trimSpan } from "../../../contract/logic/activity";
 import { removeDuplicates } from "../../../contract/logic/lists";
 import type { ActivityHistory, ActivitySource, ActivitySpan } from "../../../contract/model/activity";
+import { listFeltWork } from "../../assess/activity/creep";
 import { mayBeFailing, mayBeUncounted } from "../../assess/activity/failing";
 import { isRecurring, type JudgedServer } from "../../assess/activity/findings";
 import {
@@ -20,7 +21,7 @@ import type { HostActivity, ServerActivity } from "../../engine/api/activity";
 import type { LogExcerpt } from "../../engine/api/investigation";
 import type { EngineMember } from "../../engine/api/member";
 import { createErrorLogReader } from "./error-log";
-import { readEarlierDays, readRecentPast } from "./past";
+import { readEarlierDays, readOrigins, readRecentPast } from "./past";
 
 export interface ActivityDeps {
   readonly store: ActivityHistory;
@@ -61,6 +62,7 @@ const stepMs = 9_000;
 const rateWindowMs = 4_000;
 const unsettledMs = { from: 15_000, to: 120_000 };
 const minGapMs = 90_000;
+const originsIntervalMs = 30 * 60_000;
 
 export function followActivity(deps: ActivityDeps, clusterId: string): ActivityFollower {
   const followers = new Map<string, ServerFollower>();
@@ -119,16 +121,26 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
   let role: string | null = null;
   let earlierDays: readonly (readonly ActivitySpan[])[] | null = null;
   let savedAtMs = -Infinity;
+  let origins = { spans: [] as readonly ActivitySpan[], readAtMs: -Infinity };
 
   const getCircumstances = ({ server, source }: ServerPoll): Circumstances => ({
     logged: log.findLatest(),
+    origins: origins.spans,
     isSerial: server.isSerial === true,
     cpuCount: source.cpuCount,
     isOneShot: !deps.isWatching,
   });
 
+  async function renewOrigins(): Promise<void> {
+    const readAtMs = deps.nowMs();
+    if (Math.abs(readAtMs - origins.readAtMs) < originsIntervalMs) return;
+    origins = { ...origins, readAtMs };
+    origins = { spans: await readOrigins(deps.store, { clusterId, member }, readAtMs), readAtMs };
+  }
+
   async function restore(poll: ServerPoll): Promise<void> {
     const past = await readRecentPast(deps.store, { clusterId, member }, deps.nowMs());
+    if (past.minutes.at(-1)?.troubles.includes("slow")) await renewOrigins();
     history = restoreHistory(past.minutes, past.markers, getCircumstances(poll), deps.nowMs());
     role = past.role;
   }
@@ -139,6 +151,7 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
     role = source.role ?? role;
     if (before === null || role === null || role === before) return [];
     history = { ...emptyHistory, minutes: history.minutes };
+    origins = { spans: [], readAtMs: deps.nowMs() };
     pending = [];
     return [describeChange("role-changed", {}, { role })];
   }
@@ -157,10 +170,12 @@ function followServer(deps: ActivityDeps, clusterId: string, member: string): Se
   async function completeStep(poll: ServerPoll): Promise<Change[]> {
     const step = trimSpan(mergeSpans(pending));
     pending = [];
-    const parse = poll.server.parseLoggedError;
+    const { parseLoggedError } = poll.server;
     const { calm, verdict } = history;
-    if (parse !== undefined && (verdict.failing || mayBeFailing(step, calm) || mayBeUncounted(step, calm)))
-      await log.refresh(parse);
+    if (parseLoggedError !== undefined && (verdict.failing || mayBeFailing(step, calm) || mayBeUncounted(step, calm)))
+      await log.refresh({ ...poll.server, parseLoggedError }, [...(calm?.regularClients ?? [])]);
+    if (deps.isWatching && calm !== null && listFeltWork([step], { calm, isOpen: true }).length > 0)
+      await renewOrigins().catch(deps.failed);
     const before = history;
     history = addStep(history, step, getCircumstances(poll));
     return listWorkloadChanges(before, history);

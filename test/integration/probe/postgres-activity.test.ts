@@ -204,3 +204,20 @@ it("keeps its responses small with many tables and sessions", async () => {
   await admin.query("SELECT pg_advisory_unlock(1)");
   await Promise.all(waits);
 });
+
+it("samples the age of statements, and the sessions that have just used a table", async () => {
+  await createDatabase("ages", "CREATE TABLE t (n int)");
+  const [sleeper, reader, checker] = await Promise.all(
+    ["a", "b", "c"].map((name) => connect("ages", "postgres", name)),
+  );
+  const sleeping = expect(sleeper.query("SELECT pg_sleep(600)")).rejects.toMatchObject({ code: "57014" });
+  const sample = async () => {
+    await Promise.all([reader.query("SELECT * FROM gone").catch(() => null), checker.query("SELECT 1 FROM now()")]);
+    return (await poll()).sessions;
+  };
+  await expect.poll(sample, patiently).toMatchObject({ justFinishedCount: 1, active: [{ client: "postgres/a" }] });
+  const [{ meanMs, longestMs }] = (await sample()).active;
+  expect(meanMs).toBe(longestMs);
+  await reader.query("SELECT pg_cancel_backend($1)", [sleeper.processID]);
+  await sleeping;
+});

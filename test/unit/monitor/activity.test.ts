@@ -7,7 +7,10 @@ import { getActiveSessions, mergeSpans } from "../../../contract/logic/activity"
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import { activityRules } from "../../../main/assess/activity/findings";
 import { commonMessages } from "../../../main/common-messages";
-import { parseLoggedError } from "../../../main/engine/shared/postgresql-server/activity/logged-errors";
+import {
+  isOfOtherClient,
+  parseLoggedError,
+} from "../../../main/engine/shared/postgresql-server/activity/logged-errors";
 import { followActivity } from "../../../main/monitor/activity/follow";
 import { createActivityStore } from "../../../main/store/activity";
 
@@ -31,7 +34,7 @@ function simulate(traits = {}) {
     maxBytes: 1 << 26,
   });
   onTestFinished(() => store.close().then(() => rmSync(directory, { recursive: true })));
-  const sums = { requests: 0, busyMs: 0, errors: 0, rollbacks: 0, own: 0, ownFailures: 0 };
+  const sums = { requests: 0, busyMs: 0, errors: 0, rollbacks: 0, own: 0, ownFailures: 0, writtenRows: 0 };
   const log = { lines: [], problem: null, readCount: 0 };
   const readLog = () => Promise.resolve({ ...log, readCount: (log.readCount += 1) });
   const follow = (isWatching = true) =>
@@ -62,6 +65,9 @@ function simulate(traits = {}) {
     isDown,
     paths = {},
     index,
+    writtenRows = 0,
+    justFinishedCount,
+    tables = ["db.orders"],
   }) {
     nowMs += 5_000;
     for (const [name, perSecond] of Object.entries({
@@ -71,6 +77,7 @@ function simulate(traits = {}) {
       rollbacks,
       own,
       ownFailures,
+      writtenRows,
     }))
       sums[name] += 5 * perSecond;
     for (let ago = logs ? 5 * logRate : 0; ago > 0; ago -= 1)
@@ -84,26 +91,44 @@ function simulate(traits = {}) {
       { kind: "OOM", count: sums.errors },
       { kind: "ROLLBACK", count: sums.rollbacks, mayBeDeliberate: true },
     ];
-    const rows = Object.entries(commands ?? {}).map(([name, [perSecond, ms]]) => ({
+    const rows = Object.entries(commands ?? {}).map(([name, [perSecond, ms, failed = 0]]) => ({
       kind: "command",
       name,
       requests: 5 * perSecond,
       busyMs: 5 * perSecond * ms,
+      failed: 5 * failed,
     }));
     for (const [name, perSecond] of Object.entries(paths))
       rows.push({ kind: "path", name, requests: 5 * perSecond, busyMs: null });
     if (index) rows.push({ kind: "index", name: index, requests: rate, busyMs: rate * timeMs });
     const server = {
-      ...{ member: "m", unit: "request", programs: [], countsOwnRequests: true, parseLoggedError, ...traits },
+      ...{
+        member: "m",
+        unit: "request",
+        programs: [],
+        countsOwnRequests: true,
+        parseLoggedError,
+        isOfOtherClient,
+        ...traits,
+      },
       counters: read({ ...sums, failures }),
       catalogue: read({
         isComplete: true,
-        tables: [{ name: "db.orders", indexes: indexes.map((name) => ({ name, definition: "CREATE INDEX" })) }],
+        tables: tables.map((table) => ({
+          name: table,
+          indexes: indexes.map((name) => ({ name, definition: "CREATE INDEX" })),
+        })),
       }),
       ...(commands
         ? { operations: [read({ rows, isRecent: true })] }
         : {
-            sessions: read({ active, stuck, latencies, clients: [...clients, ...active.map(({ client }) => client)] }),
+            sessions: read({
+              active,
+              stuck,
+              latencies,
+              justFinishedCount,
+              clients: [...clients, ...active.map(({ client }) => client)],
+            }),
           }),
     };
     const members = [{ member: "m", node: "n", role: { state: "known", value: role } }];
@@ -339,6 +364,147 @@ describe("failing requests", () => {
     const server = await afterCalm();
     server.log.problem = { code: "logs/denied", facts: {} };
     expect(await server.run(60, { rollbacks: 30 })).toMatchObject([{ code: "assess/RollbacksRose", level: "watch" }]);
+  });
+});
+
+describe("usual work that stops succeeding", () => {
+  const levelsOf = (findings) => findings.map(({ code, level }) => `${code.slice(7)} ${level}`);
+  const atWork = { latencies: [{ client: "shop", typicalMs: 0.5 }] };
+
+  it.each([
+    ["has no errors", null],
+    ["cannot be read", { code: "logs/denied", facts: {} }],
+  ])("is reported although the log %s, also if clients retry slowly", async (_, problem) => {
+    for (const rate of [100, 15]) {
+      const server = await afterCalm();
+      server.log.problem = problem;
+      expect(levelsOf(await server.run(70, { rate, rollbacks: rate }))).toEqual(["RequestsFailing critical"]);
+      expect(await server.run(40)).toEqual([]);
+    }
+  });
+
+  it.each([
+    ["the server logs no errors", { blindSpot: { code: "blind", facts: {} } }, ["RequestsFailing degraded"]],
+    ["the log that was read is not the current one", { logsToListedFile: true }, ["RequestsFailing degraded"]],
+    ["the log is written and has no error", {}, []],
+  ])("shows in the written rows where %s", async (_, traits, levels) => {
+    const server = await afterCalm({ writtenRows: 25 }, traits);
+    expect(levelsOf(await server.run(70, { rollbacks: 25 }))).toEqual(levels);
+  });
+
+  it("shows in the samples where the server counts nothing", async () => {
+    const server = await afterCalm({ justFinishedCount: 4 });
+    expect(await server.run(120, { rate: 1, justFinishedCount: 1 })).toEqual([]);
+    expect(levelsOf(await server.run(80, { rate: 0, justFinishedCount: 4 }))).toEqual(["RequestsFailing critical"]);
+  });
+
+  it("shows in the log where only the writer's counts are missing", async () => {
+    const server = await afterCalm({ ...atWork, writtenRows: 25 });
+    const refused = { ...atWork, rate: 75, logRate: 25, logs: 'ERROR:  relation "t" does not exist' };
+    expect(levelsOf(await server.run(80, refused))).toEqual(["RequestsFailing degraded"]);
+  });
+
+  it.each([["errors"], ["rollbacks"]])("may be one rare command, whose failures are %s", async (kind) => {
+    const load = (failed) => ({ rate: 1_000, [kind]: failed, commands: { get: [998, 0.1], set: [2, 0.1, failed] } });
+    const server = await afterCalm(load(0), { parseLoggedError: undefined });
+    expect(levelsOf(await server.run(120, load(2)))).toEqual(["RequestsFailing degraded"]);
+  });
+
+  it("is put down to a table that has just gone", async () => {
+    const server = await afterCalm({}, { parseLoggedError: undefined });
+    const [{ facts }] = await server.run(80, { rate: 0, justFinishedCount: 4, tables: [] });
+    expect(facts).toMatchObject({ headline: "assess/RequestsFailing.table-gone", table: "db.orders" });
+  });
+
+  const check = { errors: 1, logRate: 1, logs: 'lb@shop ERROR:  relation "health" does not exist' };
+  it.each([
+    ["a quiet night", { writtenRows: 25 }, { rate: 0 }],
+    ["a batch that has finished", { rate: 900, writtenRows: 800 }, { rate: 100 }],
+    ["a reader that rolls back, and goes on at night", { rollbacks: 20, writtenRows: 25 }, { rate: 20, rollbacks: 20 }],
+    ["a failing check that goes on at night", { errors: 1 }, { rate: 1, errors: 1 }],
+    ["many failing checks that go on at night", { errors: 8 }, { rate: 8, errors: 8 }],
+    ["a logged check that goes on at night", { rollbacks: 1 }, { ...check, rate: 1, errors: 0, rollbacks: 1 }],
+    ["a new failing check of an idle replica", { rate: 0, clients: [] }, { ...check, rate: 1 }],
+    [
+      "a new failing check under its own account",
+      { ...atWork, rate: 10 },
+      { ...atWork, rate: 11, rollbacks: 1, logs: `2027-01-02 10:00:00 UTC [7] ${check.logs}` },
+    ],
+    [
+      "a new failing check of a replica that applies writes",
+      { rate: 5, commands: { sadd: [5, 0.1] } },
+      { rate: 6, errors: 1, commands: { sadd: [5, 0.1], get: [1, 0, 1] } },
+    ],
+  ])("is not %s", async (_, before, now) => {
+    for (const traits of [{}, { logsToListedFile: now.logs === undefined }]) {
+      const server = await afterCalm(before, traits);
+      for (let minute = 0; minute < 10; minute += 1) expect(await server.run(60, now)).toEqual([]);
+    }
+  });
+
+  it("can be as rare as a check, if it is the usual client's", async () => {
+    const server = await afterCalm({ ...atWork, rate: 10 });
+    const logs = "2027-01-02 10:00:00 UTC [7] shop@shop ERROR:  division by zero";
+    expect(levelsOf(await server.run(80, { ...atWork, rate: 10, rollbacks: 1, logs }))).toEqual([
+      "RequestsFailing degraded",
+    ]);
+  });
+});
+
+describe("work that becomes slower step by step", () => {
+  /** Three sessions pause for 40 ms between two reads, beside a writer. */
+  const reading = (readMs, count = 3) => {
+    const reads = (count * 1_000) / (40 + readMs);
+    const timeMs = (reads * readMs + 100) / (reads + 22);
+    return {
+      rate: reads + 22,
+      timeMs,
+      active: [running("shop", Math.round((reads * readMs) / 1_000), { meanMs: readMs / 2 })],
+    };
+  };
+  const searching = (timeMs, rate = 10) => ({ rate, timeMs, commands: { search: [rate, timeMs] } });
+
+  async function raise(server, load, seconds) {
+    let findings = [];
+    for (let timeMs = 22; timeMs < 220; timeMs *= 1.1) findings = await server.run(seconds, load(timeMs));
+    return findings;
+  }
+
+  it.each([
+    ["a sampled statement, within minutes", reading, 15, "SELECT * FROM orders"],
+    ["a timed command, within half an hour", searching, 75, "search"],
+    ["a timed command, within hours", searching, 600, "search"],
+  ])("is reported for %s, and until it is quick again", { timeout: 60_000 }, async (_, load, seconds, victim) => {
+    const server = await afterCalm(load(20));
+    expect(await raise(server, load, seconds)).toMatchObject([
+      { code: "assess/RequestsSlow", level: "degraded", facts: { victim } },
+    ]);
+    server.restart();
+    expect(await server.run(5, load(220))).toHaveLength(1);
+    expect(await server.run(70, load(20))).toEqual([]);
+  });
+
+  it("is reported over days, although Evenkeel runs for only a part of each", async () => {
+    const server = simulate();
+    const counts = [];
+    for (const timeMs of [20, 30, 50, 80, 130, 200]) {
+      server.restart();
+      counts.push((await server.run(300, searching(timeMs))).length);
+      server.skip(dayMs - 300_000);
+    }
+    expect(counts).toEqual([0, 0, 0, 0, 1, 1]);
+  });
+
+  it.each([
+    ["has always been slow", () => reading(300)],
+    ["has always been slow, and runs more and more often", (step) => ({ ...reading(300, step / 10), timeMs: 90 })],
+    [
+      "is one long statement",
+      (step) => ({ active: [running("shop", 1, { meanMs: step * 1_000, longestMs: step * 1_000 })] }),
+    ],
+    ["is what remains at night", (step) => searching(step, 200 / step)],
+  ])("is not work that %s", { timeout: 60_000 }, async (_, load) => {
+    expect(await raise(await afterCalm(load(20)), load, 240)).toEqual([]);
   });
 });
 

@@ -1,4 +1,5 @@
 // The time and the failures of a server's statements.
+import { sumBy } from "../../../../contract/logic/activity";
 import type { FailureCount } from "../../../../contract/model/activity";
 import { parseSqlRows } from "../../../probe/parse/rows";
 import type { Probe } from "../../../probe/probe";
@@ -44,11 +45,44 @@ const instrumentedStatements = [
   instrumentedStatement,
 ] as const;
 
+/** What `countFailedStatements` and the written rows are worked out from. */
+const insertCounters = ["COM_INSERT", "COM_REPLACE"];
+const changeCounters = ["COM_UPDATE", "COM_UPDATE_MULTI", "COM_DELETE", "COM_DELETE_MULTI"];
+const answerCounters = ["ROWS_SENT", "EMPTY_QUERIES", "QCACHE_HITS"];
+const tableUseCounters = [
+  "TABLE_OPEN_CACHE_HITS",
+  "TABLE_OPEN_CACHE_MISSES",
+  "HANDLER_COMMIT",
+  "HANDLER_READ_KEY",
+  "UPDATE_SCAN",
+  "DELETE_SCAN",
+];
+const rowCounters = ["HANDLER_WRITE", "HANDLER_UPDATE", "HANDLER_DELETE"];
+const otherCounters = [
+  "COM_SELECT",
+  "COM_BEGIN",
+  "COM_ROLLBACK",
+  "COM_STMT_PREPARE",
+  "COM_STMT_EXECUTE",
+  "COM_STMT_REPREPARE",
+  "THREADS_RUNNING",
+];
+const outcomeCounters = [
+  insertCounters,
+  changeCounters,
+  answerCounters,
+  tableUseCounters,
+  rowCounters,
+  otherCounters,
+].flat();
+
 /** For MariaDB without the Performance Schema. Older releases have no `Query_time`. */
 const statusStatement = `SELECT IF(VARIABLE_NAME = 'QUERY_TIME', 'all', VARIABLE_NAME) AS name, IF(VARIABLE_NAME = 'QUERY_TIME', ROUND(VARIABLE_VALUE * 1000, 3), NULL) AS ms,
- IF(VARIABLE_NAME = 'QUERY_TIME', NULL, VARIABLE_VALUE + 0) AS count FROM information_schema.GLOBAL_STATUS WHERE VARIABLE_NAME IN ('QUERY_TIME', 'SLAVE_CONNECTIONS', 'SLAVES_CONNECTED')
- UNION ALL SELECT 'own', SUM(IF(VARIABLE_NAME = 'QUERY_TIME', ROUND(VARIABLE_VALUE * 1000, 3), NULL)), SUM(IF(VARIABLE_NAME = 'QUERY_TIME', 0, VARIABLE_VALUE))
- FROM information_schema.SESSION_STATUS WHERE VARIABLE_NAME IN ('QUERY_TIME', 'ACCESS_DENIED_ERRORS')
+ IF(VARIABLE_NAME = 'QUERY_TIME', NULL, VARIABLE_VALUE + 0) AS count FROM information_schema.GLOBAL_STATUS
+ WHERE VARIABLE_NAME IN ('QUERY_TIME', 'SLAVE_CONNECTIONS', 'SLAVES_CONNECTED', '${outcomeCounters.join("', '")}')
+ UNION ALL SELECT IF(VARIABLE_NAME IN ('QUERY_TIME', 'ACCESS_DENIED_ERRORS'), 'own', CONCAT('own.', VARIABLE_NAME)),
+ IF(VARIABLE_NAME = 'QUERY_TIME', ROUND(VARIABLE_VALUE * 1000, 3), NULL), IF(VARIABLE_NAME = 'QUERY_TIME', NULL, VARIABLE_VALUE + 0)
+ FROM information_schema.SESSION_STATUS WHERE VARIABLE_NAME IN ('QUERY_TIME', 'ACCESS_DENIED_ERRORS', 'COM_SELECT', 'COM_SHOW_STATUS', 'ROWS_SENT', 'EMPTY_QUERIES')
  UNION ALL SELECT NAME, NULL, \`COUNT\` FROM information_schema.INNODB_METRICS WHERE NAME IN ('lock_deadlocks', 'lock_timeouts')
  UNION ALL SELECT 'session', NULL, CONNECTION_ID()`;
 
@@ -83,7 +117,11 @@ export function namesErrors(totals: Counters): boolean {
 }
 
 /** Works out the clients' part of the growth between two readings of the totals and the status counters. */
-export function measureRecentWork(now: Counters, before: Counters): Pick<RequestCounters, "busyMs" | "failures"> {
+export function measureRecentWork(
+  now: Counters,
+  before: Counters,
+  statusRowCount = 0,
+): NonNullable<RequestCounters["recent"]> {
   const growth = new Map([...now].map(([name, value]) => [name, Math.max(0, value - (before.get(name) ?? 0))]));
   // A new session's counters have started from zero.
   const own = now.get("session") === before.get("session") ? growth : now;
@@ -92,7 +130,15 @@ export function measureRecentWork(now: Counters, before: Counters): Pick<Request
     return all === undefined ? null : Math.max(0, all - (own.get(`own${suffix}`) ?? 0));
   };
   const failedCount = subtractOwn("");
-  const failures = failedCount === null ? listStatusFailures(growth) : divideByError(failedCount, growth);
+  const sumOfClients = (...names: readonly string[]): number =>
+    sumBy(names, (name) => Math.max(0, (growth.get(name) ?? 0) - (own.get(`own.${name}`) ?? 0)));
+  // The rows of SHOW STATUS count for the server, but not for its session. A replica's request runs for as long as it is connected.
+  const ownRowCount = (own.get("own.COM_SHOW_STATUS") ?? 0) > 0 ? statusRowCount : 0;
+  const runningCount = Math.max(0, (now.get("THREADS_RUNNING") ?? 0) - (now.get("SLAVES_CONNECTED") ?? 0) - 1);
+  const failures =
+    failedCount === null
+      ? listStatusFailures(growth, countFailedStatements(sumOfClients, { ownRowCount, runningCount }))
+      : divideByError(failedCount, growth);
   // When a replica disconnects, `Query_time` gains the whole life of its connection.
   const haveReplicasChanged = ["SLAVE_CONNECTIONS", "SLAVES_CONNECTED"].some(
     (name) => now.get(name) !== before.get(name),
@@ -100,7 +146,25 @@ export function measureRecentWork(now: Counters, before: Counters): Pick<Request
   return {
     busyMs: haveReplicasChanged ? null : subtractOwn(".ms"),
     failures: failures.filter(({ count }) => count > 0),
+    ...(now.has("HANDLER_WRITE") && { writtenRows: sumOfClients(...rowCounters) }),
   };
+}
+
+/**
+ * Returns how many statements have certainly failed, on a MariaDB that counts no errors. It counts a statement when it begins.
+ * One that succeeds then leaves a trace: a SELECT sends a row or counts as empty, an INSERT hands a row to its table, even a
+ * duplicate, and an UPDATE or DELETE uses a table. The statements that still run have left none yet.
+ */
+function countFailedStatements(
+  sum: (...names: readonly string[]) => number,
+  { ownRowCount, runningCount }: Readonly<Record<"ownRowCount" | "runningCount", number>>,
+): number {
+  const untraced = [
+    sum("COM_SELECT") - Math.max(0, sum(...answerCounters) - ownRowCount),
+    sum(...insertCounters) - sum("HANDLER_WRITE"),
+    sum(...changeCounters) - sum(...tableUseCounters),
+  ];
+  return Math.max(0, sumBy(untraced, (count) => Math.max(0, count)) - runningCount);
 }
 
 /** The counts by error include warnings, as of INSERT IGNORE, so they only divide the number of failed statements. */
@@ -124,15 +188,29 @@ function divideByError(failedCount: number, growth: Counters): FailureCount[] {
   ];
 }
 
-function listStatusFailures(growth: Counters): FailureCount[] {
+function listStatusFailures(growth: Counters, failedCount: number): FailureCount[] {
   const count = (name: string): number => growth.get(name) ?? 0;
   const lockFailureCount = count("lock_deadlocks") + count("lock_timeouts");
-  return [
+  const named = [
     { kind: "ER_LOCK_DEADLOCK", count: count("lock_deadlocks") },
     { kind: "ER_LOCK_WAIT_TIMEOUT", count: count("lock_timeouts") },
     { kind: "ER_STATEMENT_TIMEOUT", count: count("Max_statement_time_exceeded") },
     // Refused logins count in both, and are no statements.
     { kind: "Access denied", count: count("Access_denied_errors") - count("Aborted_connects") - count("own") },
-    { kind: "ROLLBACK", count: count("Handler_rollback") - lockFailureCount, mayBeDeliberate: true },
+  ];
+  const unnamedCount = Math.max(0, failedCount - sumBy(named, (one) => Math.max(0, one.count)));
+  const rollbackCount = count("Handler_rollback") - lockFailureCount - unnamedCount;
+  // The BEGIN of a transaction that is rolled back is no success either.
+  const begunCount = Math.min(count("COM_BEGIN"), count("COM_ROLLBACK"));
+  return [
+    ...named,
+    { kind: unnamedError, count: unnamedCount },
+    { kind: "ROLLBACK", count: Math.max(0, rollbackCount) + begunCount, mayBeDeliberate: true },
+    // A client that prepares its statements meets a missing table or column there, and sends nothing else.
+    {
+      kind: "PREPARE",
+      count: count("COM_STMT_PREPARE") - count("COM_STMT_EXECUTE") - count("COM_STMT_REPREPARE"),
+      mayBeDeliberate: true,
+    },
   ];
 }

@@ -30,7 +30,7 @@ const waitsForRow =
 function buildSampleStatements(readsShapes: boolean, hasRowWaits: boolean): readonly [string, string] {
   const columns = `USER AS user, IF(${isActive}, COALESCE(STATE, ''), NULL) AS state, ${hasRowWaits ? waitsForRow : "0"} AS row_wait,
  CASE WHEN ${isCancellable} THEN 'select' WHEN INFO LIKE 'insert%' THEN 'insert' WHEN INFO LIKE 'commit%' THEN 'commit' END AS verb,
- COUNT(*) AS count, MAX(TIME) AS seconds, ${readsShapes ? "MAX(LEFT(INFO, 2048))" : "NULL"} AS shape`;
+ COUNT(*) AS count, MAX(TIME) AS seconds, /*M! AVG(TIME_MS) AS mean_ms, */ ${readsShapes ? "MAX(LEFT(INFO, 2048))" : "NULL"} AS shape`;
   const groups = `GROUP BY 1, 2, 3, 4, TIME >= ${longStatementMs / 1_000}${readsShapes ? `, IF(${isActive}, ID % 16, 0)` : ""} ORDER BY 5 DESC LIMIT 300`;
   return [
     `/*!80022 SELECT */ ALL ${columns} FROM performance_schema.processlist WHERE (SELECT 1 UNION SELECT @@performance_schema) AND ${isClient} ${groups}`,
@@ -111,6 +111,8 @@ function parseSample(text: string): MysqlSample {
       wait: classifyWait(row),
       count: row.number("count"),
       longestMs: row.number("seconds") * 1_000,
+      // Only MariaDB times a running statement in milliseconds.
+      ...(row.has("mean_ms") && { meanMs: row.number("mean_ms") }),
       isInsert: row.textOrNull("verb") === "insert",
       isCancellable: row.textOrNull("verb") === "select",
       waitsForRow: row.number("row_wait") === 1,

@@ -29,6 +29,8 @@ export interface ServerStatus {
   readonly slowQueryCount: number;
   /** Those of `failureCounterNames` that the server has. */
   readonly failureCounters: ReadonlyMap<string, number>;
+  /** The rows of this reading. */
+  readonly rowCount: number;
   /** Grows with each statement that may change a table's definition. */
   readonly schemaChangeCount: number;
   readonly rowLockWaitCount: number;
@@ -94,6 +96,7 @@ export function parseStatus(response: string): ServerStatus {
         return count === null ? [] : [[name, count]];
       }),
     ),
+    rowCount: values.count,
     schemaChangeCount: schemaChangeNames.reduce((sum, name) => sum + (findNumber(name.toLowerCase()) ?? 0), 0),
     rowLockWaitCount: values.number("innodb_row_lock_current_waits"),
     skippedErrorCount: findNumber("slave_skipped_errors"),

@@ -161,6 +161,7 @@ export const variablesStatement = buildShowStatement(
 
 /** The result of SHOW VARIABLES or SHOW STATUS. Names are lower case. */
 export interface NamedValues {
+  readonly count: number;
   /** Returns the value of the first name that the server has, or null if it has none of them. */
   find(...names: readonly string[]): string | null;
   text(...names: readonly string[]): string;
@@ -186,6 +187,7 @@ export function parseNamedValues(what: string, response: string): NamedValues {
     return value;
   };
   return {
+    count: values.size,
     find,
     text,
     number: (...names) => Number(check(names, /^-?\d+(?:\.\d+)?$/)),

@@ -27,6 +27,40 @@ it("counts neither warnings nor refused logins as failed statements", () => {
   ]);
 });
 
+// What a hundred statements of each kind add to the counters of MariaDB 10.11.
+const opened = { TABLE_OPEN_CACHE_HITS: 100 };
+it.each([
+  ["a missing table", { COM_SELECT: 75, COM_INSERT: 25 }, { ERROR: 100 }],
+  ["updates of a missing table", { COM_UPDATE: 100 }, { ERROR: 100 }],
+  ["a missing column", { COM_SELECT: 100, Handler_rollback: 100, ...opened }, { ERROR: 100 }],
+  ["inserts that fail beside reads", { COM_SELECT: 75, ROWS_SENT: 900, COM_INSERT: 25, ...opened }, { ERROR: 25 }],
+  [
+    "failures beside Evenkeel's rows",
+    { COM_SELECT: 103, ROWS_SENT: 90, "own.COM_SELECT": 3, "own.ROWS_SENT": 90 },
+    { ERROR: 100 },
+  ],
+  ["duplicate keys", { COM_INSERT: 100, HANDLER_WRITE: 100, Handler_rollback: 100, ...opened }, { ROLLBACK: 100 }],
+  [
+    "duplicate keys in transactions",
+    { COM_BEGIN: 100, COM_INSERT: 100, COM_ROLLBACK: 100, HANDLER_WRITE: 100, Handler_rollback: 200, ...opened },
+    { ROLLBACK: 300 },
+  ],
+  ["statements that are only prepared", { COM_STMT_PREPARE: 100 }, { PREPARE: 100 }],
+  ["SELECT 1", { COM_SELECT: 100, ROWS_SENT: 100 }, {}],
+  ["reads that find nothing", { COM_SELECT: 100, EMPTY_QUERIES: 100, ...opened }, {}],
+  ["updates that match nothing", { COM_UPDATE: 100, HANDLER_READ_KEY: 100, ...opened }, {}],
+  ["statements that still wait", { COM_SELECT: 100, THREADS_RUNNING: 101 }, {}],
+])("without the Performance Schema, counts the failures of %s", (_, growth, expected) => {
+  expect(Object.fromEntries(measure({}, growth).failures.map(({ kind, count }) => [kind, count]))).toEqual(expected);
+});
+
+it("does not take the rows of Evenkeel's SHOW STATUS for answers to clients", () => {
+  const growth = { COM_SELECT: 100, ROWS_SENT: 40, "own.COM_SHOW_STATUS": 1, THREADS_RUNNING: 3, SLAVES_CONNECTED: 2 };
+  expect(measureRecentWork(new Map(Object.entries(growth)), new Map(), 40).failures).toEqual([
+    { kind: "ERROR", count: 100 },
+  ]);
+});
+
 it.each([
   ["int(11)", "2147483647", 2_147_483_647, 2_147_483_647],
   ["int unsigned", "2147483648", 2_147_483_647, 4_294_967_295],

@@ -4,6 +4,7 @@ import type { RequestCounters } from "../../../api/activity";
 
 /** For `pg_stat_database d`. active_time exists since PostgreSQL 14. */
 export const requestSumsSql = `sum(xact_rollback) AS rollbacks, sum(deadlocks) AS deadlocks, sum(conflicts) AS conflicts,
+  sum(tup_inserted + tup_updated + tup_deleted) AS written_rows,
   round(sum((to_jsonb(d) ->> 'active_time')::numeric), 3) AS active_ms`;
 
 /** Reads `{"transactions":"9120","rollbacks":"14","deadlocks":"0","conflicts":"0","active_ms":"811.204",…}`. Older recordings lack these. */
@@ -15,6 +16,7 @@ export function readRequestCounters(row: SqlRow): { readonly requestCounters?: R
       epoch: row.number("started_at"),
       requests: row.number("transactions"),
       busyMs: row.numberOrNull("active_ms"),
+      ...(row.has("written_rows") && { writtenRows: row.number("written_rows") }),
       failures: [
         { kind: "ROLLBACK", count: row.number("rollbacks") - deadlocks - conflicts, mayBeDeliberate: true },
         { kind: "deadlock detected", count: deadlocks },

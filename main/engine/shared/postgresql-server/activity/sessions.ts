@@ -19,6 +19,12 @@ export const isClientSql =
 export const clientNameSql = `concat_ws('/', usename,
  nullif(substring(application_name FROM '^[A-Za-z_]+(?:[- ][A-Za-z_]+(?![A-Za-z_0-9]))*'), usename::text))`;
 
+/**
+ * Version 15 publishes a session's counts only once it has used a table. So a statement that names one, and after which nothing
+ * is counted, has failed. Functions and system views are left out, because health checks call them.
+ */
+const namesTableSql = `left(query, 2048) ~* '[[:<:]](into|from|update)[[:space:]]+(?!pg_)[[:alnum:]_."]+([[:space:];]|$)'`;
+
 const maxStatements = 30;
 const maxRows = 100;
 
@@ -32,26 +38,29 @@ export function buildSessionsSql(readsShapes: boolean): string {
   wait_event_type, wait_event, state_change, CASE WHEN state = 'active' THEN left(query, 2048) END AS query,
   greatest(0, 1000 * date_part('epoch', CASE WHEN state = 'active' THEN now() ELSE state_change END - query_start)) AS ms,
   query_start IS NOT NULL AS has_worked, state = 'idle in transaction (aborted)' AS is_aborted,
-  state_change > now() - interval '6 s' AS is_recent
+  state_change > now() - interval '6 s' AS is_recent,
+  CASE WHEN state = 'idle' AND state_change > now() - interval '1 s' THEN ${namesTableSql} END AS has_just_finished
  FROM pg_stat_activity WHERE ${isClientSql} AND usename IS NOT NULL
 ), statements AS (
  SELECT client, concat_ws(':', wait_event_type, wait_event) AS wait, ms >= ${longStatementMs} AS is_long,
   query ~* '^[[:space:]]*(insert|copy [^(].* from stdin)' AS is_insert, ${readsShapes ? "min(query)" : "NULL::text"} AS query,
-  count(*) AS sessions, max(ms) AS ms, (array_agg(pid ORDER BY ms DESC))[1] AS oldest, row_number() OVER (ORDER BY count(*) DESC) AS rank
+  count(*) AS sessions, max(ms) AS ms, sum(ms) AS sum_ms, (array_agg(pid ORDER BY ms DESC))[1] AS oldest, row_number() OVER (ORDER BY count(*) DESC) AS rank
  FROM sessions WHERE is_active GROUP BY 1, 2, 3, 4${readsShapes ? ", regexp_replace(query, '''[^'']*''?|[0-9]+', '', 'g')" : ""}
 ), blocked AS (
  SELECT rank, pg_blocking_pids(oldest) AS blockers FROM statements WHERE wait LIKE 'Lock:%' ORDER BY rank LIMIT 5)
 (SELECT client, wait, is_long, is_insert, CASE WHEN rank <= ${maxStatements} THEN query END AS query,
  (SELECT s.client FROM sessions s WHERE blockers IS NOT NULL AND pid = ANY (blockers)
   ORDER BY wait_event_type IS NOT DISTINCT FROM 'Lock' LIMIT 1) AS blocked_by,
- sum(sessions) AS sessions, round(max(ms)::numeric, 3) AS ms, NULL::name AS account, NULL::bool AS may_cancel, NULL::bigint AS aborted
+ sum(sessions) AS sessions, round(max(ms)::numeric, 3) AS ms, NULL::name AS account, NULL::bool AS may_cancel, NULL::bigint AS aborted,
+ round((sum(sum_ms) / sum(sessions))::numeric, 3) AS mean_ms, NULL::bigint AS just_finished
  FROM statements LEFT JOIN blocked USING (rank) GROUP BY 1, 2, 3, 4, 5, 6 ORDER BY 7 DESC LIMIT ${maxRows})
 UNION ALL
 (SELECT client, NULL, bool_or(is_active AND ms >= ${longStatementMs}), NULL, NULL, NULL, count(*) FILTER (WHERE is_active OR is_recent),
  round((percentile_disc(0.5) WITHIN GROUP (ORDER BY ms) FILTER (WHERE has_worked AND
   CASE WHEN is_active THEN ms < ${longStatementMs} OR wait_event_type = 'Lock' ELSE is_recent END))::numeric, 3),
  usename, current_setting('is_superuser') = 'on' OR NOT (SELECT rolsuper FROM pg_roles r WHERE r.oid = usesysid)
-  AND (pg_has_role('pg_signal_backend', 'USAGE') OR pg_has_role(usesysid, 'USAGE')), count(*) FILTER (WHERE is_aborted AND is_recent)
+  AND (pg_has_role('pg_signal_backend', 'USAGE') OR pg_has_role(usesysid, 'USAGE')), count(*) FILTER (WHERE is_aborted AND is_recent),
+ NULL, count(*) FILTER (WHERE has_just_finished)
  FROM sessions GROUP BY client, usename, usesysid ORDER BY 3 DESC NULLS LAST, 7 DESC, 1 LIMIT ${maxRows})`;
 }
 
@@ -70,6 +79,7 @@ export function parseSessions(text: string): PostgresSessions {
   return {
     // A failed transaction counts as one rollback, however many statements its client goes on to send.
     stuck: { kind: "current transaction is aborted", count: aborted, otherCount: working - aborted },
+    justFinishedCount: sumBy(clients, (row) => (row.has("just_finished") ? row.number("just_finished") : 0)),
     active: rows.filter((row) => row.textOrNull("account") === null).map(readActiveSessions),
     clients: clients.map((row) => row.text("client")),
     accounts: [...new Set(clients.map((row) => row.text("account")))],
@@ -91,6 +101,7 @@ function readActiveSessions(row: SqlRow): ActiveSessions {
     wait: waitPatterns.find(([, pattern]) => pattern.test(event))?.[0] ?? "other",
     count: row.number("sessions"),
     longestMs: row.number("ms"),
+    ...(row.has("mean_ms") && { meanMs: row.number("mean_ms") }),
     isInsert: row.flag("is_insert"),
     ...(blockedBy !== null && { blockedBy }),
   };
