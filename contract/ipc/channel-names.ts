@@ -69,6 +69,7 @@ export const requestNames = [
   "readiness:accept",
   "readiness:label",
   "preflight:run",
+  "preflight:blind-spots",
   "preflight:suggestions",
   "plan-summary:read",
   "recovery:plan",

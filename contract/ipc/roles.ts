@@ -78,6 +78,7 @@ export const requestRoles: Readonly<Record<Privilege, TeamRole | "client">> = {
   "readiness:accept": "admin",
   "readiness:label": "admin",
   "preflight:run": "operate",
+  "preflight:blind-spots": "operate",
   "preflight:suggestions": "operate",
   "plan-summary:read": "view",
   "recovery:plan": "operate",

@@ -68,3 +68,7 @@ export function listTargetsPassingPreflight({ checks }: RecoveryActionPreflightR
   const blocked = new Set(checks.filter(({ blockers }) => blockers.length > 0).map(({ target }) => target));
   return [...new Set(checks.map(({ target }) => target))].filter((target) => !blocked.has(target));
 }
+
+/** Why failed requests on some servers can go unnoticed, and what would show them. */
+export const blindSpotSchema = z.object({ problem: messageSchema, remedy: messageSchema });
+export type BlindSpot = z.infer<typeof blindSpotSchema>;

@@ -7,6 +7,7 @@ import type { ClusterReadiness, ReadinessFix, ReadinessQuestion, ReadinessRisk }
 import { buildSubjectKey, canBeAccepted, includeAccepted } from "../../contract/logic/acceptance";
 import { getDifferenceSubject, getFindingSubject, listFacts } from "../assess/acceptance";
 import { answerBackup } from "./answers/backup";
+import { addBlindSpots } from "./answers/blind-spots";
 import { answerOldLeader, answerReboot } from "./answers/boot";
 import { offerCanary } from "./answers/canary";
 import { answerClients } from "./answers/clients";
@@ -56,7 +57,7 @@ function answerQuestions(
   failoverFix: ReadinessFix | null,
 ): Verdicts {
   return {
-    "host-loss": addLimits(facts, answerHostLoss(facts, predictions, failoverFix)),
+    "host-loss": addBlindSpots(facts, addLimits(facts, answerHostLoss(facts, predictions, failoverFix))),
     recovery: answerRecovery(facts),
     clients: offerCanary(facts, answerClients(facts)),
     backup: answerBackup(facts),

@@ -9,6 +9,7 @@ import { catalogues } from "../catalogue";
 import type { ConnectionsAndCredentials } from "../credentials/connections";
 import { createBootProbes, type BootCondition } from "../engine/shared/control/boot";
 import { parseServiceControl } from "../engine/shared/control/service-control";
+import { listBlindSpots } from "../investigate/blind-spots";
 import { RequestError } from "../ipc/dispatch";
 import { dryRunRecoveries } from "../preflight/preflight";
 import { createProbeRunner } from "../probe/run-probes";
@@ -51,6 +52,7 @@ export async function collectFacts(
     ...seen,
     requiredFailoverBlockers: await readFailoverBlockers(deps, required, hosts),
     ...{ observed, domains, plans, boots, backupSearch, verification, drift },
+    blindSpots: await listBlindSpots(deps, cluster),
     runs: deps.runner.runs(clusterId),
     nowMs: deps.clock.nowMs(),
     hasMessage: (code) => Object.hasOwn(catalogues.en, code),

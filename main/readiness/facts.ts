@@ -4,7 +4,7 @@ import type { ClusterDependency } from "../../contract/logic/platform";
 import type { Assessment } from "../../contract/model/assessment";
 import type { BackupDiscovery } from "../../contract/model/backups";
 import type { Cluster } from "../../contract/model/inventory";
-import type { Preflight } from "../../contract/model/preflight";
+import type { BlindSpot, Preflight } from "../../contract/model/preflight";
 import type { FailureDomain } from "../../contract/model/readiness";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { FailureImpact } from "../../contract/model/tolerance";
@@ -59,6 +59,7 @@ export interface ReadinessFacts extends ObservedCluster {
   /** Null if the engine keeps no data to compare. */
   readonly verification: VerificationStatus | null;
   readonly drift: Attempt<DriftReport>;
+  readonly blindSpots?: readonly BlindSpot[];
   readonly runs: readonly RunRecord[];
   readonly nowMs: number;
   hasMessage(code: string): boolean;

@@ -37,7 +37,7 @@ const features = {
   import: ["decode", "handlers", "read-hosts", "yaml-reader"],
   preflight: ["plan-summary", "preflight", "suggestion-checker"],
   load: ["activity-document", "activity-report", "handlers", "server-load"],
-  investigate: ["investigator", "rejected-file", "start", "start-obstacles"],
+  investigate: ["blind-spots", "investigator", "rejected-file", "start", "start-obstacles"],
   verify: ["deps", "drift", "io", "start", "store"],
   rehearsal: ["route", "start"],
   backups: ["handlers", "start", "wal-chain"],

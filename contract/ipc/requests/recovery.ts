@@ -17,7 +17,7 @@ import {
 } from "../../model/client-check";
 import { maintenanceSchema } from "../../model/maintenance";
 import { planSummarySchema } from "../../model/plan-summary";
-import { preflightSchema } from "../../model/preflight";
+import { blindSpotSchema, preflightSchema } from "../../model/preflight";
 import {
   recoveryOptionValuesSchema,
   recoveryActionAvailabilitySchema,
@@ -53,6 +53,7 @@ export const createApprovalSchema = () =>
 export const recoveryRequests = {
   /** Checks which recoveries would work by planning each one, including for simulated outages. No recovery is run. */
   "preflight:run": defineRequest(() => [clusterId, preflightSchema]),
+  "preflight:blind-spots": defineRequest(() => [clusterId, z.array(blindSpotSchema)]),
   /** Plans the recommended recoveries on trial, and returns the cluster's offers with the results. */
   "preflight:suggestions": defineRequest(() => [clusterId, z.array(recoveryActionAvailabilitySchema)]),
   /** Plans one of the last poll's offers on trial, with its default options. */

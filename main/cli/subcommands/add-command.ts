@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { chooseUnusedName } from "../../../contract/model/discovery-remarks";
 import type { DiscoveredCluster, Discovery, Login } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { sendCoreRequest, failCommand, type CommandContext } from "../context";
+import { sendCoreRequest, failCommand, joinSentences, type CommandContext } from "../context";
 import type { CliCommandUsingBackend, ParsedCliOptions } from "../definition";
 import { failWithCause, followDiscovery, printDiscoveryRemarks } from "../discovery-output";
 import { parsePort, parseTransport } from "../login-options";
@@ -75,9 +75,19 @@ async function addClusters(context: CommandContext, host: string, options: Parse
     for (const step of listStepsToComplete(incomplete)) deps.out(translate(step));
     return 1;
   }
-  for (const { clusterId } of added.values()) await printPreflightSummary(context, clusterId);
+  for (const { clusterId } of added.values()) {
+    await printBlindSpots(context, clusterId);
+    await printPreflightSummary(context, clusterId);
+  }
   if (events.wasPasswordAsked) deps.err(translate(createMessage("cli/add.password-not-saved")));
   return 0;
+}
+
+/** Like the preflight summary, it goes to standard error and leaves the exit code alone. */
+async function printBlindSpots({ core, deps, translate }: CommandContext, clusterId: string): Promise<void> {
+  const reply = await core.handle("preflight:blind-spots", { clusterId });
+  if (!reply.ok) return deps.err(translate(reply.sentence));
+  for (const { problem, remedy } of reply.value) deps.err(joinSentences(translate(problem), translate(remedy)));
 }
 
 function readLoginFromOptions(context: CommandContext, host: string, options: ParsedCliOptions): Login {

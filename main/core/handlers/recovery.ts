@@ -1,5 +1,6 @@
 import { findCommandPassword } from "../../../contract/logic/command-passwords";
 import { listRequestedCommands } from "../../../contract/logic/custom-commands";
+import { listBlindSpots } from "../../investigate/blind-spots";
 import type { IpcRequestHandlers } from "../../ipc/dispatch";
 import { planOnTrial, summarizePlan } from "../../preflight/plan-summary";
 import { runPreflight } from "../../preflight/preflight";
@@ -21,6 +22,7 @@ export function createRecoveryHandlers(
       deps.fleet.syncLogins();
       return runPreflight(deps, getCluster(clusterId));
     },
+    "preflight:blind-spots": ({ clusterId }) => listBlindSpots(deps, getCluster(clusterId)),
     "preflight:suggestions": async ({ clusterId }) => {
       const assessment = deps.monitor.latest(getCluster(clusterId).clusterId);
       if (assessment === null) return [];

@@ -95,6 +95,7 @@ describe.skipIf(why !== null)(`readiness of a platform ${why ?? ""}`, { timeout:
       [
         ...["postgresql", "redis-sentinel", "hdfs", "zookeeper"].flatMap(neverTried),
         "kafka never-verified",
+        "kafka blind-spot",
         "yarn never-rehearsed",
         ...["postgresql", "redis-sentinel", "hdfs"].map((name) => `${name} no-backup`),
         // The recipe has no virtual IP and no start check, and gives each server another time zone.
