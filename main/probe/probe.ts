@@ -15,9 +15,18 @@ export type ProbeQuery =
   /** A fixed script of shell builtins. It runs in the persistent shell and starts no process. */
   | { readonly kind: "read"; readonly script: string; readonly runAs?: string }
   /** A command that starts a process. Polls run one only at long intervals (`everyMs`). */
-  | { readonly kind: "run"; readonly command: Command }
+  | { readonly kind: "run"; readonly command: Command; readonly secretInput?: SecretQuery }
   | ConnectionTest
   | SshForwardedCall;
+
+/**
+ * Fetches a secret just before a command is sent, and prepends it to the command's standard input. It never appears in
+ * evidence. A call returns one row with the column `secret`, and a command prints the secret as its only line.
+ */
+export interface SecretQuery {
+  readonly node: string;
+  readonly call: PostgresCall | MysqlCall | JmxCall | { readonly kind: "run"; readonly command: Command };
+}
 
 /** Tests whether the host can open a TCP connection to each target. It starts no process. */
 export interface ConnectionTest {

@@ -1,7 +1,7 @@
 import type { Evidence, EvidenceId } from "../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
-import type { CommandExitStatus, CommandLimits, HostSshClient } from "../ssh/access";
+import type { Command, CommandExitStatus, CommandLimits, HostSshClient, SshConnectionPool } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
 import {
   buildProbeResultId,
@@ -16,11 +16,13 @@ import {
   type Readings,
   type ProbeResultWithRawResponse,
   type RequestSeries,
+  type SecretQuery,
   type SeriesResponses,
 } from "./probe";
 import { formatTranscriptSection } from "./parse/series";
 import { findServiceTimeout, isReusable } from "./reuse";
 import { runSeries } from "./run-series";
+import { fetchSecret } from "./fetch-secret";
 import { formatProbeQuery } from "./format-query";
 import { testConnections } from "./test-connections";
 import { ServiceProtocolError } from "./wire-error";
@@ -52,6 +54,8 @@ const defaultMaxRawBytes = 64 << 10;
 export interface ProbeRunnerDeps {
   readonly clock: Clock;
   readonly wire: ServiceClient;
+  /** Needed only for a command whose secret is on another host. */
+  readonly access?: Pick<SshConnectionPool, "node">;
   /** The maximum size of the raw response to keep. The test recorder keeps all of it. */
   readonly maxStoredRawBytes?: number;
 }
@@ -340,7 +344,9 @@ export async function sendProbeQuery(
       return requireCompleteOutput(output.stdout, output.droppedBytes, access.node);
     }
     case "run": {
-      const output = await access.run(query.command, { ...limits, isRepeated: (probe.everyMs ?? 0) > 0 });
+      const { secretInput } = query;
+      const command = secretInput ? await prependSecret(deps, access, query.command, secretInput) : query.command;
+      const output = await access.run(command, { ...limits, isRepeated: (probe.everyMs ?? 0) > 0 });
       if (output.ending.kind !== "exited" && output.ending.kind !== "start-failed")
         throw createIncompleteOutputError(output.ending, limits.deadlineMs, access.node);
       return requireCompleteOutput(output.stdout, output.droppedBytes, access.node);
@@ -363,6 +369,22 @@ export async function sendProbeQuery(
     case "certificate":
       return callWithRetry(deps.wire, access, query, limits);
   }
+}
+
+/** Any failure to read the secret has one reason, so that it cannot be taken for a failure of the command. */
+async function prependSecret(
+  deps: ProbeRunnerDeps,
+  access: HostSshClient,
+  command: Command,
+  query: SecretQuery,
+): Promise<Command> {
+  const missing = new ValueUnavailableError(createMessage("probe/secret-missing", { node: query.node }));
+  const holder = query.node === access.node ? access : deps.access?.node(query.node);
+  if (holder === undefined) throw missing;
+  const secret = await fetchSecret(deps.wire, holder, query).catch((error: unknown) => {
+    throw error instanceof ServiceProtocolError || error instanceof SshError ? missing : error;
+  });
+  return { ...command, stdin: `${secret}${command.stdin ?? ""}` };
 }
 
 /**

@@ -13,7 +13,7 @@ export async function resolveLookups<R>(
   for (;;) {
     const wanted = new Map<string, { readonly node: string; readonly probe: Probe<unknown> }>();
     const built = build(<T>(node: string, probe: Probe<T>) => {
-      const key = JSON.stringify([node, probe.ask]);
+      const key = identifyLookup(node, probe);
       if (!readings.has(key)) wanted.set(key, { node, probe });
       // The cast is safe as long as `build` uses one parser for each query.
       return (readings.get(key) as Reading<T> | undefined) ?? null;
@@ -21,4 +21,8 @@ export async function resolveLookups<R>(
     if (wanted.size === 0) return built;
     await Promise.all([...wanted].map(async ([key, { node, probe }]) => readings.set(key, await read(node, probe))));
   }
+}
+
+export function identifyLookup(node: string, { ask }: Probe<unknown>): string {
+  return JSON.stringify([node, ask]);
 }
