@@ -19,6 +19,8 @@ import outageEn from "./engine/shared/start/cold-start/messages.en.json";
 import outageZh from "./engine/shared/start/cold-start/messages.zh-CN.json";
 import predictionEn from "./engine/shared/prediction/messages.en.json";
 import predictionZh from "./engine/shared/prediction/messages.zh-CN.json";
+import connectionsEn from "./engine/shared/connections/messages.en.json";
+import connectionsZh from "./engine/shared/connections/messages.zh-CN.json";
 import controlEn from "./engine/shared/control/messages.en.json";
 import controlZh from "./engine/shared/control/messages.zh-CN.json";
 import safetyEn from "./engine/shared/safety/messages.en.json";
@@ -75,6 +77,7 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     sshEn,
     outageEn,
     predictionEn,
+    connectionsEn,
     controlEn,
     safetyEn,
     investigateEn,
@@ -110,6 +113,7 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     sshZh,
     outageZh,
     predictionZh,
+    connectionsZh,
     controlZh,
     safetyZh,
     investigateZh,

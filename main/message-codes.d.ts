@@ -21,6 +21,7 @@ import type { ServerEngineId } from "./engine/shared/messages";
 import type shared from "./engine/shared/messages.en.json";
 import type postgresqlServer from "./engine/shared/postgresql-server/messages.en.json";
 import type redisServer from "./engine/shared/redis-server/messages.en.json";
+import type connections from "./engine/shared/connections/messages.en.json";
 import type prediction from "./engine/shared/prediction/messages.en.json";
 import type outage from "./engine/shared/start/cold-start/messages.en.json";
 import type safety from "./engine/shared/safety/messages.en.json";
@@ -64,6 +65,7 @@ type OfParts = typeof alerts &
   typeof access &
   typeof outage &
   typeof prediction &
+  typeof connections &
   typeof probe &
   typeof readiness &
   typeof recovery &

@@ -10,6 +10,7 @@ import { redactAll } from "../../contract/logic/redact";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { createConcurrencyLimiter } from "../limiter";
 import type { RecoveryAction } from "../engine/api/recovery";
+import { attachSurveyedReadings, surveyConnections, type ConnectionSurvey } from "../engine/shared/connections/survey";
 import { pollClusterMembers, type ClusterPollResults } from "../monitor/gather";
 import { createProbeRunner, describeProbeError } from "../probe/run-probes";
 import { getCommandRecordDirectory } from "../ssh/shell/durable-run";
@@ -17,6 +18,7 @@ import { RequestError } from "../ipc/dispatch";
 import type { Services } from "../services";
 import type { ConnectionsAndCredentials } from "../credentials/connections";
 import { chooseRecoveryDryRunScenarios, type RecoveryDryRunScenario } from "./checks";
+import { createPacedReader } from "./paced-reader";
 import { withholdVerdictsAfterTimeout } from "./timeouts";
 import { explainReadOnly } from "../../contract/logic/read-only";
 
@@ -41,13 +43,15 @@ interface DryRuns {
   readonly preflight: Preflight;
   /** What the plans were made from. It includes the readings that only recoveries take. */
   readonly readings: ClusterPollResults<never, never>["members"];
+  readonly connections: ConnectionSurvey;
 }
 
-/** Like `runPreflight`, for some recoveries and without regard to read-only mode. */
+/** Like `runPreflight`, for some recoveries and without regard to read-only mode. The survey covers the members on `nodes`. */
 export async function dryRunRecoveries(
   deps: PreflightServices,
   cluster: Cluster,
   isWanted: RecoveryFilter,
+  nodes?: ReadonlySet<string>,
 ): Promise<DryRuns> {
   const { clusterId, name } = cluster;
   if (deps.runner.isRecoveryActive(clusterId))
@@ -56,9 +60,12 @@ export async function dryRunRecoveries(
   try {
     // Log in first, because a login may wait for the operator and that time must not count against the probe timeouts.
     const logins = await Promise.all(cluster.nodes.map(({ node }) => checkLogin(deps, node)));
-    const { recoveries, readings, ...checked } = await planRecoveries(deps, cluster, new Map(logins), isWanted);
+    const surveyed = cluster.members.filter(({ node }) => nodes?.has(node) ?? true).map(({ member }) => member);
+    const checked = await planRecoveries(deps, cluster, new Map(logins), isWanted, surveyed);
+    const { recoveries, readings, connections } = checked;
     const problems = [...logins.flatMap(([, problem]) => problem ?? []), ...checked.problems];
-    return { preflight: redactAll({ clusterId, name, takenAt: deps.clock.nowMs(), problems, recoveries }), readings };
+    const preflight = redactAll({ clusterId, name, takenAt: deps.clock.nowMs(), problems, recoveries });
+    return { preflight, readings, connections };
   } finally {
     for (const release of releases) release();
   }
@@ -69,7 +76,8 @@ function planRecoveries(
   cluster: Cluster,
   loginProblems: ReadonlyMap<string, Message | null>,
   isWanted: RecoveryFilter,
-): Promise<Pick<Preflight, "problems" | "recoveries"> & Pick<DryRuns, "readings">> {
+  surveyed: readonly string[],
+): Promise<Pick<Preflight, "problems" | "recoveries"> & Omit<DryRuns, "preflight">> {
   const limiter = createConcurrencyLimiter(maxConcurrentPlans);
   const plan = async (
     action: string,
@@ -86,15 +94,18 @@ function planRecoveries(
     // Poll twice, because some recovery conditions compare a value with its value in the previous poll.
     const first = await pollClusterMembers(reader, engine, cluster.members, null);
     const { members } = await pollClusterMembers(reader, engine, cluster.members, first, "recovery");
+    const snapshot = engine.snapshot(members);
+    const { survey, readings } = await surveyConnections(engine.safety, snapshot, surveyed, createPacedReader(deps));
     const recoveries = await Promise.all(
       chooseRecoveryDryRunScenarios({ ...engine, recoveries: engine.recoveries.filter(isWanted) }, members).map(
         async ({ action, trials, blockers, notes }): Promise<RecoveryActionPreflightResult> => {
-          const checks = await Promise.all(trials.map((trial) => plan(action, trial)));
+          const checks = await Promise.all(
+            trials.map((one) => plan(action, { ...one, snapshot: attachSurveyedReadings(one.snapshot, readings) })),
+          );
           return { action, status: decideStatus(checks, blockers), checks, reasons: [...blockers, ...notes] };
         },
       ),
     );
-    const snapshot = engine.snapshot(members);
     const problems = engine.health
       .filter(({ findsUnmonitored }) => findsUnmonitored)
       .flatMap((rule) => rule.find(snapshot).map(({ facts }): Message => ({ code: rule.code, facts: { ...facts } })));
@@ -103,6 +114,7 @@ function planRecoveries(
     return {
       // The types of the readings are the engine's, which the caller opens again.
       readings: members as never,
+      connections: survey,
       problems: [...results.problems],
       recoveries: results.recoveries.toSorted((one, other) => rank(one) - rank(other)),
     };

@@ -10,6 +10,7 @@ import { assessReadiness } from "./assess";
 import { collectFacts, type ReadinessDeps } from "./collect";
 import { openReadinessStore, type ReadinessStore, type StoredResult } from "./store";
 import { listServerHosts, startSurvey, type Survey, type SurveyPoll } from "./survey";
+import { createSurveyMemory } from "./recent-surveys";
 import { predictHostsLoss, predictHostStop } from "./predict";
 
 export interface ReadinessChecker {
@@ -41,6 +42,7 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
   const latest = new Map<string, StoredResult>();
   const pending = new Map<string, Promise<void>>();
   const lastCheckByHost = new Map<string, Promise<void>>();
+  const recallSurveys = createSurveyMemory(deps.clock);
   const progress = { doneCount: 0, totalCount: 0 };
 
   const selectClusters = (clusterIds?: readonly string[]): readonly Cluster[] =>
@@ -131,6 +133,6 @@ export function createReadinessChecker(deps: ReadinessDeps): ReadinessChecker {
       return read(clusterIds);
     },
     predict: (nodes) => predictHostsLoss(deps, nodes),
-    predictStop: (node, poll) => predictHostStop(deps, node, poll),
+    predictStop: (node, poll) => predictHostStop(deps, node, poll, recallSurveys(node, poll === "last")),
   };
 }

@@ -18,7 +18,7 @@ import type { ComparisonStore } from "../verify/store";
 import { checkedRecoveryTraits } from "./answers/recovery";
 import type { Attempt, PlanFacts, ReadinessFacts, ServerBoot } from "./facts";
 import type { Survey } from "./survey";
-import { readFailoverBlockers } from "./predict";
+import { runLossTrials } from "./predict";
 import { inspectNextBoots } from "./next-boot";
 
 export interface ReadinessDeps extends BackupServices, Pick<ConnectionsAndCredentials, "prompts"> {
@@ -48,9 +48,11 @@ export async function collectFacts(
   ]);
   const required = [...observed.values()].filter((one) => one.cluster.clusterId !== clusterId);
   const hosts = new Set(domains.flatMap(({ nodes }) => nodes));
+  const trials = await runLossTrials(deps, required, hosts);
   return {
     ...seen,
-    requiredFailoverBlockers: await readFailoverBlockers(deps, required, hosts),
+    requiredFailoverBlockers: trials.failoverBlockers,
+    requiredConnections: trials.connections,
     ...{ observed, domains, plans, boots, backupSearch, verification, drift },
     blindSpots: await listBlindSpots(deps, cluster),
     runs: deps.runner.runs(clusterId),
@@ -70,7 +72,7 @@ async function attempt<T>(read: () => Promise<T>): Promise<Attempt<T>> {
 }
 
 async function readPlanFacts(deps: ReadinessDeps, survey: Survey, cluster: Cluster): Promise<PlanFacts> {
-  const { preflight, readings } = await dryRunRecoveries(
+  const { preflight, readings, connections } = await dryRunRecoveries(
     deps,
     cluster,
     (recovery) =>
@@ -82,6 +84,7 @@ async function readPlanFacts(deps: ReadinessDeps, survey: Survey, cluster: Clust
     const snapshot = engine.snapshot(readings);
     return {
       preflight,
+      connections,
       nextBoots: await inspectNextBoots(deps, engine, snapshot, running),
       clients: engine.describeClients?.(snapshot) ?? { kind: "by-protocol" },
       failoverTools: engine.listFailoverTools?.(snapshot) ?? [],

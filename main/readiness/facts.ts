@@ -10,6 +10,7 @@ import type { RunRecord } from "../../contract/model/recovery";
 import type { FailureImpact } from "../../contract/model/tolerance";
 import type { DriftReport, VerificationStatus } from "../../contract/model/verification";
 import type { ClientPath } from "../engine/api/engine";
+import type { ConnectionSurvey } from "../engine/shared/connections/survey";
 import type { BootCondition } from "../engine/shared/control/boot";
 import type { RebootRemark } from "../engine/api/reboot";
 
@@ -38,6 +39,8 @@ export interface ServerBoot {
 
 export interface PlanFacts {
   readonly preflight: Preflight;
+  /** Absent for a recording, which has no tries. */
+  readonly connections?: ConnectionSurvey;
   readonly clients: ClientPath;
   /** The members that refuse writes after a restart, whatever their role was. */
   readonly startingReadOnly: readonly string[];
@@ -51,6 +54,7 @@ export interface ReadinessFacts extends ObservedCluster {
   readonly observed: ReadonlyMap<string, ObservedCluster>;
   /** By cluster ID, why no failover would work in the clusters that this one relies on. */
   readonly requiredFailoverBlockers?: ReadonlyMap<string, readonly Message[]>;
+  readonly requiredConnections?: ReadonlyMap<string, ConnectionSurvey>;
   readonly domains: readonly FailureDomain[];
   readonly plans: Attempt<PlanFacts>;
   readonly boots: readonly ServerBoot[];

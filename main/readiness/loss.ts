@@ -7,6 +7,8 @@ import { groupBy, removeDuplicates } from "../../contract/logic/lists";
 import { formatNameList } from "../../contract/logic/verdicts";
 import type { ClusterLoss, LossEffect } from "../../contract/model/readiness";
 import type { FailureImpact, FaultTolerance } from "../../contract/model/tolerance";
+import type { ConnectionSurvey } from "../engine/shared/connections/survey";
+import { predictSuccessions } from "./connections";
 import type { ObservedCluster } from "./facts";
 import { isSameHost } from "../../contract/logic/platform";
 import type { Assessment } from "../../contract/model/assessment";
@@ -40,6 +42,8 @@ export interface LossScene {
   readonly observed: ReadonlyMap<string, ObservedCluster>;
   /** By cluster ID, the result of `listFailoverBlockers` for a dry run that was made for this prediction. */
   readonly failoverBlockers: ReadonlyMap<string, readonly Message[]>;
+  /** By cluster ID, the connections that were tried for this prediction. A patch tries them in its trial plans instead. */
+  readonly connections?: ReadonlyMap<string, ConnectionSurvey>;
 }
 
 export function predictLoss(
@@ -59,8 +63,10 @@ export function predictLoss(
     return describeDependencyLoss({ seen, ended, required, isConfigured }, loss) ?? [];
   });
   const impacts = predictImpacts(scene, seen, lost);
+  const { clusterId } = seen.cluster;
   const causes = [
     ...listOwnCauses(seen, lost, impacts),
+    ...predictSuccessions(scene.connections?.get(clusterId), impacts).map((one) => ({ ...one, clusterId })),
     ...(isStopped ? [] : listUnmonitoredCauses(seen, nodes, ended)),
     ...throughOthers,
   ].sort((one, other) => compareLossEffects(one.effect, other.effect));

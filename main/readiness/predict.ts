@@ -5,10 +5,12 @@ import { compareLossEffects } from "../../contract/logic/readiness";
 import { redactAll } from "../../contract/logic/redact";
 import type { Cluster } from "../../contract/model/inventory";
 import type { ClusterLoss, HostShutdownImpact } from "../../contract/model/readiness";
+import type { ConnectionSurvey } from "../engine/shared/connections/survey";
 import { dryRunRecoveries } from "../preflight/preflight";
 import type { ObservedCluster } from "./facts";
 import { describeHostStop } from "./host-stop";
 import { listFailoverBlockers, predictLoss, summarizeLoss, type LossScene } from "./loss";
+import type { RecentSurveys } from "./recent-surveys";
 import { listServerHosts, startSurvey, type SurveyPoll } from "./survey";
 
 type PredictionDeps = Parameters<typeof dryRunRecoveries>[0];
@@ -23,8 +25,9 @@ export async function predictHostStop(
   deps: PredictionDeps,
   node: string,
   poll: SurveyPoll,
+  recent: RecentSurveys,
 ): Promise<HostShutdownImpact[]> {
-  const { scene, affected } = await readScene(deps, new Set([node]), poll);
+  const { scene, affected } = await readScene(deps, new Set([node]), poll, recent);
   const stops = affected.map((seen) => redactAll(describeHostStop(scene, seen, node)));
   return sortWorstFirst(stops.filter(({ members, reasons }) => members.length + reasons.length > 0));
 }
@@ -39,6 +42,7 @@ async function readScene(
   deps: PredictionDeps,
   nodes: ReadonlySet<string>,
   poll: SurveyPoll,
+  recent?: RecentSurveys,
 ): Promise<{ readonly scene: LossScene; readonly affected: readonly ObservedCluster[] }> {
   deps.fleet.syncLogins();
   const survey = startSurvey(deps, poll);
@@ -46,26 +50,43 @@ async function readScene(
   const clusters = deps.inventory.read().filter((cluster) => survey.listWithRequired(cluster).some(isTouched));
   const affected = await Promise.all(clusters.map((cluster) => survey.observe(cluster)));
   const observed = new Map(affected.map((one) => [one.cluster.clusterId, one]));
-  return { affected, scene: { observed, failoverBlockers: await readFailoverBlockers(deps, affected, nodes) } };
+  return { affected, scene: { observed, ...(await runLossTrials(deps, affected, nodes, recent)) } };
 }
 
+export type LossTrials = Required<Omit<LossScene, "observed">>;
+
 /**
- * Plans the failovers that the loss of these hosts would call for, because no poll shows whether the login may run them.
- * They are planned in turn, since several at once would fill a shared host's SSH channels.
+ * Plans the failovers that the loss of these hosts would call for, and tries the connections, because no poll shows whether
+ * they would work. The clusters take turns, since several at once would fill a shared host's SSH channels.
  */
-export async function readFailoverBlockers(
+export async function runLossTrials(
   deps: PredictionDeps,
   clusters: readonly ObservedCluster[],
   nodes: ReadonlySet<string>,
-): Promise<LossScene["failoverBlockers"]> {
-  const blockers = new Map<string, readonly Message[]>();
+  recent?: RecentSurveys,
+): Promise<LossTrials> {
+  const failoverBlockers = new Map<string, readonly Message[]>();
+  const connections = new Map<string, ConnectionSurvey>();
   for (const { cluster, assessment, isStale } of clusters) {
-    const leaders = assessment.ifGone.filter((one) => classifyImpact(one) === "failover").map(({ member }) => member);
-    const isNeeded = assessment.members.some(({ member, node }) => nodes.has(node) && leaders.includes(member));
-    if (!isNeeded || isStale) continue;
-    if (deps.runner.isRecoveryActive(cluster.clusterId)) continue;
-    const { preflight } = await dryRunRecoveries(deps, cluster, ({ traits = [] }) => traits.includes("failover"));
-    blockers.set(cluster.clusterId, listFailoverBlockers(assessment, preflight));
+    const own = assessment.members.filter(({ node }) => nodes.has(node)).map(({ member }) => member);
+    const needsFailover = assessment.ifGone.some(
+      (one) => own.includes(one.member) && classifyImpact(one) === "failover",
+    );
+    const connects = deps.getEngineForCluster(cluster).open(({ safety }) => safety?.listConnections !== undefined);
+    const known = recent?.find(assessment);
+    if (known !== undefined) connections.set(cluster.clusterId, known);
+    const needsSurvey = connects && own.length > 0 && assessment.members.length > 1 && known === undefined;
+    if (!(needsFailover || needsSurvey) || isStale || deps.runner.isRecoveryActive(cluster.clusterId)) continue;
+    const tried = await dryRunRecoveries(
+      deps,
+      cluster,
+      ({ traits = [] }) => needsFailover && traits.includes("failover"),
+      needsSurvey ? nodes : new Set(),
+    );
+    failoverBlockers.set(cluster.clusterId, listFailoverBlockers(assessment, tried.preflight));
+    if (!needsSurvey) continue;
+    connections.set(cluster.clusterId, tried.connections);
+    recent?.keep(assessment, tried.connections);
   }
-  return blockers;
+  return { failoverBlockers, connections };
 }

@@ -5,9 +5,13 @@ import { isSharedMessage } from "../../contract/logic/traits";
 import type { Cluster } from "../../contract/model/inventory";
 import type { Plan } from "../../contract/model/recovery";
 import type { RehearsalPlan } from "../../contract/model/rehearsal";
-import { removeDuplicates } from "../engine/api/plan-parts";
+import { mergePartialRecoveryPlans, removeDuplicates } from "../engine/api/plan-parts";
+import type { PlannedSteps } from "../engine/api/recovery";
 import { findClientAddress } from "../engine/shared/client-routing/client-address";
+import { assessConnections } from "../engine/shared/connections/rule";
+import { tryOccasion } from "../engine/shared/connections/try";
 import { createSnapshotConditionChecker } from "../recovery/execute/observe";
+import type { ComposedRecovery } from "../recovery/plan/composed";
 import type { RehearsalDeps } from "./deps";
 import { listEndedWork, listHarmObjections } from "./harm";
 import { chooseRoute, type Route, type TrialRestart } from "./route";
@@ -46,13 +50,39 @@ export async function draftRehearsal(
   if (response.state === "refused") return response;
   const harms = listHarmObjections(response.plan);
   if (harms.length > 0) return { objections: harms };
+  const back = await tryWayBack(deps, cluster, route, snapshot);
+  const unconnected = back.blockers ?? [];
   const obstacles = removeDuplicates([
     ...route.wayBack.blockers,
-    ...(await listRestartObstacles(deps, cluster, route, snapshot)),
+    // A trial restart would name the same connections again.
+    ...(unconnected.length > 0 ? unconnected : await listRestartObstacles(deps, cluster, route, snapshot)),
   ]);
   if (obstacles.length > 0)
     return { objections: [createMessage("rehearsal/no-way-back", { from: route.from }), ...obstacles] };
-  return { plan: buildPlan(cluster, route, response.plan, findClientAddress(snapshot)), cluster, route };
+  const out = { ...response.plan, warnings: [...removeDuplicates([...response.plan.warnings, ...back.warnings])] };
+  return { plan: buildPlan(cluster, route, out, findClientAddress(snapshot)), cluster, route };
+}
+
+/** Tries the connections to the leader that its return would make. The runner only serves the lookups of this empty plan. */
+async function tryWayBack(
+  { runner, getEngineForCluster }: RehearsalDeps,
+  cluster: Cluster,
+  { action, from }: Route,
+  snapshot: unknown,
+): Promise<PlannedSteps> {
+  let assessed = mergePartialRecoveryPlans();
+  if (getEngineForCluster(cluster).open(({ safety }) => safety?.listConnections === undefined)) return assessed;
+  const trial: ComposedRecovery = {
+    action,
+    baseEffect: "none",
+    plan: ({ safety }, now, lookUp = () => null) => {
+      const needs = tryOccasion(safety ?? {}, now, { kind: "promotion", member: from }, lookUp);
+      assessed = mergePartialRecoveryPlans(assessConnections(needs, false));
+      return assessed;
+    },
+  };
+  await runner.rehearse(cluster, trial, from, snapshot);
+  return assessed;
 }
 
 async function listRestartObstacles(

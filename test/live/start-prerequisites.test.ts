@@ -23,7 +23,7 @@ describe.skipIf(why !== null)(`recoveries that could not work ${why ?? ""}`, () 
     await lab.run("p2", buildSql("select pg_promote()"));
     await untilOffered("rebuild-from-primary");
     expect(await console.plan("postgresql/rebuild-from-primary", "p1")).toMatchObject(
-      refusedWith("postgresql/cannot-reach-primary"),
+      refusedWith("connections/fails.join"),
     );
     await lab.faults.healPartitions();
     expect(await console.plan("postgresql/rejoin-as-standby", "p1")).toMatchObject(

@@ -105,6 +105,7 @@ const openSharedFolders = [
 const openSharedModules = {
   ".": ["findings", "login-failure", "majority", "memoize", "merge-discovery-results", "messages", "paths", "versions"],
   "client-routing": ["findings", "postgresql", "redis", "routing", "settings", "with-client-routing"],
+  connections: ["client", "quorum", "rule", "try"],
   control: [
     "configuration-manager",
     "container",

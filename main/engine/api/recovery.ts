@@ -9,13 +9,13 @@ import type {
   HadoopCall,
   HbaseCall,
   HttpCall,
-  JmxCall,
   KafkaCall,
   MysqlCall,
   PostgresCall,
   Probe,
   Reading,
   RedisCall,
+  SecretQuery,
 } from "../../probe/probe";
 import type { Command, DialTarget } from "../../ssh/access";
 import type { StartCheck } from "./start-checks";
@@ -138,14 +138,8 @@ export type RecoveryStepCommand = StepCommandExtras &
     /** Calls that are sent in order, each only after the previous one has succeeded. */
     | { readonly kind: "calls"; readonly calls: readonly [RecoveryStepServiceRequest, ...RecoveryStepServiceRequest[]] }
   );
-/**
- * A query that fetches a secret just before a command is sent, so that the secret never appears in a plan or the
- * journal. The query returns one row with the column `secret`, which is prepended to the command's standard input. A
- * query of the kind `run` prints the secret as its only line.
- */
-export interface SecretLookupQuery {
-  readonly node: string;
-  readonly call: PostgresCall | MysqlCall | JmxCall | { readonly kind: "run"; readonly command: Command };
+/** A step's secret, which never appears in a plan or the journal. */
+export interface SecretLookupQuery extends SecretQuery {
   /** If set, the command is sent with an empty secret when the query fails. The command then reports the failure. */
   readonly isOptional?: true;
 }
@@ -210,6 +204,13 @@ export interface Replacement {
   readonly isAttested: boolean;
 }
 
+export interface Joining {
+  readonly member: string;
+  readonly source: string;
+  /** Set if a replica goes on with the login that it has, instead of being set up anew. */
+  readonly keepsLogin?: true;
+}
+
 /** Says which safety rules apply to a target or a step. Members are given by name. */
 export interface RoleChange {
   /** The member that becomes the leader. */
@@ -221,6 +222,8 @@ export interface RoleChange {
   readonly fences?: string | undefined;
   /** The member whose process is started. */
   readonly starts?: string | undefined;
+  /** The member that is made a replica, while the leader stays. */
+  readonly joins?: Joining | undefined;
 }
 
 export interface Step extends CommandWithConditions, RoleChange {

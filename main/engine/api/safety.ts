@@ -3,6 +3,7 @@ import type { Message } from "../../../contract/i18n/message";
 import type { FindingCode } from "../../../contract/model/health";
 import type { EvidenceId } from "../../../contract/model/metric";
 import type { LossComparison } from "../../../contract/model/plan-effects";
+import type { ConnectionNeed, ConnectionOccasion } from "./connections";
 import type { PartialRecoveryPlan } from "./plan-parts";
 import type { HostPrerequisite, PlanLookup, Replacement } from "./recovery";
 import type { LockOutage, LockRivalry } from "../shared/safety/leader-lock";
@@ -29,6 +30,8 @@ export interface EngineSafetyFacts<S> {
   listStartChecks(snapshot: S, member: string): readonly HostPrerequisite[];
   /** Like `listStartChecks`, for configuration that Evenkeel reads and compares itself because the engine has no validator. */
   inspectConfiguration?(snapshot: S, member: string, lookUp: PlanLookup): PartialRecoveryPlan;
+  /** Lists the connections between running members that the occasion would make. */
+  listConnections?(snapshot: S, occasion: ConnectionOccasion, lookUp: PlanLookup): readonly ConnectionNeed[];
   /** Reads the work on a member that the interruption would end. A member that does not serve has none. */
   readWorkInFlight(snapshot: S, interruption: Interruption, lookUp: PlanLookup): readonly WorkReading[];
   /** Compares a replaced leader that has been fenced with its successor. Returns null if the member is not fenced. */

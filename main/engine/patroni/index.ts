@@ -45,8 +45,6 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
 import { createResumeReplayAction } from "../shared/postgresql-server/resume-replay";
-import { warnOfStaleLogins } from "../shared/postgresql-server/stale-logins";
-import { toPostgresqlServers } from "./health/servers";
 import { listPausedStandbys, patroniDiagnostics } from "./diagnostics";
 import { traits } from "./traits";
 import { inspectPatroniReboot } from "./reboot";
@@ -107,7 +105,7 @@ export const patroni = defineEngine(
       backups: patroniBackups,
       recoveries: [
         startCluster,
-        warnOfStaleLogins("patroni", toPostgresqlServers, switchoverAction),
+        switchoverAction,
         failoverAction,
         attestedFailoverAction,
         enableSynchronousMode,
@@ -115,9 +113,9 @@ export const patroni = defineEngine(
         pausePatroniAction,
         resumePatroniAction,
         reinitializeReplica,
-        warnOfStaleLogins("patroni", toPostgresqlServers, restartPostgresAction),
-        warnOfStaleLogins("patroni", toPostgresqlServers, postgresRollingRestartAction),
-        warnOfStaleLogins("patroni", toPostgresqlServers, patroniRollingRestart),
+        restartPostgresAction,
+        postgresRollingRestartAction,
+        patroniRollingRestart,
         restartPatroni,
         fenceOldLeader,
         continueWithoutLost,

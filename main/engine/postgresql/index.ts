@@ -48,8 +48,6 @@ import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
 import { startCheckActions } from "./recovery/fencing/start-check";
 import { rememberPrimary } from "./safety/rivals";
-import { warnOfStaleLogins } from "../shared/postgresql-server/stale-logins";
-import { listServersForHealthRules } from "./health/subjects";
 import { warnOfUnlimitedSlots } from "./recovery/slot-limit";
 import { cooperateWithRepmgr, repairRepmgr } from "./repmgr/recovery";
 import { createResumeReplayAction } from "../shared/postgresql-server/resume-replay";
@@ -101,7 +99,7 @@ export const postgresql = defineEngine(
     backups: postgresqlBackups,
     recoveries: [
       startCluster,
-      warnOfStaleLogins("postgresql", listServersForHealthRules, switchoverAction),
+      switchoverAction,
       // Starting the primary again is listed before the failover actions, because it loses no data, whereas a failover
       // can.
       startPrimary,
@@ -113,8 +111,8 @@ export const postgresql = defineEngine(
       rewindAction,
       requireRefill(rebuildStandbyAction),
       repointStandby,
-      warnOfStaleLogins("postgresql", listServersForHealthRules, restartServerAction),
-      warnOfStaleLogins("postgresql", listServersForHealthRules, rollingRestart),
+      restartServerAction,
+      rollingRestart,
       saveLostCommits,
       createSlotAction,
       dropSlotAction,

@@ -26,6 +26,7 @@ import {
   hasNoFailoverFlag,
   isReplicaStateUnknown,
 } from "./snapshot";
+import { listConnections } from "./connections";
 import type { ClusterNodesEntry } from "./topology";
 import { listClusterBusPrerequisites } from "./recovery/joining";
 import { memoizeByObject } from "../shared/memoize";
@@ -39,6 +40,7 @@ const listShardGroups = memoizeByObject((snapshot: ClusterSnapshot): readonly Ta
 
 export const clusterSafety: EngineSafetyFacts<ClusterSnapshot> = {
   listTakeoverGroups: rankTakeoverGroups(listShardGroups),
+  listConnections,
   readWorkInFlight: (snapshot, interruption, lookUp) =>
     readRedisWork(findClusterNode(snapshot, interruption.member), interruption, lookUp),
   describeOutage: (snapshot, { member }) => {

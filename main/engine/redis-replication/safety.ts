@@ -10,16 +10,29 @@ import {
   findServer,
   findSoleMaster,
   listDirectReplicas,
+  listMasters,
   findReplicationSource,
 } from "./snapshot";
-import { listTakeoverGroups } from "./candidates";
+import { listFutureFollowers, listTakeoverGroups } from "./candidates";
 import { describeOutage, describeRivalry } from "./leadership";
 import { describeStrandedWrites } from "./stranded-writes";
 import { findSaveObstacle, getAnnouncedAddress } from "./recovery/steps";
+import { listRedisConnections } from "../shared/redis-server/takeover/connections";
 import { readRedisWork } from "../shared/redis-server/work-in-flight";
 
 export const replicationSafety: EngineSafetyFacts<ReplicationSnapshot> = {
   listTakeoverGroups,
+  listConnections: (snapshot, occasion) =>
+    listRedisConnections(
+      {
+        engine: "redis-replication",
+        servers: snapshot.servers,
+        findSource: (replica) => findReplicationSource(snapshot, replica),
+        listFollowers: (successor) => [...listMasters(snapshot), ...listFutureFollowers(snapshot, successor)],
+        findAddress: getAnnouncedAddress,
+      },
+      occasion,
+    ),
   readWorkInFlight: (snapshot, interruption, lookUp) =>
     readRedisWork(findServer(snapshot, interruption.member), interruption, lookUp),
   describeOutage,

@@ -6,6 +6,7 @@ import { findOffer, hasRoleTrait } from "../../../contract/logic/traits";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import type { ReadinessFix } from "../../../contract/model/readiness";
 import type { DriftReport, Instruction } from "../../../contract/model/verification";
+import { judgeConnections } from "../../engine/shared/connections/rule";
 import type { BootCondition } from "../../engine/shared/control/boot";
 import { runInShell } from "../../engine/shared/verify/instructions";
 import type { Command } from "../../ssh/access";
@@ -15,6 +16,7 @@ import {
   createFix,
   createPlanFix,
   createUnreadRisk,
+  findConnections,
   markNotApplicable,
   hasManualFailover,
   leaveUnanswered,
@@ -48,21 +50,25 @@ export function answerReboot(facts: ReadinessFacts): Verdict {
     removeDuplicates(remarks.filter((one) => one.kind === kind).map(({ message }) => message));
   const staying = boots.filter((boot) => listUnmet(boot).length > 0);
   const faults = faultKinds.filter((kind) => select(kind).length > 0);
-  const unread = select("unread");
+  const connections = judgeConnections(findConnections(facts)?.restarts ?? []);
+  const unread = [...select("unread"), ...connections.untried];
   const unknown = createMessage("readiness/risk.boot-unread");
   const risks = [
     ...(staying.length > 0 ? [buildBootRisk(facts, staying)] : []),
     ...faults.map((kind) => buildFaultRisk(facts, kind, select(kind))),
+    ...(connections.faults.length > 0 ? [buildConnectionRisk(facts, connections.faults)] : []),
     ...(unread.length > 0 ? [createUnreadRisk(cluster, unknown, unread)] : []),
   ];
   if (staying.length > 0)
     return { answer: "no", summary: createMessage("readiness/short.stay-down", { count: staying.length }), risks };
   const [worst] = faults;
   if (worst !== undefined) return { answer: "no", summary: createMessage(`readiness/short.${worst}`), risks };
+  if (connections.faults.length > 0) return { answer: "no", summary: createMessage("readiness/short.cut-off"), risks };
   if (unread.length > 0 || boots.length === 0) return leaveUnanswered(cluster, unknown, unread);
   const details = [
     createMessage("readiness/reboot.checked", { count: boots.length }),
     ...select("limit"),
+    ...connections.spared,
     createMessage("readiness/reboot.limits"),
   ];
   return { answer: "yes", summary: createMessage("readiness/short.yes"), details };
@@ -85,6 +91,20 @@ function buildBootRisk(facts: ReadinessFacts, staying: readonly ServerBoot[]): F
     problem: createMessage("readiness/risk.stay-down", members),
     reasons: removeDuplicates(staying.flatMap(listUnmet).map(({ reason }) => reason)),
     fix: createFix(facts.cluster, title, { advice, steps: removeDuplicates(steps) }),
+  };
+}
+
+/** The fix is that of a lost leader with the same cause, so that it is listed once. */
+function buildConnectionRisk({ cluster }: ReadinessFacts, reasons: readonly Message[]): FoundRisk {
+  return {
+    identity: ["connections", reasons.map(({ facts }) => [facts["members"], facts["peer"], facts["connectionCause"]])],
+    level: "watch",
+    problem: createMessage("readiness/risk.cut-off"),
+    reasons,
+    fix: createFix(
+      cluster,
+      createMessage("readiness/fix.in", { name: cluster.name, what: "readiness/loss.unconnected.fix" }),
+    ),
   };
 }
 

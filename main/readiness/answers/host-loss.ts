@@ -16,6 +16,7 @@ import {
   createPlanFix,
   createUnreadRisk,
   describeFinding,
+  findConnections,
   formatCommand,
   type FoundRisk,
   type Verdict,
@@ -38,9 +39,12 @@ export function predictDomainLosses(facts: ReadinessFacts): readonly DomainPredi
   const failoverBlockers = new Map(facts.requiredFailoverBlockers);
   if (plans.problem === undefined)
     failoverBlockers.set(cluster.clusterId, listFailoverBlockers(assessment, plans.value.preflight));
+  const connections = new Map(facts.requiredConnections);
+  const own = findConnections(facts);
+  if (own !== undefined) connections.set(cluster.clusterId, own);
   return domains.map((domain) => ({
     domain,
-    loss: predictLoss({ observed, failoverBlockers }, facts, new Set(domain.nodes)),
+    loss: predictLoss({ observed, failoverBlockers, connections }, facts, new Set(domain.nodes)),
   }));
 }
 

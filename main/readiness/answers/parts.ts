@@ -7,6 +7,7 @@ import type { Finding } from "../../../contract/model/health";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { ReadinessAnswer, ReadinessFix, ReadinessRisk } from "../../../contract/model/readiness";
 import type { DriftEntry } from "../../../contract/model/verification";
+import type { ConnectionSurvey } from "../../engine/shared/connections/survey";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { ReadinessFacts } from "../facts";
 
@@ -103,4 +104,8 @@ export function describeFinding(facts: ReadinessFacts, finding: Finding, part: "
 /** Returns true if the cluster has a leader that only an operator, or Evenkeel, would replace. */
 export function hasManualFailover({ assessment }: ReadinessFacts): boolean {
   return assessment.ifGone.some(({ isManualFailover }) => isManualFailover);
+}
+
+export function findConnections({ plans }: ReadinessFacts): ConnectionSurvey | undefined {
+  return plans.problem === undefined ? plans.value.connections : undefined;
 }

@@ -6,8 +6,17 @@ import { formatNameList } from "../../../contract/logic/verdicts";
 import { groupPreflightBlockers, type RecoveryActionPreflightResult } from "../../../contract/model/preflight";
 import type { ReadinessFix } from "../../../contract/model/readiness";
 import type { RecoveryTrait } from "../../../contract/model/traits";
+import { listUntriedConnections } from "../connections";
 import type { ReadinessFacts } from "../facts";
-import { createFix, formatCommand, hasManualFailover, leaveUnanswered, type FoundRisk, type Verdict } from "./parts";
+import {
+  createFix,
+  findConnections,
+  formatCommand,
+  hasManualFailover,
+  leaveUnanswered,
+  type FoundRisk,
+  type Verdict,
+} from "./parts";
 import { listHarmfulWarnings, listHarmRisks, listUncheckedParts, type HarmfulWarning } from "./plan-harms";
 
 /** The recoveries that restore a service. Dry runs of all others would take several times as long. */
@@ -44,6 +53,8 @@ export function answerRecovery(facts: ReadinessFacts): Verdict {
     return { answer: "no", summary, details: [...problems, ...details], atMs: takenAt, risks };
   }
   if (problems.length > 0) return leaveUnanswered(cluster, unchecked, problems);
+  const untried = listUntriedConnections(findConnections(facts));
+  if (untried.length > 0) return leaveUnanswered(cluster, unchecked, untried);
   if (working.length === 0)
     return leaveUnanswered(cluster, unchecked, removeDuplicates(recoveries.flatMap((one) => one.reasons)));
   return { answer: "yes", summary: createMessage("readiness/short.yes"), details, atMs: takenAt };

@@ -16,7 +16,7 @@ import {
 import { runCli } from "../backup-console";
 import { awaitCause } from "./await-cause";
 import { runRepair } from "./repairs";
-import { expectRecovered, listSuggested, readRefusal, readWarnings } from "./plans";
+import { expectRecovered, listSuggested, readRefusal } from "./plans";
 
 const why = checkLabRequirements();
 const data = "/var/lib/postgresql/15/patroni";
@@ -44,12 +44,7 @@ describe.skipIf(why !== null)(`Causes in Patroni ${why ?? ""}`, { timeout: 240_0
     cleanUps.push(() => sql(leader, "alter role replicator password 'replicator'").then(() => app.restart()));
     await app.restart();
     await app.until(has("ReplicationLoginStale"));
-    expect(await readWarnings(app, "patroni/switchover", replica)).toContainEqual(
-      expect.objectContaining({
-        code: "patroni/warning.stale-login",
-        facts: expect.objectContaining({ member: others(leader).join(", ") }),
-      }),
-    );
+    expect(await readRefusal(app, "patroni/switchover", replica)).toMatch(/fails.promotion.*connection.stale-login/);
 
     // A replica that keeps streaming does not rewrite its password file, but has loaded the new password.
     const [, streaming] = others(leader);
@@ -73,7 +68,7 @@ describe.skipIf(why !== null)(`Causes in Patroni ${why ?? ""}`, { timeout: 240_0
     await disconnect(leader, replica);
     await awaitCause(app, "patroni/cause.wrong-password");
     expect(await listSuggested(app)).not.toContain(`${reinitialize} ${replica}`);
-    await expectRefusal(replica, /refill.login-fails.*password authentication failed/);
+    await expectRefusal(replica, /fails.join.*password authentication failed/);
 
     // Patroni goes on with the password that it has loaded.
     await lab.run(
@@ -86,7 +81,7 @@ describe.skipIf(why !== null)(`Causes in Patroni ${why ?? ""}`, { timeout: 240_0
         `sed -i 's/password: "ro.*"/password: replicator/' /etc/patroni/config.yml; systemctl reload patroni`,
       ),
     );
-    await expectRefusal(replica, /refill.login-fails/);
+    await expectRefusal(replica, /fails.join/);
     await lab.run(replica, "systemctl reload patroni");
     await expectRefusal(replica, /^\[\]$/);
   });

@@ -16,7 +16,7 @@ import {
 import { openBackups } from "../backup-console";
 import { awaitCause } from "./await-cause";
 import { runRepair } from "./repairs";
-import { expectRecovered, listSuggested, readRefusal, readWarnings } from "./plans";
+import { expectRecovered, listSuggested, readRefusal } from "./plans";
 
 const why = checkLabRequirements();
 const rebuild = "postgresql/rebuild-from-primary";
@@ -55,9 +55,9 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
       findings.filter(({ code }) => code === "postgresql/ReplicationLoginStale").map(({ facts }) => facts.member),
     ).toEqual(["p3"]);
     const listStale = async (action, target) =>
-      (await readWarnings(app, `postgresql/${action}`, target))
-        .filter(({ code }) => code === "postgresql/warning.stale-login")
-        .map(({ facts }) => facts.member);
+      JSON.parse(await readRefusal(app, `postgresql/${action}`, target))
+        .filter(({ facts }) => facts.connectionCause === "postgresql/connection.stale-login")
+        .map(({ facts }) => facts.members);
     expect(await listStale("switchover", "p2")).toEqual(["p3"]);
     expect(await listStale("restart-server", "p3")).toEqual(["p3"]);
     expect(await listStale("restart-server", "p2")).toEqual([]);
@@ -86,7 +86,7 @@ describe.skipIf(why !== null)(`Causes in PostgreSQL ${why ?? ""}`, { timeout: 24
     const { commands } = await awaitCause(app, "postgresql/cause.no-hba-rule");
     expect(commands).toEqual([{ node: "p1", text: `host replication replicator ${lab.host("p3").address}/32 md5` }]);
     expect(await listSuggested(app)).not.toContain(`${rebuild} p3`);
-    expect(await readRefusal(app, rebuild, "p3")).toMatch(/refill.login-fails.*no pg_hba.conf entry/);
+    expect(await readRefusal(app, rebuild, "p3")).toMatch(/fails.join.*no pg_hba.conf entry/);
   });
 
   it.each([

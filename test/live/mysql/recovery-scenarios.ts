@@ -236,7 +236,7 @@ GRANT PROCESS, ${isMariadb ? "BINLOG MONITOR, SLAVE MONITOR" : "REPLICATION CLIE
           : `SET sql_log_bin = 0; ${statement}`,
       );
     await unlogged(second, "ALTER USER repl ACCOUNT LOCK");
-    expect(await describePlan("switchover", second)).toContain("mysql/login-fails");
+    expect(await describePlan("switchover", second)).toContain("connections/fails.promotion");
     await unlogged(second, "ALTER USER repl ACCOUNT UNLOCK");
     // A lock on the target holds up its applier, so it cannot catch up.
     await lab.run(second, `systemd-run --quiet --unit lock mysql -e 'LOCK TABLES lab.t READ; DO SLEEP(300)'`);

@@ -62,6 +62,7 @@ const ofRecording = [
   "patroni/reinitialize: patroni/refill.untested",
   "patroni/reinitialize: patroni/refill.space-unknown",
   "patroni/reinitialize: probe/unreadable",
+  "patroni/reinitialize: connections/untried",
   "postgresql/start-primary: postgresql/data-directory-closed",
 ];
 

@@ -29,7 +29,6 @@ import {
   listConnectedReplicas,
   listFormerPrimaries,
 } from "./history";
-import { addLoginTest } from "./logins";
 import { listFollowers, planPromotion, canRepoint } from "./promotion";
 import { buildChangeSourceStatement, buildReplicaStatement, buildSetStatements } from "./sql";
 import { buildSqlStep, markIndependent } from "./steps";
@@ -137,11 +136,7 @@ function planFailover(
     attributeToLeader(last?.member, loss),
     promotion.outcome,
     {
-      steps: [
-        ...markIndependent("save-login", promotion.saveLogin),
-        ...promotion.promote.map((step) => addLoginTest(step, moved, target, "warn")),
-        ...promotion.saveRole,
-      ],
+      steps: [...markIndependent("save-login", promotion.saveLogin), ...promotion.promote, ...promotion.saveRole],
       warnings: [
         ...unreachable.flatMap((server) => {
           const members = joinNames(listConnectedReplicas(snapshot, server));

@@ -1,12 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { quoteMysqlString } from "../../../probe/parse/mysql-quote";
-import { loadScript } from "../../../ssh/script";
-import type { HostPrerequisite, SecretLookupQuery, Step } from "../../api/recovery";
-import { warnFromHost } from "../../api/start-checks";
-import { addPrerequisites } from "../../shared/control/prerequisites";
+import type { SecretLookupQuery, Step } from "../../api/recovery";
 import { buildMysqlLogin } from "../settings";
 import {
-  isRunning,
   listReplicas,
   type MysqlServer,
   type MysqlSnapshot,
@@ -15,7 +11,7 @@ import {
 } from "../snapshot";
 import { conditions, findSource } from "./conditions";
 import { findDataFiles } from "./history";
-import { buildDataDirectoryCommand, buildProgramCommand, fileNames } from "./host-files";
+import { buildDataDirectoryCommand, fileNames } from "./host-files";
 import { parseSavedLogin } from "./memory";
 import type { Dialect, SourceOptions } from "./sql";
 import { buildFlushCommand, directoryOwner } from "../../shared/control/portable-shell";
@@ -129,14 +125,18 @@ export function buildSaveLoginStep(server: RunningServer, { channel, user, optio
   };
 }
 
+export function getPeerAddress({ memberConfig }: MysqlServer): { readonly host: string; readonly port: number } {
+  return { host: memberConfig.settings.peerHost, port: memberConfig.settings.peerPort };
+}
+
 /** Returns the arguments with which a client program connects to the primary as a replica with these options would. */
 export function listClientArguments(
   { flavor }: Dialect,
   primary: MysqlServer,
   options: SourceOptions,
+  { host, port } = getPeerAddress(primary),
 ): readonly string[] {
-  const { peerHost, peerPort } = primary.memberConfig.settings;
-  const address = ["--protocol=tcp", `--host=${peerHost}`, `--port=${peerPort}`];
+  const address = ["--protocol=tcp", `--host=${host}`, `--port=${port}`];
   const pass = (...names: readonly string[]): readonly string[] =>
     names.flatMap((name) => (name in options ? [`--${name.toLowerCase().replaceAll("_", "-")}=${options[name]}`] : []));
   const verifies = options["SSL_VERIFY_SERVER_CERT"] === 1;
@@ -155,52 +155,4 @@ export function listClientArguments(
   const hasAuthority = "SSL_CA" in options || "SSL_CAPATH" in options;
   const mode = verifies ? "VERIFY_IDENTITY" : hasAuthority ? "VERIFY_CA" : "REQUIRED";
   return [...address, `--ssl-mode=${mode}`, ...files, ...pass("TLS_VERSION")];
-}
-
-const loginTestScript = loadScript(new URL("./login-test.sh", import.meta.url));
-
-/** Tests that `server` can connect to the primary with this login. It needs the client program. */
-export function listLoginPrerequisites(
-  server: MysqlServer,
-  primary: RunningServer,
-  { user, options, secret, holder }: ReplicationLogin,
-): readonly HostPrerequisite[] {
-  const params = { member: server.member, primary: primary.member, user };
-  const args = [...listClientArguments(primary.memberState.state, primary, options), `--user=${user}`];
-  const state = isRunning(server) ? "running" : "stopped";
-  const borrowsFiles = holder !== server.member && ["SSL_CA", "SSL_CERT", "SSL_KEY"].some((name) => name in options);
-  return [
-    {
-      kind: "logs-in",
-      command: buildProgramCommand(server.memberConfig.settings, state, loginTestScript, args),
-      secretInput: secret,
-      blocker: borrowsFiles
-        ? createMessage("mysql/login-fails-with-files", { ...params, holder, problem: "" })
-        : createMessage("mysql/login-fails", { ...params, problem: "" }),
-      withoutSecret: createMessage("mysql/login-not-read", { user, holder }),
-    },
-  ];
-}
-
-/**
- * If the step connects one of the replicas to `target`, adds a test of its login there. A
- * failover only warns, because writes matter more than one replica.
- */
-export function addLoginTest(
-  step: Step,
-  moved: readonly RunningServer[],
-  target: RunningServer,
-  ifRejected: "refuse" | "warn",
-): Step {
-  const replica = moved.find(({ member }) => member === step.title.facts["member"]);
-  const login = replica === undefined ? null : findOwnLogin(replica);
-  if (replica === undefined || login === null) return step;
-  // Without access to its files, Evenkeel cannot read the password that the replica goes on using.
-  if (login.secret.call.kind === "run" && replica.dataFiles.kind !== "value") return step;
-  const tests = listLoginPrerequisites(replica, target, login);
-  return addPrerequisites(step, ifRejected === "refuse" ? tests : tests.map(onlyWarn));
-}
-
-function onlyWarn(test: HostPrerequisite): HostPrerequisite {
-  return test.kind === "logs-in" ? { ...test, blocker: warnFromHost(test.blocker, "replication-stops now") } : test;
 }

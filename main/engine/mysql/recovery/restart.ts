@@ -13,10 +13,9 @@ import {
   type MysqlSnapshot,
 } from "../snapshot";
 import { describeBackupLock } from "../locks";
-import { checks, conditions, findSource, listRoleAssumptions, listSolePrimaryBlockers } from "./conditions";
+import { checks, conditions, listRoleAssumptions, listSolePrimaryBlockers } from "./conditions";
 import { formatUnfenceCommand } from "./fence";
 import { findLastPrimary, findSavedReadOnly, hasSource, isFenced } from "./history";
-import { addLoginTest } from "./logins";
 import { getCurrentValues } from "./semi-sync";
 import { buildReplicaStatement, buildSetStatements, getReadOnlyValues, getStrictReadOnlyValues } from "./sql";
 import { planResumeAsPrimary } from "./start";
@@ -134,9 +133,7 @@ function planReplicaRestart(snapshot: MysqlSnapshot, server: MysqlServer): Parti
     postconditions: goal,
     undo: { kind: "needless", reason: createMessage("mysql/no-undo.settings-restored") },
   });
-  const source = findSource(snapshot, server);
-  const tested = source !== null && isRunning(source) ? addLoginTest(restore, [server], source, "warn") : restore;
-  return { steps: [tested], goal, warnings: warnOfWaitingCommits(snapshot, server) };
+  return { steps: [restore], goal, warnings: warnOfWaitingCommits(snapshot, server) };
 }
 
 function warnOfWaitingCommits(snapshot: MysqlSnapshot, { status }: MysqlServer): readonly Warning[] {

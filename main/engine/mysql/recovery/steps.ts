@@ -10,7 +10,7 @@ import { type MysqlServer, type RunningServer, listClusterChannels } from "../sn
 import { describeBackupLock } from "../locks";
 import { getProcessMatcher } from "../settings";
 import { conditions } from "./conditions";
-import { getHeartbeatOption, listLoginPrerequisites, type ReplicationLogin } from "./logins";
+import { getHeartbeatOption, type ReplicationLogin } from "./logins";
 import {
   buildChangeSourceStatement,
   buildReplicaStatement,
@@ -150,8 +150,6 @@ export function buildRepointStep(
 export interface AttachOptions {
   readonly dialect: Dialect;
   readonly login: ReplicationLogin;
-  /** The same login as it can be read while the plan is made. */
-  readonly testedLogin?: ReplicationLogin;
   readonly values: GlobalValues;
   /** Statements to run before replication starts. */
   readonly statements?: readonly string[];
@@ -165,7 +163,7 @@ export interface AttachOptions {
 export function buildAttachStep(
   server: MysqlServer,
   primary: RunningServer,
-  { dialect, login, testedLogin = login, values, statements = [], finalValues, position }: AttachOptions,
+  { dialect, login, values, statements = [], finalValues, position }: AttachOptions,
 ): Step {
   const params = { member: server.member, primary: primary.member };
   const isMariadb = dialect.flavor === "mariadb";
@@ -203,7 +201,7 @@ export function buildAttachStep(
     postconditions: [conditions.pointsAt(params)],
     undo: declareIrreversible("mysql/no-undo.attached", server.member),
   });
-  return addPrerequisites(step, listLoginPrerequisites(server, primary, testedLogin));
+  return { ...step, joins: { member: server.member, source: primary.member } };
 }
 
 /**

@@ -28,7 +28,7 @@ import {
   getUnavailableGtids,
   listRoleAssumptions,
 } from "./conditions";
-import { addLoginTest, asSavedLogin, findOwnLogin } from "./logins";
+import { asSavedLogin, findOwnLogin } from "./logins";
 import { getSchedulerValues, listFollowers, planPromotion, canRepoint } from "./promotion";
 import { buildSaveRoleOperation, planSaveRole, willStartReadOnly } from "./saved-role";
 import { getCurrentValues, getReplicaValues } from "./semi-sync";
@@ -235,7 +235,6 @@ function planSwitchover(
   const attach = buildAttachStep(old, target, {
     dialect: state,
     login: lasting,
-    testedLogin: promotion.saveLogin.length > 0 ? login : lasting,
     values: replicaValues,
     finalValues,
     position,
@@ -252,7 +251,7 @@ function planSwitchover(
     ...(typeof position === "object" || byPosition.length > 0
       ? [buildNewLogStep(target, isQuiet, [target, ...byPosition].map(isLevel))]
       : []),
-    ...promotion.promote.map((step) => addLoginTest(step, moved, target, "refuse")),
+    ...promotion.promote,
     { ...addRoleCheck(attach, old, { role: "follower", occasion: "switchover" }), independentPart: old.member },
     ...promotion.saveRole,
     ...markIndependent("events", planEventHandover(old, target)),

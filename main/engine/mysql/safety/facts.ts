@@ -2,6 +2,7 @@ import type { EngineSafetyFacts } from "../../api/safety";
 import { rankTakeoverGroups } from "../../shared/safety/candidate-ranking";
 import { listSuccessors } from "../../shared/safety/takeover";
 import { type MysqlServer, type MysqlSnapshot, findServer } from "../snapshot";
+import { listConnections } from "./connections";
 import { inspectMysqlConfiguration } from "./next-start";
 import { describeStart } from "./start";
 import { describeStrandedWrites } from "./stranded-writes";
@@ -14,6 +15,7 @@ import { readWorkInFlight } from "./work-in-flight";
 export const mysqlSafety: EngineSafetyFacts<MysqlSnapshot> = {
   describeStrandedWrites,
   listTakeoverGroups: rankTakeoverGroups(listTakeoverGroups),
+  listConnections,
   readWorkInFlight,
   describeOutage,
   describeRivalry,

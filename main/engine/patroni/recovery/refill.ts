@@ -1,59 +1,48 @@
 // Patroni deletes a replica's data before it tries to copy the leader's, so the copy is tested first.
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { redact } from "../../../../contract/logic/redact";
-import { ParseError, type Probe } from "../../../probe/probe";
-import { loadScript } from "../../../ssh/script";
 import type { PlanLookup } from "../../api/recovery";
-import { buildHostOrContainerCommand } from "../../shared/control/container";
-import { parseServiceControl } from "../../shared/control/service-control";
+import { judgeConnections } from "../../shared/connections/rule";
+import { tryOccasion } from "../../shared/connections/try";
 import { listRefillBlockers } from "../../shared/postgresql-server/refill";
-import type { PatroniMember, RespondingMember } from "../snapshot";
-
-interface CopyTest {
-  readonly outcome: string;
-  /** The server's refusal, or the missing programs. */
-  readonly detail: string;
-}
-
-const script = loadScript(new URL("./test-copy.sh", import.meta.url));
+import { buildTryCommand, listConnections } from "../safety/connections";
+import type { PatroniMember, PatroniSnapshot, RespondingMember } from "../snapshot";
 
 export function listCopyBlockers(
+  snapshot: PatroniSnapshot,
   target: PatroniMember,
   leader: RespondingMember,
   lookUp: PlanLookup,
 ): readonly Message[] {
   const otherSenderCount = leader.memberState.status.replication.filter(({ name }) => name !== target.name).length;
   return [
-    ...listLoginBlockers(target, leader, lookUp),
+    ...listProgramBlockers(target, leader, lookUp),
+    ...listUntriedBlockers(snapshot, target, leader, lookUp),
     ...listRefillBlockers({ engine: "patroni", source: leader, target, deletesFirst: true, otherSenderCount }, lookUp),
   ];
 }
 
-function listLoginBlockers(target: PatroniMember, leader: PatroniMember, lookUp: PlanLookup): readonly Message[] {
-  const { member, node, name, memberConfig } = target;
-  const test = lookUp(node, createCopyTestProbe(target, leader));
-  if (test === null) return [];
-  const untested = createMessage("patroni/refill.untested", { member, name, scope: memberConfig.settings.scope });
-  if (test.kind !== "value") return [untested, test.reason];
-  const { outcome, detail } = test.value;
-  if (outcome === "refused")
-    return [createMessage("patroni/refill.login-fails", { member, source: leader.member, problem: detail })];
-  if (outcome === "no-program") return [createMessage("patroni/refill.no-program", { member, programs: detail })];
-  return outcome === "ready" ? [] : [untested];
+/** The script prints `ready`, or a line such as `no-program /usr/lib/postgresql/15/bin/pg_basebackup`. */
+function listProgramBlockers(target: PatroniMember, leader: PatroniMember, lookUp: PlanLookup): readonly Message[] {
+  const ask = { kind: "run", command: buildTryCommand(target, leader, "programs") } as const;
+  const test = lookUp(target.node, { ask, parse: (text) => text.trim(), deadlineMs: 45_000 });
+  if (test === null || (test.kind === "value" && test.value === "ready")) return [];
+  const programs = test.kind === "value" ? /^no-program (.*)/.exec(test.value)?.[1] : undefined;
+  if (programs === undefined) return [describeUntested(target)];
+  return [createMessage("patroni/refill.no-program", { member: target.member, programs })];
 }
 
-function createCopyTestProbe({ memberConfig: { settings } }: PatroniMember, leader: PatroniMember): Probe<CopyTest> {
-  const host = leader.listed?.host ?? leader.memberConfig.settings.postgresHost;
-  const port = leader.listed?.port ?? leader.memberConfig.settings.postgresPort;
-  const argv = ["/bin/sh", "-c", script, "sh", settings.dataDirectory, host, String(port)] as const;
-  const command = buildHostOrContainerCommand(parseServiceControl(settings.control), settings.account, argv, "running");
-  return { ask: { kind: "run", command }, parse: parseCopyTest, deadlineMs: 45_000 };
+/** A connection that fails refuses any plan. One that could not be tried refuses only this one. */
+function listUntriedBlockers(
+  snapshot: PatroniSnapshot,
+  target: PatroniMember,
+  leader: PatroniMember,
+  lookUp: PlanLookup,
+): readonly Message[] {
+  const occasion = { kind: "join", member: target.member, source: leader.member } as const;
+  const { untried } = judgeConnections(tryOccasion({ listConnections }, snapshot, occasion, lookUp));
+  return untried.length === 0 ? [] : [describeUntested(target), ...untried];
 }
 
-/** Parses `ready`, or a line such as `refused psql: error: … FATAL:  password authentication failed for user "replicator"`. */
-function parseCopyTest(text: string): CopyTest {
-  const [, outcome, detail = ""] =
-    /^(ready|untested|refused|no-program) ?(?:psql: (?:error: )?)?(.*)$/m.exec(text) ?? [];
-  if (outcome === undefined) throw new ParseError("the test of the replication login", text);
-  return { outcome, detail: redact(detail).replace(/\s+/g, " ") };
+function describeUntested({ member, name, memberConfig }: PatroniMember): Message {
+  return createMessage("patroni/refill.untested", { member, name, scope: memberConfig.settings.scope });
 }

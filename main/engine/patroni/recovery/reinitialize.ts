@@ -55,7 +55,7 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
     const isLastCandidate = listFailoverCandidates(snapshot).filter(({ member }) => member !== targetName).length === 0;
     const loss = createMessage("patroni/warning.data-thrown-away", { member: targetName, leader: leader.member });
     return mergePartialRecoveryPlans(stateEffect("possible-loss", loss), {
-      blockers: listCopyBlockers(target, leader, lookUp),
+      blockers: listCopyBlockers(snapshot, target, leader, lookUp),
       steps: [buildReinitializeStep(target, leader)],
       warnings: [
         ...listLastSyncStandbyWarnings(snapshot, target),

@@ -169,6 +169,7 @@ export function buildReinitializeStep(target: RespondingMember, leader: PatroniM
     title: createMessage("patroni/step.reinitialize", { member, leader: leader.member }),
     node,
     effect: buildRestRequest(memberConfig, "POST", "/reinitialize", body),
+    joins: { member, source: leader.member },
     disconnects: member,
     changes: true,
     deadlineMs: reinitializeTimeoutMs,

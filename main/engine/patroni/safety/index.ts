@@ -2,6 +2,7 @@ import type { EngineSafetyFacts } from "../../api/safety";
 import { rankTakeoverGroups } from "../../shared/safety/candidate-ranking";
 import { listSuccessors } from "../../shared/safety/takeover";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";
+import { listConnections } from "./connections";
 import { describeStart, listStartChecks } from "./start";
 import { describeTakeoverGroup } from "./takeover";
 import { describeOutage, describeRivalry } from "./leader-key";
@@ -9,6 +10,7 @@ import { readWorkInFlight } from "./work-in-flight";
 
 export const patroniSafety: EngineSafetyFacts<PatroniSnapshot> = {
   listTakeoverGroups: rankTakeoverGroups((snapshot) => [describeTakeoverGroup(snapshot)]),
+  listConnections,
   readWorkInFlight,
   describeOutage,
   describeRivalry,

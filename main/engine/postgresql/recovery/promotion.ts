@@ -17,6 +17,8 @@ import { isMajorVersionBelow } from "../versions";
 import { listKnownConfigurationErrors } from "../../shared/postgresql-server/configuration";
 
 export interface StandbyRepointPlan extends Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
+  /** The standbys that the steps point at the new primary. */
+  readonly moved: readonly PostgresServerSnapshot[];
   /** Standbys that will stream directly from the new primary as soon as the steps are done. */
   readonly direct: readonly PostgresServerSnapshot[];
 }
@@ -75,6 +77,7 @@ export function planStandbyRepoint(
       conditions.solePrimary(target.member),
       ...[...moved, ...cascading].flatMap((other) => listStandbyReplicatingPostconditions(other, target)),
     ],
+    moved,
     direct: [...moved, ...belowTarget].filter((other) => !isPausedOrDelayed(other)),
   };
 }

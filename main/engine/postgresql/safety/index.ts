@@ -2,6 +2,7 @@ import type { EngineSafetyFacts } from "../../api/safety";
 import { rankTakeoverGroups } from "../../shared/safety/candidate-ranking";
 import { listSuccessors } from "../../shared/safety/takeover";
 import type { PostgresClusterSnapshot } from "../snapshot";
+import { listConnections } from "./connections";
 import { describeStart, listStartChecks } from "./start";
 import { describeStrandedWrites } from "./stranded-writes";
 import { describeTakeoverGroup } from "./takeover";
@@ -11,6 +12,7 @@ import { readWorkInFlight } from "./work-in-flight";
 
 export const postgresqlSafety: EngineSafetyFacts<PostgresClusterSnapshot> = {
   listTakeoverGroups: rankTakeoverGroups((snapshot) => [describeTakeoverGroup(snapshot)]),
+  listConnections,
   readWorkInFlight,
   describeOutage,
   describeRivalry,

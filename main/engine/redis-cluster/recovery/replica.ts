@@ -49,6 +49,7 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
       steps: [
         {
           ...replicate(master),
+          joins: { member: target, source: master.member },
           changes: true,
           preconditions: [
             conditions.copies({ member: target, master: before.member }),

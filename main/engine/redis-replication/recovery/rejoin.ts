@@ -146,6 +146,7 @@ export const rejoinAsReplicaAction = defineMemberAction<ReplicationSnapshot, Rep
       (one) => one !== findSoleMaster(snapshot) && ["serving", "stopped"].includes(one.memberState.kind),
     ),
   listMemberBlockers: (snapshot, server) => listRejoinBlockers(snapshot, server, findSoleMaster(snapshot)),
+  describeTarget: (snapshot, { member }) => ({ joins: { member, source: findSoleMaster(snapshot)?.member ?? "" } }),
   plan: (snapshot, server, _options, lookUp) => {
     const master = findSoleMaster(snapshot);
     if (master === null) return {};

@@ -44,6 +44,7 @@ export const repointReplicaAction = defineMemberAction<SentinelSnapshot, RedisDa
   },
   listMembers: listReplicas,
   listMemberBlockers: listRepointBlockers,
+  describeTarget: (snapshot, { member }) => ({ joins: { member, source: findSoleMaster(snapshot)?.member ?? "" } }),
   plan: (snapshot, replica) => {
     const target = replica.member;
     const master = findSoleMaster(snapshot);

@@ -19,6 +19,7 @@ import {
   listReplicas,
 } from "../snapshot";
 import { listCommandShortfalls } from "./commands";
+import { listConnections } from "./connections";
 import { listPreferredReplicas, listSelectionShortfalls } from "./selection";
 import { describeNamedMasters, describePossibleLeader } from "../../shared/redis-server/takeover/demotion";
 import { describeRivalry } from "./rivals";
@@ -35,6 +36,7 @@ export const sentinelSafety: EngineSafetyFacts<SentinelSnapshot> = {
     return describeNamedMasters("redis-sentinel", master === null ? [] : [describePossibleLeader(master, [])]);
   },
   describeRivalry,
+  listConnections,
   // Only a plan can read the data files.
   describeStart: (snapshot, member, lookUp) => {
     const server = findSentinelMember(snapshot, member);

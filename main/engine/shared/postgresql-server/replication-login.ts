@@ -45,23 +45,13 @@ function selectReloadedPassword(patroniFile: string): string {
   THEN (SELECT coalesce(m[1], m[2], m[3]) FROM regexp_match(pg_read_file(${file}, 0, 262144, true), ${quotePattern(patroniPasswordPattern)}) m) `;
 }
 
-/** A standby that does not stream may have outdated roles, so its configured login is judged only for a failover. */
-const connections = {
-  streaming: "pg_stat_wal_receiver WHERE status = 'streaming'",
-  configured: `(SELECT conninfo, ${selectOption("conninfo", "host")} AS sender_host, coalesce(${selectOption("conninfo", "port")}, '5432') AS sender_port
-  FROM current_setting('primary_conninfo') conninfo) configured`,
-};
-
 /**
  * Derives SCRAM's ServerKey as RFC 5802 describes, which takes some 20 ms. A password that is not ASCII would need
  * SASLprep, and one in a URI or in the environment is not found, so those are not judged.
  */
-export const buildStaleLoginSql = (
-  patroniFile: string,
-  connection: keyof typeof connections = "streaming",
-): string => `WITH RECURSIVE receiver AS (
+export const buildStaleLoginSql = (patroniFile: string): string => `WITH RECURSIVE receiver AS (
  SELECT conninfo, sender_host, sender_port, ${selectOption("conninfo", "user")} AS login, ${selectOption("conninfo", "passfile")} AS passfile
- FROM ${connections[connection]} LIMIT 1
+ FROM pg_stat_wal_receiver WHERE status = 'streaming' LIMIT 1
 ), account AS MATERIALIZED (
  SELECT rolname, rolpassword, rolvaliduntil < now() AS is_expired, rolcanlogin AND (rolreplication OR rolsuper) AS has_rights,
   regexp_match(rolpassword, '^SCRAM-SHA-256[$]([0-9]{1,4}):([^$]+)[$][^:]+:(.+)$') AS scram,

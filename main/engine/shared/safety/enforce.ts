@@ -13,6 +13,8 @@ import type {
   Step,
 } from "../../api/recovery";
 import type { EngineSafetyFacts, TakeoverGroup } from "../../api/safety";
+import { assessPlannedConnections } from "../connections/plans";
+import { reuseSurveyedReadings } from "../connections/survey";
 import { assessLockFence, listLockReplacementBlockers } from "./leader-lock";
 import { listReplacementBlockers } from "./leader-replacement";
 import { assessFence, findProvenSuccessor } from "./split-brain";
@@ -46,7 +48,8 @@ export function enforceSafetyRules<S>(facts: EngineSafetyFacts<S>, recovery: Rec
         const found = assess(snapshot, target).flatMap(({ blockers = [] }) => blockers);
         return found.length === 0 ? target : { ...target, blockers: removeDuplicates([...target.blockers, ...found]) };
       }),
-    plan: (snapshot, target, options, lookUp) => {
+    plan: (snapshot, target, options, givenLookUp) => {
+      const lookUp = givenLookUp && reuseSurveyedReadings(snapshot, givenLookUp);
       const plan = recovery.plan(snapshot, target, options, lookUp);
       const declared = [...recovery.targets(snapshot).filter((one) => one.target === target), ...plan.steps];
       const changes = [...declared, findImpliedChange(facts, snapshot, { recovery, target, declared })];
@@ -55,6 +58,8 @@ export function enforceSafetyRules<S>(facts: EngineSafetyFacts<S>, recovery: Rec
         { ...plan, steps: plan.steps.map((step) => addStartChecks(facts, snapshot, step)) },
         ...found,
         { warnings: lookUp === undefined ? [] : warnOfEndedWork(facts, snapshot, declared, lookUp) },
+        // Before a cold start no server runs that could be tried.
+        lookUp === undefined || recovery.ordersStarts ? {} : assessPlannedConnections(facts, snapshot, changes, lookUp),
       );
       return found.some(mayLoseData) ? requireOperator(merged) : merged;
     },

@@ -161,7 +161,7 @@ function planRebuild(snapshot: MysqlSnapshot, server: MysqlServer, primary: Runn
     isStopped: true,
     position:
       method === "positioned-dump" ? getPositionOptions(primary.memberState.state, { POSITION_CLAUSE: 1 }) : undefined,
-    login: { lasting: login, tested: found },
+    login,
     // The copy includes the account that made it.
     statements: [
       unloggedStatement,

@@ -92,8 +92,8 @@ interface JoinOptions extends Pick<AttachOptions, "position"> {
   readonly isStopped: boolean;
   /** Statements to run before replication starts. */
   readonly statements: readonly string[];
-  /** The login as it can be read when these steps run, and as it can be read now. */
-  readonly login?: { readonly lasting: ReplicationLogin; readonly tested: ReplicationLogin };
+  /** The login as it can be read when these steps run. */
+  readonly login?: ReplicationLogin;
 }
 
 /**
@@ -109,7 +109,7 @@ export function planJoin(
   const { member } = server;
   const reference = primary.memberState.state;
   const own = server.lastState ?? reference;
-  const login = given?.lasting ?? findLoginFor(snapshot, server, primary);
+  const login = given ?? findLoginFor(snapshot, server, primary);
   if (login === null)
     return {
       ...emptyRecoveryPlan,
@@ -136,7 +136,6 @@ export function planJoin(
   const attach = buildAttachStep(server, primary, {
     dialect: own,
     login,
-    testedLogin: given?.tested ?? login,
     values,
     statements,
     finalValues,

@@ -1,7 +1,6 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
-import type { RecoveryAction, Condition, HostPrerequisite } from "../../../api/recovery";
-import { addPrerequisites } from "../../../shared/control/prerequisites";
+import type { RecoveryAction, Condition, Joining } from "../../../api/recovery";
 import { type PartialRecoveryPlan, mergePartialRecoveryPlans, stateEffect } from "../../../api/plan-parts";
 import { assessMissingWrites } from "../../../shared/safety/leader-replacement";
 import { defineMemberAction } from "../../../shared/plans/member-action";
@@ -27,7 +26,6 @@ import {
   listSolePrimaryBlockers,
 } from "../conditions";
 import { countExtraTransactions, getReplicatedGtids } from "../history";
-import { findOwnLogin, listLoginPrerequisites } from "../logins";
 import { planSaveRole, willStartReadOnly } from "../saved-role";
 import { getCurrentValues } from "../semi-sync";
 import { buildReplicaStatement } from "../sql";
@@ -130,9 +128,8 @@ export const pointAtPrimary = createReplicaRepair({
     const goal = [conditions.follows({ member: replica.member, primary: primary.member })];
     const start = usesFilePositions(replica) ? getGtidOptions(replica.memberState.state) : undefined;
     const step = { ...buildRepointStep(replica, primary, "both", start), postconditions: goal };
-    const login = replica.dataFiles.kind === "value" ? findOwnLogin(replica) : null;
     return mergePartialRecoveryPlans(assessRelayLogLoss(snapshot, replica, primary), {
-      steps: [addPrerequisites(step, login === null ? [] : listLoginPrerequisites(replica, primary, login))],
+      steps: [{ ...step, joins: { member: replica.member, source: primary.member, keepsLogin: true } }],
       goal,
       warnings:
         start === undefined ? [] : [createWarning("mysql/warning.switches-to-gtids", [], { member: replica.member })],
@@ -195,27 +192,23 @@ export const startReplication = createReplicaRepair({
             }),
           ],
     );
-    const guarded = addPrerequisites(
-      { ...step, deadlineMs: 20_000 },
-      listReconnectionTests(snapshot, replica, primary),
-    );
+    const guarded = { ...step, deadlineMs: 20_000, joins: findReconnection(snapshot, replica, primary) };
     return mergePartialRecoveryPlans(loss, { steps: [guarded], warnings: errors, goal });
   },
 });
 
 /** A receiver that has given up would only fail again while its login does. The test uses the primary's usual address. */
-function listReconnectionTests(
+function findReconnection(
   snapshot: MysqlSnapshot,
   replica: RunningServer,
   primary: RunningServer,
-): readonly HostPrerequisite[] {
+): Joining | undefined {
   const hasGivenUp = listClusterChannels(replica).some(
     ({ receiver, receiverError, sourceHost }) =>
       receiver === "stopped" && receiverError !== null && sourceHost === primary.memberConfig.settings.peerHost,
   );
-  const isTestable = hasGivenUp && replica.dataFiles.kind === "value" && findSource(snapshot, replica) === primary;
-  const login = isTestable ? findOwnLogin(replica) : null;
-  return login === null ? [] : listLoginPrerequisites(replica, primary, login);
+  const isTestable = hasGivenUp && findSource(snapshot, replica) === primary;
+  return isTestable ? { member: replica.member, source: primary.member, keepsLogin: true } : undefined;
 }
 
 /** In a pair of writable masters, this turns one into the standby, which allows a switchover and a failover. */

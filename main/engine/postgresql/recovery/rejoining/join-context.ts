@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../../../contract/model/warning";
 import { pgCtlControlMethodName } from "../../settings";
-import type { Condition, HostPrerequisite } from "../../../api/recovery";
+import type { Condition } from "../../../api/recovery";
 import {
   isDelayedStandby,
   findSolePrimary,
@@ -10,7 +10,7 @@ import {
   type PostgresServerSnapshot,
   type PostgresClusterSnapshot,
 } from "../../snapshot";
-import { isInContainer, findHostDataDirectory } from "../../tools";
+import { findHostDataDirectory } from "../../tools";
 import { checkMajoritySystemId } from "../../history/system-identifiers";
 import { hasReadableConninfo, findServer, findSlot, getConfiguredSlot } from "../../server-lookup";
 import { buildPreventStartupCommands } from "../fencing/start-lock";
@@ -52,18 +52,6 @@ export function buildStandbySetupParameters(
     slot,
     joined: listStandbyReplicatingPostconditions(target, primary),
   };
-}
-
-/** Lists the test that the target's host can connect to the primary. A container may have a network of its own. */
-export function listUpstreamPrerequisites({
-  primary,
-  target,
-}: Pick<StandbySetupParameters, "primary" | "target">): readonly HostPrerequisite[] {
-  if (isInContainer(target.memberConfig)) return [];
-  const { host, port } = primary.memberConfig.settings;
-  const params = { node: target.node, member: target.member, primary: primary.member, address: `${host}:${port}` };
-  const blocker = createMessage("postgresql/cannot-reach-primary", params);
-  return [{ kind: "reaches-any", targets: [{ kind: "tcp", host, port }], blocker }];
 }
 
 export function listStandbySetupBlockers(snapshot: PostgresClusterSnapshot): readonly Message[] {

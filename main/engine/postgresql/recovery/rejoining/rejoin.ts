@@ -7,7 +7,6 @@ import {
   listStandbySetupBlockers,
   listInvalidatedSlotBlockers,
   listStartBlockers,
-  listUpstreamPrerequisites,
   listInvalidatedSlotWarnings,
 } from "./join-context";
 import { buildConfigureStandbyStep, buildSettingsSavedMarker } from "./follow";
@@ -60,8 +59,11 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
           }),
         ]),
         addPrerequisites(
-          buildStartStep(target, { upstream: primary }, [conditions.solePrimary(primary.member)], joined),
-          [...listDivergencePrerequisites(snapshot, target, lookUp), ...listUpstreamPrerequisites(joinContext)],
+          {
+            ...buildStartStep(target, { upstream: primary }, [conditions.solePrimary(primary.member)], joined),
+            joins: { member: target.member, source: primary.member },
+          },
+          listDivergencePrerequisites(snapshot, target, lookUp),
         ),
         ...planDropLeftoverSlots(snapshot, target),
       ],

@@ -11,13 +11,7 @@ import {
 import { checkSameSystemId } from "../../history/system-identifiers";
 import { hasReadableConninfo, findServer } from "../../server-lookup";
 import { conditions, listUnchangedTopologyPreconditions } from "../conditions";
-import {
-  listApplyDelayBlockers,
-  listInvalidatedSlotBlockers,
-  listInvalidatedSlotWarnings,
-  listUpstreamPrerequisites,
-} from "./join-context";
-import { addPrerequisites } from "../../../shared/control/prerequisites";
+import { listApplyDelayBlockers, listInvalidatedSlotBlockers, listInvalidatedSlotWarnings } from "./join-context";
 import { buildRepointSteps, listStandbyReplicatingPostconditions } from "./follow";
 import { listDelayedStandbyWarnings } from "../promotion";
 import { planStandbySlotCreation } from "../steps";
@@ -67,9 +61,8 @@ export const repointStandby: RecoveryAction<PostgresClusterSnapshot> = {
     const target = findServer(snapshot, targetName);
     if (primary === null || target?.memberState.kind !== "standby") return emptyRecoveryPlan;
     const before = target.memberState.state.primaryConnection;
-    const repoint = buildRepointSteps(target, primary).map((step, at) =>
-      at === 0 ? addPrerequisites(step, listUpstreamPrerequisites({ primary, target })) : step,
-    );
+    const joins = { member: target.member, source: primary.member, keepsLogin: true } as const;
+    const repoint = buildRepointSteps(target, primary).map((step) => ({ ...step, joins }));
     return {
       steps: [...planStandbySlotCreation(primary, target), ...repoint],
       warnings: [

@@ -19,11 +19,9 @@ import {
   listInvalidatedSlotBlockers,
   listStartBlockers,
   listInvalidatedSlotWarnings,
-  listUpstreamPrerequisites,
 } from "./join-context";
 import { dataDiffersCode, hasDifferentData } from "../../../shared/verify/known-differences";
 import { createUnreadBlocker, hasReadingFailed } from "../../../shared/health/failed-readings";
-import { addPrerequisites } from "../../../shared/control/prerequisites";
 import { chooseRewindLogin, buildBaseBackupStep, buildRewindStep } from "./resync-steps";
 import { checkProgramInstalled, listRewindBlockers, listRewindLoginWarnings } from "./rewind-checks";
 import {
@@ -108,10 +106,10 @@ function createResyncAction(
           // the old timeline on both servers and wrongly reports that no rewind is required.
           ...(isRewind ? [buildCheckpointStep(primary)] : []),
           isRewind ? buildRewindStep(joinContext) : buildBaseBackupStep(joinContext),
-          addPrerequisites(
-            buildStartStep(target, { upstream: primary }, isPrimary, joined),
-            listUpstreamPrerequisites(joinContext),
-          ),
+          {
+            ...buildStartStep(target, { upstream: primary }, isPrimary, joined),
+            joins: { member, source: primary.member },
+          },
           ...(isRewind ? planDropLeftoverSlots(snapshot, target) : []),
         ],
         warnings: isRewind

@@ -93,7 +93,7 @@ export function buildWriteStandbySettingsCommand(
     readonly otherSettings?: Readonly<Record<string, string>>;
     readonly state: "running" | "stopped";
   },
-): RecoveryStepCommand {
+): RecoveryStepCommand & { readonly kind: "run" } {
   const { binDirectory, dataDirectory, configFile } = server.memberConfig.settings;
   const isOwn = secretsFrom?.member === server.member && canReadConninfoPasswordFromDisk(server);
   const readOwn = `given=$("$bin/postgres" -D "$data" \${config:+-c "config_file=$config"} -C primary_conninfo </dev/null) || exit 1`;
