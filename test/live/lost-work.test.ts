@@ -40,7 +40,8 @@ it.skipIf(checkLabRequirements("mariadb") !== null)(
     const failing = await app.until((now) => listFailing(now).some(({ level }) => level === "critical"), 120_000);
     expect(listFailing(failing)).toMatchObject([{ facts: { member: "ma1", table: "lab.orders" } }]);
 
-    await send("SELECT 1; SELECT 1; SELECT 1;");
+    await lab.run("ma1", buildMysqlCommand("CREATE PROCEDURE lab.ping() SELECT 1 INTO @one"));
+    await send("SELECT 1; CALL ping(); SELECT n INTO @n FROM old LIMIT 1;");
     await app.until((now) => listFailing(now).length === 0, 60_000);
     await sleep(calmMs);
     expect(listFailing(await app.read())).toEqual([]);

@@ -106,8 +106,8 @@ export function countLoggedErrors(
 }
 
 /**
- * Returns true if the usual clients are at work, but the counters show little of it, or no writes. PostgreSQL 15 publishes a session's
- * counts only once it has used a table, which a statement that is refused never does.
+ * Returns true if the usual clients are at work, but the counters show little of it, or no writes. PostgreSQL 15
+ * publishes a session's counts only once it has used a table, which a statement that is refused never does.
  */
 export function mayBeUncounted(span: ActivitySpan, calm: Calm | null): boolean {
   if (calm === null || (getRateShare(span, calm) > 0.5 && !haveWritesStopped(span, calm))) return false;

@@ -49,16 +49,12 @@ const instrumentedStatements = [
 const insertCounters = ["COM_INSERT", "COM_REPLACE"];
 const changeCounters = ["COM_UPDATE", "COM_UPDATE_MULTI", "COM_DELETE", "COM_DELETE_MULTI"];
 const answerCounters = ["ROWS_SENT", "EMPTY_QUERIES", "QCACHE_HITS"];
-const tableUseCounters = [
-  "TABLE_OPEN_CACHE_HITS",
-  "TABLE_OPEN_CACHE_MISSES",
-  "HANDLER_COMMIT",
-  "HANDLER_READ_KEY",
-  "UPDATE_SCAN",
-  "DELETE_SCAN",
-];
+const openCounters = ["TABLE_OPEN_CACHE_HITS", "TABLE_OPEN_CACHE_MISSES"];
+const tableUseCounters = [...openCounters, "HANDLER_COMMIT", "HANDLER_READ_KEY", "UPDATE_SCAN", "DELETE_SCAN"];
 const rowCounters = ["HANDLER_WRITE", "HANDLER_UPDATE", "HANDLER_DELETE"];
 const otherCounters = [
+  "QUERIES",
+  "QUESTIONS",
   "COM_SELECT",
   "COM_BEGIN",
   "COM_ROLLBACK",
@@ -159,8 +155,12 @@ function countFailedStatements(
   sum: (...names: readonly string[]) => number,
   { ownRowCount, runningCount }: Readonly<Record<"ownRowCount" | "runningCount", number>>,
 ): number {
+  // SELECT INTO and cursors send no row. They use a table without a rollback, or run in a routine, which sends no question.
+  const rolledBackCount = Math.max(0, sum("Handler_rollback") - sum("COM_ROLLBACK"));
+  const silentCount =
+    Math.max(0, sum(...openCounters) - rolledBackCount) + Math.max(0, sum("QUERIES") - sum("QUESTIONS"));
   const untraced = [
-    sum("COM_SELECT") - Math.max(0, sum(...answerCounters) - ownRowCount),
+    sum("COM_SELECT") - Math.max(0, sum(...answerCounters) - ownRowCount) - silentCount,
     sum(...insertCounters) - sum("HANDLER_WRITE"),
     sum(...changeCounters) - sum(...tableUseCounters),
   ];

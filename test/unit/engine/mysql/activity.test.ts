@@ -46,6 +46,8 @@ it.each([
     { ROLLBACK: 300 },
   ],
   ["statements that are only prepared", { COM_STMT_PREPARE: 100 }, { PREPARE: 100 }],
+  ["SELECT INTO", { COM_SELECT: 100, ...opened }, {}],
+  ["the SELECTs of a routine", { COM_SELECT: 200, QUERIES: 300, QUESTIONS: 100 }, {}],
   ["SELECT 1", { COM_SELECT: 100, ROWS_SENT: 100 }, {}],
   ["reads that find nothing", { COM_SELECT: 100, EMPTY_QUERIES: 100, ...opened }, {}],
   ["updates that match nothing", { COM_UPDATE: 100, HANDLER_READ_KEY: 100, ...opened }, {}],
