@@ -71,11 +71,12 @@ export function createPathPool(deps: PathDeps, onDisconnect: () => void): PathPo
     const key = identifyPath(path);
     const client = clients.get(key) ?? deps.openClient(onDisconnect);
     clients.set(key, client);
-    return async (call) => {
+    const send: CanarySender = async (call, countedBy = [path.server.member]) => {
       const response = await client.call(deps.getHost(path.tester), call, deadlineMs, maxResponseBytes);
-      deps.countRequest(path.server.member);
+      for (const member of countedBy) deps.countRequest(member);
       return response;
     };
+    return Object.assign(send, { tester: path.tester });
   }
 
   /** Silence counts only if the testing host has answered meanwhile, which rules out Evenkeel's own connection. */

@@ -78,7 +78,12 @@ export interface CanaryLane {
 }
 
 /** Sends a call from the host that stands in for a client, and rejects as `ServiceClient.call` does. */
-export type CanarySender = (call: ServiceCall) => Promise<string>;
+export interface CanarySender {
+  /** With `isCountedAsRequest`, `countedBy` names the members whose counters the call raises. The default is its server. */
+  (call: ServiceCall, countedBy?: readonly string[]): Promise<string>;
+  /** The host that sends the calls. A TLS file with the prefix `host:` is read there. */
+  readonly tester?: string;
+}
 
 /**
  * Both requests throw `RequestRefusedError` for an error that any client would get, and `ValueUnavailableError` if the
