@@ -1,6 +1,6 @@
 import type { HostSshClient } from "../ssh/access";
 import { quoteShellArgs } from "../ssh/quote";
-import type { ProbeQuery, SshForwardedCall } from "./probe";
+import type { ProbeQuery, SshForwardedCall, ZookeeperCall } from "./probe";
 import { formatHostAndPort } from "./parse/connection-outcomes";
 import { getServiceAddress, formatDialTarget } from "./wire/service-login";
 
@@ -31,6 +31,7 @@ function buildQueryText(access: HostSshClient, query: ProbeQuery): string {
     case "http":
     case "words":
     case "znode":
+    case "zookeeper":
     case "kafka":
     case "cql":
     case "jmx":
@@ -68,6 +69,8 @@ export function formatServiceCall(call: SshForwardedCall): string {
         .join("\n");
     case "znode":
       return `get ${call.path}`;
+    case "zookeeper":
+      return formatZookeeperCall(call);
     case "kafka":
       return `${call.request} ${JSON.stringify(call.ofEvery === undefined ? call.body : { ofEvery: call.ofEvery })}`;
     case "hadoop":
@@ -79,6 +82,12 @@ export function formatServiceCall(call: SshForwardedCall): string {
     case "certificate":
       return "TLS handshake, to read the certificate";
   }
+}
+
+function formatZookeeperCall({ request, path }: ZookeeperCall): string {
+  if (request.name === "create") return `create ${path} "" world:anyone:${request.permissions}`;
+  if (request.name === "set") return `set -v ${request.version} ${path} ${request.data}`;
+  return `${request.name} ${path}`;
 }
 
 /** Formats the destination of a call, as seen from the host. */
@@ -100,6 +109,7 @@ export function formatServiceCallAddress(call: SshForwardedCall): string {
       return `${call.user === undefined ? "" : `${call.user}@`}${formatDialTarget(call.target)}`;
     case "words":
     case "znode":
+    case "zookeeper":
       return formatDialTarget(call.target);
     case "kafka":
       return formatDialTarget(call.login.target);

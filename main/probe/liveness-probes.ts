@@ -42,6 +42,7 @@ function toCheapestCall({ ask }: Probe<unknown>): ServiceCall | null {
     case "run":
     case "connect":
     case "znode":
+    case "zookeeper":
     case "jmx":
     case "hadoop":
     case "hbase":

@@ -53,6 +53,7 @@ export type ServiceCall =
   | HttpCall
   | FourLetterWordCall
   | ZnodeCall
+  | ZookeeperCall
   | KafkaCall
   | CqlCall
   | JmxCall
@@ -187,6 +188,10 @@ export interface HttpCall {
   readonly body?: string;
   /** Set for a POST request that changes nothing. etcd's gRPC gateway uses POST even for reads. */
   readonly reads?: true;
+  /** Set for a change that does no harm if it is sent twice. Like a read, it uses a kept connection and login. */
+  readonly isRepeatable?: true;
+  /** A recovery step does not fail on an error that contains this text, because its work is then done already. */
+  readonly harmlessError?: string;
   /** If set, the rest of a longer body is not read. For pages that grow without a limit. */
   readonly firstBytes?: number;
 }
@@ -220,6 +225,8 @@ export interface KafkaCall {
   readonly request: KafkaRequestName;
   /** The request fields, named as in Kafka's message definitions. Omitted fields take their default values. */
   readonly body: Readonly<Record<string, unknown>>;
+  /** The newest version of the request to use. It does not apply with `wanted` or `ofEvery`. */
+  readonly newest?: number;
   /** The fields of the Kafka response to keep. The rest is discarded, because responses can be large. */
   readonly wanted?: KafkaFieldSelection;
   /**
@@ -285,6 +292,21 @@ export interface ZnodeCall extends Omit<FourLetterWordCall, "kind" | "word"> {
   readonly hashedPaths?: readonly string[];
 }
 
+/**
+ * One request in a kept ZooKeeper session. The response is `{"error":null,"data":"…","version":7}`, with the name of
+ * any error, such as `NoNode`. `getAcl` returns `permissions`, which are those of anyone.
+ */
+export interface ZookeeperCall extends Omit<FourLetterWordCall, "kind" | "word"> {
+  readonly kind: "zookeeper";
+  readonly path: string;
+  readonly request:
+    | { readonly name: "get"; readonly syncsFirst: boolean }
+    | { readonly name: "getAcl" | "delete" }
+    | { readonly name: "set"; readonly data: string; readonly version: number }
+    /** `permissions` are granted to anyone, in the letters of zkCli.sh. */
+    | { readonly name: "create"; readonly permissions: string };
+}
+
 /** A CQL `SELECT JSON` query. The response is a JSON list of the rows, each exactly as Cassandra formatted it. */
 export interface CqlCall {
   readonly kind: "cql";
@@ -292,6 +314,10 @@ export interface CqlCall {
   readonly statement: string;
   /** The statement to send instead if the server lacks a table or column that `statement` names. */
   readonly fallbackStatement?: string;
+  /** The default is ONE. */
+  readonly consistency?: "ONE" | "LOCAL_ONE" | "QUORUM" | "LOCAL_QUORUM";
+  /** Set for a statement that changes data or the schema. Its response is an empty list. */
+  readonly changes?: true;
 }
 
 export interface CqlLogin {

@@ -360,6 +360,7 @@ export async function sendProbeQuery(
     case "http":
     case "words":
     case "znode":
+    case "zookeeper":
     case "kafka":
     case "cql":
     case "jmx":

@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { formatPartitionName } from "../../main/engine/kafka/readings/parsers";
 import type { KafkaMessageFields, KafkaRequestName } from "../../main/probe/wire/kafka/codec";
 import { openKafkaSession } from "../../main/probe/wire/kafka/session";
-import { encodeBatch, noProducer, type Producer } from "../../tools/lab/kafka-records";
+import { encodeBatch, noProducer, type Producer } from "../../main/probe/parse/kafka-records";
 
 /**
  * A low-level producer that can leave transactions open, unlike client libraries. Each call performs one step, and

@@ -32,8 +32,9 @@ const wanted = [
   "IncrementalAlterConfigs",
   "WriteTxnMarkers",
   "UnregisterBroker",
-  // Requests that tests use to set up cluster states.
+  // Requests that the canary sends, or that tests use to set up cluster states.
   "CreateTopics",
+  "DeleteTopics",
   "InitProducerId",
   "AddPartitionsToTxn",
   "Produce",

@@ -1,7 +1,7 @@
 // Cases from public reports, which README.md lists. A statement is the value of one message, which has no key.
 import { connect as dial } from "node:net";
 import { openKafkaSession } from "../../main/probe/wire/kafka/session";
-import { encodeBatch, noProducer } from "../lab/kafka-records";
+import { encodeBatch, noProducer } from "../../main/probe/parse/kafka-records";
 import { createFirewallScenario, deploy, type Client, type Connection, type Scenario, type Target } from "./scenario";
 
 const port = 9092;

@@ -6,6 +6,8 @@ import type { RecoveryTrait } from "../../../contract/model/traits";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type { Warning } from "../../../contract/model/warning";
 import type {
+  CqlCall,
+  ZookeeperCall,
   HadoopCall,
   HbaseCall,
   HttpCall,
@@ -152,7 +154,9 @@ export type RecoveryStepServiceRequest =
   | HttpCall
   | KafkaCall
   | HadoopCall
-  | HbaseCall;
+  | HbaseCall
+  | CqlCall
+  | ZookeeperCall;
 
 /**
  * A condition that a recovery checks against the cluster's state. Its code identifies both the check function and the

@@ -1,7 +1,6 @@
 /**
- * The frame opcodes of Cassandra's native protocol version 4, which all servers from 2.2 to 5 support. This module
- * implements only reads. Queries use `SELECT JSON`, so the server formats each row as text and no CQL types need
- * decoding.
+ * The frame opcodes of Cassandra's native protocol version 4, which all servers from 2.2 to 5 support. Queries use
+ * `SELECT JSON`, so the server formats each row as text and no CQL types need decoding.
  */
 export const cqlOpcodes = {
   error: 0,
@@ -23,10 +22,10 @@ export interface CqlFrame {
 const headerBytes = 9;
 const warningsFlag = 8;
 /**
- * The protocol code for consistency level ONE. `LOCAL_ONE` is not used, because the local data centre may hold no
+ * The protocol codes of the consistency levels. The default is not `LOCAL_ONE`, because the local data centre may hold no
  * replica of some `system_distributed` rows.
  */
-const consistencyLevelOne = 1;
+const consistencyCodes = { ONE: 1, QUORUM: 4, LOCAL_QUORUM: 6, LOCAL_ONE: 10 };
 /** The number of rows per CQL result page, which limits the memory that one response uses on the server. */
 const pageRows = 1_000;
 
@@ -92,12 +91,16 @@ export function buildSaslPlainBody(user: string, password: string): Buffer {
 /**
  * Builds the body of a QUERY frame. `page` is the paging state of the previous response, or null for the first page.
  */
-export function buildCqlQueryBody(statement: string, page: Buffer | null): Buffer {
+export function buildCqlQueryBody(
+  statement: string,
+  page: Buffer | null,
+  consistency: keyof typeof consistencyCodes = "ONE",
+): Buffer {
   const withPageSize = 4;
   const withPage = 8;
   return Buffer.concat([
     encodeBytes(Buffer.from(statement)),
-    encodeShort(consistencyLevelOne),
+    encodeShort(consistencyCodes[consistency]),
     Buffer.from([page === null ? withPageSize : withPageSize | withPage]),
     encodeInt(pageRows),
     ...(page === null ? [] : [encodeBytes(page)]),

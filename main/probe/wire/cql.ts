@@ -18,11 +18,17 @@ import {
   type CqlResultPage,
 } from "./cql-frames";
 import { withDeadline } from "./deadline";
-import { createNoPasswordError, type ServicePasswordProvider } from "./service-login";
+import { createNoPasswordError, OutcomeUnknownError, type ServicePasswordProvider } from "./service-login";
 import { createSessionCache } from "./session-cache";
 
 export interface CqlClient {
-  call(access: HostSshClient, call: CqlCall, deadlineMs: number, maxBytes: number): Promise<string>;
+  call(
+    access: HostSshClient,
+    call: CqlCall,
+    deadlineMs: number,
+    maxBytes: number,
+    beforeSend?: () => void,
+  ): Promise<string>;
   close(): void;
 }
 
@@ -53,8 +59,8 @@ interface ErrorContext {
 }
 
 /**
- * Creates a CQL client with one persistent connection per host and login. Responses may arrive in any order. All
- * statements are read-only, so a lost one is safe to retry.
+ * Creates a CQL client with one persistent connection per host and login. Responses may arrive in any order. A
+ * statement that changes something is sent once.
  */
 export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
   const sessions = createSessionCache<Session>((session) => session.drop());
@@ -65,13 +71,17 @@ export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
   }
 
   return {
-    call: async (access, { login, statement, fallbackStatement }, deadlineMs, maxBytes) => {
+    call: async (access, call, deadlineMs, maxBytes, beforeSend) => {
+      const { login, statement, fallbackStatement } = call;
       const remainingMs = startDeadlineCountdown(deadlineMs, passwords, access.node);
       const about = buildErrorContext(access, login);
       const session = await getOrOpenSession(access, login, deadlineMs);
       if (!session.isUsable())
         throw new ServiceProtocolError("connection-lost", { ...about, problem: "the connection had just closed" });
-      const query = (text: string): Promise<string> => fetchAllPages(session, text, about, remainingMs, maxBytes);
+      beforeSend?.();
+      if (call.changes) return sendChange(session, call, about, remainingMs());
+      const query = (text: string): Promise<string> =>
+        fetchAllPages(session, { ...call, statement: text }, about, remainingMs, maxBytes);
       if (fallbackStatement === undefined) return query(statement);
       if (!session.invalidStatements.has(statement)) {
         try {
@@ -87,9 +97,18 @@ export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
   };
 }
 
+async function sendChange(session: Session, call: CqlCall, about: ErrorContext, deadlineMs: number): Promise<string> {
+  const body = buildCqlQueryBody(call.statement, null, call.consistency);
+  const response = await session.send(cqlOpcodes.query, body, deadlineMs).catch((error: unknown) => {
+    throw error instanceof ServiceProtocolError ? new OutcomeUnknownError(error) : error;
+  });
+  unwrapResponse(response, about);
+  return "[]";
+}
+
 async function fetchAllPages(
   session: Session,
-  statement: string,
+  { statement, consistency }: CqlCall,
   about: ErrorContext,
   remainingMs: () => number,
   maxBytes: number,
@@ -99,7 +118,7 @@ async function fetchAllPages(
   let page: Buffer | null = null;
   do {
     const response = unwrapResponse(
-      await session.send(cqlOpcodes.query, buildCqlQueryBody(statement, page), remainingMs()),
+      await session.send(cqlOpcodes.query, buildCqlQueryBody(statement, page, consistency), remainingMs()),
       about,
     );
     readBytes += response.length;

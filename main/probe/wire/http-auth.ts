@@ -3,7 +3,7 @@ import { parseHttpResponse } from "../parse/http-response";
 import { parseJsonObject } from "../parse/json";
 import type { HttpCall, HttpLogin } from "../probe";
 import { ServiceProtocolError } from "../wire-error";
-import type { HttpClient } from "./http";
+import { mayBeRepeated, type HttpClient } from "./http";
 import { createNoPasswordError, formatDialTarget, type ServicePasswordProvider } from "./service-login";
 
 /** The account that an HTTP login authenticates as. */
@@ -102,8 +102,7 @@ export function withHttpAuthentication(wire: HttpClient, passwords: ServicePassw
     ...limits: Limits
   ): Promise<string> {
     const key = JSON.stringify([access.node, formatDialTarget(call.login.target), account.user]);
-    const isRead = call.method === "GET" || call.reads === true;
-    const cachedToken = isRead ? tokens.get(key) : undefined;
+    const cachedToken = mayBeRepeated(call) ? tokens.get(key) : undefined;
     const send = (authorization: string | null): Promise<string> =>
       wire.call(access, authorization === null ? call : { ...call, headers: { authorization } }, ...limits);
     if (cachedToken !== undefined) {

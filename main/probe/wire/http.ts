@@ -51,7 +51,7 @@ export function createHttpClient(): HttpClient {
     // Read requests use a keep-alive connection and may be retried. A write request uses its own connection and is sent
     // only once.
     call: (access, call, deadlineMs, maxBytes) =>
-      call.method === "GET" || call.reads === true
+      mayBeRepeated(call)
         ? read(access, call, deadlineMs, maxBytes)
         : sendRequest(access, call, new DialAgent({ keepAlive: false }), deadlineMs, maxBytes),
     close: () => {
@@ -59,6 +59,10 @@ export function createHttpClient(): HttpClient {
       agents.clear();
     },
   };
+}
+
+export function mayBeRepeated({ method, reads, isRepeatable }: HttpCall): boolean {
+  return method === "GET" || reads === true || isRepeatable === true;
 }
 
 class DialAgent extends Agent {

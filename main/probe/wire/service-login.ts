@@ -83,6 +83,7 @@ export function getServiceAddress(call: ServiceCall): {
     case "words":
     case "jmx":
     case "znode":
+    case "zookeeper":
       return call;
   }
 }

@@ -19,6 +19,7 @@ import { createRedisClient } from "./redis";
 import { sendFourLetterWord } from "./four-letter-words";
 import { withSpnego } from "./spnego";
 import { readZnode } from "./znode";
+import { createZookeeperClient } from "./zookeeper";
 
 /** Sends calls to the services on a host over SSH-forwarded streams. */
 export interface ServiceClient {
@@ -61,6 +62,7 @@ export function createServiceClient(
   const redis = createRedisClient(passwords);
   const kafka = createKafkaClient(passwords);
   const cql = createCqlClient(passwords);
+  const zookeeper = createZookeeperClient();
   const http = withHttpAuthentication(
     withSpnego(createHttpClient(), () => performance.now()),
     passwords,
@@ -88,8 +90,10 @@ export function createServiceClient(
         return readJmxBeans(access, call, deadlineMs, maxBytes, passwords);
       case "znode":
         return readZnode(access, call, deadlineMs, maxBytes);
+      case "zookeeper":
+        return zookeeper.call(access, call, deadlineMs, beforeSend);
       case "cql":
-        return cql.call(access, call, deadlineMs, maxBytes);
+        return cql.call(access, call, deadlineMs, maxBytes, beforeSend);
       case "hadoop":
         return sendHadoopRpc(access, call, deadlineMs, maxBytes, beforeSend);
       case "hbase":
@@ -122,6 +126,7 @@ export function createServiceClient(
       mysql.close();
       redis.close();
       cql.close();
+      zookeeper.close();
       http.close();
       kafka.close();
     },
@@ -161,7 +166,7 @@ function mayRequireTls(call: ServiceCall): boolean {
   if (call.kind === "jmx") return false;
   // Do not test for TLS after a failed znode read, because a ZooKeeper server without a quorum also closes every
   // session immediately. The four-letter word probes detect TLS instead.
-  if (call.kind === "znode") return false;
+  if (call.kind === "znode" || call.kind === "zookeeper") return false;
   const { target, tls } = getServiceAddress(call);
   return tls == null && target.kind === "tcp";
 }

@@ -5,7 +5,17 @@ import { ServiceProtocolError } from "../wire-error";
 import { sendAndReadUntilClose } from "./four-letter-words";
 
 /** ZooKeeper's opcodes. */
-const opcodes = { getData: 4, getAcl: 6, getChildren: 8, sync: 9, closeSession: -11 } as const;
+export const opcodes = {
+  create: 1,
+  delete: 2,
+  getData: 4,
+  setData: 5,
+  getAcl: 6,
+  getChildren: 8,
+  sync: 9,
+  ping: 11,
+  closeSession: -11,
+} as const;
 const requestId = 1;
 
 /**
@@ -35,8 +45,7 @@ export async function readZnode(
           ]),
         ];
   const request = Buffer.concat([
-    // The connect request: protocol version, last zxid seen, session timeout, session ID, password and read-only flag.
-    addLengthPrefix(encodeInt32s(0, 0, 0, deadlineMs, 0, 0), addLengthPrefix(Buffer.alloc(16)), falseByte),
+    encodeConnectRequest(deadlineMs),
     ...reads,
     addLengthPrefix(encodeInt32s(requestId + 1, opcodes.closeSession)),
   ]);
@@ -54,6 +63,11 @@ export async function readZnode(
     if (!(error instanceof RangeError)) throw error;
     throw new ServiceProtocolError("garbled", { ...about, problem: error.message }, error);
   }
+}
+
+/** The fields are the protocol version, last zxid seen, session timeout, session ID, password and read-only flag. */
+export function encodeConnectRequest(timeoutMs: number): Buffer {
+  return addLengthPrefix(encodeInt32s(0, 0, 0, timeoutMs, 0, 0), addLengthPrefix(Buffer.alloc(16)), Buffer.from([0]));
 }
 
 /** The byte offsets of the fields in a reply. */
@@ -107,13 +121,13 @@ function splitLengthPrefixed(bytes: Buffer): readonly Buffer[] {
   return parts;
 }
 
-function encodeInt32s(...values: readonly number[]): Buffer {
+export function encodeInt32s(...values: readonly number[]): Buffer {
   const bytes = Buffer.alloc(4 * values.length);
   for (const [index, value] of values.entries()) bytes.writeInt32BE(value, 4 * index);
   return bytes;
 }
 
-function addLengthPrefix(...parts: readonly Buffer[]): Buffer {
+export function addLengthPrefix(...parts: readonly Buffer[]): Buffer {
   const body = Buffer.concat(parts);
   return Buffer.concat([encodeInt32s(body.length), body]);
 }

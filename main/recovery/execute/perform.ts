@@ -17,6 +17,7 @@ import { createProbeRunner, describeProbeError } from "../../probe/run-probes";
 import { ServiceProtocolError } from "../../probe/wire-error";
 import { getRedisError, parseRedisReply } from "../../probe/parse/redis-reply";
 import { parseHttpResponse } from "../../probe/parse/http-response";
+import { parseJsonObject } from "../../probe/parse/json";
 import { formatServiceCallAddress, formatServiceCall } from "../../probe/format-query";
 import { quoteMysqlString } from "../../probe/parse/mysql-quote";
 import { OutcomeUnknownError } from "../../probe/wire/service-login";
@@ -72,6 +73,8 @@ export function createRecoveryStepExecutor(deps: {
       case "kafka":
       case "hadoop":
       case "hbase":
+      case "cql":
+      case "zookeeper":
         return formatServiceCall(effect);
       case "calls":
         return formatCalls(effect.calls);
@@ -265,12 +268,18 @@ function prependInput(command: Command, text: string): Command {
 /** Returns the error reported in a service's response, or null if there is none. */
 function findResponseError(effect: RecoveryStepServiceRequest, node: string, output: string): Message | null {
   switch (effect.kind) {
-    // The PostgreSQL, MySQL, Hadoop and HBase clients throw on errors, so their responses never contain one.
+    // The PostgreSQL, MySQL, Hadoop, HBase and CQL clients throw on errors, so their responses never contain one.
     case "mysql":
     case "postgres":
     case "hadoop":
     case "hbase":
+    case "cql":
       return null;
+    case "zookeeper": {
+      const problem = parseJsonObject("the reply", output).textOrNull("error");
+      const isDone = problem === null || problem === (effect.request.name === "delete" ? "NoNode" : "NodeExists");
+      return isDone ? null : createMessage("wire/statement-failed", { service: effect.service, node, problem });
+    }
     case "redis": {
       const problem = getRedisError(parseRedisReply("the reply", output));
       return problem === null ? null : createMessage("wire/statement-failed", { service: "Redis", node, problem });
@@ -282,7 +291,7 @@ function findResponseError(effect: RecoveryStepServiceRequest, node: string, out
     case "http": {
       const { status, body } = parseHttpResponse("the answer", output);
       const problem = `${status} ${getLastLine(body)}`;
-      return status < 400
+      return status < 400 || (effect.harmlessError !== undefined && body.includes(effect.harmlessError))
         ? null
         : createMessage("wire/statement-failed", { service: effect.login.service, node, problem });
     }
@@ -290,10 +299,10 @@ function findResponseError(effect: RecoveryStepServiceRequest, node: string, out
 }
 
 /**
- * Kafka error codes that need no action for a partition. They mean: no error (0), the preferred leader is not in sync
+ * Kafka error codes that need no action for a partition. They mean: no error (0), the topic exists (36), the preferred leader is not in sync
  * (80), the preferred leader already leads (84), and no reassignment to cancel (85).
  */
-const benignKafkaErrorCodes: readonly unknown[] = [0, 80, 84, 85];
+const benignKafkaErrorCodes: readonly unknown[] = [0, 36, 80, 84, 85];
 
 /** Returns the first error in a Kafka response. Error codes can appear at any depth, each next to its error message. */
 function findKafkaError(output: string): string | null {

@@ -31,6 +31,8 @@ const forwardedRequests: readonly KafkaRequestName[] = [
   "AlterPartitionReassignments",
   "IncrementalAlterConfigs",
   "ElectLeaders",
+  "CreateTopics",
+  "DeleteTopics",
 ];
 
 /**
@@ -47,7 +49,7 @@ export function createKafkaClient(passwords: ServicePasswordProvider): KafkaClie
   }
 
   return {
-    call: async (access, { login, request, body, wanted, ofEvery }, deadlineMs, maxBytes, beforeSend) => {
+    call: async (access, { login, request, body, wanted, ofEvery, newest }, deadlineMs, maxBytes, beforeSend) => {
       const remainingMs = startDeadlineCountdown(deadlineMs, passwords, access.node);
       const about = { service: "Kafka", node: access.node };
       const session = await getOrOpenSession(access, login, forwardedRequests.includes(request), deadlineMs);
@@ -58,7 +60,7 @@ export function createKafkaClient(passwords: ServicePasswordProvider): KafkaClie
           ? queryAllKafkaResources(session, request, ofEvery, maxBytes).then((response) => JSON.stringify(response))
           : wanted !== undefined
             ? session.requestJson(request, body, wanted, maxBytes)
-            : sendKafkaRequestWithFallback(session, request, body, maxBytes).then((response) =>
+            : sendKafkaRequestWithFallback(session, request, body, maxBytes, newest).then((response) =>
                 JSON.stringify(response),
               );
       return withDeadline(pendingResponse, leftMs, about, () => session.silence(deadlineMs)).catch((error: unknown) => {
@@ -79,9 +81,10 @@ export async function sendKafkaRequestWithFallback(
   request: KafkaRequestName,
   body: KafkaMessageFields,
   maxBytes: number,
+  newest = Infinity,
 ): Promise<KafkaMessageFields> {
   try {
-    return await session.ask(request, body, { maxBytes });
+    return await session.ask(request, body, { maxBytes, newest });
   } catch (error) {
     const isUnknown = error instanceof ServiceProtocolError && error.kind === "request-unknown";
     if (!isUnknown || request !== "DescribeCluster" || body["endpointType"] !== 1) throw error;

@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import type { KafkaMessageFields } from "../../../../main/probe/wire/kafka/codec";
 import { openKafkaSession, type KafkaSession } from "../../../../main/probe/wire/kafka/session";
-import { encodeBatch, noProducer } from "../../../lab/kafka-records";
+import { encodeBatch, noProducer } from "../../../../main/probe/parse/kafka-records";
 import type { Lab } from "../../../lab/start-lab";
 import type { DrillClient } from "../../drill-target";
 import type { RefereeTarget, Weakness } from "../target";
