@@ -75,7 +75,8 @@ export function findHashesAtSameRevision(snapshot: EtcdSnapshot): readonly Membe
   );
   const byRevision = new Map<string, MemberHash[]>();
   for (const one of reported) {
-    const revisionKey = `${one.hash.revision} ${one.hash.compactRevision}`;
+    const { revision, compactRevision, appliedIndex = 0 } = one.hash;
+    const revisionKey = `${revision} ${compactRevision} ${appliedIndex ?? `only ${one.member.member}`}`;
     byRevision.set(revisionKey, [...(byRevision.get(revisionKey) ?? []), one]);
   }
   if (byRevision.size <= 1) return reported.length === 0 ? null : reported;

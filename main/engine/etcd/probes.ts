@@ -5,6 +5,7 @@ import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { parsePrometheusMetrics, type HistogramBucket, type PrometheusMetrics } from "../../probe/parse/metrics";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 import { buildLivenessScript, parseLiveness, type ProcessRunningState } from "../shared/process/process-liveness";
+import { createBackendHashProbe } from "./backend-hash";
 import { type CallCounts, handledMetric, handlingTimeMetric, readCallCounts, startedMetric } from "./calls";
 import { createDirectoryProbes, type DirectoryProbes } from "./directory";
 import { buildEtcdJsonGatewayRequest, getEtcdLogin, getMetricsLogin, type EtcdMemberConfig } from "./settings";
@@ -48,7 +49,7 @@ export function parseGatewayBody(what: string, text: string): JsonFieldReader {
  * Extracts the error from `{"error":"etcdserver: request timed out","message":"…","code":14}`. Other bodies, such as a
  * proxy's error page, are truncated.
  */
-function extractErrorText(body: string): string {
+export function extractErrorText(body: string): string {
   return /"(?:error|message)": ?"([^"]*)"/.exec(body)?.[1] ?? body.trim().slice(0, 200);
 }
 
@@ -153,6 +154,8 @@ export interface KeyValueStoreHash {
   readonly revision: number;
   readonly compactRevision: number;
   readonly hash: number;
+  /** For a hash of the whole database, the applied index at which it was taken. Null if that changed meanwhile. */
+  readonly appliedIndex?: number | null;
 }
 
 /** Parses a hash response such as `{"header":{…,"revision":"51"},"hash":2972205870,"compact_revision":"40"}`. */
@@ -344,7 +347,7 @@ export function createEtcdProbes(memberConfig: EtcdMemberConfig): EtcdProbes {
       asked: "in-cycles",
     },
     hash: {
-      ...post("/v3/maintenance/hash", parseHash),
+      ...createBackendHashProbe(login, { parseHash, parseStatus }),
       everyMs: hashEveryMs,
       deadlineMs: 20_000,
       asked: "in-cycles",
