@@ -2,6 +2,7 @@ import { defineEngine } from "../api/engine";
 import { createConditionEvaluator } from "../api/recovery";
 import { compareBackupsWithCounter } from "../api/backups";
 import { listEtcdActivity } from "./activity";
+import { etcdCanary } from "./canary";
 import { findings } from "./findings";
 import { computeEtcdBalance } from "./balance";
 import { assessEtcdConsistency } from "./consistency";
@@ -69,6 +70,7 @@ export const etcd = defineEngine(
     inspectReboot: inspectEtcdReboot,
     failureImpact: assessEtcdFailureImpact,
     logs: etcdLogs,
+    canary: etcdCanary,
     diagnostics: etcdDiagnostics,
     backups: {
       tools: ["etcd-snapshot"],
