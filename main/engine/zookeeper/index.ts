@@ -3,6 +3,7 @@ import { createConditionEvaluator } from "../api/recovery";
 import { listZookeeperActivity } from "./activity";
 import { listZookeeperLimits } from "./limits";
 import { listClientPorts } from "./client-ports";
+import { zookeeperCanary } from "./canary";
 import { findings } from "./findings";
 import { assessZookeeperBalance } from "./balance";
 import { assessZookeeperConsistency } from "./consistency";
@@ -68,6 +69,7 @@ export const zookeeper = defineEngine(
     failureImpact: assessZookeeperFailureImpact,
     logs: zookeeperLogs,
     listEndpoints: listClientPorts,
+    canary: zookeeperCanary,
     diagnostics: zookeeperDiagnostics,
     recoveries: [
       startCluster,

@@ -1,4 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
+import { canaryName } from "../api/clients";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process/process-activity";
 import { parseHttpResponse } from "../../probe/parse/http-response";
 import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
@@ -106,7 +107,9 @@ function buildServerMetrics(
     quotaNamespaces: names
       .filter((name) => name.endsWith(quotaErrorSuffix))
       .map((name) => name.slice(0, -quotaErrorSuffix.length)),
-    usedNamespaces: [...new Set(names.flatMap((name) => namespaceCounterPattern.exec(name)?.[1] ?? []))],
+    usedNamespaces: [...new Set(names.flatMap((name) => namespaceCounterPattern.exec(name)?.[1] ?? []))].filter(
+      (name) => name !== canaryName,
+    ),
     number: (name) => {
       const value = get(name);
       if (value === null) return null;

@@ -41,6 +41,7 @@ const integerSettings = [
 ];
 const settingsFilter = buildPropertyAllowlistCommand("line", [
   ...integerSettings,
+  "autopurge.purgeInterval",
   "clientPortAddress",
   "dataDir",
   "dataLogDir",

@@ -13,6 +13,7 @@ import {
 } from "../../shared/verify/api";
 import { compareListings } from "../../shared/verify/instructions";
 import { getMember, readCopies, requireLeader } from "../../shared/verify/units";
+import { canaryPath } from "../canary/requests";
 import { parseSrvrCommandOutput } from "../probes";
 import { buildAdminServerLogin, buildFourLetterCommand } from "../settings";
 import { findLeader, type EnsembleSnapshot, type ZookeeperServer } from "../snapshot";
@@ -136,7 +137,7 @@ async function openTreeChunk(
     .flat()
     .flatMap((znode) => znode.texts("children").map((name) => `${znode.text("path").replace(/\/$/, "")}/${name}`));
   // Each server maintains its own quota statistics and configuration node.
-  for (const path of new Set(children)) if (path !== "/zookeeper") paths.push(path);
+  for (const path of new Set(children)) if (path !== "/zookeeper" && path !== canaryPath) paths.push(path);
   const until = from + own.length;
   return {
     next: until < paths.length ? `${until} ${paths.length}` : null,
