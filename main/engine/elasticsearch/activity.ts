@@ -2,6 +2,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import { groupBy } from "../../../contract/logic/lists";
 import type { FailureCount } from "../../../contract/model/activity";
 import { type ServerActivity, convertReading } from "../api/activity";
+import { canaryName } from "../api/clients";
 import {
   type OperationWork,
   type WorkIncrease,
@@ -78,6 +79,7 @@ const compareCopies = memoizeByObject((before: readonly CopyProgress[]) =>
     const grown = now.flatMap(({ nodeId, shard, index, requestCount, busyMs }) => {
       const from = earlier.get(`${nodeId} ${shard}`);
       if (from === undefined || from.requestCount === null || requestCount === null || busyMs < from.busyMs) return [];
+      if (index === canaryName) return [];
       return { nodeId, index, requests: Math.max(0, requestCount - from.requestCount), busyMs: busyMs - from.busyMs };
     });
     const sumByIndex = (copies: readonly (typeof grown)[number][]): OperationWork[] =>

@@ -1,6 +1,7 @@
 import { listSearchActivity } from "./activity";
 import { listSearchLimits } from "./limits";
 import { listHttpPorts } from "./client-ports";
+import { searchCanary } from "./canary";
 import { findings } from "./findings";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
@@ -78,6 +79,7 @@ export const elasticsearch = defineEngine({
     }),
   health: [...availabilityRules, ...shardRules, writeWaitRule, ...loadRules],
   listEndpoints: listHttpPorts,
+  canary: searchCanary,
   diagnostics: searchDiagnostics,
   dismissalSetting: "dismissedFindings",
   balance: assessSearchBalance,

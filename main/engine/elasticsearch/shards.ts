@@ -1,5 +1,6 @@
 // Questions about the shard list that several rules, views and recoveries ask.
 import { formatNameList } from "../../../contract/logic/verdicts";
+import { canaryName } from "../api/clients";
 import { memoizeByObject } from "../shared/memoize";
 import { type Layout, type Shard, type ShardCopy, isActive } from "./readings/layout";
 import { type SearchSnapshot, isIdDown } from "./snapshot";
@@ -29,7 +30,7 @@ export const summarizeShards = memoizeByObject(({ shards }: Layout): ShardSummar
     unassignedReplicas: select("no-replica"),
     startingReplicas: select("replica-starting"),
     failed: incomplete.filter(({ copies }) => copies.some(hasFailed)),
-    unreplicated: shards.filter(({ copies }) => copies.length === 1),
+    unreplicated: shards.filter(({ index, copies }) => copies.length === 1 && index !== canaryName),
     inactiveCopyCount: incomplete.flatMap(({ copies }) => copies.filter((one) => !isActive(one))).length,
     copyCount: shards.reduce((sum, { copies }) => sum + copies.length, 0),
     shardsByNodeId: groupByNode(shards),
@@ -72,7 +73,7 @@ export function isServing(snapshot: SearchSnapshot, copy: ShardCopy): boolean {
   return copy.nodeId !== null && isActive(copy) && !isIdDown(snapshot, copy.nodeId);
 }
 
-/** Lists the shards that the node serves, and that would have no copy left without it and the nodes in `alsoGone`. */
+/** Lists the shards that the node serves, and that would have no copy left without it and the nodes in `alsoGone`. The canary's are left out. */
 export function listLastCopies(
   snapshot: SearchSnapshot,
   layout: Layout,
@@ -81,7 +82,9 @@ export function listLastCopies(
 ): readonly Shard[] {
   const survives = (copy: ShardCopy): boolean =>
     copy.nodeId !== nodeId && !alsoGone.has(copy.nodeId ?? "") && isServing(snapshot, copy);
-  return listShardsOn(layout, nodeId).filter(({ copies }) => !copies.some(survives) && copies.some(isActive));
+  return listShardsOn(layout, nodeId).filter(
+    ({ index, copies }) => index !== canaryName && !copies.some(survives) && copies.some(isActive),
+  );
 }
 
 export function listIndices(shards: readonly Shard[]): readonly string[] {
