@@ -3,6 +3,7 @@ import { defineEngine } from "../api/engine";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { listCassandraActivity } from "./activity";
 import { listCassandraLimits } from "./limits";
+import { cassandraCanary } from "./canary";
 import { findings } from "./findings";
 import { assessCassandraBalance } from "./views/balance";
 import { assessCassandraConsistency } from "./views/consistency";
@@ -70,6 +71,7 @@ export const cassandra = defineEngine(
     inspectReboot: inspectCassandraReboot,
     failureImpact: assessCassandraFailureImpact,
     logs: cassandraLogs,
+    canary: cassandraCanary,
     diagnostics: cassandraDiagnostics,
     backups: { tools: ["medusa"] },
     recoveries: [

@@ -1,6 +1,7 @@
 import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
+import { canaryName } from "../api/clients";
 import type { MemberProbeResults } from "../api/member";
 import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/process/member-process";
 import { isCrashLooping } from "../shared/process/process-liveness";
@@ -60,7 +61,7 @@ export interface RingMember {
 export interface DistributedKeyspace extends Keyspace {
   /** The replicas of each token range. Empty if the placement cannot be computed. */
   readonly replicas: ReplicasByRange;
-  /** True for a system keyspace, such as `system_traces`. */
+  /** True for a system keyspace, such as `system_traces`, and for the canary's. */
   readonly isOwn: boolean;
 }
 
@@ -101,7 +102,7 @@ export function buildCassandraSnapshot(polled: readonly NodeReadings[]): Cassand
       .filter(({ replication }) => replication.kind !== "local")
       .map((one) => ({
         ...one,
-        isOwn: replicatedSystemKeyspaces.includes(one.name),
+        isOwn: replicatedSystemKeyspaces.includes(one.name) || one.name === canaryName,
         replicas: ring === null ? [] : computeReplicas(ring, one.replication),
       })),
     tables: findFirstValue(bySchemaAgreement, ({ tables }) => tables) ?? [],

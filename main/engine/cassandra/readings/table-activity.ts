@@ -1,5 +1,6 @@
 // Reads the virtual tables that have one row for each table (4.0 and newer).
 import type { Probe } from "../../../probe/probe";
+import { canaryName } from "../../api/clients";
 import type { Counts } from "../../shared/load/increases";
 import { buildCqlRequest, type CassandraMemberConfig } from "../settings";
 import { parseJsonRows } from "./parsers";
@@ -37,6 +38,7 @@ function parseColumn(text: string, column: string): Counts {
   return new Map(
     parseJsonRows("the tables' metrics", text)
       .filter((row) => !systemKeyspacePattern.test(row.text("keyspace_name")))
+      .filter((row) => row.text("keyspace_name") !== canaryName)
       .map((row) => [`${row.text("keyspace_name")}.${row.text("table_name")}`, row.number(column)]),
   );
 }
