@@ -1,4 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
+import { canaryName } from "../api/clients";
 import { type ServerActivity, convertReading } from "../api/activity";
 import {
   type Counts,
@@ -57,7 +58,9 @@ function describeBroker({ memberConfig, traffic, ends, previous }: KafkaServer) 
 /** Many polls share the same two readings, which can have tens of thousands of partitions. */
 const compareEnds = memoizeByObject((before: Counts) =>
   memoizeByObject((now: Counts) =>
-    sumGrowthByOwner("topic", before, now, (name) => name.slice(0, name.lastIndexOf("-"))),
+    sumGrowthByOwner("topic", before, now, (name) => name.slice(0, name.lastIndexOf("-"))).filter(
+      ({ name }) => name !== canaryName,
+    ),
   ),
 );
 

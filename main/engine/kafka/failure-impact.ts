@@ -6,7 +6,7 @@ import type { ConsumerGroup } from "./groups";
 import type { PartitionWithIsrStatus } from "./partitions";
 import { kafkaQuorumAdapter } from "./quorum";
 import { findServer, listUnmonitoredBrokers, type KafkaSnapshot, type KafkaServer } from "./snapshot";
-import { formatTruncatedList, putInternalTopicsLast } from "./name-lists";
+import { formatTruncatedList, putInternalTopicsLast, isCanaryPartition } from "./name-lists";
 
 /**
  * Predicts what would happen if each server failed. For a server that is both broker and controller, the worse of the
@@ -20,11 +20,12 @@ export function assessKafkaFailureImpact(
     ...snapshot.gone,
     ...snapshot.servers.flatMap((one) => (alsoDown.has(one.member) ? [one.nodeId] : [])),
   ]);
+  const partitions = snapshot.partitions.filter((one) => !isCanaryPartition(one));
   const lost =
     snapshot.layout === null
       ? null
-      : computeAffectedPartitionsPerBroker(snapshot.partitions, new Set(listBrokerIds(snapshot)), downBrokers);
-  const unsure = findBrokersWithUnknownImpact(snapshot.partitions);
+      : computeAffectedPartitionsPerBroker(partitions, new Set(listBrokerIds(snapshot)), downBrokers);
+  const unsure = findBrokersWithUnknownImpact(partitions);
   const describeImpact = createImpactDescriber(snapshot);
   const brokerImpacts =
     lost === null

@@ -3,6 +3,7 @@ import { defineEngine } from "../api/engine";
 import { mergeWithSharedMessages } from "../shared/messages";
 import { listKafkaPeerLinks } from "./peer-links";
 import { listKafkaActivity } from "./activity";
+import { kafkaCanary } from "./canary";
 import { findings } from "./findings";
 import { assessKafkaBalance, listRunningKafkaReassignments } from "./views/balance";
 import { assessKafkaConsistency } from "./views/consistency";
@@ -79,6 +80,7 @@ export const kafka = defineEngine(
     inspectReboot: inspectKafkaReboot,
     failureImpact: assessKafkaFailureImpact,
     logs: kafkaLogs,
+    canary: kafkaCanary,
     diagnostics: kafkaDiagnostics,
     recoveries: [
       startCluster,

@@ -1,3 +1,4 @@
+import { canaryName } from "../api/clients";
 import { formatPartitionName, type Partition } from "./readings/parsers";
 
 const maxListedNames = 5;
@@ -6,7 +7,10 @@ const maxListedNames = 5;
 export const formatTruncatedList = (names: readonly string[]): string =>
   `${names.slice(0, maxListedNames).join(", ")}${names.length > maxListedNames ? ", …" : ""}`;
 
-export const isUserPartition = ({ topic }: Pick<Partition, "topic">): boolean => !topic.startsWith("__");
+export const isCanaryPartition = ({ topic }: Pick<Partition, "topic">): boolean => topic === canaryName;
+
+export const isUserPartition = ({ topic }: Pick<Partition, "topic">): boolean =>
+  !topic.startsWith("__") && !isCanaryPartition({ topic });
 
 /** Returns the number of partitions and the names of the first few. Internal topics come last. */
 export function summarizePartitionCountAndNames(found: readonly Pick<Partition, "topic" | "index">[]): {

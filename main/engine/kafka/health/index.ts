@@ -27,7 +27,12 @@ import {
   type KafkaServer,
 } from "../snapshot";
 import { findLeftoverThrottle } from "../placement/throttle";
-import { formatTruncatedList, summarizePartitionCountAndNames, isUserPartition } from "../name-lists";
+import {
+  formatTruncatedList,
+  summarizePartitionCountAndNames,
+  isCanaryPartition,
+  isUserPartition,
+} from "../name-lists";
 
 type Rule = FindingRule<KafkaSnapshot>;
 
@@ -60,6 +65,8 @@ function definePartitionRule(
     find: (snapshot): readonly DetectedProblem[] => {
       const found = selectPartitions(snapshot);
       if (found.length === 0 || snapshot.layout === null) return [];
+      // The canary's topic alone is named only to explain why its writes fail.
+      if (!isOutage && found.every(isCanaryPartition)) return [];
       return [
         {
           subject: cluster,

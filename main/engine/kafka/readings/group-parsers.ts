@@ -1,3 +1,4 @@
+import { canaryName } from "../../api/clients";
 import { ParseError } from "../../../probe/probe";
 import { parseKafkaResponse, formatPartitionName } from "./parsers";
 import type { JsonFieldReader } from "../../../probe/parse/json";
@@ -167,6 +168,7 @@ export function countWrittenMessages(before: PartitionOffsets, now: PartitionOff
   let count = 0;
   let hasUncounted = false;
   for (const [partition, end] of now) {
+    if (partition.startsWith(`${canaryName}-`)) continue;
     const earlier = before.get(partition);
     if (earlier === undefined) hasUncounted ||= end > 0;
     else count += Math.max(0, end - earlier);

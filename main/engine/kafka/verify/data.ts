@@ -3,6 +3,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { parseJsonObject, type JsonFieldReader } from "../../../probe/parse/json";
 import { ParseError, ValueUnavailableError, type KafkaCall } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
+import { canaryName } from "../../api/clients";
 import {
   CopyError,
   LeaderChangedError,
@@ -54,53 +55,55 @@ export async function planKafkaData(snapshot: KafkaSnapshot, io: DataIo): Promis
       .map((one) => [one.text("resourceName"), one.objects("configs")[0]?.textOrNull("value")]),
   );
   const brokers = new Map(snapshot.servers.map((server) => [server.nodeId, server]));
-  const units = topics.flatMap((entry) =>
-    entry.objects("partitions").map((partition): DataUnit => {
-      const [topic, index, leaderId] = [
-        entry.text("name"),
-        partition.count("partitionIndex"),
-        partition.number("leaderId"),
-      ];
-      const replicas = partition.numbers("replicaNodes");
-      const directories = brokers.get(leaderId)?.directories;
-      const sizeBytes =
-        directories?.kind === "value"
-          ? Math.max(0, ...directories.value.map(({ sizes }) => sizes.get(topic)?.get(index) ?? 0))
-          : 0;
-      const context = {
-        io,
-        ask,
-        topic,
-        topicId: entry.textOrNull("topicId") ?? undefined,
-        index,
-        leader: getServerName(snapshot, leaderId),
-        isCompacted: policies.get(topic) !== "delete",
-      };
-      return {
-        name: `${topic}-${index}`,
-        sizeBytes,
-        transferBytes: sizeBytes * replicas.length,
-        leader: context.leader,
-        exemption: replicas.length < 2 ? createMessage("verify/skip.no-peer") : undefined,
-        copies: replicas.map((id) => ({
-          member: getServerName(snapshot, id),
-          skipped: !brokers.has(id)
-            ? createMessage("verify/skip.unmonitored")
-            : partition.numbers("isrNodes").includes(id)
-              ? undefined
-              : createMessage("verify/skip.not-replicating"),
-        })),
-        chunkSizes: { listed: 256 << 10, max: 4 << 20 },
-        openChunk: (...range) => openLogChunk(context, ...range),
-        buildGuide: async ({ member, peer }) =>
-          compareListings(
-            createMessage("verify/guide.kafka"),
-            await listBatches(context, getMember(snapshot.servers, member)),
-            await listBatches(context, getMember(snapshot.servers, peer)),
-          ),
-      };
-    }),
-  );
+  const units = topics
+    .filter((entry) => entry.text("name") !== canaryName)
+    .flatMap((entry) =>
+      entry.objects("partitions").map((partition): DataUnit => {
+        const [topic, index, leaderId] = [
+          entry.text("name"),
+          partition.count("partitionIndex"),
+          partition.number("leaderId"),
+        ];
+        const replicas = partition.numbers("replicaNodes");
+        const directories = brokers.get(leaderId)?.directories;
+        const sizeBytes =
+          directories?.kind === "value"
+            ? Math.max(0, ...directories.value.map(({ sizes }) => sizes.get(topic)?.get(index) ?? 0))
+            : 0;
+        const context = {
+          io,
+          ask,
+          topic,
+          topicId: entry.textOrNull("topicId") ?? undefined,
+          index,
+          leader: getServerName(snapshot, leaderId),
+          isCompacted: policies.get(topic) !== "delete",
+        };
+        return {
+          name: `${topic}-${index}`,
+          sizeBytes,
+          transferBytes: sizeBytes * replicas.length,
+          leader: context.leader,
+          exemption: replicas.length < 2 ? createMessage("verify/skip.no-peer") : undefined,
+          copies: replicas.map((id) => ({
+            member: getServerName(snapshot, id),
+            skipped: !brokers.has(id)
+              ? createMessage("verify/skip.unmonitored")
+              : partition.numbers("isrNodes").includes(id)
+                ? undefined
+                : createMessage("verify/skip.not-replicating"),
+          })),
+          chunkSizes: { listed: 256 << 10, max: 4 << 20 },
+          openChunk: (...range) => openLogChunk(context, ...range),
+          buildGuide: async ({ member, peer }) =>
+            compareListings(
+              createMessage("verify/guide.kafka"),
+              await listBatches(context, getMember(snapshot.servers, member)),
+              await listBatches(context, getMember(snapshot.servers, peer)),
+            ),
+        };
+      }),
+    );
   const lacksSizes = snapshot.servers.some(
     ({ memberConfig, directories }) => memberConfig.settings.isBroker && directories.kind !== "value",
   );
