@@ -10,6 +10,7 @@ import {
   listTimedCommands,
   sumOver,
 } from "../shared/load/increases";
+import { canaryUser } from "./canary/requests";
 import type { NameNodeStatus } from "./readings/name-node";
 import { buildHdfsRpcLogin } from "./settings";
 import type { HdfsSnapshot } from "./snapshot";
@@ -61,7 +62,8 @@ function compareCalls(before: NameNodeStatus, now: NameNodeStatus): WorkIncrease
 
 /** The NameNode counts users over a sliding minute, so that rate stands for the time between two polls. */
 function listUsers({ clientCalls }: NameNodeStatus, account: string, elapsedMs: number): readonly OperationWork[] {
-  const isOwn = (user: string, operation: string): boolean => user === account && ownOperations.includes(operation);
+  const isOwn = (user: string, operation: string): boolean =>
+    (user === account && ownOperations.includes(operation)) || (user === canaryUser && operation.includes("XAttr"));
   const rates = (clientCalls.topUsers ?? []).filter(({ user, operation }) => !isOwn(user, operation));
   return groupBy(rates, ({ user }) => user).map((own) => ({
     kind: "client",

@@ -8,6 +8,7 @@ import { addressCheckMessages, withAddressCheck } from "../shared/advertised-add
 import { daemonMessages } from "../shared/daemons/messages";
 import { listHdfsActivity } from "./activity";
 import { listHdfsLimits } from "./limits";
+import { hdfsCanary } from "./canary";
 import { findings } from "./findings";
 import { assessHdfsBalance, listRunningHdfsBalancerJobs } from "./views/balance";
 import { assessHdfsConsistency } from "./views/consistency";
@@ -101,6 +102,7 @@ export const hdfs = defineEngine(
     failureImpact: assessHdfsFailureImpact,
     logs: hdfsLogs,
     listEndpoints: listNameNodePorts,
+    canary: hdfsCanary,
     diagnostics: hdfsDiagnostics,
     backups: {
       tools: ["hdfs-image"],
