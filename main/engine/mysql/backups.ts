@@ -6,10 +6,11 @@ import { parseSqlRows } from "../../probe/parse/rows";
 import { createSqlProbe } from "./readings/sql-probe";
 import { buildMysqlLogin, isInContainer } from "./settings";
 import { getBinaryLogDirectory } from "./recovery/salvage/scan-log";
+import { otherDatabasesSql } from "./readings/catalog";
 
 /** Asking only for names opens no table. */
 const databasesSql = `SELECT DISTINCT table_schema AS name FROM information_schema.tables
-WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', 'mysql_innodb_cluster_metadata') ORDER BY 1`;
+WHERE table_schema NOT IN ${otherDatabasesSql} AND table_schema <> 'mysql_innodb_cluster_metadata' ORDER BY 1`;
 
 function parseDatabases(text: string): readonly BackupPart[] {
   return parseSqlRows("the databases", text).map((row) => ({ name: row.text("name") }));

@@ -1,8 +1,9 @@
 import type own from "./messages.en.json";
 import type recovery from "./recovery/messages.en.json";
 import type clustered from "./clustered/messages.en.json";
+import type canary from "./canary/messages.en.json";
 
-type Codes = typeof own & typeof recovery & typeof clustered;
+type Codes = typeof own & typeof recovery & typeof clustered & typeof canary;
 
 declare module "../../../contract/i18n/message" {
   // oxlint-disable-next-line typescript/no-empty-object-type -- adds to the registry

@@ -20,6 +20,9 @@ import { listMysqlMembers } from "./views/members";
 import { createMysqlProbes } from "./readings/probes";
 import { mysqlComparison } from "./verify";
 import { clusterConditionChecks } from "./clustered/conditions";
+import { mysqlCanary } from "./canary/index";
+import canaryEn from "./canary/messages.en.json";
+import canaryZhCN from "./canary/messages.zh-CN.json";
 import clusteredEn from "./clustered/messages.en.json";
 import clusteredZhCN from "./clustered/messages.zh-CN.json";
 import { mysqlConditionChecks } from "./recovery/conditions";
@@ -45,8 +48,8 @@ import { describeMysqlActivity, listMysqlLimits } from "./activity/record";
 const messages = mergeWithSharedMessages(
   "mysql",
   {
-    en: { ...en, ...recoveryEn, ...clusteredEn },
-    "zh-CN": { ...zhCN, ...recoveryZhCN, ...clusteredZhCN },
+    en: { ...en, ...recoveryEn, ...clusteredEn, ...canaryEn },
+    "zh-CN": { ...zhCN, ...recoveryZhCN, ...clusteredZhCN, ...canaryZhCN },
   },
   addressCheckMessages,
   clientRoutingMessages,
@@ -72,6 +75,7 @@ export const mysql = defineEngine(
         remember: rememberPrimary,
         members: listMysqlMembers,
         peerLinks: listReplicationLinks,
+        canary: mysqlCanary,
         versions: mysqlVersions,
         health: mysqlHealthRules,
         hasShapes: true,

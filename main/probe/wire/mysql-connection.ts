@@ -98,8 +98,7 @@ export async function openMysqlConnection(
       link.limiter.await(maxBytes);
       const sent = new Promise<readonly RawRow[]>((resolve, reject) => {
         connection.query(statement, (error, rows) => {
-          if (error === null)
-            resolve(Array.isArray(rows) ? (rows as Record<string, Buffer | null>[]).map(decodeRow) : []);
+          if (error === null) resolve(listRows(rows).map(decodeRow));
           else reject(error);
         });
       });
@@ -195,6 +194,12 @@ export function toMysqlProtocolError(
   const kind = errorNumbers.find(([, numbers]) => numbers.includes(number))?.[0] ?? "statement-failed";
   const isRefusal = stage === "login" && (kind === "statement-failed" || kind === "permission-denied");
   return new ServiceProtocolError(isRefusal ? "login-refused" : kind, { ...params, code: String(number) }, error);
+}
+
+/** A procedure returns a list of results, the last of which is only a status. Their rows follow each other. */
+function listRows(result: unknown): readonly Record<string, Buffer | null>[] {
+  if (!Array.isArray(result)) return [];
+  return (Array.isArray(result[0]) ? result.filter(Array.isArray).flat() : result) as Record<string, Buffer | null>[];
 }
 
 function decodeRow(row: Readonly<Record<string, Buffer | null>>): RawRow {

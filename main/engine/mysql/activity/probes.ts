@@ -7,6 +7,7 @@ import type { MysqlMemberConfig } from "../settings";
 import { createStatementTotalsProbe, type Counters } from "./counters";
 import { createSampleProbe, createShortWaitsProbe, type MysqlSample } from "./sample";
 import { createTablesProbe, type TableReadings } from "./tables";
+import { canaryName } from "../../api/clients";
 
 export interface Digest {
   readonly shape: string;
@@ -27,7 +28,7 @@ export interface WorkloadProbes {
 
 /** Evenkeel's sessions have no default database. A digest's text can hold unquoted values, so it is reduced too. */
 const digestsStatement = `SELECT CONCAT(SCHEMA_NAME, ' ', LEFT(DIGEST, 16)) AS id, DIGEST_TEXT AS shape, COUNT_STAR AS count, ROUND(SUM_TIMER_WAIT / 1e9, 3) AS ms, SUM_ERRORS AS failed, TIMESTAMPDIFF(SECOND, FIRST_SEEN, NOW()) AS age
- FROM performance_schema.events_statements_summary_by_digest WHERE SCHEMA_NAME IS NOT NULL AND DIGEST_TEXT IS NOT NULL AND LAST_SEEN > NOW() - INTERVAL 10 MINUTE
+ FROM performance_schema.events_statements_summary_by_digest WHERE SCHEMA_NAME <> '${canaryName}' AND DIGEST_TEXT IS NOT NULL AND LAST_SEEN > NOW() - INTERVAL 10 MINUTE
  ORDER BY SUM_TIMER_WAIT / (TIMESTAMPDIFF(SECOND, FIRST_SEEN, NOW()) + 60) DESC LIMIT 100`;
 
 export function createWorkloadProbes(memberConfig: MysqlMemberConfig): WorkloadProbes {

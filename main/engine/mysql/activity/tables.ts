@@ -18,6 +18,7 @@ import type { ServerStatus } from "../readings/activity";
 import { getSessions, getValue, getVariables } from "../readings/sql-probe";
 import { buildMysqlLogin, type MysqlSettings } from "../settings";
 import { parseKeyUse, type KeyUse } from "./limits";
+import { otherDatabasesSql } from "../readings/catalog";
 
 export interface TableReadings {
   readonly tables: readonly CatalogueTable[];
@@ -34,25 +35,24 @@ interface TableName {
 export const maxTables = 200;
 const maxSequences = 50;
 const minuteMs = 60_000;
-const systemSchemas = "('mysql', 'sys', 'information_schema', 'performance_schema')";
 
 /** These statements share the poll's session, so the server ends one that takes long. */
 const select = "/*M! SET STATEMENT max_statement_time = 4 FOR */ SELECT /*+ MAX_EXECUTION_TIME(4000) */";
 const nameColumns = "TABLE_SCHEMA AS db, TABLE_NAME AS name";
 
 const namesStatement = `${select} ${nameColumns}, TABLE_TYPE AS type FROM information_schema.TABLES
- WHERE TABLE_SCHEMA NOT IN ${systemSchemas} AND TABLE_TYPE <> 'VIEW' ORDER BY TABLE_TYPE <> 'SEQUENCE' LIMIT ${maxTables + 1}`;
+ WHERE TABLE_SCHEMA NOT IN ${otherDatabasesSql} AND TABLE_TYPE <> 'VIEW' ORDER BY TABLE_TYPE <> 'SEQUENCE' LIMIT ${maxTables + 1}`;
 
 /** Ranks MariaDB's open tables: first those whose counter is in the upper half of an integer type, then the largest. */
-const rankingByKeyStatement = `${select} NAME AS path FROM information_schema.INNODB_SYS_TABLESTATS WHERE NAME LIKE '%/%' AND SUBSTRING_INDEX(NAME, '/', 1) NOT IN ${systemSchemas}
+const rankingByKeyStatement = `${select} NAME AS path FROM information_schema.INNODB_SYS_TABLESTATS WHERE NAME LIKE '%/%' AND SUBSTRING_INDEX(NAME, '/', 1) NOT IN ${otherDatabasesSql}
  ORDER BY IF(AUTOINC > 16384 AND CEIL(LOG2(AUTOINC)) IN (15, 16, 23, 24, 31, 32, 63, 64), AUTOINC, 0) DESC, NUM_ROWS DESC, AUTOINC DESC LIMIT ${maxTables}`;
 
 /** MySQL would open every table for that list, and cannot be interrupted meanwhile. So it ranks those that get rows, then the busiest. */
 const rankingByUseStatement = `${select} OBJECT_SCHEMA AS db, OBJECT_NAME AS name FROM performance_schema.table_io_waits_summary_by_table
- WHERE OBJECT_SCHEMA NOT IN ${systemSchemas} AND COUNT_STAR > 0 ORDER BY COUNT_INSERT DESC, COUNT_STAR DESC LIMIT ${maxTables}`;
+ WHERE OBJECT_SCHEMA NOT IN ${otherDatabasesSql} AND COUNT_STAR > 0 ORDER BY COUNT_INSERT DESC, COUNT_STAR DESC LIMIT ${maxTables}`;
 
 const scansStatement = `${select} OBJECT_SCHEMA AS db, OBJECT_NAME AS name, SUM(IF(INDEX_NAME IS NULL, COUNT_FETCH, 0)) AS scanned, SUM(COUNT_WRITE) AS written, SUM(COUNT_DELETE) AS deleted
- FROM performance_schema.table_io_waits_summary_by_index_usage WHERE OBJECT_SCHEMA NOT IN ${systemSchemas} AND COUNT_STAR > 0 GROUP BY 1, 2 ORDER BY SUM(COUNT_STAR) DESC LIMIT ${maxTables}`;
+ FROM performance_schema.table_io_waits_summary_by_index_usage WHERE OBJECT_SCHEMA NOT IN ${otherDatabasesSql} AND COUNT_STAR > 0 GROUP BY 1, 2 ORDER BY SUM(COUNT_STAR) DESC LIMIT ${maxTables}`;
 
 export function createTablesProbe(settings: MysqlSettings): Probe<TableReadings> {
   const call: MysqlCall = {

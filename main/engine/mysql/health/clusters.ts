@@ -49,6 +49,11 @@ function areSplit(one: MysqlServer, other: MysqlServer, quorumCount: number): bo
   return !lists(one, other) && !lists(other, one);
 }
 
+export function isClusterSplit({ servers }: MysqlSnapshot): boolean {
+  const voting = servers.filter(hasQuorum);
+  return voting.some((one) => voting.some((other) => one !== other && areSplit(one, other, voting.length)));
+}
+
 function findFlowControl(snapshot: MysqlSnapshot): readonly DetectedProblem[] {
   const servers = listClusteredServers(snapshot).filter(hasQuorum);
   const share = Math.max(0, ...servers.map((server) => measureFlowControlShare(server) ?? 0));
@@ -101,10 +106,9 @@ export const clusterRules: readonly Rule[] = [
   },
   {
     code: "mysql/ClusterSplit",
-    find: ({ servers }) => {
-      const voting = servers.filter(hasQuorum);
-      if (!voting.some((one) => voting.some((other) => one !== other && areSplit(one, other, voting.length))))
-        return [];
+    find: (snapshot) => {
+      if (!isClusterSplit(snapshot)) return [];
+      const voting = snapshot.servers.filter(hasQuorum);
       return [
         {
           subject: { kind: "cluster" },

@@ -1,6 +1,7 @@
 // The databases, accounts and events that a server has.
 import type { Probe, Probes, Readings } from "../../../probe/probe";
 import { parseSqlRows } from "../../../probe/parse/rows";
+import { canaryName } from "../../api/clients";
 import type { MysqlSettings } from "../settings";
 import { createSqlProbe, getSessions } from "./sql-probe";
 
@@ -19,6 +20,7 @@ export interface Catalog {
   readonly databases: readonly string[] | null;
   /** Each account, as `'app'@'%'`, and each database on which it has privileges, as `'app'@'%' (shop)`. */
   readonly accounts: readonly string[] | null;
+  readonly hasCanary: boolean;
 }
 
 export interface CatalogProbes {
@@ -66,9 +68,13 @@ export function createCatalogProbes(settings: MysqlSettings): CatalogProbes {
   };
 }
 
+const otherDatabases = ["mysql", "sys", "information_schema", "performance_schema", canaryName];
+/** The databases that hold no user's data, as a list for NOT IN. */
+export const otherDatabasesSql = `(${otherDatabases.map((name) => `'${name}'`).join(", ")})`;
+
 /** MariaDB and MySQL 5.7 list every directory in the data directory, under `#mysql50#` if it is not a database. */
 export function isUserDatabase(name: string): boolean {
-  return !/^(?:mysql|sys|information_schema|performance_schema|#mysql50#.*)$/.test(name);
+  return !otherDatabases.includes(name) && !name.startsWith("#mysql50#");
 }
 
 /** Parses rows such as `{"kind":"account","name":"'app'@'%'"}`. */
@@ -82,6 +88,7 @@ function parseCatalog(text: string): Catalog {
   return {
     databases: list("own").length > 0 ? list("database").filter(isUserDatabase) : null,
     accounts: list("account").length > 1 ? [...list("account"), ...list("grant")] : null,
+    hasCanary: list("database").includes(canaryName),
   };
 }
 

@@ -28,15 +28,15 @@ function listNeededPrivileges(
 }
 
 /** Returns null also if the privileges were not read, as in a regular poll. */
-function findMissingPrivileges(
-  { member, memberState, ownAccount, grants }: RunningServer,
-  persists: boolean,
+export function findMissingPrivileges(
+  { member, ownAccount, grants }: RunningServer,
+  needed: ReturnType<typeof listNeededPrivileges>,
 ): Message | null {
   if (ownAccount.kind !== "value") return null;
   const { user, host, privileges, mayHaveRole } = ownAccount.value;
   if (mayHaveRole && grants.kind !== "value") return null;
   const held = [...privileges, ...(mayHaveRole && grants.kind === "value" ? grants.value : [])];
-  const missing = listNeededPrivileges(memberState.state, persists)
+  const missing = needed
     .filter((choices) => ![...choices, "ALL PRIVILEGES"].some((one) => held.includes(one)))
     .map(([name]) => name);
   const grant = `GRANT ALL PRIVILEGES ON *.* TO ${quoteMysqlString(user)}@${quoteMysqlString(host)} WITH GRANT OPTION;`;
@@ -59,5 +59,5 @@ export function listPrivilegeBlockers(snapshot: MysqlSnapshot, steps: readonly S
   const persists = steps.some(
     ({ effect }) => effect.kind === "mysql" && effect.statement.startsWith("SET PERSIST_ONLY"),
   );
-  return asked.flatMap((server) => findMissingPrivileges(server, persists) ?? []).slice(0, 1);
+  return asked.flatMap((server) => findMissingPrivileges(server, listNeededPrivileges(server.memberState.state, persists)) ?? []).slice(0, 1);
 }

@@ -19,10 +19,11 @@ import { buildRowGuide } from "./guide";
 import { createMysqlFence } from "./positions";
 import { createSessions, type Sessions } from "./session";
 import { createChunkOpener, type Table } from "./table-chunks";
+import { otherDatabasesSql } from "../readings/catalog";
 
 /** A MariaDB sequence reads as a table of one row, which no row lock protects. */
 const tablesStatement = `SELECT TABLE_SCHEMA, TABLE_NAME, IF(TABLE_TYPE = 'SEQUENCE', TABLE_TYPE, ENGINE) AS ENGINE, TABLE_ROWS, DATA_LENGTH FROM information_schema.TABLES
-WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED', 'SEQUENCE') AND TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`;
+WHERE TABLE_TYPE IN ('BASE TABLE', 'SYSTEM VERSIONED', 'SEQUENCE') AND TABLE_SCHEMA NOT IN ${otherDatabasesSql}`;
 
 const foreignEnginePattern = /^(BLACKHOLE|FEDERATED|CONNECT|SPIDER|SPHINX|MRG_MyISAM|S3)$/i;
 

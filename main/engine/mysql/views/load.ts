@@ -8,8 +8,8 @@ import { fallBackToPollSession } from "../../shared/load/reserved-connection";
 import { buildSessionTables, buildTableSizes, parseNamedAmounts, parseSessionRow } from "../../shared/load/sql";
 import { buildRowWaitsStatement, metadataWaitsStatement, parseLockWaits, systemTime } from "../readings/locks";
 import { type MysqlMemberConfig, buildMysqlLogin } from "../settings";
+import { otherDatabasesSql } from "../readings/catalog";
 
-const systemSchemas = "('mysql', 'sys', 'information_schema', 'performance_schema')";
 
 const sessionsStatement = `SELECT p.ID AS id, p.DB AS db, t.trx_rows_locked AS locks,
   CONCAT(p.USER, '@', IF(p.HOST LIKE '%:%', LEFT(p.HOST, CHAR_LENGTH(p.HOST) - LOCATE(':', REVERSE(p.HOST))), p.HOST)) AS account,
@@ -19,11 +19,11 @@ FROM information_schema.PROCESSLIST p LEFT JOIN information_schema.INNODB_TRX t 
 WHERE p.ID <> CONNECTION_ID() AND p.USER NOT IN ('system user', 'event_scheduler') AND p.COMMAND NOT LIKE 'Binlog Dump%'`;
 
 const sizesStatement = `SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name, DATA_LENGTH + INDEX_LENGTH AS amount
-FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN ${systemSchemas} AND DATA_LENGTH + INDEX_LENGTH > 0 ORDER BY 2 DESC LIMIT 10`;
+FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN ${otherDatabasesSql} AND DATA_LENGTH + INDEX_LENGTH > 0 ORDER BY 2 DESC LIMIT 10`;
 
 /** The row without a name shows whether the Performance Schema is on. MariaDB turns it off by default. */
 const activityStatement = `(SELECT CONCAT(OBJECT_SCHEMA, '.', OBJECT_NAME) AS name, COUNT_STAR AS amount
-FROM performance_schema.table_io_waits_summary_by_table WHERE OBJECT_SCHEMA NOT IN ${systemSchemas} ORDER BY 2 DESC LIMIT 2000)
+FROM performance_schema.table_io_waits_summary_by_table WHERE OBJECT_SCHEMA NOT IN ${otherDatabasesSql} ORDER BY 2 DESC LIMIT 2000)
 UNION ALL SELECT '', @@performance_schema`;
 
 function parseActivity(text: string): ReadonlyMap<string, number> {

@@ -1,0 +1,96 @@
+// Both requests are calls of a procedure, which a proxy that splits reads from writes sends to the primary.
+import { createMessage } from "../../../../contract/i18n/message";
+import { quoteMysqlString } from "../../../probe/parse/mysql-quote";
+import { parseSqlRows, type SqlRow } from "../../../probe/parse/rows";
+import { ValueUnavailableError, type MysqlLogin } from "../../../probe/probe";
+import { ServiceProtocolError } from "../../../probe/wire-error";
+import { canaryName, RequestRefusedError, type CanarySender, type CanaryServer } from "../../api/clients";
+import { tokensTable } from "./objects";
+
+export interface Destination extends Pick<CanaryServer, "member" | "node"> {
+  readonly login: MysqlLogin & { readonly target: { readonly kind: "tcp" } };
+  /** True if the last poll could read the server. */
+  readonly isAnswering: boolean;
+  /** The value that a session variable must have for a read to count. */
+  readonly consistency: { readonly variable: string; readonly value: string } | null;
+  /** Says how many sources the server that answers may have and still lead; -1 if it must not. Null for a replica. */
+  readonly countAllowedSources: ((identity: string) => number) | null;
+}
+
+/** By address, the attempts in a row that were not answered. */
+export type Silences = Map<string, number>;
+
+/**
+ * A frozen server later counts each connection that gave up before its greeting, and blocks a host after
+ * `max_connect_errors` of them, by default 100. So beyond this many, the canary waits until a poll gets an answer.
+ */
+export const maxSilentAttempts = 50;
+
+/** A table or a procedure is missing, or the privilege for one. */
+const missingObjectErrors: readonly unknown[] = ["1049", "1142", "1146", "1305", "1370"];
+/** Logins that any client would be refused: by a Galera member, in offline mode, without a thread, or by a proxy. */
+const sharedLoginErrors: readonly unknown[] = ["1047", "1135", "3032", "9001"];
+const guardError = "1644";
+
+function translateError(error: unknown, address: string): unknown {
+  if (!(error instanceof ServiceProtocolError)) return error;
+  const { code, problem = "" } = error.facts;
+  if (code === guardError) return new RequestRefusedError(createMessage("access/canary.read-only", { address }));
+  if (sharedLoginErrors.includes(code))
+    return new RequestRefusedError(createMessage("access/canary.refused", { address, problem }));
+  return missingObjectErrors.includes(code)
+    ? new ValueUnavailableError(createMessage("access/canary.refused", { address, problem }))
+    : error;
+}
+
+export function createCanaryServer(destination: Destination, silences: Silences): CanaryServer {
+  const { member, node, login, isAnswering, consistency, countAllowedSources } = destination;
+  const address = `${login.target.host}:${login.target.port}`;
+  /** The server that the last read found to be the writer. The write is refused on any other. */
+  let writer = "";
+
+  async function call(send: CanarySender, statement: string): Promise<readonly SqlRow[]> {
+    const silentCount = silences.get(address) ?? 0;
+    if (silentCount >= maxSilentAttempts && !isAnswering)
+      throw new ServiceProtocolError("silent", { service: "MySQL", node, deadlineMs: 5_000 });
+    try {
+      const response = await send({ kind: "mysql", login, statement, isRoutine: true });
+      silences.delete(address);
+      return parseSqlRows("the canary's request", response);
+    } catch (error) {
+      if (error instanceof ServiceProtocolError && error.kind === "silent")
+        silences.set(address, (silences.get(address) ?? 0) + 1);
+      throw translateError(error, address);
+    }
+  }
+
+  /** A new session lacks the setting, so each read shows under which it ran. */
+  async function readConsistently(send: CanarySender, slot: number): Promise<readonly SqlRow[]> {
+    const statement = `CALL ${canaryName}.read_token(${slot}, ${countAllowedSources !== null})`;
+    const isConsistent = ([state]: readonly SqlRow[]): boolean =>
+      state?.has("consistency") !== true || state.text("consistency") === consistency?.value;
+    const first = await call(send, statement);
+    if (consistency === null || isConsistent(first)) return first;
+    await call(send, `SET SESSION ${consistency.variable} = ${consistency.value.replace(/^\D+$/, "'$&'")}`);
+    const second = await call(send, statement);
+    if (isConsistent(second)) return second;
+    throw new RequestRefusedError(createMessage("mysql/canary.session-lost", { address }));
+  }
+
+  return {
+    member,
+    node,
+    address,
+    read: async (send, slot) => {
+      const [state, ...sources] = await readConsistently(send, slot);
+      if (state?.has("token") !== true)
+        throw new ValueUnavailableError(createMessage("access/canary.object-missing", { name: tokensTable }));
+      const identity = state.text("identity");
+      const acceptsWrites = state.text("is_writable") === "1" && sources.length <= (countAllowedSources?.(identity) ?? -1);
+      if (acceptsWrites) writer = identity;
+      return { token: state.textOrNull("token"), acceptsWrites };
+    },
+    write: async (send, slot, token) =>
+      void (await call(send, `CALL ${canaryName}.write_token(${slot}, '${token}', ${quoteMysqlString(writer)})`)),
+  };
+}
