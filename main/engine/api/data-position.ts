@@ -10,6 +10,8 @@ export interface DataPosition {
   readonly history: string;
   /** Grows with every write. */
   readonly position: number;
+  /** The same without the canary's writes, if the engine can count those. Only its differences have a meaning. */
+  readonly clientPosition?: number | undefined;
   /** What a difference between two positions counts. Null if it has no meaning. */
   readonly unit: "bytes" | "transactions" | null;
   /** The place in an earlier history from which this one goes on. */

@@ -119,7 +119,9 @@ function detectLoss(
 function comparePositions(before: SeenPosition, now: DataPosition): Extent | "nothing-lost" | null {
   const resumed = [now, now.origin].find((one) => one?.history === before.history);
   if (resumed === undefined) return null;
-  const missing = before.position - resumed.position;
+  // The canary reports its own lost writes.
+  const missingOfClients = (before.clientPosition ?? Infinity) - (now.clientPosition ?? -Infinity);
+  const missing = Math.min(before.position - resumed.position, missingOfClients);
   if (missing <= 0) return "nothing-lost";
   if (before.changeCount === undefined) return { count: missing, unit: now.unit };
 

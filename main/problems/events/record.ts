@@ -51,6 +51,7 @@ const positionSchema = z.object({
   scope: z.string(),
   history: z.string(),
   position: z.number(),
+  clientPosition: z.number().optional(),
   waitsForReplica: z.boolean().optional(),
   changeCount: z.number().optional(),
   savedAt: z.enum(["snapshots-and-shutdown", "never"]).optional(),
