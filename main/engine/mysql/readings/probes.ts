@@ -33,6 +33,7 @@ import { reuseBinaryLog, reuseProcess, reuseVariables } from "./change-signs";
 import { createSqlProbe, getSessions, getVariables } from "./sql-probe";
 import { normalizeGtids, type Gtids } from "../gtid";
 import { createWorkloadProbes, type WorkloadProbes } from "../activity/probes";
+import { createTallyProbe, type CanaryTally } from "../canary/tally";
 
 export interface BinaryLogStatus extends BinlogPosition {
   /** The filters that keep changes out of the binary log, such as `Binlog_Do_DB=shop`. */
@@ -67,6 +68,7 @@ interface OwnProbes extends RecoveryProbes, LockProbes, CatalogProbes, WorkloadP
   readonly variables: Probe<ServerVariables>;
   readonly channels: Probe<readonly ReplicationChannel[]>;
   readonly gtids: Probe<GtidState>;
+  readonly canaryTally: Probe<CanaryTally>;
   readonly sessions: Probe<Sessions>;
   readonly status: Probe<ServerStatus>;
   readonly binaryLog: Probe<BinaryLogStatus>;
@@ -118,6 +120,7 @@ export function createMysqlProbes(memberConfig: MysqlMemberConfig): MysqlProbes 
       ...createSqlProbe(settings, [groupMembersStatement], parseGroupMembers),
       isNeeded: (others) => getVariables(others)?.group != null,
     },
+    canaryTally: createTallyProbe(settings),
     groupStart: createGroupStartProbe(settings),
     voteWeight: {
       ...createSqlProbe(settings, [voteWeightStatement], (text) =>

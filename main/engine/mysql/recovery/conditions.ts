@@ -7,7 +7,7 @@ import {
   isMemberStateUnknown,
 } from "../../shared/process/member-process";
 import { type ReplicationChannel, removeStatement } from "../readings/channels";
-import { abbreviateGtids, countMissingTransactions, type Gtids, filterGtidsByServer, hasReachedGtids } from "../gtid";
+import { abbreviateGtids, countMissingTransactions, type Gtids, filterGtidsByServer, hasReachedGtids, compareGtids, intersectGtids, uniteGtids } from "../gtid";
 import { startsReadOnly } from "../readings/option-files";
 import { acceptsWrites } from "../readings/server-state";
 import {
@@ -361,6 +361,16 @@ export const {
         primary,
       ),
     ),
+  /** Passes if `gtids` are all that the primary lacks, and the two servers' histories part exactly after `kept`. */
+  divergedOnlyBy: (now: Now, { gtids, kept, ...params }: Pair & Transactions & { readonly kept: Gtids }) =>
+    checkPair(now, params, ({ member, memberState: { state } }, primary) => {
+      const held = primary.memberState.state.gtids.history;
+      if (findExtraGtids(state.gtids.history, uniteGtids(held, gtids)) !== "")
+        return checkNoExtraGtids(member, state.gtids.history, primary);
+      // MySQL subtracts `gtids` itself, whereas MariaDB is given the state that it keeps.
+      const isKeptExact = state.flavor === "mysql" || compareGtids(intersectGtids(state.gtids.history, held), kept) === "equal";
+      return isKeptExact ? null : createMessage("mysql/canary.history-differs", { member });
+    }),
   canCatchUp: (now: Now, params: Pair) =>
     checkPair(now, params, (server, primary) =>
       countMissingTransactions(server.memberState.state.gtids.executed, getUnavailableGtids(primary)) === 0n

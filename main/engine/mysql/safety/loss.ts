@@ -15,6 +15,7 @@ import { countLead, isDelayed } from "../recovery/candidates";
 import { findSource } from "../recovery/conditions";
 import { compareReceivedPositions, findPositionedChannel, hasUnappliedEvents, usesFilePositions } from "../positions";
 import { compareBinlogPositions, type BinlogPosition } from "../readings/channels";
+import { countClientLead, getTally } from "../canary/tally";
 
 /** Each restart adds a file with a few hundred bytes of headers, which are no loss. */
 const maxHeaderBytes = 512;
@@ -31,10 +32,13 @@ export function assessLoss(snapshot: MysqlSnapshot, target: RunningServer, other
   const params = { member: target.member, other: other.member };
   const byPosition = assessLossByPosition(snapshot, target, other);
   if (byPosition !== null) return byPosition;
-  const count =
+  const allCount =
     isRunning(other) && other.memberState.kind === "replica"
       ? countLead(snapshot, other, target)
       : countExtraTransactions(findKnownGtids(other) ?? "", getHeldGtids(target));
+  const tally = getTally(other.canaryTally) ?? getTally(other.previous?.canaryTally);
+  const clientCount = countClientLead(findKnownGtids(other) ?? "", tally, getTally(target.canaryTally));
+  const count = Math.min(allCount, clientCount ?? allCount);
   const { bytes, hidesTransactions } = measureUnsentLog(snapshot, target, other) ?? {};
   if (count === 0)
     return hidesTransactions === true && bytes !== undefined

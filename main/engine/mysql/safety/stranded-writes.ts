@@ -16,6 +16,7 @@ import {
   findSolePrimary,
   isRunning,
 } from "../snapshot";
+import { scanExtraTransactions } from "../canary/extra-transactions";
 
 /** Counts the transactions in a replaced primary's binary log that its successor lacks. */
 export function describeStrandedWrites(
@@ -47,7 +48,7 @@ export function describeStrandedWrites(
   const isEndRead = newest !== null || (stored.at(-1)?.sizeBytes ?? Infinity) <= scannedLogBytes;
   return {
     successor: successor.member,
-    lostCount: countExtraTransactions(own, held),
+    lostCount: scanExtraTransactions(server, successor, lookUp)?.clientCount ?? countExtraTransactions(own, held),
     unit: "transactions",
     doubts: isEndRead ? [] : [createMessage("mysql/log-end-unread", { member })],
     crashDoubt: findDurabilityDoubt(server, successor, lookUp),

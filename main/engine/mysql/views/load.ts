@@ -9,6 +9,7 @@ import { buildSessionTables, buildTableSizes, parseNamedAmounts, parseSessionRow
 import { buildRowWaitsStatement, metadataWaitsStatement, parseLockWaits, systemTime } from "../readings/locks";
 import { type MysqlMemberConfig, buildMysqlLogin } from "../settings";
 import { otherDatabasesSql } from "../readings/catalog";
+import { canaryName } from "../../api/clients";
 
 
 const sessionsStatement = `SELECT p.ID AS id, p.DB AS db, t.trx_rows_locked AS locks,
@@ -16,7 +17,7 @@ const sessionsStatement = `SELECT p.ID AS id, p.DB AS db, t.trx_rows_locked AS l
   COALESCE(NULLIF(p.STATE, ''), p.COMMAND) AS state,
   1000 * COALESCE(TIMESTAMPDIFF(SECOND, t.trx_started, ${systemTime}), IF(p.COMMAND = 'Sleep', NULL, p.TIME)) AS age_ms
 FROM information_schema.PROCESSLIST p LEFT JOIN information_schema.INNODB_TRX t ON t.trx_mysql_thread_id = p.ID
-WHERE p.ID <> CONNECTION_ID() AND p.USER NOT IN ('system user', 'event_scheduler') AND p.COMMAND NOT LIKE 'Binlog Dump%'`;
+WHERE p.ID <> CONNECTION_ID() AND p.USER NOT IN ('system user', 'event_scheduler', '${canaryName}') AND p.COMMAND NOT LIKE 'Binlog Dump%'`;
 
 const sizesStatement = `SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) AS name, DATA_LENGTH + INDEX_LENGTH AS amount
 FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN ${otherDatabasesSql} AND DATA_LENGTH + INDEX_LENGTH > 0 ORDER BY 2 DESC LIMIT 10`;

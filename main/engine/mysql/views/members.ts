@@ -19,6 +19,7 @@ import { assignsGtids, type MysqlServer, type MysqlSnapshot } from "../snapshot"
 import { getProductName } from "../versions";
 import { listPairMetrics } from "./pair";
 import { buildRoleMetric } from "../../shared/views/role-metric";
+import { countClientTransactions, getTally } from "../canary/tally";
 
 const needsTwoReadings = createMessage("mysql/needs-two-readings");
 
@@ -130,9 +131,13 @@ export function getRateMetric(server: MysqlServer, pick: (status: ServerStatus) 
   });
 }
 
-function getCommitRateMetric({ state, gtids, previous, previousState }: MysqlServer): ObservedMetric {
+function getCommitRateMetric({ state, gtids, canaryTally, previous, previousState }: MysqlServer): ObservedMetric {
   return extractMetric(state, "per-second", (now) => {
     if (!assignsGtids(now) || (!now.hasBinaryLog && now.channels.length === 0)) return createMessage("mysql/no-gtids");
+    const [tally, before] = [getTally(canaryTally), getTally(previous?.canaryTally)];
+    const talliedMs = canaryTally.evidence.takenAt - (previous?.canaryTally.evidence.takenAt ?? Infinity);
+    if (tally !== null && before !== null && talliedMs > 0)
+      return (Math.max(0, countClientTransactions(tally) - countClientTransactions(before)) * 1_000) / talliedMs;
     const elapsedMs = gtids.evidence.takenAt - (previous?.gtids.evidence.takenAt ?? Infinity);
     if (previousState === null || elapsedMs <= 0) return needsTwoReadings;
     return (Number(countMissingTransactions(previousState.gtids.executed, now.gtids.executed)) * 1_000) / elapsedMs;

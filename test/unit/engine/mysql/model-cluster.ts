@@ -36,7 +36,7 @@ export function buildMember(id: number, readings: object, extra: object = {}) {
     optionFiles: "/etc/my.cnf",
   };
   const absent =
-    "variables channels gtids sessions status binaryLog binaryLogFiles groupMembers activity serviceManager dataFiles stoppedDataFiles storedLogs channelOptions tableChannels purgedGtids events privileges ownAccount grants liveness bootOptions ownBootOptions catalog lockedAccounts staleReaders backupLocks readLockTest rowLockWaits metadataLockWaits managers maxscaleOnlyRoutes maxscaleOnlyRoutesAsRoot busyApplierCount";
+    "variables channels gtids canaryTally sessions status binaryLog binaryLogFiles groupMembers activity serviceManager dataFiles stoppedDataFiles storedLogs channelOptions tableChannels purgedGtids events privileges ownAccount grants liveness bootOptions ownBootOptions catalog lockedAccounts staleReaders backupLocks readLockTest rowLockWaits metadataLockWaits managers maxscaleOnlyRoutes maxscaleOnlyRoutesAsRoot busyApplierCount";
   return {
     memberConfig: { member: `db${id}`, node: `db${id}`, settings },
     reachability: { state: "reachable" },

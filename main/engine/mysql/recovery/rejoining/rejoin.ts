@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../../contract/i18n/message";
 import { createWarning } from "../../../../../contract/model/warning";
-import type { PlannedSteps, Step } from "../../../api/recovery";
+import type { PlanLookup, PlannedSteps, Step } from "../../../api/recovery";
 import { emptyRecoveryPlan, listMemberStopStartBlockers } from "../../../shared/process/member-process";
 import { canFence } from "../../../shared/control/service";
 import { parseServiceControl } from "../../../shared/control/service-control";
 import { defineMemberAction } from "../../../shared/plans/member-action";
-import { mergePartialRecoveryPlans } from "../../../api/plan-parts";
+import { mergePartialRecoveryPlans, type PartialRecoveryPlan } from "../../../api/plan-parts";
 import { isOptionOn } from "../../readings/option-files";
 import {
   findSolePrimary,
@@ -27,6 +27,7 @@ import { getReplicaValues } from "../semi-sync";
 import { buildSqlEffect, type GlobalValues, getStrictReadOnlyValues } from "../sql";
 import { buildAttachStep, buildMakeReadOnlyStep, buildReplicaStartStep, type AttachOptions } from "../steps";
 import { warnOfPrivilegedWriters } from "../switchover";
+import { hasCanary, planForgetting, scanExtraTransactions } from "../../canary/extra-transactions";
 
 /** Makes a former primary a replica with the data that it has, provided that the primary has all of its transactions. */
 export const rejoinAsReplica = defineMemberAction<MysqlSnapshot, MysqlServer>({
@@ -50,15 +51,27 @@ export const rejoinAsReplica = defineMemberAction<MysqlSnapshot, MysqlServer>({
   },
   describeTarget: (_snapshot, server) => (isRunning(server) ? {} : { starts: server.member }),
 
-  plan: (snapshot, server) => {
+  plan: (snapshot, server, _options, lookUp = () => null) => {
     const primary = findSolePrimary(snapshot);
     if (primary === null) return {};
+    const { steps: beforeAttach = [], ...extra } = hasCanary(primary) ? planForExtra(server, primary, lookUp) : {};
     return mergePartialRecoveryPlans(
+      extra,
       { steps: planEndStartAttempts(server, [conditions.solePrimary(primary.member)]) },
-      planJoin(snapshot, server, primary, { isStopped: !isRunning(server), statements: [] }),
+      planJoin(snapshot, server, primary, { isStopped: !isRunning(server), statements: [], beforeAttach }),
     );
   },
 });
+
+/** Only the binary log shows whether the extra transactions are the canary's, so a plan decides that and no poll. */
+function planForExtra(server: MysqlServer, primary: RunningServer, lookUp: PlanLookup): PartialRecoveryPlan {
+  const diverged = checkNoExtraGtids(server.member, findKnownGtids(server) ?? "", primary);
+  if (diverged === null) return {};
+  const extra = scanExtraTransactions(server, primary, lookUp);
+  if (extra === null) return { blockers: [diverged] };
+  if (extra.clientCount > 0) return { blockers: [{ ...diverged, facts: { ...diverged.facts, count: extra.clientCount } }] };
+  return extra.count === 0 ? {} : planForgetting(server, primary, extra);
+}
 
 function listJoinBlockers(snapshot: MysqlSnapshot): readonly Message[] {
   const primary = findSolePrimary(snapshot);
@@ -69,7 +82,7 @@ function listJoinBlockers(snapshot: MysqlSnapshot): readonly Message[] {
 function listTargetBlockers(snapshot: MysqlSnapshot, server: MysqlServer, primary: RunningServer): readonly Message[] {
   const { member } = server;
   return [
-    checkNoExtraGtids(member, findKnownGtids(server) ?? "", primary),
+    hasCanary(primary) ? null : checkNoExtraGtids(member, findKnownGtids(server) ?? "", primary),
     ...(isRunning(server)
       ? [
           describeBackupLock(server),
@@ -92,6 +105,8 @@ interface JoinOptions extends Pick<AttachOptions, "position"> {
   readonly isStopped: boolean;
   /** Statements to run before replication starts. */
   readonly statements: readonly string[];
+  /** Steps for the server once it runs read-only. */
+  readonly beforeAttach?: readonly Step[];
   /** The login as it can be read when these steps run. */
   readonly login?: ReplicationLogin;
 }
@@ -104,7 +119,7 @@ export function planJoin(
   snapshot: MysqlSnapshot,
   server: MysqlServer,
   primary: RunningServer,
-  { isStopped, statements, login: given, position }: JoinOptions,
+  { isStopped, statements, beforeAttach = [], login: given, position }: JoinOptions,
 ): PlannedSteps {
   const { member } = server;
   const reference = primary.memberState.state;
@@ -147,6 +162,7 @@ export function planJoin(
       ...(saveFirst ?? []),
       ...(isStopped ? planReadOnlyStart(server, hasPrimary) : []),
       makeReadOnly,
+      ...beforeAttach,
       attach,
       ...(saveAgain ?? []),
     ],

@@ -13,7 +13,7 @@ import { willApplyRelayLog } from "../candidates";
 import { countExtraTransactions, getHeldGtids, getReplicatedGtids } from "../history";
 import { findMissingSegments, type FailedSource } from "./find-missing";
 import { buildReplayLoginTest, planReplay } from "./replay";
-import { getSegmentGtids, type LogSegment } from "./scan-log";
+import { countClientsAmong, getSegmentGtids, type LogSegment } from "./scan-log";
 import { stateProofLimit, stateUnloggedWrites } from "../../../shared/safety/proof-limits";
 
 export interface SalvagePlan {
@@ -63,14 +63,19 @@ export function planSalvage(
   const covered = holders.filter((other) => isCovered(failed, target, segments, other));
   const uncovered = holders.filter((other) => !covered.includes(other));
   if (segments.length === 0) return needNothing(uncovered);
-  const count = segments.reduce((sum, segment) => sum + segment.count, 0);
-  const loss = assessMissingWrites({
-    message: createMessage("mysql/warning.lacks", { member: target.member, other: source.member, count }),
-    count,
-    bytes: segments.reduce((sum, { startBytes, endBytes }) => sum + endBytes - startBytes, 0),
-  });
+  const count = countClientsAmong(segments);
+  // The canary's transactions are salvaged too, so that the servers do not diverge, but they are no loss.
+  const loss =
+    count === 0
+      ? {}
+      : assessMissingWrites({
+          message: createMessage("mysql/warning.lacks", { member: target.member, other: source.member, count }),
+          count,
+          bytes: segments.reduce((sum, { startBytes, endBytes }) => sum + endBytes - startBytes, 0),
+        });
   const replay = planReplay(failed, target, segments);
-  if ("obstacle" in replay) return leave(planLogSalvage({ ...names, loss, salvage: replay }));
+  if ("obstacle" in replay)
+    return count === 0 ? needNothing(uncovered) : leave(planLogSalvage({ ...names, loss, salvage: replay }));
   // Without `log_slave_updates`, MariaDB accepts a replica only at its own position, which the salvage moves.
   const alongside = (target.memberState.state.logsReplicaUpdates ? [] : followers).map((replica) => ({
     replica,
@@ -83,7 +88,7 @@ export function planSalvage(
   return {
     plan: mergePartialRecoveryPlans(
       beyondLog,
-      planLogSalvage({ ...names, loss: mergePartialRecoveryPlans(loss, assess(covered)), salvage: { steps, count } }),
+      planLogSalvage({ ...names, loss: mergePartialRecoveryPlans(loss, assess(covered)), salvage: { steps, count: count || undefined } }),
       assess(uncovered),
     ),
     stranded: alongside.filter((one) => one.steps === null).map(({ replica }) => replica),

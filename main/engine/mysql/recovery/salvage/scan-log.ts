@@ -5,9 +5,10 @@ import type { Command } from "../../../../ssh/access";
 import { normalizeGtids, type Gtids } from "../../gtid";
 import { formatPosition } from "../../positions";
 import type { BinlogPosition } from "../../readings/channels";
-import type { MysqlServer } from "../../snapshot";
+import { isRunning, type MysqlServer } from "../../snapshot";
 import { buildProgramCommand } from "../host-files";
 import { firstEventOffset } from "../log-start";
+import { canaryName } from "../../../api/clients";
 
 /** Consecutive, complete transactions in one file. */
 export interface LogSegment {
@@ -15,6 +16,8 @@ export interface LogSegment {
   readonly startBytes: number;
   readonly endBytes: number;
   readonly count: number;
+  /** Those among them that change nothing but the canary's table. */
+  readonly canaryCount: number;
   /** The runs of consecutive GTIDs, in the order in which they begin. The origin ends with its separator. */
   readonly runs: readonly { readonly origin: string; readonly first: bigint; readonly last: bigint }[];
 }
@@ -48,25 +51,29 @@ const eventHeaderBytes = 19;
  * ```
  * A transaction ends with an Xid event, with COMMIT or the like, or with its only statement. Each must begin where the
  * event before it ended, so a statement that quotes such lines fails the scan. From MariaDB 11.4, the events within a
- * transaction have an `end_log_pos` of 0.
+ * transaction have an `end_log_pos` of 0. A transaction is the canary's if each table that it maps, and each of its
+ * statements, is the canary's.
  */
 const scanProgram = String.raw`function flush(i) { if (!count) return; printf "segment %.0f %.0f %d", first, last, count
- for (i = 1; i <= runs; i++) printf " %s/%s/%s", name[i], low[i], high[i]; print ""; count = runs = 0; split("", run) }
+ for (i = 1; i <= runs; i++) printf " %s/%s/%s", name[i], low[i], high[i]; print (canaries ? " canary=" canaries : ""); count = runs = canaries = 0; split("", run) }
 function finish(i, has) { open = 0; origin = number = gtid; sub(/[0-9]+$/, "", origin); sub(/.*[^0-9]/, "", number); has = pos <= after
  for (i = 1; i < size; i += 3) if (own[i] == origin && number + 0 >= own[i + 1] && number + 0 <= own[i + 2]) has = 1
- if (has) return flush(); if (pos - first > ${segmentBytes}) flush(); if (!count++) first = start; last = pos; if (number == "") return
+ if (has) return flush(); if (pos - first > ${segmentBytes}) flush(); if (!count++) first = start; last = pos; canaries += marked && !foreign; if (number == "") return
  i = run[origin]; if (!i || high[i] + 1 != number + 0) { i = run[origin] = ++runs; name[i] = origin; low[i] = number } high[i] = number }
 BEGIN { size = split(held, own, " ") }
 /^# at [0-9]+$/ { at = $3 }
 /^#[0-9]+ +[0-9:]+ server id [0-9]+ +end_log_pos / { word = $8 == "CRC32" ? 10 : 8; type = $word
- if (type ~ /^(Anonymous_)?GTID$/) { if (bad = open || at != pos) exit; open = 1; begun = 0; start = pos; gtid = $(word + 1) ~ /^[0-9]/ ? $(word + 1) : "" }
+ if (type ~ /^(Anonymous_)?GTID$/) { if (bad = open || at != pos) exit; open = 1; begun = marked = foreign = 0; start = pos; gtid = $(word + 1) ~ /^[0-9]/ ? $(word + 1) : "" }
  else if (bad = open ? type ~ /load_query|Incident/ : type !~ /^(Start:|Previous-GTIDs|Gtid|Binlog|Rotate|Stop)$/) exit
+ if (type == "Table_map:") { if ($(word + 1) ~ /^.${canaryName}.\..tokens.$/) marked = 1; else foreign = 1 }
  if ($7 > pos) pos = $7; if (type == "Start:") at = 0; if (type == "Xid") finish() }
 open && type == "GTID" && /^SET @@SESSION.GTID_NEXT= .[0-9a-f]+-/ { split($0, part, "\047"); gtid = part[2] }
 type == "GTID" && /^XA START / { begun = 1 }
+open && $0 == "/*!*/;" && before !~ /^(BEGIN|START TRANSACTION|COMMIT)$/ {
+ if (earlier ~ /\/\*!\*\/;$/ && before ~ /^UPDATE ${canaryName}\.tokens SET /) marked = 1; else foreign = 1 }
 open && $0 == "/*!*/;" { if (before ~ /^(BEGIN|START TRANSACTION|XA START .*)$/) begun = 1
  else if (begun ? before ~ /^(COMMIT|ROLLBACK|XA (PREPARE|COMMIT) .*)$/ : type ~ /^Query/) finish() }
-{ before = $0 }
+{ earlier = before; before = $0 }
 END { flush(); if (bad) print "irregular"; else if (open) print "torn " gtid; printf "%s %.0f\n", (at >= pos ? "within" : "before"), (at >= pos ? at : pos) }`;
 
 /**
@@ -93,7 +100,7 @@ export function getBinaryLogDirectory({ memberConfig: { settings }, bootOptions 
 }
 
 function buildLogCommand(source: MysqlServer, script: string, args: readonly string[]): Command {
-  return buildProgramCommand(source.memberConfig.settings, "stopped", script, [getBinaryLogDirectory(source), ...args]);
+  return buildProgramCommand(source.memberConfig.settings, isRunning(source) ? "running" : "stopped", script, [getBinaryLogDirectory(source), ...args]);
 }
 
 /** Builds the command that prints a segment as SQL, compressed and in Base64. */
@@ -148,7 +155,7 @@ export function createScanProbe(source: MysqlServer, request: ScanRequest): Prob
  * Parses a block like this for each file, followed by `end`:
  * ```
  * file 1742 binlog.000002
- * segment 1021 1700 3 0-171-/9/11
+ * segment 1021 1700 3 0-171-/9/11 canary=2
  * torn 0-171-12
  * before 1742
  * next 1742
@@ -180,6 +187,7 @@ function parseScan(member: string, { lastFile, untilBytes }: ScanRequest, text: 
         startBytes: Number(start),
         endBytes: Number(end),
         count: Number(count),
+        canaryCount: Number(/ canary=(\d+)/.exec(runs)?.[1] ?? 0),
         runs: [...runs.matchAll(/(\S+)\/(\d+)\/(\d+)/g)].map(([, origin = "", first = "", last = ""]) => ({
           origin,
           first: BigInt(first),
@@ -188,6 +196,10 @@ function parseScan(member: string, { lastFile, untilBytes }: ScanRequest, text: 
       }));
     });
   return { segments, torn: normalizeGtids([...text.matchAll(/^torn (.*)/gm)].map(([, gtid]) => gtid).join()) };
+}
+
+export function countClientsAmong(segments: readonly LogSegment[]): number {
+  return segments.reduce((sum, { count, canaryCount }) => sum + count - canaryCount, 0);
 }
 
 export function getSegmentGtids(...segments: readonly LogSegment[]): Gtids {
