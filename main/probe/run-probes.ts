@@ -90,7 +90,7 @@ export function createProbeRunner(deps: ProbeRunnerDeps): ProbeRunner {
     });
     const unconditional = all.filter(({ probe }) => !isConditional(probe));
     const othersBefore: Record<string, Reading<unknown>> = {};
-    for (const { name, earlier } of unconditional) if (earlier !== undefined) othersBefore[name] = earlier.reading;
+    for (const { name, earlier } of all) if (earlier !== undefined) othersBefore[name] = earlier.reading;
     const poll: MemberPoll = { deps, access, probes, purpose, others: {}, othersBefore };
     // A probe that the last poll could not have reused is not held back, which would cost a round trip.
     const heldBack = unconditional.filter((due) => mayReuse(poll, due, othersBefore));
