@@ -66,7 +66,7 @@ function listProcedureStatements(layout: Layout): readonly string[] {
     create(
       "read_token(wanted_slot INT, lists_sources BOOL)",
       `SET SESSION lock_wait_timeout = 3, innodb_lock_wait_timeout = 3;
- SELECT token, ${identitySql} AS identity, ${isWritable} AS is_writable, ${consistency} AS consistency FROM ${tokensTable} WHERE slot = wanted_slot;
+ SELECT content AS token, ${identitySql} AS identity, ${isWritable} AS is_writable, ${consistency} AS consistency FROM ${tokensTable} WHERE slot = wanted_slot;
  IF lists_sources THEN ${listSources}; END IF;`,
     ),
     create(
@@ -74,7 +74,7 @@ function listProcedureStatements(layout: Layout): readonly string[] {
       `DECLARE write_count BIGINT;
  IF NOT (${isWritable} AND identity = CAST(${identitySql} AS BINARY)) THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'not the writer'; END IF;
  SELECT MAX(writes) + 1 INTO write_count FROM ${tokensTable};
- UPDATE ${tokensTable} SET token = new_token, writes = write_count WHERE slot = wanted_slot;`,
+ UPDATE ${tokensTable} SET content = new_token, writes = write_count WHERE slot = wanted_slot;`,
     ),
   ];
 }
@@ -110,7 +110,7 @@ export function listInstallationStatements(layout: Layout, installed: Installed)
   return [
     `CREATE DATABASE IF NOT EXISTS ${canaryName}`,
     `USE ${canaryName}`,
-    "CREATE TABLE IF NOT EXISTS tokens (slot INT PRIMARY KEY, token VARCHAR(32), writes BIGINT NOT NULL DEFAULT 0) ENGINE = InnoDB CHARSET = ascii",
+    "CREATE TABLE IF NOT EXISTS tokens (slot INT PRIMARY KEY, content VARCHAR(32), writes BIGINT NOT NULL DEFAULT 0) ENGINE = InnoDB CHARSET = ascii",
     `INSERT IGNORE INTO tokens (slot) VALUES ${slots.join(", ")}`,
     "CREATE TABLE IF NOT EXISTS login (id INT PRIMARY KEY, secret VARCHAR(255) NOT NULL) ENGINE = InnoDB CHARSET = ascii",
     ...listAccountStatements(layout, installed),
