@@ -47,6 +47,7 @@ import { traits } from "./traits";
 import { inspectRedisReboot } from "../shared/redis-server/next-start/reboot";
 import { describeRedisActivity } from "../shared/redis-server/activity/record";
 import { createStopScriptAction } from "../shared/redis-server/activity/stop-script";
+import { clusterCanary } from "./canary";
 
 const messages = mergeWithSharedMessages(
   "redis-cluster",
@@ -77,6 +78,7 @@ export const redisClusterEngine = defineEngine(
     drawing: () => ({ figures: ["redis-cluster/figure.slots"], parts: [] }),
     health: redisClusterHealthRules,
     hasShapes: true,
+    canary: clusterCanary,
     listPositions: listShardPositions,
     activity: ({ nodes }) => describeRedisActivity("redis-cluster", nodes),
     listEndpoints: listClusterPorts,

@@ -2,7 +2,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import { parseRedisInfoFields } from "../../probe/parse/redis-info";
 import { parseClientList, parseRedisMap, type ClientListEntry } from "../../probe/parse/redis-lists";
 import { getRedisError, parseRedisReply, parseStringReply } from "../../probe/parse/redis-reply";
-import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
+import { ValueUnavailableError, ParseError, type Probe, type Probes, type Reading, type Readings } from "../../probe/probe";
 import {
   createRedisCommandProbe,
   createCommonRedisProbes,
@@ -13,6 +13,7 @@ import {
 import { getRedisLogin } from "../shared/redis-server/settings";
 import type { RedisClusterMemberConfig } from "./settings";
 import { parseClusterNodes, type ClusterNodesEntry } from "./topology";
+import { findCanaryKey } from "./canary-keys";
 
 /** The cluster state that one node reports in CLUSTER INFO. */
 export interface ClusterState {
@@ -123,10 +124,16 @@ export function createRedisClusterProbes(memberConfig: RedisClusterMemberConfig)
       settingsIntervalMs,
     ),
     replicas: createRedisCommandProbe(memberConfig, ["CLIENT", "LIST", "TYPE", "replica"], parseClientList),
-    ...createDataServerProbes(memberConfig),
+    ...createDataServerProbes(memberConfig, findOwnCanaryKey),
     requiresLogin: {
       ...createRedisCommandProbe(memberConfig, ["PING"], parseLoginRequired, loginCheckIntervalMs),
       ask: { kind: "redis", login: getRedisLogin(memberConfig), command: ["PING"], isAnonymous: true },
     },
   };
+}
+
+function findOwnCanaryKey(others: Readings<Probes>): string | null {
+  const nodes = others["nodes"] as Reading<readonly ClusterNodesEntry[]> | undefined;
+  const own = nodes?.kind === "value" ? nodes.value.find(({ isMyself }) => isMyself) : undefined;
+  return own === undefined ? null : findCanaryKey(own);
 }

@@ -44,6 +44,7 @@ import { traits } from "./traits";
 import { inspectReplicationReboot } from "./reboot";
 import { describeRedisActivity } from "../shared/redis-server/activity/record";
 import { createStopScriptAction } from "../shared/redis-server/activity/stop-script";
+import { replicationCanary } from "./canary";
 
 const messages = mergeWithSharedMessages(
   "redis-replication",
@@ -77,6 +78,7 @@ export const redisReplicationEngine = defineEngine(
       peerLinks: listReplicationLinks,
       health: replicationHealthRules,
       hasShapes: true,
+      canary: replicationCanary,
       listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
       activity: ({ servers }) => describeRedisActivity("redis-replication", servers),
       diagnostics: replicationDiagnostics,

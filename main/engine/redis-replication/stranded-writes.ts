@@ -7,6 +7,7 @@ import { createRedisCommandProbe, getReplicationInfo, getServerInfo } from "../s
 import { getRunningSetting, isOlderThan } from "../shared/redis-server/takeover/access";
 import { hashScript, scanScript } from "../shared/redis-server/verify/scripts";
 import { type ReplicationServer, type ReplicationSnapshot, findServer, findSoleMaster, isFenced } from "./snapshot";
+import { isCanaryKey } from "../shared/redis-server/canary/scripts";
 
 /** Nobody asks for this comparison, and it reads from the serving master, so its work is bounded. */
 const maxComparedKeys = 50_000;
@@ -86,7 +87,8 @@ function hashAllKeys(servers: Servers): readonly HashPair[] | FailedComparison {
     for (let cursor = ""; cursor !== "0" && pairs.size < maxComparedKeys;) {
       const page = runScript(servers, servers.old, scanScript, database, cursor || "0", String(keysPerPage));
       if ("problem" in page) return page;
-      const [next = "0", ...keys] = page;
+      const [next = "0", ...found] = page;
+      const keys = found.filter((word) => !isCanaryKey(word.slice(1)));
       const own = hashKeys(servers, servers.old, database, keys);
       const other = hashKeys(servers, servers.successor, database, keys);
       if ("problem" in own) return own;

@@ -42,6 +42,7 @@ import { traits } from "./traits";
 import { inspectSentinelReboot } from "./reboot";
 import { describeRedisActivity } from "../shared/redis-server/activity/record";
 import { createStopScriptAction } from "../shared/redis-server/activity/stop-script";
+import { sentinelCanary } from "./canary";
 
 const messages = mergeWithSharedMessages(
   "redis-sentinel",
@@ -78,6 +79,7 @@ export const redisSentinelEngine = defineEngine(
       peerLinks: listSentinelPeerLinks,
       health: sentinelHealthRules,
       hasShapes: true,
+      canary: sentinelCanary,
       listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
       activity: ({ members }) => describeRedisActivity("redis-sentinel", members),
       listEndpoints: listSentinelPorts,

@@ -1,5 +1,6 @@
 import type { DataPosition } from "../../api/data-position";
 import { getServerInfo, type RedisServer } from "./server";
+import { countClientChanges } from "./canary/footprint";
 
 /**
  * A master begins a new replication ID at each start. Since Redis 7, one that has loaded a snapshot names the ID and the
@@ -14,6 +15,10 @@ export function listRedisPositions(master: RedisServer | null, scope = ""): read
   if (persistence.isLoading || isCache) return [];
 
   const { earlierReplicationId, earlierOffsetBytes } = replication;
+  const { canaryTally, canaryKeyCount } = master.work;
+  const tally = canaryTally?.kind === "value" ? canaryTally.value : null;
+  // Among very few keys, the canary's has been left out already.
+  const ownKeyCount = tally !== null && canaryKeyCount?.kind !== "value" ? 1 : 0;
   const position: DataPosition = {
     member: master.member,
     scope,
@@ -21,9 +26,9 @@ export function listRedisPositions(master: RedisServer | null, scope = ""): read
     position: replication.offsetBytes,
     unit: "bytes",
     origin: earlierOffsetBytes === null ? undefined : { history: earlierReplicationId, position: earlierOffsetBytes },
-    changeCount: persistence.changesSinceSave,
+    changeCount: countClientChanges(info, tally),
     savedAt: persistence.usesAppendOnlyFile ? undefined : describeSaving(master),
-    keyCount: info.keyCount - info.expiringKeyCount,
+    keyCount: Math.max(0, info.keyCount - info.expiringKeyCount - ownKeyCount),
   };
   return [position];
 }

@@ -14,6 +14,7 @@ import {
 import { anomalyThresholds } from "../health/anomaly-thresholds";
 import { getCounterIncrease, getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 import { buildRoleMetric } from "../views/role-metric";
+import { countOwnCommands, measureOwnCommandRate } from "./canary/own-commands";
 
 /** Builds a metric from a value in the server's INFO output. `missingReason` is shown if the value is absent. */
 export function buildRedisInfoMetric(
@@ -117,7 +118,7 @@ export function buildWorkloadMetrics(engine: string, server: RedisServer): reado
     {
       ...of(
         "commandRate",
-        buildRedisInfoMetric(server, "per-second", undetermined, (info) => info.statistics.commandsPerSecond),
+        buildRedisInfoMetric(server, "per-second", undetermined, (info) => Math.max(0, info.statistics.commandsPerSecond - measureOwnCommandRate(server))),
       ),
       charted: "per-second",
     },
@@ -176,7 +177,11 @@ function getLastForkMs({ statistics }: RedisInfo): number | null {
  * Computes the hit ratio since the previous reading, because the ratio since startup would hide the current behavior.
  */
 function getHitRatioMetric(server: RedisServer): ObservedMetric {
-  const hits = getCounterIncrease(server, (info) => info.statistics.hits);
+  const allHits = getCounterIncrease(server, (info) => info.statistics.hits);
+  const own = countOwnCommands(server);
+  // The two counters are not read at the same instant, so one of the canary's reads may be in only one of them.
+  const ownHits = own.SUBSTR + own.GETRANGE + Math.min(2, own.SUBSTR);
+  const hits = allHits === null ? null : Math.max(0, allHits - ownHits);
   const misses = getCounterIncrease(server, (info) => info.statistics.misses);
   const { id } = server.info.evidence;
   if (hits === null || misses === null)

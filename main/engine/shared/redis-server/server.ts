@@ -27,6 +27,8 @@ import type { RedisConfigFile } from "./config-file";
 import { type SetupProbes, createSetupProbes } from "./takeover/probes";
 import { parseCommandTotals, type CommandTotals } from "./activity/commands";
 import { condenseSlowLog } from "./activity/slow-log";
+import { canaryName } from "../../api/clients";
+import { createFootprintProbes, omitCanaryKeys, type FootprintProbes, type KeyFinder } from "./canary/footprint";
 
 /** The engines whose members are Redis servers. */
 export type RedisEngine = "redis-cluster" | "redis-replication" | "redis-sentinel";
@@ -100,7 +102,7 @@ export function createCommonRedisProbes(memberConfig: RedisServerConfig): Common
   };
 }
 
-interface WorkProbes {
+interface WorkProbes extends FootprintProbes {
   readonly commands: Probe<readonly CommandTotals[]>;
   /** Its previous reading is the start of a longer period than one poll. */
   readonly commandsAtIntervals: Probe<readonly CommandTotals[]>;
@@ -112,7 +114,7 @@ export interface DataServerProbes extends SetupProbes, WorkProbes {
   readonly saving: Probe<RdbSaveSettings>;
 }
 
-export function createDataServerProbes(memberConfig: RedisServerConfig): DataServerProbes {
+export function createDataServerProbes(memberConfig: RedisServerConfig, findCanaryKey: KeyFinder = () => canaryName): DataServerProbes {
   const commands = createRedisCommandProbe(memberConfig, ["INFO", "commandstats"], parseCommandTotals);
   return {
     commands: { ...commands, asked: "in-cycles" },
@@ -120,6 +122,7 @@ export function createDataServerProbes(memberConfig: RedisServerConfig): DataSer
     slowCalls: createSlowLogProbe(memberConfig),
     replicasNeeded: createMinReplicasProbe(memberConfig),
     saving: createRdbSettingsProbe(memberConfig),
+    ...createFootprintProbes(getRedisLogin(memberConfig), redisResponseTimeoutMs, findCanaryKey),
     ...createSetupProbes(getRedisLogin(memberConfig), redisResponseTimeoutMs),
   };
 }
@@ -190,14 +193,15 @@ export function buildRedisServerSnapshot(
   peersInContact: readonly string[],
 ): Omit<RedisServer, "slowCalls" | "replicasNeeded" | "saving"> {
   const { runningSettings, users, missingCommands } = readings;
+  const info = omitCanaryKeys(readings.info, readings.canaryKeyCount);
   const before = previous?.info.kind === "value" ? previous.info : null;
   return {
     memberConfig,
     member: memberConfig.member,
     node: memberConfig.node,
     reachability,
-    memberState: determineServerState(engine, memberConfig.member, readings, previous, peersInContact),
-    info: readings.info,
+    memberState: determineServerState(engine, memberConfig.member, { ...readings, info }, previous, peersInContact),
+    info,
     setup: readings.info.kind === "value" ? { runningSettings, users, missingCommands } : {},
     work: readings,
     workBefore: previous ?? {},

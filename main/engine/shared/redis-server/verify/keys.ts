@@ -17,6 +17,7 @@ import { getFailureReason, getMember, readCopies } from "../../verify/units";
 import { getReplicationInfo, getServerInfo, type RedisServer } from "../server";
 import { getRedisLogin } from "../settings";
 import { absentKeysScript, hashScript, scanScript } from "./scripts";
+import { isCanaryKey } from "../canary/scripts";
 
 export interface Shard {
   readonly io: DataIo;
@@ -112,7 +113,7 @@ export async function openKeyChunk(
     String(size),
   );
   const mode = getServerInfo(master)?.mode ?? "";
-  let keys = found;
+  let keys = found.filter((word) => !isCanaryKey(word.slice(1)));
   for (const earlier of order.slice(0, order.indexOf(scanned)).filter((one) => members.includes(one)))
     if (keys.length > 0) keys = await runScript(keyspace, earlier, absentKeysScript, keys.join(" "), mode);
   const count = seenCount + found.length;
