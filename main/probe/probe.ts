@@ -132,6 +132,8 @@ export interface MysqlCall {
   readonly fallbackStatements?: readonly string[];
   /** Statements to run first, in order, on the same connection. Use it only with `endsSession`. */
   readonly prelude?: readonly string[];
+  /** A statement that has run this long has failed. At its time limit, MySQL can end a lone SLEEP without an error. */
+  readonly failsAfterMs?: number;
   /** Sends KILL QUERY for the `ID` of each selected row, because MySQL has no loop outside stored programs. Only for a recovery. */
   readonly cancelsSelected?: true;
   /** Set for a statement that keeps no state in its session, which may therefore be replaced. */

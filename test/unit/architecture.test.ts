@@ -248,6 +248,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "main/engine/": [
     "contract/",
     "main/probe/probe",
+    "main/probe/wire-error",
     "main/probe/shapes/",
     "main/probe/parse/",
     "main/ssh/access",

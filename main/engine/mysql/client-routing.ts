@@ -53,6 +53,7 @@ export const mysqlClientRoutingAdapter: ClientRoutingEngineAdapter<typeof mysqlS
       "SET SESSION TRANSACTION READ ONLY",
     ],
     statement,
+    failsAfterMs: timeLimitMs,
     endsSession: true,
   }),
   createProbe: ({ user, clientUser, clientTls, usesPassword }, target) => ({

@@ -31,7 +31,15 @@ function listGaleraPositions({ servers }: MysqlSnapshot): readonly DataPosition[
     const [history, position] = [status.clusterUuid, Number(status.lastCommitted)];
     const tally = getTally(server.canaryTally);
     const clients = tally && { clientPosition: position - tally.writeCount };
-    return { member: server.member, scope: "", history, position, ...clients, unit: "transactions", waitsForReplica: true };
+    return {
+      member: server.member,
+      scope: "",
+      history,
+      position,
+      ...clients,
+      unit: "transactions",
+      waitsForReplica: true,
+    };
   });
   return positions.toSorted((one, other) => other.position - one.position).slice(0, 1);
 }

@@ -12,7 +12,10 @@ function describeShard(snapshot: ClusterSnapshot, shard: Shard): CanaryShard | n
   const members = [shard.master, ...shard.replicas].flatMap(({ id, host, port }) => {
     const server = findNodeById(snapshot, id);
     if (server === null) return [];
-    return { server, address: host === "" ? { host: server.node, port: server.memberConfig.settings.port } : { host, port } };
+    return {
+      server,
+      address: host === "" ? { host: server.node, port: server.memberConfig.settings.port } : { host, port },
+    };
   });
   return { key, possibleKeys: [...new Set([key, ...listEarlyKeys(owner)])], master, members };
 }

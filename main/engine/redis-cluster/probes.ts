@@ -2,7 +2,14 @@ import { createMessage } from "../../../contract/i18n/message";
 import { parseRedisInfoFields } from "../../probe/parse/redis-info";
 import { parseClientList, parseRedisMap, type ClientListEntry } from "../../probe/parse/redis-lists";
 import { getRedisError, parseRedisReply, parseStringReply } from "../../probe/parse/redis-reply";
-import { ValueUnavailableError, ParseError, type Probe, type Probes, type Reading, type Readings } from "../../probe/probe";
+import {
+  ValueUnavailableError,
+  ParseError,
+  type Probe,
+  type Probes,
+  type Reading,
+  type Readings,
+} from "../../probe/probe";
 import {
   createRedisCommandProbe,
   createCommonRedisProbes,

@@ -169,7 +169,7 @@ function ignoreEndedSession(error: unknown): void {
 async function runCall(
   { connection, rejectedStatements, openedAt }: Session,
   node: string,
-  { login, prelude = [], statement, fallbackStatements = [], cancelsSelected }: MysqlCall,
+  { login, prelude = [], statement, fallbackStatements = [], cancelsSelected, failsAfterMs = Infinity }: MysqlCall,
   deadlineMs: number,
   maxBytes: number,
 ): Promise<readonly RawRow[] | null> {
@@ -177,6 +177,7 @@ async function runCall(
   const endsAt = performance.now() + deadlineMs;
   const send = (text: string, limitMs: number): Promise<readonly RawRow[]> => connection.query(text, limitMs, maxBytes);
   const alternatives = [statement, ...fallbackStatements];
+  let isLate: boolean;
   try {
     for (const text of prelude) await send(text, endsAt - performance.now());
     const limitMs = prelude.length === 0 ? deadlineMs : endsAt - performance.now();
@@ -187,11 +188,13 @@ async function runCall(
         if (!otherVersionErrorNumbers.includes(getServerErrorNumber(error))) throw error;
         rejectedStatements.add(text);
       }
+    const sentAt = performance.now();
     const rows = await send(alternatives.at(-1) ?? statement, limitMs);
+    isLate = performance.now() - sentAt >= failsAfterMs;
     if (cancelsSelected)
       for (const { ID: id } of rows)
         await send(`KILL QUERY ${Number(id)}`, endsAt - performance.now()).catch(ignoreEndedSession);
-    return rows;
+    if (!isLate) return rows;
   } catch (error) {
     const problem = toMysqlProtocolError(error, node, login.user, "statement");
     // A global privilege that has been granted since applies only to new sessions.
@@ -201,4 +204,5 @@ async function runCall(
     const isBrokenOff = problem.kind === "shutting-down" || problem.kind === "connection-lost";
     throw getServerErrorNumber(error) === null || isBrokenOff ? new OutcomeUnknownError(problem) : problem;
   }
+  throw new ServiceProtocolError("statement-failed", { service, node, problem: "statement execution time exceeded" });
 }

@@ -23,7 +23,10 @@ describe.skipIf(getRedisServerPath() === null)("the canary of Redis", () => {
   const server = createCanaryServer("redis-replication", { member: "r", node: "r", login, key, mayLead: () => true });
   const write = async (slot: number, token: string) => (await server.read(send, slot), server.write(send, slot, token));
   const countClientChanges = () =>
-    footprint.countClientChanges(parseRedisInfo(askText("INFO")), footprint.parseTally(askText("GETRANGE", key, "0", "99")));
+    footprint.countClientChanges(
+      parseRedisInfo(askText("INFO")),
+      footprint.parseTally(askText("GETRANGE", key, "0", "99")),
+    );
 
   beforeAll(async () => {
     redis = await startRedis(directory, await findFreePort(["127.0.0.1"]), ["--replica-read-only", "no"]);
@@ -61,7 +64,9 @@ describe.skipIf(getRedisServerPath() === null)("the canary of Redis", () => {
 
   it("is refused like any client by a full server", async () => {
     redis.cli("CONFIG", "SET", "maxmemory", "1");
-    await expect(write(0, "a-1")).rejects.toMatchObject({ sentence: { facts: { problem: expect.stringMatching(/^OOM/) } } });
+    await expect(write(0, "a-1")).rejects.toMatchObject({
+      sentence: { facts: { problem: expect.stringMatching(/^OOM/) } },
+    });
   });
 
   it("is neither a client's change nor a client's command", async () => {

@@ -51,7 +51,12 @@ export function scanExtraTransactions(
     scannedBytes += sizeBytes;
     if (scannedBytes > maxScannedBytes) return null;
     // The primary's later transactions are left out, so that the request stays the same from one poll to the next.
-    const request = { from: { file, offsetBytes: firstEventOffset }, lastFile, untilBytes: null, held: intersectGtids(known, held) };
+    const request = {
+      from: { file, offsetBytes: firstEventOffset },
+      lastFile,
+      untilBytes: null,
+      held: intersectGtids(known, held),
+    };
     const scan = lookUp(server.node, createScanProbe(server, request));
     if (scan?.kind !== "value") return null;
     const { segments, torn } = scan.value;

@@ -92,7 +92,9 @@ function buildLogin(host: string, port: number, usesTls: boolean): Destination["
 }
 
 function findClientLogin({ servers }: MysqlSnapshot): Destination["login"] | null {
-  const [target] = servers.flatMap(({ memberConfig: { settings } }) => findClientTarget(settings, settings.peerPort) ?? []);
+  const [target] = servers.flatMap(
+    ({ memberConfig: { settings } }) => findClientTarget(settings, settings.peerPort) ?? [],
+  );
   return target === undefined ? null : buildLogin(target.host, target.port, target.usesTls);
 }
 

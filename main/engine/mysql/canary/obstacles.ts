@@ -71,7 +71,9 @@ export function listClusterWarnings(snapshot: MysqlSnapshot): readonly Warning[]
     const hosts = [...new Set(listOtherReaders(snapshot, server))].join(", ");
     return [
       ...(hosts === "" ? [] : [createWarning("mysql/canary.captured", [], { member, hosts, name: canaryName })]),
-      ...(memberState.state.tuning["general_log"] === "ON" ? [createWarning("mysql/canary.logged", [], { member })] : []),
+      ...(memberState.state.tuning["general_log"] === "ON"
+        ? [createWarning("mysql/canary.logged", [], { member })]
+        : []),
     ];
   });
 }

@@ -86,7 +86,8 @@ export function createCanaryServer(destination: Destination, silences: Silences)
       if (state?.has("token") !== true)
         throw new ValueUnavailableError(createMessage("access/canary.object-missing", { name: tokensTable }));
       const identity = state.text("identity");
-      const acceptsWrites = state.text("is_writable") === "1" && sources.length <= (countAllowedSources?.(identity) ?? -1);
+      const acceptsWrites =
+        state.text("is_writable") === "1" && sources.length <= (countAllowedSources?.(identity) ?? -1);
       if (acceptsWrites) writer = identity;
       return { token: state.textOrNull("token"), acceptsWrites };
     },

@@ -1,11 +1,11 @@
 // Tells the clients' transactions from the canary's, by the count of its writes that its table keeps.
 import type { Probe, Reading } from "../../../probe/probe";
+import { canaryName } from "../../api/clients";
 import { compareGtids, countTransactions, hasReachedGtids, normalizeGtids, type Gtids } from "../gtid";
 import type { Catalog } from "../readings/catalog";
 import { parseOnlyRow } from "../readings/server-state";
 import { createSqlProbe, getSessions } from "../readings/sql-probe";
 import type { MysqlSettings } from "../settings";
-import { tokensTable } from "./objects";
 
 export interface CanaryTally {
   readonly gtids: Gtids;
@@ -14,7 +14,7 @@ export interface CanaryTally {
 }
 
 const tallyStatement = `SELECT /*!50700 @@global.gtid_executed */ /*M! @@global.gtid_current_pos */ AS gtids,
- (SELECT COALESCE(MAX(writes), 0) FROM ${tokensTable}) AS write_count`;
+ (SELECT COALESCE(MAX(writes), 0) FROM ${canaryName}.tokens) AS write_count`;
 
 export function createTallyProbe(settings: MysqlSettings): Probe<CanaryTally> {
   return {
@@ -31,6 +31,14 @@ export function createTallyProbe(settings: MysqlSettings): Probe<CanaryTally> {
 
 export function getTally(reading: Reading<CanaryTally> | undefined): CanaryTally | null {
   return reading?.kind === "value" ? reading.value : null;
+}
+
+/** A recovery's poll has no earlier readings, and so no tally of its own. */
+export function getLatestTally(server: {
+  readonly canaryTally: Reading<CanaryTally>;
+  readonly previous: { readonly canaryTally: Reading<CanaryTally> } | undefined;
+}): CanaryTally | null {
+  return getTally(server.canaryTally) ?? getTally(server.previous?.canaryTally);
 }
 
 export function countClientTransactions({ gtids, writeCount }: CanaryTally): number {

@@ -7,7 +7,16 @@ import {
   isMemberStateUnknown,
 } from "../../shared/process/member-process";
 import { type ReplicationChannel, removeStatement } from "../readings/channels";
-import { abbreviateGtids, countMissingTransactions, type Gtids, filterGtidsByServer, hasReachedGtids, compareGtids, intersectGtids, uniteGtids } from "../gtid";
+import {
+  abbreviateGtids,
+  countMissingTransactions,
+  type Gtids,
+  filterGtidsByServer,
+  hasReachedGtids,
+  compareGtids,
+  intersectGtids,
+  uniteGtids,
+} from "../gtid";
 import { startsReadOnly } from "../readings/option-files";
 import { acceptsWrites } from "../readings/server-state";
 import {
@@ -368,7 +377,8 @@ export const {
       if (findExtraGtids(state.gtids.history, uniteGtids(held, gtids)) !== "")
         return checkNoExtraGtids(member, state.gtids.history, primary);
       // MySQL subtracts `gtids` itself, whereas MariaDB is given the state that it keeps.
-      const isKeptExact = state.flavor === "mysql" || compareGtids(intersectGtids(state.gtids.history, held), kept) === "equal";
+      const isKeptExact =
+        state.flavor === "mysql" || compareGtids(intersectGtids(state.gtids.history, held), kept) === "equal";
       return isKeptExact ? null : createMessage("mysql/canary.history-differs", { member });
     }),
   canCatchUp: (now: Now, params: Pair) =>

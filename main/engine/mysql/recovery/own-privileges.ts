@@ -59,5 +59,7 @@ export function listPrivilegeBlockers(snapshot: MysqlSnapshot, steps: readonly S
   const persists = steps.some(
     ({ effect }) => effect.kind === "mysql" && effect.statement.startsWith("SET PERSIST_ONLY"),
   );
-  return asked.flatMap((server) => findMissingPrivileges(server, listNeededPrivileges(server.memberState.state, persists)) ?? []).slice(0, 1);
+  return asked
+    .flatMap((server) => findMissingPrivileges(server, listNeededPrivileges(server.memberState.state, persists)) ?? [])
+    .slice(0, 1);
 }

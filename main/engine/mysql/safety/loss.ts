@@ -15,7 +15,7 @@ import { countLead, isDelayed } from "../recovery/candidates";
 import { findSource } from "../recovery/conditions";
 import { compareReceivedPositions, findPositionedChannel, hasUnappliedEvents, usesFilePositions } from "../positions";
 import { compareBinlogPositions, type BinlogPosition } from "../readings/channels";
-import { countClientLead, getTally } from "../canary/tally";
+import { countClientLead, getLatestTally } from "../canary/tally";
 
 /** Each restart adds a file with a few hundred bytes of headers, which are no loss. */
 const maxHeaderBytes = 512;
@@ -36,8 +36,7 @@ export function assessLoss(snapshot: MysqlSnapshot, target: RunningServer, other
     isRunning(other) && other.memberState.kind === "replica"
       ? countLead(snapshot, other, target)
       : countExtraTransactions(findKnownGtids(other) ?? "", getHeldGtids(target));
-  const tally = getTally(other.canaryTally) ?? getTally(other.previous?.canaryTally);
-  const clientCount = countClientLead(findKnownGtids(other) ?? "", tally, getTally(target.canaryTally));
+  const clientCount = countClientLead(findKnownGtids(other) ?? "", getLatestTally(other), getLatestTally(target));
   const count = Math.min(allCount, clientCount ?? allCount);
   const { bytes, hidesTransactions } = measureUnsentLog(snapshot, target, other) ?? {};
   if (count === 0)

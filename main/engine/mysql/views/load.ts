@@ -11,7 +11,6 @@ import { type MysqlMemberConfig, buildMysqlLogin } from "../settings";
 import { otherDatabasesSql } from "../readings/catalog";
 import { canaryName } from "../../api/clients";
 
-
 const sessionsStatement = `SELECT p.ID AS id, p.DB AS db, t.trx_rows_locked AS locks,
   CONCAT(p.USER, '@', IF(p.HOST LIKE '%:%', LEFT(p.HOST, CHAR_LENGTH(p.HOST) - LOCATE(':', REVERSE(p.HOST))), p.HOST)) AS account,
   COALESCE(NULLIF(p.STATE, ''), p.COMMAND) AS state,

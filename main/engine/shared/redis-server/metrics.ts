@@ -118,7 +118,9 @@ export function buildWorkloadMetrics(engine: string, server: RedisServer): reado
     {
       ...of(
         "commandRate",
-        buildRedisInfoMetric(server, "per-second", undetermined, (info) => Math.max(0, info.statistics.commandsPerSecond - measureOwnCommandRate(server))),
+        buildRedisInfoMetric(server, "per-second", undetermined, (info) =>
+          Math.max(0, info.statistics.commandsPerSecond - measureOwnCommandRate(server)),
+        ),
       ),
       charted: "per-second",
     },

@@ -114,7 +114,10 @@ export interface DataServerProbes extends SetupProbes, WorkProbes {
   readonly saving: Probe<RdbSaveSettings>;
 }
 
-export function createDataServerProbes(memberConfig: RedisServerConfig, findCanaryKey: KeyFinder = () => canaryName): DataServerProbes {
+export function createDataServerProbes(
+  memberConfig: RedisServerConfig,
+  findCanaryKey: KeyFinder = () => canaryName,
+): DataServerProbes {
   const commands = createRedisCommandProbe(memberConfig, ["INFO", "commandstats"], parseCommandTotals);
   return {
     commands: { ...commands, asked: "in-cycles" },

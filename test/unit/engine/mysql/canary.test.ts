@@ -53,7 +53,10 @@ describe("the canary's route", () => {
     const { value } = rememberPrimary(open(healthy).snapshot);
     const [frozen] = route([unreachable(1), healthy[0]], value).lanes[0].writers;
     let sentCount = 0;
-    const send = () => ((sentCount += 1), Promise.reject(new ServiceProtocolError("silent", { service: "", node: "" })));
+    const send = () => (
+      (sentCount += 1),
+      Promise.reject(new ServiceProtocolError("silent", { service: "", node: "" }))
+    );
     for (let at = 0; at < 100; at += 1) await expect(frozen.read(send, 0)).rejects.toMatchObject({ kind: "silent" });
     expect(sentCount).toBe(maxSilentAttempts);
   });
@@ -96,7 +99,11 @@ describe("a replaced primary's extra transactions", () => {
   const scan = (lines: string) => (_node, probe) => {
     const argv = probe.ask.command?.argv ?? [];
     if (!argv.includes("bin.2")) return null;
-    return read(probe.parse(`${argv.includes("bin.1") ? `file 1000 bin.1\n${lines}\nnext 1000\n` : ""}file 300 bin.2\nnext 300\nend\n`));
+    return read(
+      probe.parse(
+        `${argv.includes("bin.1") ? `file 1000 bin.1\n${lines}\nnext 1000\n` : ""}file 300 bin.2\nnext 300\nend\n`,
+      ),
+    );
   };
 
   it.each([

@@ -69,7 +69,8 @@ function planForExtra(server: MysqlServer, primary: RunningServer, lookUp: PlanL
   if (diverged === null) return {};
   const extra = scanExtraTransactions(server, primary, lookUp);
   if (extra === null) return { blockers: [diverged] };
-  if (extra.clientCount > 0) return { blockers: [{ ...diverged, facts: { ...diverged.facts, count: extra.clientCount } }] };
+  if (extra.clientCount > 0)
+    return { blockers: [{ ...diverged, facts: { ...diverged.facts, count: extra.clientCount } }] };
   return extra.count === 0 ? {} : planForgetting(server, primary, extra);
 }
 

@@ -88,7 +88,11 @@ export function planSalvage(
   return {
     plan: mergePartialRecoveryPlans(
       beyondLog,
-      planLogSalvage({ ...names, loss: mergePartialRecoveryPlans(loss, assess(covered)), salvage: { steps, count: count || undefined } }),
+      planLogSalvage({
+        ...names,
+        loss: mergePartialRecoveryPlans(loss, assess(covered)),
+        salvage: { steps, count: count || undefined },
+      }),
       assess(uncovered),
     ),
     stranded: alongside.filter((one) => one.steps === null).map(({ replica }) => replica),

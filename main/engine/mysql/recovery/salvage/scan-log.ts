@@ -100,7 +100,10 @@ export function getBinaryLogDirectory({ memberConfig: { settings }, bootOptions 
 }
 
 function buildLogCommand(source: MysqlServer, script: string, args: readonly string[]): Command {
-  return buildProgramCommand(source.memberConfig.settings, isRunning(source) ? "running" : "stopped", script, [getBinaryLogDirectory(source), ...args]);
+  return buildProgramCommand(source.memberConfig.settings, isRunning(source) ? "running" : "stopped", script, [
+    getBinaryLogDirectory(source),
+    ...args,
+  ]);
 }
 
 /** Builds the command that prints a segment as SQL, compressed and in Base64. */

@@ -53,9 +53,12 @@ export function createFootprintProbes(login: RedisLogin, deadlineMs: number, fin
       parse: parseTally,
       deadlineMs,
       isNeeded: (others, before) => {
-        if (getValue<RedisInfo>(others, "info")?.replication?.role !== "master" || findKey(others) === null) return false;
+        if (getValue<RedisInfo>(others, "info")?.replication?.role !== "master" || findKey(others) === null)
+          return false;
         const [now, then] = [others, before].map((one) => getValue<readonly CommandTotals[]>(one, "commands"));
-        return getValue(before, "canaryTally") !== undefined || countCanaryCalls(subtractTotals(now ?? [], then ?? [])) > 0;
+        return (
+          getValue(before, "canaryTally") !== undefined || countCanaryCalls(subtractTotals(now ?? [], then ?? [])) > 0
+        );
       },
     },
   };
@@ -71,7 +74,8 @@ function parseKeyCount(text: string): number {
 
 /** `"evenkeel 9f2c01ab 1798910000 41 0 7 . 5be1c3d0-1798910041000 …"` */
 export function parseTally(text: string): CanaryTally {
-  const [, run, ...numbers] = /^evenkeel (\w+) (\d+) (\d+) (\d+) (\d+) /.exec(parseStringReply("the canary's key", text)) ?? [];
+  const [, run, ...numbers] =
+    /^evenkeel (\w+) (\d+) (\d+) (\d+) (\d+) /.exec(parseStringReply("the canary's key", text)) ?? [];
   if (run === undefined)
     throw new ValueUnavailableError(createMessage("access/canary.object-missing", { name: canaryName }));
   const [savedAt = 0, ownCount = 0, duringSaveCount = 0, clientCount = 0] = numbers.map(Number);
@@ -89,7 +93,9 @@ export function countClientChanges({ runId, persistence }: RedisInfo, tally: Can
   if (persistence === null || tally === null || !runId.startsWith(tally.run)) return persistence?.changesSinceSave;
   const { changesSinceSave, lastSavedAt } = persistence;
   if (lastSavedAt > tally.savedAtMs) return Math.max(0, changesSinceSave - tally.duringSaveCount);
-  return lastSavedAt < tally.savedAtMs ? tally.clientCount : Math.max(tally.clientCount, changesSinceSave - tally.ownCount);
+  return lastSavedAt < tally.savedAtMs
+    ? tally.clientCount
+    : Math.max(tally.clientCount, changesSinceSave - tally.ownCount);
 }
 
 /** Each of the canary's requests is one EVAL, which calls SUBSTR once. */
@@ -102,12 +108,16 @@ export function countCanaryCalls(recent: readonly CommandTotals[]): number {
 const maxCallMs = 0.5;
 
 /** `ownCounts` says how many calls of each command are at most the canary's. */
-export function omitCalls(recent: readonly CommandTotals[], ownCounts: Readonly<Record<string, number>>): readonly CommandTotals[] {
+export function omitCalls(
+  recent: readonly CommandTotals[],
+  ownCounts: Readonly<Record<string, number>>,
+): readonly CommandTotals[] {
   return recent.flatMap((one) => {
     const ownCount = ownCounts[one.name] ?? 0;
     const requests = one.requests - ownCount;
     if (requests <= 0) return [];
     const ownMs = ownCount * Math.min(maxCallMs, one.busyMs / one.requests);
-    return { ...one, requests, busyMs: one.busyMs - ownMs, failed: Math.min(one.failed, requests) };
+    const [failed, rejected] = [Math.min(one.failed, requests), Math.min(one.rejected, requests)];
+    return { ...one, requests, busyMs: one.busyMs - ownMs, failed, rejected };
   });
 }

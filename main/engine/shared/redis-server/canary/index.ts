@@ -71,7 +71,9 @@ function describeClientAddress(shard: CanaryShard, writers: readonly CanaryMembe
   const { server, host, port, usesTls } = found;
   const tls = getTlsOptions({ ...server.memberConfig.settings, tls: usesTls, serverName: "" });
   const runIds = writers.map((one) =>
-    one.server === shard.master ? (getServerInfo(one.server) ?? one.server.before?.info)?.runId : findReplicaRunId(one.server),
+    one.server === shard.master
+      ? (getServerInfo(one.server) ?? one.server.before?.info)?.runId
+      : findReplicaRunId(one.server),
   );
   return {
     ...describeDestination(shard, writers[0]),

@@ -110,7 +110,10 @@ function parseKeys(text: string): readonly string[] {
 
 export function planRemoval(engine: RedisEngine, layout: CanaryLayout, lookUp: PlanLookup): PartialRecoveryPlan {
   return planOnMasters(layout, ({ possibleKeys }, { member, node, memberConfig }) => {
-    const keys = lookUp(node, createRedisCommandProbe(memberConfig, ["EVAL", listScript, "0", ...possibleKeys], parseKeys));
+    const keys = lookUp(
+      node,
+      createRedisCommandProbe(memberConfig, ["EVAL", listScript, "0", ...possibleKeys], parseKeys),
+    );
     if (keys?.kind !== "value") return { blockers: keys === null ? [] : [keys.reason] };
     const login = getRedisLogin(memberConfig);
     return {

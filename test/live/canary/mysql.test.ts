@@ -1,0 +1,101 @@
+import { writeFileSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
+import { describe, expect, it, vi } from "vitest";
+import { checkLabRequirements } from "../../../tools/lab/start-lab";
+import { openCanaryLab, patient } from "./support";
+
+const sql = (lab, host, statement) => lab.run(host, `mysql -NB <<'SQL'\n${statement}\nSQL`);
+const listLosses = ({ listFired }) => listFired().filter(({ code }) => code === "problem/DataLost");
+
+async function expectNoTrace({ lab, evenkeel, expectRemoval }, host) {
+  expect(await evenkeel.run("verify", "c")).toMatch(/\b1 equal, 0 different, 0 still changing, 0 skipped/);
+  await expectRemoval();
+  const left = "SHOW DATABASES LIKE 'evenkeel%'; SELECT user FROM mysql.user WHERE user = 'evenkeel_canary'";
+  await expect.poll(() => sql(lab, host, left), patient).toBe("");
+}
+
+describe.each([
+  // The two binary log formats show the canary's transactions differently.
+  { recipe: "mariadb", prefix: "ma", format: "MIXED", replica: "SLAVE", source: "master" },
+  { recipe: "mysql", prefix: "my", format: "ROW", replica: "REPLICA", source: "source" },
+])("live: $recipe / client check", ({ recipe, prefix, format, replica, source }) => {
+  const [first, second, third] = [1, 2, 3].map((number) => `${prefix}${number}`);
+
+  it.skipIf(checkLabRequirements(recipe) !== null)(
+    "canary: stays off replicas, reports its lost writes, and lets their primary rejoin",
+    async () => {
+      const canary = await openCanaryLab(recipe, first);
+      const { lab, evenkeel, approve, readJson, readCanary } = canary;
+      for (const host of [first, second, third]) await sql(lab, host, `SET GLOBAL binlog_format = ${format}`);
+      await canary.installAndWatch();
+      await expect.poll(async () => (await readCanary()).lags.map(({ lagMs }) => lagMs), patient).toEqual([0, 0]);
+      expect(await approve("clients", "install-canary", "c")).toMatchObject({ outcome: "done" });
+
+      // Only the primary gets the canary's next writes, and both replicas would accept them.
+      await sql(lab, first, `SET GLOBAL rpl_semi_sync_${source}_enabled = OFF`);
+      for (const host of [second, third]) await sql(lab, host, `STOP ${replica} IO_THREAD; SET GLOBAL read_only = OFF`);
+      await expect.poll(async () => (await readCanary()).lags[0]?.lagMs, patient).toBeGreaterThan(3_000);
+      const readCount = () => sql(lab, second, "SELECT MAX(writes) FROM evenkeel_canary.tokens");
+      const count = await readCount();
+      await lab.faults.switchOff(first);
+      await expect.poll(readCanary, patient).toMatchObject({ state: "failing" });
+      await pause(3_000);
+      expect(await readCount()).toBe(count);
+      for (const host of [second, third]) await sql(lab, host, `SET GLOBAL read_only = ON; START ${replica} IO_THREAD`);
+
+      const failover = ["recover", "c", "failover-on-attestation", second];
+      await expect.poll(() => readJson(...failover, "--dry-run"), patient).toMatchObject({ outcome: "planned" });
+      const { outcome, run } = await approve(...failover);
+      expect(outcome).toBe("done");
+      expect.soft(run.effects.map(({ kind }) => kind)).not.toContain("known-loss");
+      await canary.expectWriting();
+      await expect
+        .poll(() => listLosses(canary), patient)
+        .toMatchObject([{ title: expect.stringContaining("canary") }]);
+
+      await lab.faults.switchOn(first);
+      const findFence = async () =>
+        (await readJson("runs")).runs.find(({ action }) => action === "mysql/fence-primary");
+      await expect.poll(findFence, patient).toMatchObject({ state: "done" });
+      await evenkeel.run("runs", "acknowledge", (await findFence()).runId);
+      const rejoin = ["recover", "c", "rejoin-as-replica", first];
+      expect.soft(await evenkeel.run(...rejoin, "--dry-run")).toContain("Nothing was lost");
+      expect(await approve(...rejoin)).toMatchObject({ outcome: "done" });
+      await expect.poll(async () => (await readCanary()).lags.map(({ lagMs }) => lagMs), patient).toEqual([0, 0]);
+      expect.soft(await evenkeel.run("status", "c")).not.toMatch(/errant|lacks/i);
+
+      await sql(lab, second, "CREATE USER shop IDENTIFIED BY 'shop-secret'");
+      writeFileSync(`${evenkeel.directory}/passwords`, "*:*:shop:shop-secret\n", { mode: 0o600 });
+      vi.stubEnv("EVENKEEL_PASSWORD_FILE", `${evenkeel.directory}/passwords`);
+      const tryQuery = async (statement) =>
+        (await readJson("clients", "set-query", "c", "shop", statement, "--time-limit", "1")).clientCheck.query;
+      expect.soft((await tryQuery("select sleep(9)")).reason?.text).toContain("exceeded");
+      await evenkeel.run("clients", "remove-query", "c");
+      vi.unstubAllEnvs();
+      await expectNoTrace(canary, first);
+    },
+  );
+});
+
+describe.each([
+  { recipe: "galera", prefix: "ga", unit: "mariadb" },
+  { recipe: "mysql-group", prefix: "gr", unit: "mysqld" },
+])("live: $recipe / client check", ({ recipe, prefix, unit }) => {
+  it.skipIf(checkLabRequirements(recipe) !== null)("canary: moves to another member, and invents no loss", async () => {
+    const [first, second] = [`${prefix}1`, `${prefix}2`];
+    const canary = await openCanaryLab(recipe, first);
+    const { lab, readCanary } = canary;
+    await canary.installAndWatch();
+    await expect.poll(async () => (await readCanary()).lags.map(({ lagMs }) => lagMs), patient).toEqual([0, 0]);
+
+    await lab.faults.switchOff(first);
+    const readCount = async () => Number(await sql(lab, second, "SELECT MAX(writes) FROM evenkeel_canary.tokens"));
+    await expect.poll(readCount, patient).toBeGreaterThan((await readCount()) + 3);
+    await canary.expectWriting();
+    await lab.faults.switchOn(first);
+    await expect.poll(() => lab.attempt(first, `systemctl is-active ${unit}`), patient).toMatchObject({ code: 0 });
+    await expect.poll(async () => (await readCanary()).lags.map(({ lagMs }) => lagMs), patient).toEqual([0, 0]);
+    expect(listLosses(canary)).toEqual([]);
+    await expectNoTrace(canary, second);
+  });
+});
