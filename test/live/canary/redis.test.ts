@@ -9,15 +9,18 @@ const expectNoLag = ({ readCanary }, count) =>
 describe.skipIf(checkLabRequirements("redis-replication") !== null)("live: redis-replication / client check", () => {
   it("canary: reports its lost writes, which are no stranded keys", async () => {
     const canary = await openCanaryLab("redis-replication", "g1");
-    const { lab, evenkeel, approve, readJson, readCanary } = canary;
+    const { lab, evenkeel, approve, readJson } = canary;
     await lab.run("g1", "redis-cli set cart 1");
     await canary.installAndWatch();
     await expectNoLag(canary, 2);
 
-    await lab.run("g1", "redis-cli acl setuser default -psync -sync; redis-cli client kill type replica");
-    await expect.poll(async () => (await readCanary()).lags[0]?.lagMs, patient).toBeGreaterThan(2_000);
-    await lab.run("g1", "redis-cli save");
+    // The replicas are frozen and disconnected, so that only the master has the canary's next writes.
+    const signalReplicas = (signal) =>
+      Promise.all(["g2", "g3"].map((host) => lab.run(host, `systemctl kill -s ${signal} redis-server`)));
+    await signalReplicas("STOP");
+    await lab.run("g1", "redis-cli client kill type replica; sleep 3; redis-cli save");
     await lab.faults.switchOff("g1");
+    await signalReplicas("CONT");
     const failover = ["failover", "c", "g2"];
     await expect.poll(() => readJson(...failover, "--dry-run"), patient).toMatchObject({ outcome: "planned" });
     expect(await approve(...failover)).toMatchObject({ outcome: "done" });
