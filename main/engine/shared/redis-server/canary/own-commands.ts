@@ -1,4 +1,5 @@
 // The commands that the canary, and the readings about it, have sent to a server since the previous poll.
+import type { Reading } from "../../../../probe/probe";
 import { subtractTotals, type CommandTotals } from "../activity/commands";
 import type { RedisServer } from "../server";
 import { countCanaryCalls } from "./footprint";
@@ -10,6 +11,11 @@ export function listRecentCommands({
   return commands?.kind === "value" && before?.kind === "value" ? subtractTotals(commands.value, before.value) : [];
 }
 
+/** A command that an ACL has refused is in the statistics too. */
+function countSent(reading: Reading<unknown> | undefined): number {
+  return reading?.kind === "value" || reading?.reason.code === "wire/permission-denied" ? 1 : 0;
+}
+
 /** A replica gets the writes without the script, so the busiest of `servers` bounds their number. Each follows a read. */
 export function countOwnCommands(server: RedisServer, servers: readonly RedisServer[] = [server]) {
   const countCalls = (one: RedisServer): number => countCanaryCalls(listRecentCommands(one));
@@ -19,8 +25,8 @@ export function countOwnCommands(server: RedisServer, servers: readonly RedisSer
     EVAL: callCount,
     SUBSTR: callCount,
     SETRANGE: mostCalls === 0 ? 0 : Math.ceil(mostCalls / 2) + 1,
-    GETRANGE: server.work.canaryTally?.kind === "value" ? 1 : 0,
-    SCAN: server.work.canaryKeyCount?.kind === "value" ? 1 : 0,
+    GETRANGE: countSent(server.work.canaryTally),
+    SCAN: countSent(server.work.canaryKeyCount),
   };
 }
 
