@@ -140,8 +140,9 @@ function judgeCreep(situation: Situation): Verdict["slow"] {
   // That the work itself makes the load explains nothing.
   const cause =
     found === null || found.facts["name"] === shorten(slowdown.victim ?? "") ? (open?.cause ?? null) : found;
+  const isSlight = slowdown.timeMs - slowdown.calmMs < slight.addedMs && found === null && open?.isSlight !== false;
   const trouble = { sinceMs: open?.sinceMs ?? period.startMs, isSevere: open?.isSevere === true, cause };
-  return { ...slowdown, ...trouble, comparedAtMs: origin.startMs, isStalled: false, isSlight: false };
+  return { ...slowdown, ...trouble, comparedAtMs: origin.startMs, isStalled: false, isSlight };
 }
 
 /** A repair must not be taken for the cause, which stays as it is until the repair has had a minute to work. */
