@@ -2,7 +2,7 @@
 // Rates are compared, not shares: when work ends for the night, what remains becomes a larger share but no more frequent.
 import { getOperationKey, getRequestsPerSecond } from "../../../contract/logic/activity";
 import type { ActivitySpan, OperationRow } from "../../../contract/model/activity";
-import { getFailedPerSecond, getServedPerSecond, getWrittenRowsPerSecond, minCalmRequests, type Calm } from "./calm";
+import { getFailedPerSecond, getServedPerSecond, getWrittenRowsPerSecond, type Calm } from "./calm";
 
 /** Per second. */
 interface Outcomes {
@@ -75,10 +75,11 @@ export function isAnyOperationLost(span: ActivitySpan, calm: Calm): boolean {
   return listFailedOperations(span, calm).some(({ now, usual }) => isLost(now, usual));
 }
 
-/** Returns false if nothing succeeded in calm, or if only operations fail that were no part of that work. */
+/** Returns false if too little succeeded in calm, or if only operations fail that were no part of that work. */
 export function mayUsualWorkFail(span: ActivitySpan, calm: Calm): boolean {
   const { total, servedPerSecond } = calm;
-  if ((getServedPerSecond(total) * total.observedMs) / 1_000 < minCalmRequests) return false;
+  // It is the median that counts, because a check's own logins succeed and join the calm.
+  if (servedPerSecond < getFailedPerSecond(span) / 2) return false;
   // A calm keeps only its heaviest operations by name.
   if (total.operations.some(({ name }) => name === null) || getServedPerSecond(span) < servedPerSecond / 2) return true;
   const failed = listFailedOperations(span, calm);

@@ -426,6 +426,11 @@ describe("usual work that stops succeeding", () => {
     ["a logged check that goes on at night", { rollbacks: 1 }, { ...check, rate: 1, errors: 0, rollbacks: 1 }],
     ["a new failing check of an idle replica", { rate: 0, clients: [] }, { ...check, rate: 1 }],
     [
+      "a new failing check of an idle replica, whose logins count as requests",
+      { rate: 0.2, clients: [] },
+      { rate: 2.2, rollbacks: 1, clients: [], logs: check.logs },
+    ],
+    [
       "a new failing check under its own account",
       { ...atWork, rate: 10 },
       { ...atWork, rate: 11, rollbacks: 1, logs: `2027-01-02 10:00:00 UTC [7] ${check.logs}` },
