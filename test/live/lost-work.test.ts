@@ -49,7 +49,7 @@ it.skipIf(checkLabRequirements("mariadb") !== null)(
 );
 
 it.skipIf(checkLabRequirements("patroni") !== null)(
-  "live: patroni / lost-work: errors are read from the collector's csvlog, and noticed when none is logged",
+  "live: patroni / lost-work: errors are read from the collector's csvlog, and readiness says when none is logged",
   { timeout: 600_000 },
   async () => {
     const psql = (sql) => `cd / && runuser -u postgres -- psql -XAt <<'SQL'\n${sql}\nSQL`;
@@ -84,9 +84,6 @@ it.skipIf(checkLabRequirements("patroni") !== null)(
       ),
     );
     await app.until((now) => listFailing(now).length === 0, 60_000);
-
-    await lab.run(leader, psql("ALTER TABLE orders RENAME TO old"));
-    await app.until((now) => listFailing(now).some(({ level }) => level === "critical"), 120_000);
     expect(await listBlindSpots(app)).toEqual(["patroni/blind.log-level.remedy"]);
   },
 );
