@@ -19,6 +19,7 @@ export const kafkaCanary: EngineCanary<KafkaSnapshot> = {
     return (snapshot) => {
       if (snapshot.layout === null) return { kind: "open", lanes: [] };
       for (const broker of snapshot.layout.brokers) known.set(broker.id, broker);
+      const inService = new Set(snapshot.layout.brokers.map(({ id }) => id));
       const own = snapshot.partitions.filter(({ topic }) => topic === canaryName);
       const isMissing = own.length === 0;
       if (isMissing) memories.clear();
@@ -40,7 +41,9 @@ export const kafkaCanary: EngineCanary<KafkaSnapshot> = {
           writers: select(isMissing ? known.keys() : [leader, ...replicas]).map((one) =>
             createLeaderServer(one, partition),
           ),
-          replicas: select(replicas.filter((one) => one !== leader)).map((one) => createFollowerServer(one, partition)),
+          replicas: select(replicas.filter((one) => one !== leader && inService.has(one))).map((one) =>
+            createFollowerServer(one, partition),
+          ),
         };
       });
       return { kind: "open", lanes };
