@@ -5,7 +5,7 @@ import type { ServerActivity } from "../engine/api/activity";
 import type { LogExcerpt } from "../engine/api/investigation";
 import { followClientele, isAnythingLost, type Traffic } from "./clientele";
 import type { PortFollower, PortScene } from "./connect/follow";
-import { judgeClosures } from "./connect/judge";
+import { judgeClosures, listOfSameKind } from "./connect/judge";
 import { followNeededServers } from "./logins/follow";
 import type { AccessProblem } from "./logins/judge";
 
@@ -73,7 +73,7 @@ export function followAccess(deps: AccessDeps): (poll: AccessPoll) => Promise<re
     const doubts = noteDoubts(poll, (member) => isAnyDoubted || isAnythingLost(leaders.get(member) ?? cluster));
 
     const closures = await deps.ports.notePoll(poll, doubts);
-    const signs = { endpointCount: poll.endpoints.length, cluster, leaders, rates, isWatching: deps.isWatching };
+    const signs = { endpoints: poll.endpoints, cluster, leaders, rates, isWatching: deps.isWatching };
     const closed = judgeClosures(closures, signs);
     if (closed.every(({ level }) => level !== "critical")) clientele.learn(traffic);
 
@@ -96,7 +96,8 @@ function describeTraffic({ server: { access, counters, sessions }, requestsPerSe
 
 /** Only the servers that share their work count: a NameNode goes on working while its DataNodes are closed. */
 function sumTraffic({ endpoints, nowMs }: AccessPoll, rates: ReadonlyMap<string, number | null>): Traffic {
-  const known = endpoints.flatMap(({ member }) => rates.get(member) ?? []);
+  const workers = endpoints[0] === undefined ? [] : listOfSameKind(endpoints[0], endpoints);
+  const known = workers.flatMap(({ member }) => rates.get(member) ?? []);
   return { atMs: nowMs, requestsPerSecond: known.length === 0 ? null : sumBy(known, (rate) => rate), accounts: null };
 }
 

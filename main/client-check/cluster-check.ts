@@ -75,10 +75,17 @@ export function createClusterCheck(deps: ClusterCheckDeps): ClusterCheck {
     return canary;
   }
 
+  /** Two polls can quote one result, so the second poll of a critical finding would confirm nothing. */
+  async function runAndConfirm(wanted: ClientQuery, request: ClientQueryRequest | null): Promise<QueryStatus> {
+    const status = await deps.runQuery(wanted, request);
+    const isNewFailure = status.state === "failing" && query?.status.state !== "failing";
+    return isNewFailure && deps.isWatching ? deps.runQuery(wanted, request) : status;
+  }
+
   async function tryQuery(): Promise<QueryStatus | null> {
     const wanted = deps.getSaved().clientCheck?.query;
     if (wanted === undefined || scene === null) return null;
-    pendingQuery ??= deps.runQuery(wanted, scene.buildQuery(wanted)).finally(() => (pendingQuery = null));
+    pendingQuery ??= runAndConfirm(wanted, scene.buildQuery(wanted)).finally(() => (pendingQuery = null));
     const status = await pendingQuery;
     query = { asked: JSON.stringify(wanted), atMs: deps.nowMs(), status };
     if (status.state === "ok") queryFailureMs = undefined;

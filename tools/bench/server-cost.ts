@@ -1,6 +1,9 @@
 // Measures what monitoring costs a PostgreSQL primary: Evenkeel beside the two Prometheus exporters that cover the same host.
 import { setTimeout as pause } from "node:timers/promises";
 import type { Cluster } from "../../contract/model/inventory";
+import { addCluster, installCanary } from "../drill/operator";
+import { buildPsqlCommand } from "../drill/targets";
+import { openLabConsole } from "../lab/console";
 import { readCpuTimeMs } from "../lab/hosts/cgroups";
 import { checkLabRequirements, startLab, type Lab } from "../lab/start-lab";
 import { discoverCluster, isHealthy, requireActivity, startBuiltWatch, waitUntil } from "./built-watch";
@@ -27,15 +30,16 @@ export async function benchServerCost(builds: readonly Build[], seconds: number)
   try {
     const cluster = await discoverCluster(lab.sshConfigPath, primary, "postgresql");
     const measure = (): Promise<number> => measureMsPerMinute(lab, seconds);
-    const watchedMs: number[] = [];
-    for (const build of builds) {
+    const measureWatched = (watched: Cluster, build: Build): Promise<number> => {
       const beforeMs = readCpuTimeMs(lab.record.cgroups, primary);
-      const measureWithStart = async (): Promise<number> => {
+      return whileWatched(lab, watched, build, async () => {
         const startMs = readCpuTimeMs(lab.record.cgroups, primary) - beforeMs;
         return (await measure()) + startMs / minutesPerStart;
-      };
-      watchedMs.push(await whileWatched(lab, cluster, build, measureWithStart));
-    }
+      });
+    };
+    const watchedMs: number[] = [];
+    for (const build of builds) watchedMs.push(await measureWatched(cluster, build));
+    const withCanaryMs = await measureWithCanary(lab, cluster, (watched) => measureWatched(watched, currentBuild));
     await pause(intervalMs);
     const idleMs = await measure();
     const exportersMs = (await whileScraped(lab, measure)) - idleMs;
@@ -45,11 +49,27 @@ export async function benchServerCost(builds: readonly Build[], seconds: number)
       [
         toRow("Node exporter and PostgreSQL exporter", exportersMs),
         ...builds.map(({ name }, at) => toRow(`Evenkeel, ${name}`, Number(watchedMs[at]) - idleMs)),
+        toRow("Evenkeel with a canary", withCanaryMs - idleMs),
       ],
     );
   } finally {
     await lab.stop();
   }
+}
+
+/** The count of transaction IDs shows that the canary was writing meanwhile. */
+async function measureWithCanary(lab: Lab, cluster: Cluster, measure: (cluster: Cluster) => Promise<number>): Promise<number> {
+  const installer = openLabConsole(lab.sshConfigPath, undefined, true);
+  try {
+    await installCanary(installer, await addCluster(installer, { hosts: ["p1", "p2", "p3"] }, "postgresql"));
+  } finally {
+    await installer.close();
+  }
+  const readXid = async (): Promise<number> => Number(await lab.run(primary, buildPsqlCommand("select txid_current()")));
+  const [firstXid, startedAtMs] = [await readXid(), Date.now()];
+  const ms = await measure({ ...cluster, canary: { runId: "", operator: "", approvedAt: startedAtMs } });
+  if ((await readXid()) - firstXid < (0.8 * (Date.now() - startedAtMs)) / 1_000) throw new Error("the canary did not write");
+  return ms;
 }
 
 /** Counts every process of the host, so that sshd and short-lived children are included. */

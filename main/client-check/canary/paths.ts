@@ -4,6 +4,7 @@ import type { CanaryLane, CanarySender, CanaryServer } from "../../engine/api/cl
 import { isDialling, settlesWithin } from "../../probe/dial-from-peer";
 import type { ServiceClient } from "../../probe/wire/wire";
 import type { HostSshClient } from "../../ssh/access";
+import { SshError } from "../../ssh/ssh-error";
 import { classifyFailure, type RequestFailure } from "../classify-failure";
 import { listOtherHosts } from "../connect/schedule";
 
@@ -61,6 +62,7 @@ export function listPaths(servers: CanaryLane["writers"], deps: Pick<PathDeps, "
 export function createPathPool(deps: PathDeps, onDisconnect: () => void): PathPool {
   const clients = new Map<string, ServiceClient>();
   const busy = new Set<string>();
+  let isClosed = false;
 
   function drop(key: string): void {
     clients.get(key)?.close();
@@ -68,6 +70,7 @@ export function createPathPool(deps: PathDeps, onDisconnect: () => void): PathPo
   }
 
   function createSender(path: Path): CanarySender {
+    if (isClosed) return () => Promise.reject(new SshError("closed", path.tester));
     const key = identifyPath(path);
     const client = clients.get(key) ?? deps.openClient(onDisconnect);
     clients.set(key, client);
@@ -121,6 +124,9 @@ export function createPathPool(deps: PathDeps, onDisconnect: () => void): PathPo
       const kept = new Set(paths.map(identifyPath));
       for (const key of clients.keys()) if (!kept.has(key) && !busy.has(key)) drop(key);
     },
-    close: () => [...clients.keys()].forEach(drop),
+    close: () => {
+      isClosed = true;
+      [...clients.keys()].forEach(drop);
+    },
   };
 }

@@ -1,11 +1,13 @@
 // The one rule for a server that answers Evenkeel on its own host, while other hosts cannot connect.
+import { sumBy } from "../../../contract/logic/activity";
 import type { Finding } from "../../../contract/model/health";
+import type { ClientEndpoint } from "../../engine/api/clients";
 import { minClientRate, type Loss } from "../clientele";
 import type { Closure } from "./follow";
 
 export interface PortSigns {
-  readonly endpointCount: number;
-  /** What has become of the requests to all these servers. */
+  readonly endpoints: readonly ClientEndpoint[];
+  /** What has become of the requests to the servers that share the work. */
   readonly cluster: Loss & { readonly lostAtMs: number | null };
   /** The same for each leader. */
   readonly leaders: ReadonlyMap<string, Loss>;
@@ -22,16 +24,28 @@ const coincidenceMs = 150_000;
 export function judgeClosures(closures: readonly Closure[], signs: PortSigns): readonly Finding[] {
   // A server that is restarting refuses a connection too, so a refusal needs a second test.
   const lasting = closures.filter(({ isRefused, count }) => !isRefused || !signs.isWatching || count > 1);
-  const isClusterClosed = !signs.cluster.isServing && lasting.length === signs.endpointCount;
   return closures.flatMap((closure) => {
     if (closure.endpoint.isSole === true) return judgeLeader(closure, signs) ?? [];
     if (!lasting.includes(closure)) return [];
-    const verdict: Verdict = isClusterClosed ? outage : judgeOneOfSeveral(closure, signs);
+    const verdict: Verdict = isKindClosed(closure, lasting, signs) ? outage : judgeOneOfSeveral(closure, signs);
     return describeClosure("access/PortUnreachable", closure, verdict);
   });
 }
 
 const outage: Verdict = { level: "critical", consequences: ["clients-refused now"] };
+
+/** Servers of one kind have the same setting for their address. */
+export function listOfSameKind({ setting }: ClientEndpoint, endpoints: readonly ClientEndpoint[]): readonly ClientEndpoint[] {
+  return endpoints.filter((one) => one.setting === setting);
+}
+
+/** A lone server of its kind beside others, such as HBase's Master, does not carry the clients' work. */
+function isKindClosed({ endpoint }: Closure, closures: readonly Closure[], { endpoints, cluster, rates }: PortSigns): boolean {
+  const kind = listOfSameKind(endpoint, endpoints);
+  if (kind.length === 1 && endpoints.length > 1) return false;
+  const isServing = cluster.isServing && sumBy(kind, ({ member }) => rates.get(member) ?? 0) >= minClientRate;
+  return !isServing && kind.every(({ member }) => closures.some((one) => one.endpoint.member === member));
+}
 
 /** One host's silence may be its own firewall. */
 function isClosedToAll({ testers, isRefused }: Closure): boolean {

@@ -104,7 +104,7 @@ export interface EngineDefinition<F extends SettingFields, P extends Probes, S> 
    * but down, because a command that starts during an outage sees no others.
    */
   peerLinks?(snapshot: S): readonly ReplicationConnection[];
-  /** Lists where the running servers take clients. Other hosts then try to connect there. */
+  /** Lists where the running servers take clients, with those that carry their work first. Other hosts then try to connect. */
   listEndpoints?(snapshot: S): readonly ClientEndpoint[];
   readonly canary?: EngineCanary<S>;
   /** Added by `withClientRouting` for the SQL engines. Returns null if no server leads. */

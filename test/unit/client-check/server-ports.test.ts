@@ -143,3 +143,15 @@ it("a port that is open to one member raises nothing while that member is away",
   await check(answer);
   expect(await check(answer, ["a", "c"])).toEqual([]);
 });
+
+it.each([
+  ["every DataNode, while the NameNode answers", "ab", ["critical a", "critical b"]],
+  ["the one server that carries no work", "c", ["watch c"]],
+])("judges the closed ports of %s", async (_name, closed, verdicts) => {
+  const nodes = ["a", "b", "c"];
+  const endpoints = nodes.map((node) => ({ member: node, node, host: node, port: 1, setting: node === "c" ? "master" : "worker" }));
+  const stored = { records: Object.fromEntries(nodes.map((node) => [node, { openTo: nodes, loggedAtMs: [] }])) };
+  const dial = (_from, _port, to) => (closed.includes(to) ? "refused" : "connected");
+  const findings = await openAccess({ nodes, dial, isWatching: false, stored, nowMs: () => 0 }).poll({ endpoints });
+  expect(findings.map(({ level, facts }) => `${level} ${facts.member}`)).toEqual(verdicts);
+});
