@@ -8,7 +8,8 @@ import { dialFromPeer } from "../probe/dial-from-peer";
 import type { GreetingProtocol } from "../probe/probe";
 import type { SshConnectionPool } from "../ssh/access";
 import { findMemberPort } from "../team/references";
-import { tryConnectToHost } from "../ssh/connect-attempt";
+import { tryConnectToHost, type HostConnectResult } from "../ssh/connect-attempt";
+import { SshError } from "../ssh/ssh-error";
 
 const answerWithinMs = 2_000;
 const maxAskedPeers = 2;
@@ -41,7 +42,7 @@ export async function findSignOfLife(
   }
 
   const [ssh, peer] = await Promise.all([
-    Promise.race([tryConnectToHost(access, node), pause(answerWithinMs, null)]),
+    Promise.race([tryConnectAside(access, node), pause(answerWithinMs, null)]),
     askPeers(),
   ]);
   if (peer !== undefined) return createMessage("team/still-on.peer", { node, peer });
@@ -50,4 +51,12 @@ export async function findSignOfLife(
   return ssh?.kind === "ready" || (ssh?.kind === "booting" && !isTunnelled)
     ? createMessage("team/still-on.ssh", { node })
     : null;
+}
+
+/** Other requests go on failing at once during the attempt. The poll before the promotion would otherwise wait for it. */
+function tryConnectAside(access: SshConnectionPool, node: string): Promise<HostConnectResult> {
+  const before = access.node(node).state();
+  const attempt = tryConnectToHost(access, node);
+  if (before.state === "broken" && before.error instanceof SshError) access.abandon(node, before.error);
+  return attempt;
 }

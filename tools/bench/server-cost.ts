@@ -58,17 +58,23 @@ export async function benchServerCost(builds: readonly Build[], seconds: number)
 }
 
 /** The count of transaction IDs shows that the canary was writing meanwhile. */
-async function measureWithCanary(lab: Lab, cluster: Cluster, measure: (cluster: Cluster) => Promise<number>): Promise<number> {
+async function measureWithCanary(
+  lab: Lab,
+  cluster: Cluster,
+  measure: (cluster: Cluster) => Promise<number>,
+): Promise<number> {
   const installer = openLabConsole(lab.sshConfigPath, undefined, true);
   try {
     await installCanary(installer, await addCluster(installer, { hosts: ["p1", "p2", "p3"] }, "postgresql"));
   } finally {
     await installer.close();
   }
-  const readXid = async (): Promise<number> => Number(await lab.run(primary, buildPsqlCommand("select txid_current()")));
+  const readXid = async (): Promise<number> =>
+    Number(await lab.run(primary, buildPsqlCommand("select txid_current()")));
   const [firstXid, startedAtMs] = [await readXid(), Date.now()];
   const ms = await measure({ ...cluster, canary: { runId: "", operator: "", approvedAt: startedAtMs } });
-  if ((await readXid()) - firstXid < (0.8 * (Date.now() - startedAtMs)) / 1_000) throw new Error("the canary did not write");
+  if ((await readXid()) - firstXid < (0.8 * (Date.now() - startedAtMs)) / 1_000)
+    throw new Error("the canary did not write");
   return ms;
 }
 

@@ -44,10 +44,16 @@ function findClosedWay<F extends SettingFields, P extends Probes, S>(
   if (server === undefined || host === undefined) return null;
   const nodes = [...new Set(engine.members(snapshot).map(({ node }) => node))];
   const testers = nodes.length === 1 ? nodes : listOtherHosts(server.node, { nodes }).slice(0, 2);
-  const ask = { kind: "connect", targets: [{ host, port: Number(port) }], ...(engine.greeting && { protocol: engine.greeting }) } as const;
+  const ask = {
+    kind: "connect",
+    targets: [{ host, port: Number(port) }],
+    ...(engine.greeting && { protocol: engine.greeting }),
+  } as const;
   const isClosedTo = (tester: string): boolean => {
     const tried = lookUp(tester, { ask, parse: parseConnectionOutcomes });
-    return tried?.kind === "value" && [...tried.value.values()].every((one) => one !== "connected" && one !== "unknown");
+    return (
+      tried?.kind === "value" && [...tried.value.values()].every((one) => one !== "connected" && one !== "unknown")
+    );
   };
   const facts = { address: server.address, testers: testers.join(", ") };
   return testers.every(isClosedTo) ? createMessage("access/canary.no-way", facts) : null;

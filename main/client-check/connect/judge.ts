@@ -35,12 +35,19 @@ export function judgeClosures(closures: readonly Closure[], signs: PortSigns): r
 const outage: Verdict = { level: "critical", consequences: ["clients-refused now"] };
 
 /** Servers of one kind have the same setting for their address. */
-export function listOfSameKind({ setting }: ClientEndpoint, endpoints: readonly ClientEndpoint[]): readonly ClientEndpoint[] {
+export function listOfSameKind(
+  { setting }: ClientEndpoint,
+  endpoints: readonly ClientEndpoint[],
+): readonly ClientEndpoint[] {
   return endpoints.filter((one) => one.setting === setting);
 }
 
 /** A lone server of its kind beside others, such as HBase's Master, does not carry the clients' work. */
-function isKindClosed({ endpoint }: Closure, closures: readonly Closure[], { endpoints, cluster, rates }: PortSigns): boolean {
+function isKindClosed(
+  { endpoint }: Closure,
+  closures: readonly Closure[],
+  { endpoints, cluster, rates }: PortSigns,
+): boolean {
   const kind = listOfSameKind(endpoint, endpoints);
   if (kind.length === 1 && endpoints.length > 1) return false;
   const isServing = cluster.isServing && sumBy(kind, ({ member }) => rates.get(member) ?? 0) >= minClientRate;

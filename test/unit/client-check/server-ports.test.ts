@@ -149,7 +149,13 @@ it.each([
   ["the one server that carries no work", "c", ["watch c"]],
 ])("judges the closed ports of %s", async (_name, closed, verdicts) => {
   const nodes = ["a", "b", "c"];
-  const endpoints = nodes.map((node) => ({ member: node, node, host: node, port: 1, setting: node === "c" ? "master" : "worker" }));
+  const endpoints = nodes.map((node) => ({
+    member: node,
+    node,
+    host: node,
+    port: 1,
+    setting: node === "c" ? "master" : "worker",
+  }));
   const stored = { records: Object.fromEntries(nodes.map((node) => [node, { openTo: nodes, loggedAtMs: [] }])) };
   const dial = (_from, _port, to) => (closed.includes(to) ? "refused" : "connected");
   const findings = await openAccess({ nodes, dial, isWatching: false, stored, nowMs: () => 0 }).poll({ endpoints });
