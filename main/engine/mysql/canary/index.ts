@@ -47,9 +47,8 @@ function buildRoute(snapshot: MysqlSnapshot, silences: Silences): CanaryRoute {
       consistency,
       countAllowedSources: (identity) => writers.find((one) => identify(one) === identity)?.sourceCount ?? -1,
     });
-  const replicas = running.filter(
-    (one) => one !== expected.server && (one.memberState.kind === "replica" || getMembership(one)?.kind === "synced"),
-  );
+  // The canary stays on a member that works, which need not be the expected one. The lane leaves that member out.
+  const replicas = running.filter((one) => one.memberState.kind === "replica" || getMembership(one)?.kind === "synced");
   const lane = {
     id: "",
     hasOneLeader: snapshot.clustering === null || isSinglePrimary(snapshot),
