@@ -26,7 +26,9 @@ describe.each([
     async () => {
       const canary = await openCanaryLab(recipe, first);
       const { lab, evenkeel, approve, readJson, readCanary } = canary;
-      for (const host of [first, second, third]) await sql(lab, host, `SET GLOBAL binlog_format = ${format}`);
+      // MySQL refuses this while an applier runs, and its lab has the row format already.
+      if (format !== "ROW")
+        for (const host of [first, second, third]) await sql(lab, host, `SET GLOBAL binlog_format = ${format}`);
       await canary.installAndWatch();
       await expect.poll(async () => (await readCanary()).lags.map(({ lagMs }) => lagMs), patient).toEqual([0, 0]);
       expect(await approve("clients", "install-canary", "c")).toMatchObject({ outcome: "done" });

@@ -46,6 +46,10 @@ describe.each([
     await canary.installAndWatch();
     await expectNoLag(canary, replicaCount);
 
+    // A silent master counts as a pause only after up to three seconds, by when the lab's sentinels can have replaced it.
+    if (recipe === "redis-sentinel")
+      for (const one of ["s2", "s3"])
+        await lab.run(one, "redis-cli -p 26379 sentinel set mymaster down-after-milliseconds 7000");
     await lab.faults.switchOff(host);
     await expect.poll(async () => (await readCanary()).pauses.length, patient).toBeGreaterThan(0);
     await canary.expectWriting();
