@@ -122,8 +122,8 @@ export function createPeerReachabilityCheck({
     const hasReconnected = link.state === "broken" && isReady(node);
     if (peers.length > 0 && !dialResults.includes("reached") && !own.hasAnswered && !hasReconnected) {
       if (isReady(node) && isRecovering()) return;
-      // A canary that has been trying from the same peers for longer stands for the second check.
-      const isLasting = peers.every((peer) => measureSilenceMs(peer, node) >= canarySilenceMs);
+      // A canary that has been trying for longer stands for the second check. Its other hosts join in only later.
+      const isLasting = peers.some((peer) => measureSilenceMs(peer, node) >= canarySilenceMs);
       failures.set(node, (failures.get(node) ?? 0) + (isLasting ? checksToConfirm : 1));
       access.abandon(node, new SshError("lost-to-peers", node, { peers: peers.join(", ") }));
     } else if (failures.has(node)) {
