@@ -36,7 +36,7 @@ const rivalWaitMs = 100;
 const claimMs = 2_000;
 /** An attempt that takes longer is not waited for. */
 const patienceMs = 900;
-/** An attempt reports its silence after two seconds, and ends after five. */
+/** An attempt reports its silence within two seconds, and ends after five. */
 const maxSilenceAgeMs = 4_000;
 const maxPendingWrites = 2;
 /** How long the server's own host vouches for a server that the other hosts cannot reach. */

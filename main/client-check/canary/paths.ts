@@ -40,7 +40,8 @@ export interface PathPool {
 
 const deadlineMs = 5_000;
 const maxResponseBytes = 1 << 20;
-const stallMs = { suspected: 1_000, confirmed: 2_000 };
+/** A pause begins half an interval before its attempt, so together they make the shortest one that is recorded. */
+const stallMs = { beforeAsking: 500, afterAnswer: 1_000 };
 const maxTesters = 2;
 const maxServers = 5;
 
@@ -82,12 +83,14 @@ export function createPathPool(deps: PathDeps, onDisconnect: () => void): PathPo
     return Object.assign(send, { tester: path.tester });
   }
 
-  /** Silence counts only if the testing host has answered meanwhile, which rules out Evenkeel's own connection. */
+  /**
+   * Silence counts only from the testing host's own answer on, which rules out Evenkeel's connection. When that returns,
+   * the host answers a moment before the request that has waited with it.
+   */
   async function confirmStall({ tester }: Path, request: Promise<unknown>): Promise<boolean> {
-    if (await settlesWithin(request, stallMs.suspected)) return false;
-    const isAnswering = isDialling(deps.getHost(tester));
-    if (await settlesWithin(request, stallMs.confirmed - stallMs.suspected)) return false;
-    return Promise.race([isAnswering, request.then(() => false)]);
+    if (await settlesWithin(request, stallMs.beforeAsking)) return false;
+    const isAnswering = await Promise.race([isDialling(deps.getHost(tester)), request.then(() => false)]);
+    return isAnswering && !(await settlesWithin(request, stallMs.afterAnswer));
   }
 
   return {
