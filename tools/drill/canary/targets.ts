@@ -7,7 +7,7 @@ import { connect as connectToZooKeeper } from "../../workload/zookeeper";
 import type { DrillClient } from "../drill-target";
 import type { RefereeTarget } from "../referee/target";
 import { refereeTargets } from "../referee/targets";
-import { drillTargets } from "../targets";
+import { connectToRedis, drillTargets } from "../targets";
 
 export type CanaryTarget = Pick<RefereeTarget, "hosts" | "unit" | "prepare" | "connect" | "writeIntervalMs"> & {
   readonly engine?: string;
@@ -110,9 +110,26 @@ const etcd: CanaryTarget = {
 const { patroni } = drillTargets;
 if (patroni === undefined) throw new Error("the drill has no target for Patroni");
 
+async function isNamedMaster(address: string): Promise<boolean> {
+  const socket = dial({ host: address, port: 26379 }).on("error", () => socket.destroy());
+  socket.write("SENTINEL get-master-addr-by-name mymaster\r\n");
+  const reply = await withTimeout(once(socket, "data")).finally(() => socket.destroy());
+  return String(reply).includes(`\r\n${address}\r\n`);
+}
+
+/** A replaced master accepts writes until a sentinel demotes it. Like a client library, this client asks a sentinel first. */
+const redisSentinel: CanaryTarget = {
+  ...refereeTargets["redis-sentinel"],
+  connect: async (address) => {
+    const client = await connectToRedis(address);
+    return { ...client, write: async (id) => (await isNamedMaster(address)) && client.write(id) };
+  },
+};
+
 /** By the name of the lab's cluster. */
 export const canaryTargets: Readonly<Record<string, CanaryTarget>> = {
   ...refereeTargets,
+  "redis-sentinel": redisSentinel,
   patroni: { ...patroni, connect: (address) => patroni.connect(address) },
   etcd,
   zookeeper,
