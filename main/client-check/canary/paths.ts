@@ -42,6 +42,7 @@ const deadlineMs = 5_000;
 const maxResponseBytes = 1 << 20;
 /** A pause begins half an interval before its attempt, so together they make the shortest one that is recorded. */
 const stallMs = { beforeAsking: 500, afterAnswer: 1_000 };
+const maxUnprovedWaitMs = 2_000;
 const maxTesters = 2;
 const maxServers = 5;
 
@@ -119,7 +120,8 @@ export function createPathPool(deps: PathDeps, onDisconnect: () => void): PathPo
       busy.delete(key);
       if (result.kind === "answered") return result;
       drop(key);
-      const isUnproved = performance.now() - startedAtMs >= deadlineMs && !watch.isStalled;
+      // A request that waited for Evenkeel's own connection may find its session closed, as ZooKeeper closes an idle one.
+      const isUnproved = performance.now() - startedAtMs >= maxUnprovedWaitMs && !watch.isStalled;
       const isHostLost = deps.getHost(tester).state().state !== "ready";
       return isUnproved || isHostLost ? { ...result, kind: "unknown" } : result;
     },

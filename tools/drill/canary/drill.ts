@@ -3,6 +3,7 @@ import { loadavg } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { dataLostCode } from "../../../contract/logic/findings";
+import type { EventHistory } from "../../../contract/model/history/event-history";
 import { summarizePeriod } from "../../../contract/model/history/period";
 import { openLabConsole, type LabConsole } from "../../lab/console";
 import { startLab, type Lab } from "../../lab/start-lab";
@@ -99,6 +100,7 @@ async function playRound(site: Site, fault: string) {
   const lostSpanMs = (lost.at(-1)?.acknowledgedAt ?? 0) - (lost[0]?.acknowledgedAt ?? 0);
   const isLossRight = isReported ? lost.length > 0 : lostSpanMs <= intervalMs;
   const isRight = isLossRight && Math.abs(recordedMs - clientMs) <= Math.max(toleranceMs, intervalMs);
+  if (!isRight) printHistory(history);
   return {
     isRight,
     clientMs: Math.round(clientMs),
@@ -106,6 +108,13 @@ async function playRound(site: Site, fault: string) {
     lostRows: lost.length,
     isReported,
   };
+}
+
+function printHistory({ episodes, fromMs }: EventHistory): void {
+  for (const { told, ...span } of episodes) {
+    const what = told.kind === "finding" ? told.finding.code : JSON.stringify(told);
+    console.error(`  ${span.fromMs - fromMs} to ${span.untilMs - fromMs} ms: ${what}`);
+  }
 }
 
 /** The client's own pause between two writes is no downtime. */

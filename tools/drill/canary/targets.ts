@@ -15,7 +15,8 @@ export type CanaryTarget = Pick<RefereeTarget, "hosts" | "unit" | "prepare" | "c
   readonly isWriteOnly?: true;
 };
 
-const timeoutMs = 4_000;
+/** A request that a lost leader has swallowed must not keep the client from trying again. */
+const timeoutMs = 1_000;
 
 function withTimeout<T>(work: Promise<T>): Promise<T> {
   const late = pause(timeoutMs, undefined, { ref: false }).then(() => Promise.reject(new Error("no answer")));
@@ -55,7 +56,7 @@ async function openCql(address: string) {
     const header = Buffer.of(4, 0, 0, 0, operation, 0, 0, 0, 0);
     header.writeUInt32BE(Buffer.concat(parts).length, 5);
     socket.write(Buffer.concat([header, ...parts]));
-    const [response] = await once(socket, "data", { signal: AbortSignal.timeout(10 * timeoutMs) });
+    const [response] = await once(socket, "data", { signal: AbortSignal.timeout(40 * timeoutMs) });
     if (response[4] === 0) throw new Error(response.toString("latin1", 15));
   }
   await withTimeout(send(1, Buffer.of(0, 1), encodeText("CQL_VERSION", 2), encodeText("3.0.0", 2)));
