@@ -117,14 +117,11 @@ function printHistory({ episodes, fromMs }: EventHistory): void {
   }
 }
 
-/** The client's own pause between two writes is no downtime. */
+/** An outage begins at any moment of the client's own pause between two writes, so half of that pause is no downtime. */
 function sumPausesMs(writes: readonly AcknowledgedWrite[], fromMs: number, untilMs: number, rhythmMs: number): number {
-  const timesMs = [
-    fromMs,
-    ...writes.map(({ acknowledgedAt }) => acknowledgedAt).filter((atMs) => atMs > fromMs && atMs <= untilMs),
-  ];
-  const gapsMs = timesMs.slice(1).map((atMs, at) => atMs - timesMs[at] - rhythmMs);
-  return gapsMs.filter((ms) => ms >= toleranceMs / 2).reduce((sum, ms) => sum + ms, 0);
+  const timesMs = writes.map(({ acknowledgedAt }) => acknowledgedAt).filter((atMs) => atMs <= untilMs);
+  const gapsMs = timesMs.slice(1).flatMap((atMs, at) => (atMs > fromMs ? atMs - timesMs[at] : []));
+  return gapsMs.filter((ms) => ms - rhythmMs >= toleranceMs / 2).reduce((sum, ms) => sum + ms - rhythmMs / 2, 0);
 }
 
 /** Lists the rows of this round, and of the seconds before it, that the cluster acknowledged and no longer has. */
