@@ -1,6 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { RecoveryStepCommand, SecretLookupQuery, RecoveryStepServiceRequest } from "../../engine/api/recovery";
-import { hasZeroExitCode } from "../../engine/shared/control/host-access";
 import { readStartFailure } from "../../engine/shared/control/start-failure";
 import { verifyPlanCommandsOnHost } from "../../engine/shared/control/verify";
 import { createMessage, type Message } from "../../../contract/i18n/message";
@@ -12,7 +11,7 @@ import { isLeaseValid } from "../lease/lease";
 import { buildLeaseRequest } from "./perform-lease";
 import { runCommandAtMostOnce, fetchCommandOutcome, type DetachedCommandDeps } from "./perform-durably";
 import { waitForOperation } from "./perform-operation";
-import { ValueUnavailableError } from "../../probe/probe";
+import { fetchSecret } from "../../probe/fetch-secret";
 import { createProbeRunner, describeProbeError } from "../../probe/run-probes";
 import { ServiceProtocolError } from "../../probe/wire-error";
 import { getRedisError, parseRedisReply } from "../../probe/parse/redis-reply";
@@ -26,9 +25,7 @@ import { readRelayedInput } from "./perform-relay";
 import type { KnownPrograms } from "../../engine/api/programs";
 import { formatCalls, isShownWithoutAddresses } from "./format-calls";
 
-const secretTimeoutMs = 10_000;
 const operationStartTimeoutMs = 60_000;
-const maxSecretBytes = 4 << 10;
 
 /**
  * Creates the object that executes recovery steps. It sends each command or API call to its host at most once, exactly
@@ -96,7 +93,7 @@ export function createRecoveryStepExecutor(deps: {
     },
     verify: async (node, effects) =>
       verifyPlanCommandsOnHost(deps.access.node(node), await deps.loadPrograms(), effects, (query) =>
-        fetchSecret(query).catch((error: unknown) => describeProbeError(error, query.node)),
+        readSecret(query).catch((error: unknown) => describeProbeError(error, query.node)),
       ).catch((error: unknown) => [createMessage("control/unverified", { node }), describeProbeError(error, node)]),
     read: async (node, probe) => {
       const { lookup } = await createProbeRunner(deps)(deps.access.node(node), "plan", { lookup: probe }, new Map());
@@ -126,7 +123,7 @@ export function createRecoveryStepExecutor(deps: {
         await access.ready();
         if ((effect.kind === "run" || effect.kind === "mysql") && effect.secretInput !== undefined) {
           const { isOptional } = effect.secretInput;
-          secret = await fetchSecret(effect.secretInput).catch((error: unknown) => {
+          secret = await readSecret(effect.secretInput).catch((error: unknown) => {
             if (isOptional !== true) throw error;
             return "\n";
           });
@@ -166,20 +163,8 @@ export function createRecoveryStepExecutor(deps: {
       fetchCommandOutcome(buildDurableDeps(deps.access.node(node).by(reachedAs), reboots), id, withinMs),
   };
 
-  async function fetchSecret({ node, call }: SecretLookupQuery): Promise<string> {
-    if (call.kind === "run") {
-      const limits = { deadlineMs: secretTimeoutMs, maxBytes: maxSecretBytes };
-      const output = await deps.access.node(node).run(call.command, limits);
-      if (hasZeroExitCode(output) && /^.*\n$/.test(output.stdout)) return output.stdout;
-      throw new ValueUnavailableError(createMessage("probe/secret-missing", { node }));
-    }
-    const response = await deps.wire.call(deps.access.node(node), call, secretTimeoutMs);
-    // Parse the response directly. The usual parsers throw a ParseError that quotes the response, which would leak the
-    // secret.
-    const [row] = JSON.parse(response) as readonly { readonly secret?: string | null }[];
-    if (typeof row?.secret !== "string")
-      throw new ValueUnavailableError(createMessage("probe/secret-missing", { node }));
-    return `${row.secret}\n`;
+  function readSecret(query: SecretLookupQuery): Promise<string> {
+    return fetchSecret(deps.wire, deps.access.node(query.node), query);
   }
 
   function assertNotTooLate(node: string, latestAt: number): void {
