@@ -121,8 +121,9 @@ export function buildCommandStep(
   return {
     title: createMessage("recovery/step.command", { node }),
     node,
-    // With `-e`, the shell exits at the first command that fails.
-    effect: { kind: "run", command: { argv: ["/bin/sh", "-ec", command], runAs: "root" } },
+    // With `-e`, the shell exits at the first command that fails. The host's record of the command is written under umask
+    // 077, with which a server could not read the files that the command creates.
+    effect: { kind: "run", command: { argv: ["/bin/sh", "-ec", `umask 022; ${command}`], runAs: "root" } },
     // Evenkeel cannot observe what a custom command does, so the step succeeds if the command exits without an error.
     changes: false,
     deadlineMs: commandTimeoutMs,
