@@ -2,6 +2,7 @@
 import type { PatchWork } from "../../contract/model/patch";
 import { mergePartialRecoveryPlans } from "../engine/api/plan-parts";
 import type { Step } from "../engine/api/recovery";
+import { hostActions } from "../recovery/host-scope";
 import type { ComposedRecovery } from "../recovery/plan/composed";
 import { buildCommandStep, buildRebootStep } from "../recovery/plan/custom-command";
 
@@ -25,11 +26,11 @@ export function listHostTasks({ command, reboots, rebootTimeoutMs }: PatchWork, 
   const tasks: HostTask[] = [];
   if (command !== "") {
     const step = buildCommandStep(place, `${unattended} ${adminPath}; ${command}`);
-    tasks.push({ state: "command", recovery: compose("patch/run-command", step) });
+    tasks.push({ state: "command", recovery: compose(hostActions.command, step) });
   }
   if (reboots) {
     const step = buildRebootStep(place, `${adminPath} reboot`, rebootTimeoutMs);
-    tasks.push({ state: "rebooting", recovery: compose("patch/reboot", step) });
+    tasks.push({ state: "rebooting", recovery: compose(hostActions.reboot, step) });
   }
   return tasks;
 }

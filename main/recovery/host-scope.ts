@@ -5,6 +5,13 @@ import type { Cluster, Node } from "../../contract/model/inventory";
 
 const prefix = "host-";
 
+/** The actions of the runs in a host's scope. Leases on the hosts carry them, so they never change. */
+export const hostActions = { command: "patch/run-command", reboot: "patch/reboot" } as const;
+
+export function isHostAction(action: string): boolean {
+  return Object.values<string>(hostActions).includes(action);
+}
+
 export function getHostScopeId(node: string): string {
   return prefix + createHash("sha256").update(node).digest("hex").slice(0, 32);
 }

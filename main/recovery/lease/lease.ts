@@ -1,6 +1,7 @@
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
+import { isHostAction } from "../host-scope";
 import type { Lease, LeaseHolder, LeaseManager } from "../ports";
 
 /** A host's response to a lease request. */
@@ -92,7 +93,7 @@ export function createLeaseManager(deps: LeaseDeps): LeaseManager {
         await Promise.all(targetNodes.map((node) => sendLeaseRequest(deps, acquisition, node, "keep")));
         const isOver = [...acquisition.answers].some(
           ([node, { kind }]) =>
-            kind === "other" || (kind !== "held" && kind !== "unseen" && acquisition.needed.has(node)),
+            (kind === "other" && !isOutForWork(acquisition, node)) || (kind !== "held" && kind !== "unseen" && acquisition.needed.has(node)),
         );
         if (!isOver && hasLeaseQuorum(acquisition)) return startRenewing(deps, acquisition);
         if (isOver || deps.clock.monotonicMs() > until) break;
@@ -111,8 +112,10 @@ export function createLeaseManager(deps: LeaseDeps): LeaseManager {
         const responses = await Promise.all(
           targetNodes.map(async (node) => [node, await deps.ask(node, "keep", id, holder)] as const),
         );
-        const [node, other] =
-          findOldestRival({ answers: new Map(responses) }, (_node, one) => !isOver(one.holder.runId)) ?? [];
+        const isRival = (_node: string, one: CompetingLease): boolean => !isOver(one.holder.runId);
+        // Work on one host is a rival only to a run that needs that host, which its approval finds out.
+        const needed = new Set(isHostAction(holder.action) ? targetNodes : []);
+        const [node, other] = findOldestRival({ answers: new Map(responses), needed }, isRival) ?? [];
         if (node === undefined || other === undefined) return null;
         if (deps.clock.monotonicMs() > until) return describeLeaseHolder(deps, node, other);
         await deps.pause(raceRetryMs);
@@ -214,13 +217,24 @@ type CompetingLease = LeaseResponse & { readonly kind: "other" };
  * one that is actually executing.
  */
 function findOldestRival(
-  { answers }: Pick<LeaseAcquisition, "answers">,
+  acquisition: Pick<LeaseAcquisition, "answers" | "needed">,
   counts: (node: string, rival: CompetingLease) => boolean = () => true,
 ): readonly [string, CompetingLease] | undefined {
-  const rivals = [...answers].flatMap(([node, response]) =>
-    response.kind === "other" && counts(node, response) ? [[node, response] as const] : [],
+  const rivals = [...acquisition.answers].flatMap(([node, response]) =>
+    response.kind === "other" && !isOutForWork(acquisition, node) && counts(node, response)
+      ? [[node, response] as const]
+      : [],
   );
   return rivals.sort(([, one], [, other]) => other.ageMs - one.ageMs || (one.id < other.id ? -1 : 1))[0];
+}
+
+/**
+ * A host on which an operator's command or a reboot runs counts as down, unless the run sends it a step. Its servers are
+ * stopped, and the command may take an hour.
+ */
+function isOutForWork({ answers, needed }: Pick<LeaseAcquisition, "answers" | "needed">, node: string): boolean {
+  const response = answers.get(node);
+  return response?.kind === "other" && isHostAction(response.holder.action) && !needed.has(node);
 }
 
 function hasLeaseQuorum({ nodes, needed, held }: LeaseAcquisition): boolean {
@@ -313,16 +327,17 @@ function startRenewing(deps: LeaseDeps, acquisition: LeaseAcquisition): Lease {
 }
 
 /**
- * Returns true if no lease is needed on a host, because it has been unreachable since `since` or cannot store leases at
- * all.
+ * Returns true if no lease is needed on a host, because it has been unreachable since `since`, is out for work or
+ * cannot store leases at all.
  */
 function isLeaseExempt(
   { getUnreachableSince }: LeaseDeps,
-  { answers }: LeaseAcquisition,
+  acquisition: LeaseAcquisition,
   node: string,
   since: number,
 ): boolean {
-  return (getUnreachableSince(node) ?? Infinity) <= since || answers.get(node)?.kind === "unable";
+  if (isOutForWork(acquisition, node)) return true;
+  return (getUnreachableSince(node) ?? Infinity) <= since || acquisition.answers.get(node)?.kind === "unable";
 }
 
 function describeLeaseCoverage({ nodes, granted }: LeaseAcquisition): Message {
