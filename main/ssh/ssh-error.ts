@@ -96,3 +96,25 @@ export class SshError extends Error {
 export function getErrorText(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+const hostKeyErrorKinds: readonly SshErrorKind[] = ["host-key-changed", "host-key-revoked", "host-certificate-refused"];
+
+/** No wait ends such an error. An operator must decide whether the host is the same. */
+export function isHostKeyError(error: unknown): error is SshError {
+  return error instanceof SshError && hostKeyErrorKinds.includes(error.kind);
+}
+
+const loginRefusalKinds: readonly SshErrorKind[] = [
+  "no-common-algorithm",
+  "nothing-agreed",
+  "login-refused",
+  "login-ended",
+  "password-expired",
+  "account-unusable",
+  "shell-unusable",
+];
+
+/** The host is up, and does not let Evenkeel in. */
+export function isLoginRefusal(error: unknown): error is SshError {
+  return error instanceof SshError && loginRefusalKinds.includes(error.kind);
+}

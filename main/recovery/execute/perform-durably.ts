@@ -1,9 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { createMessage } from "../../../contract/i18n/message";
+import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import type { StepOutcome } from "../ports";
 import type { Command, DetachedCommandState, LeaseRequest, HostSshClient } from "../../ssh/access";
-import { SshError } from "../../ssh/ssh-error";
+import { isHostKeyError, isLoginRefusal, SshError } from "../../ssh/ssh-error";
 import { describeProbeError } from "../../probe/run-probes";
 
 const maxOutputBytes = 64 << 10;
@@ -75,6 +75,7 @@ async function waitForOutcome(
   let claimedSinceMs: number | null = null;
   let pollDelayMs = firstPollDelayMs;
   let hasSkippedBackoff = false;
+  let refusal: Message | null = null;
   for (;;) {
     const performed = (deps.reboots ? toRebootOutcome : toCommandOutcome)(node, state);
     if (performed !== null) return performed;
@@ -82,7 +83,9 @@ async function waitForOutcome(
     if (nowMs > until)
       return {
         kind: "unknown",
-        reason: deps.reboots ? createMessage("recovery/not-rebooted", { node }) : describeUnknownOutcome(node, state),
+        reason:
+          refusal ??
+          (deps.reboots ? createMessage("recovery/not-rebooted", { node }) : describeUnknownOutcome(node, state)),
       };
     claimedSinceMs = state.kind === "claimed" ? (claimedSinceMs ?? nowMs) : null;
     const isStuck = claimedSinceMs !== null && nowMs - claimedSinceMs > staleClaimMs;
@@ -98,10 +101,14 @@ async function waitForOutcome(
     // The command is then cancelled, so that it cannot start later.
     try {
       state = await (state.kind === "none" || isStuck ? deps.access.withdraw(id) : deps.access.reattach(id));
+      refusal = null;
     } catch (error) {
       // The SSH route has changed and may lead to a different host, so the command's outcome cannot be determined.
       if (error instanceof SshError && error.kind === "way-changed")
         return { kind: "unknown", reason: createMessage("probe/end-elsewhere", { node, ...error.facts }) };
+      if (isHostKeyError(error)) return { kind: "unknown", reason: describeProbeError(error, node) };
+      // A host refuses logins for a while as it boots, so only a refusal that lasts until the deadline is the reason.
+      refusal = isLoginRefusal(error) ? describeProbeError(error, node) : null;
       // The node is unreachable, so the state is unknown until the next poll.
       state = { kind: "unseen" };
     }
