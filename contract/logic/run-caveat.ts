@@ -18,6 +18,11 @@ export function findSuccessCaveat({ verdict }: Pick<RunRecord, "verdict">): Mess
   return verdict !== null && caveatCodes.includes(verdict.code) ? verdict : null;
 }
 
+/** Returns true for a run that must be acknowledged before a person's next plan, because its result is not verified. */
+export function needsReview(run: RunRecord): boolean {
+  return run.needsAcknowledgement && (run.state !== "done" || findSuccessCaveat(run) !== null);
+}
+
 /** Returns the last part of the message code that names a run's state. The label of `done` says "verified". */
 export function getRunStateKey(
   run: RunRecord,

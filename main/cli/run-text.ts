@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isPermanentStep, listPlanFacts, rankWarnings } from "../../contract/logic/plan-facts";
 import { assessPlanLoss, assessRunLoss, type DataLoss } from "../../contract/logic/data-loss";
 import { getPartFailureCode } from "../../contract/logic/salvage";
-import { getRunStateKey, listRunNotes } from "../../contract/logic/run-caveat";
+import { getRunStateKey, listRunNotes , needsReview } from "../../contract/logic/run-caveat";
 import { findClientRedirect } from "../../contract/logic/statements/client-redirect";
 import type { HealthLevel } from "../../contract/model/health";
 import type { Plan, PlanStep, RunRecord, RunState, RunStep } from "../../contract/model/recovery";
@@ -219,7 +219,7 @@ export function formatRunFollowUpHints(
     [run.state === "in-doubt", "cli/next.resolve"],
     [run.endedAt !== null && run.undoObstacle === null, "cli/next.undo"],
     [getRollingProgress(run) !== null, "cli/next.continue"],
-    [run.needsAcknowledgement, "cli/next.acknowledge"],
+    [run.needsAcknowledgement, needsReview(run) ? "cli/next.acknowledge" : "cli/next.acknowledge-verified"],
     [listResumableSteps(run).length > 0, "team/resume.hint"],
   ];
   const manual = (run.byHand?.commands ?? []).flatMap(({ node, runsAs, shown }) => [

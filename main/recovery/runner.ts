@@ -215,7 +215,7 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     const others = listRawRuns(clusterId).filter((run) => run.runId !== plan.undoes && !isFirstHalf(run));
     const runBlocker =
       plan.fencesFor === undefined
-        ? findNewRunBlocker(others, deps.clock.nowMs())
+        ? findNewRunBlocker(others, deps.clock.nowMs(), by.isAutomatic ? "automatic" : "person")
         : checkNoRunBlocksFencing(others, plan.fencesFor);
     if (runBlocker !== null) throw new RecoveryError("refused", runBlocker);
     plans.delete(planId);

@@ -1,24 +1,29 @@
 import type { PlanStepRollback, RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { needsReview } from "../../../contract/logic/run-caveat";
 import type { Condition } from "../../engine/api/recovery";
 import type { SnapshotConditionChecker } from "../execute/observe";
 import { isCustomCommand } from "./custom-command";
 import { isRunUnresolved, wasStepSent } from "../journal/run-state";
 
-/**
- * After a recovery run changes a cluster, no other run may start there for this long. An operator can end the wait
- * early by acknowledging the first run.
- */
+/** How long an unacknowledged run holds back the next one on its cluster. */
 export const cooldownMs = 3_600_000;
 const dayMs = 24 * 3_600_000;
 
 /**
  * Returns the reason that no new recovery may start on a cluster, or null if one may start. The reason is an earlier
- * run that has no final outcome, or the cooldown period after a recent run.
+ * run that has no final outcome, or the cooldown period after a recent run. A verified run holds back only automatic
+ * recoveries, which could otherwise follow each other unseen.
  */
-export function findNewRunBlocker(runs: readonly RunRecord[], nowMs: number): Message | null {
+export function findNewRunBlocker(
+  runs: readonly RunRecord[],
+  nowMs: number,
+  startedBy: "person" | "automatic" = "person",
+): Message | null {
   if (runs.some(isRunUnresolved)) return createMessage("recovery/another-run");
-  const recent = runs.find((run) => run.needsAcknowledgement && nowMs - (run.endedAt ?? run.approvedAt) < cooldownMs);
+  const recent = runs
+    .filter((run) => (startedBy === "automatic" ? run.needsAcknowledgement : needsReview(run)))
+    .find((run) => nowMs - (run.endedAt ?? run.approvedAt) < cooldownMs);
   return recent === undefined ? null : createMessage("recovery/cooldown", { action: recent.action });
 }
 

@@ -18,6 +18,7 @@ import type { RecoveryActionAndTarget } from "../../state/route";
 import { unwrapOrShowError, navigateWithoutHistory, useStore } from "../../state/store";
 import { useRecoveryRefusal } from "../../state/server-link";
 import { AutoRecoveryCard } from "./auto-recovery-card";
+import { needsReview } from "../../../contract/logic/run-caveat";
 import { ClientCheckCard } from "./client-check-card";
 import { NextSteps } from "./next-steps";
 import { RecoveryActionList } from "./offers";
@@ -77,7 +78,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
 
   // A failover and the fence of its returned host can both be waiting.
   const unacknowledged = own.find(
-    ({ needsAcknowledgement, runId }, at) => needsAcknowledgement && (at === 0 || own[0]?.fencesFor === runId),
+    (run, at) => needsReview(run) && (at === 0 || own[0]?.fencesFor === run.runId),
   );
   if (rehearsing.plan !== null && plan === null)
     return (
