@@ -391,6 +391,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "contract/",
     "main/clock",
     "main/engine/api/",
+    "main/engine/shared/safety/catch-up",
     "main/engine/shared/safety/enforce",
     "main/engine/shared/safety/salvage",
     "main/files/",

@@ -25,3 +25,26 @@ export interface DataPosition {
   /** The keys that cannot expire, for a server that may start a new history with any data. */
   readonly keyCount?: number | undefined;
 }
+
+/** How far one replica has come, for an engine whose replicas count as connected however far behind they are. */
+export interface ReplicaPosition {
+  readonly member: string;
+  readonly source: string;
+  /** Where the source stands now. Only `hasReached` reads it, possibly that of a later snapshot. */
+  readonly sourcePosition: string;
+  /** True if the replica has applied all before the position. One with a configured delay need only have received it. */
+  hasReached(position: string): boolean;
+}
+
+/** For a log whose positions are numbers. An unknown position has reached nothing. */
+export function describeReplicaOffset(
+  link: Pick<ReplicaPosition, "member" | "source">,
+  sourceOffset: number,
+  replicaOffset: number | null,
+): ReplicaPosition {
+  return {
+    ...link,
+    sourcePosition: String(sourceOffset),
+    hasReached: (position) => replicaOffset !== null && replicaOffset >= Number(position),
+  };
+}

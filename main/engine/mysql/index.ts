@@ -35,6 +35,7 @@ import { computeMysqlTolerance } from "./tolerance";
 import { mysqlVersions } from "./versions";
 import { mysqlRecoveries } from "./recovery/index";
 import { mysqlSafety } from "./safety/facts";
+import { listMysqlReplicaPositions } from "./replica-positions";
 import { listMysqlPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
@@ -80,6 +81,7 @@ export const mysql = defineEngine(
         health: mysqlHealthRules,
         hasShapes: true,
         listPositions: listMysqlPositions,
+listReplicaPositions: listMysqlReplicaPositions,
         activity: describeMysqlActivity,
         limits: listMysqlLimits,
         readLoad: readMysqlLoad,

@@ -93,7 +93,7 @@ function measureDistanceBytes(source: MysqlServer, from: BinlogPosition, to: Bin
 }
 
 /** Returns what a server can pass on. MariaDB's `gtid_slave_pos` may keep domains that were never in its binary log. */
-function getLoggedGtids({ gtids }: ServerState): Gtids {
+export function getLoggedGtids({ gtids }: ServerState): Gtids {
   return gtids.mariadb?.binlogPosition ?? gtids.executed;
 }
 

@@ -40,7 +40,7 @@ import { assessPatroniFailureImpact } from "./failure-impact";
 import { patroniVersions } from "./versions";
 import { computePatroniTolerance } from "./tolerance";
 import { patroniSafety } from "./safety/index";
-import { listPatroniPositions } from "./data-positions";
+import { listPatroniPositions, listPatroniReplicaPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
@@ -92,6 +92,7 @@ export const patroni = defineEngine(
       readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
       isSettledByOnePoll,
       listPositions: listPatroniPositions,
+listReplicaPositions: listPatroniReplicaPositions,
       activity: ({ members }) => listActivity("patroni", members, (one) => one.server),
       limits: ({ members }) => members.flatMap((one) => listKeyLimits("patroni", one, one.server)),
       balance: computePatroniBalance,

@@ -1,6 +1,6 @@
-import type { DataPosition } from "../api/data-position";
+import { describeReplicaOffset, type DataPosition, type ReplicaPosition } from "../api/data-position";
 import { describeWalPosition } from "../shared/postgresql-server/data-positions";
-import { findSolePrimary, type PostgresClusterSnapshot } from "./snapshot";
+import { findSolePrimary, isDelayedStandby, listStandbys, type PostgresClusterSnapshot } from "./snapshot";
 
 export function listPostgresqlPositions(snapshot: PostgresClusterSnapshot): readonly DataPosition[] {
   const primary = findSolePrimary(snapshot);
@@ -10,4 +10,16 @@ export function listPostgresqlPositions(snapshot: PostgresClusterSnapshot): read
   return [
     describeWalPosition(primary.member, versionNumber, writeBytes, synchronousStandbyNames !== "" && !commitsAlone),
   ];
+}
+
+/** A delayed standby is left out. After a start it receives nothing until it has replayed the WAL that it has. */
+export function listStandbyPositions(snapshot: PostgresClusterSnapshot): readonly ReplicaPosition[] {
+  const primary = findSolePrimary(snapshot);
+  const writeBytes = primary?.memberState.state.writeBytes ?? null;
+  if (primary === null || writeBytes === null) return [];
+  return listStandbys(snapshot)
+    .filter((standby) => !isDelayedStandby(standby))
+    .map(({ member, memberState }) =>
+      describeReplicaOffset({ member, source: primary.member }, writeBytes, memberState.state.replayBytes),
+    );
 }

@@ -42,7 +42,7 @@ import { assessPostgresqlFailureImpact } from "./failure-impact";
 import { postgresqlVersions } from "./versions";
 import { computePostgresqlTolerance } from "./tolerance";
 import { postgresqlSafety } from "./safety/index";
-import { listPostgresqlPositions } from "./data-positions";
+import { listPostgresqlPositions, listStandbyPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { createEndSessionAction } from "../shared/postgresql-server/end-session";
@@ -86,6 +86,7 @@ export const postgresql = defineEngine(
     health: postgresqlHealthRules,
     readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
     listPositions: listPostgresqlPositions,
+listReplicaPositions: listStandbyPositions,
     activity: ({ servers }) => listActivity("postgresql", servers, (one) => one.state),
     limits: ({ servers }) => servers.flatMap((one) => listKeyLimits("postgresql", one, one.state)),
     balance: computePostgresqlBalance,

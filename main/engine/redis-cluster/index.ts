@@ -38,6 +38,7 @@ import { buildRedisClusterSnapshot, type ClusterSnapshot, findClusterNode, getNo
 import { assessRedisClusterFailureImpact } from "./failure-impact";
 import { assessRedisClusterTolerance } from "./tolerance";
 import { clusterSafety } from "./safety";
+import { listRedisReplicaPositions } from "../shared/redis-server/data-positions";
 import { listShardPositions } from "./data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
@@ -80,6 +81,7 @@ export const redisClusterEngine = defineEngine(
     hasShapes: true,
     canary: clusterCanary,
     listPositions: listShardPositions,
+listReplicaPositions: ({ nodes }) => listRedisReplicaPositions(nodes),
     activity: ({ nodes }) => describeRedisActivity("redis-cluster", nodes),
     listEndpoints: listClusterPorts,
     diagnostics: clusterDiagnostics,

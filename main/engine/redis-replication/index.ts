@@ -35,7 +35,7 @@ import { redisReplicationPreflightChecks } from "./preflight";
 import { replicationRollingRestartAction } from "./recovery/rolling-restart";
 import { replicationSafety } from "./safety";
 import { startServerAction } from "./recovery/start";
-import { listRedisPositions } from "../shared/redis-server/data-positions";
+import { listRedisPositions, listRedisReplicaPositions } from "../shared/redis-server/data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { rememberMaster } from "./leadership";
@@ -80,6 +80,7 @@ export const redisReplicationEngine = defineEngine(
       hasShapes: true,
       canary: replicationCanary,
       listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
+listReplicaPositions: ({ servers }) => listRedisReplicaPositions(servers),
       activity: ({ servers }) => describeRedisActivity("redis-replication", servers),
       diagnostics: replicationDiagnostics,
       readLoad: readRedisLoad,

@@ -33,7 +33,7 @@ import { assessSentinelFailureImpact } from "./failure-impact";
 import { assessSentinelTolerance } from "./tolerance";
 import { emergencyFailoverAction } from "./recovery/emergency-failover";
 import { sentinelSafety } from "./safety/facts";
-import { listRedisPositions } from "../shared/redis-server/data-positions";
+import { listRedisPositions, listRedisReplicaPositions } from "../shared/redis-server/data-positions";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { listSentinelPorts } from "./client-ports";
@@ -81,6 +81,7 @@ export const redisSentinelEngine = defineEngine(
       hasShapes: true,
       canary: sentinelCanary,
       listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
+listReplicaPositions: ({ data }) => listRedisReplicaPositions(data),
       activity: ({ members }) => describeRedisActivity("redis-sentinel", members),
       listEndpoints: listSentinelPorts,
       diagnostics: sentinelDiagnostics,

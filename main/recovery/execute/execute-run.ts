@@ -2,6 +2,7 @@ import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../../engine/api/recovery";
 import { listAutomaticRollbackSteps } from "../plan/guards";
+import { awaitCatchUp } from "./await-catch-up";
 import { describeRecoveryError } from "./check-step";
 import { buildRollbackStep, leavePartUndone, stopWrongRole } from "./clean-up";
 import { executeStep } from "./execute-step";
@@ -45,7 +46,9 @@ export async function executeRun(
     for (const [offset, planned] of work.effects.entries()) {
       const index = work.from + offset;
       if (getRunStep(live.run(), index).isLeftUndone) continue;
+      const behind = await awaitCatchUp(deps, live, work, index);
       if (shouldStopAt(live, index)) return stopRunBetweenSteps(deps, live, createMessage("recovery/stopped"));
+      if (behind !== null) return stopRunBetweenSteps(deps, live, behind);
       if (deps.trust.wasSuspendedSince(trustedAt)) {
         const suspendedReason = createMessage("recovery/stopped-away");
         const hasNothingToRollBack = listAutomaticRollbackSteps(live.run(), index).length === 0;
@@ -55,6 +58,8 @@ export async function executeRun(
       }
       if (!(await runStep(deps, live, work, index, replacePlaceholders(planned, work.values)))) return;
     }
+    const behind = await awaitCatchUp(deps, live, work, work.from + work.effects.length);
+    if (behind !== null) return stopRunBetweenSteps(deps, live, behind);
     if (!work.isUndo) live.record(transitionRun(live.run(), "verifying"));
     await verifyRecoveryGoalReached(deps, live, {
       ...work,

@@ -4,6 +4,7 @@ import { hasRoleTrait } from "../../../contract/logic/traits";
 import type { Clock } from "../../clock";
 import type { AnyEngine, Engine } from "../../engine/api/engine";
 import { addRoleTraits } from "../../engine/api/traits";
+import type { ReplicaPosition } from "../../engine/api/data-position";
 import type { Condition } from "../../engine/api/recovery";
 import type { ReplicationConnection, SettingFields } from "../../engine/api/member";
 import type { Probes } from "../../probe/probe";
@@ -29,6 +30,7 @@ export interface SnapshotConditionChecker {
   /** Lists the candidates of each group that has no leader. */
   listElections(): readonly (readonly string[])[];
   listLinks(): readonly ReplicationConnection[];
+  listReplicaPositions(): readonly ReplicaPosition[];
   listProcesses(): readonly {
     readonly member: string;
     readonly node: string;
@@ -81,6 +83,7 @@ export function createSnapshotConditionChecker<F extends SettingFields, P extend
         .filter(({ leader }) => leader === null)
         .map(({ candidates }) => candidates.map(({ member }) => member)),
     listLinks: () => engine.peerLinks?.(snapshot) ?? [],
+    listReplicaPositions: () => engine.listReplicaPositions?.(snapshot) ?? [],
     listProcesses: () =>
       listMembers().map((one) => ({
         member: one.member,

@@ -1,4 +1,4 @@
-import type { DataPosition } from "../../api/data-position";
+import { describeReplicaOffset, type DataPosition, type ReplicaPosition } from "../../api/data-position";
 import { getServerInfo, type RedisServer } from "./server";
 import { countClientChanges } from "./canary/footprint";
 
@@ -35,4 +35,19 @@ export function listRedisPositions(master: RedisServer | null, scope = ""): read
 
 function describeSaving({ saving }: RedisServer): DataPosition["savedAt"] {
   return saving?.kind === "value" && saving.value.isOff ? "never" : "snapshots-and-shutdown";
+}
+
+/** A replica has its master's replication ID, also at the end of a chain. */
+export function listRedisReplicaPositions(servers: readonly RedisServer[]): readonly ReplicaPosition[] {
+  const states = servers.flatMap((server) => {
+    const replication = getServerInfo(server)?.replication ?? null;
+    return replication === null ? [] : { ...replication, member: server.member };
+  });
+  return states
+    .filter(({ role }) => role === "replica")
+    .flatMap(({ member, replicationId, offsetBytes }) => {
+      const master = states.find((one) => one.role !== "replica" && one.replicationId === replicationId);
+      if (master === undefined) return [];
+      return describeReplicaOffset({ member, source: master.member }, master.offsetBytes, offsetBytes);
+    });
 }
