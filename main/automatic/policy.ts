@@ -152,7 +152,9 @@ export function findAutoRecoveryBlocker(
       run.state !== "refused" &&
       nowMs - run.approvedAt < dayMs,
   ).length;
-  return count >= maxRunsPerDay ? createMessage("recovery/held.too-often", { count }) : findNewRunBlocker(runs, nowMs, "automatic");
+  return count >= maxRunsPerDay
+    ? createMessage("recovery/held.too-often", { count })
+    : findNewRunBlocker(runs, nowMs, "automatic");
 }
 
 /**

@@ -81,7 +81,7 @@ export const mysql = defineEngine(
         health: mysqlHealthRules,
         hasShapes: true,
         listPositions: listMysqlPositions,
-listReplicaPositions: listMysqlReplicaPositions,
+        listReplicaPositions: listMysqlReplicaPositions,
         activity: describeMysqlActivity,
         limits: listMysqlLimits,
         readLoad: readMysqlLoad,

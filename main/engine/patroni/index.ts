@@ -92,7 +92,7 @@ export const patroni = defineEngine(
       readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
       isSettledByOnePoll,
       listPositions: listPatroniPositions,
-listReplicaPositions: listPatroniReplicaPositions,
+      listReplicaPositions: listPatroniReplicaPositions,
       activity: ({ members }) => listActivity("patroni", members, (one) => one.server),
       limits: ({ members }) => members.flatMap((one) => listKeyLimits("patroni", one, one.server)),
       balance: computePatroniBalance,

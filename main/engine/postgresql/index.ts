@@ -86,7 +86,7 @@ export const postgresql = defineEngine(
     health: postgresqlHealthRules,
     readLoad: (memberConfig, reader) => readPostgresqlLoad(buildPostgresLogin(memberConfig), reader),
     listPositions: listPostgresqlPositions,
-listReplicaPositions: listStandbyPositions,
+    listReplicaPositions: listStandbyPositions,
     activity: ({ servers }) => listActivity("postgresql", servers, (one) => one.state),
     limits: ({ servers }) => servers.flatMap((one) => listKeyLimits("postgresql", one, one.state)),
     balance: computePostgresqlBalance,

@@ -81,7 +81,7 @@ export const redisClusterEngine = defineEngine(
     hasShapes: true,
     canary: clusterCanary,
     listPositions: listShardPositions,
-listReplicaPositions: ({ nodes }) => listRedisReplicaPositions(nodes),
+    listReplicaPositions: ({ nodes }) => listRedisReplicaPositions(nodes),
     activity: ({ nodes }) => describeRedisActivity("redis-cluster", nodes),
     listEndpoints: listClusterPorts,
     diagnostics: clusterDiagnostics,

@@ -80,7 +80,7 @@ export const redisReplicationEngine = defineEngine(
       hasShapes: true,
       canary: replicationCanary,
       listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
-listReplicaPositions: ({ servers }) => listRedisReplicaPositions(servers),
+      listReplicaPositions: ({ servers }) => listRedisReplicaPositions(servers),
       activity: ({ servers }) => describeRedisActivity("redis-replication", servers),
       diagnostics: replicationDiagnostics,
       readLoad: readRedisLoad,

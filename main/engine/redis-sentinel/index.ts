@@ -81,7 +81,7 @@ export const redisSentinelEngine = defineEngine(
       hasShapes: true,
       canary: sentinelCanary,
       listPositions: (snapshot) => listRedisPositions(findSoleMaster(snapshot)),
-listReplicaPositions: ({ data }) => listRedisReplicaPositions(data),
+      listReplicaPositions: ({ data }) => listRedisReplicaPositions(data),
       activity: ({ members }) => describeRedisActivity("redis-sentinel", members),
       listEndpoints: listSentinelPorts,
       diagnostics: sentinelDiagnostics,

@@ -93,7 +93,8 @@ export function createLeaseManager(deps: LeaseDeps): LeaseManager {
         await Promise.all(targetNodes.map((node) => sendLeaseRequest(deps, acquisition, node, "keep")));
         const isOver = [...acquisition.answers].some(
           ([node, { kind }]) =>
-            (kind === "other" && !isOutForWork(acquisition, node)) || (kind !== "held" && kind !== "unseen" && acquisition.needed.has(node)),
+            (kind === "other" && !isOutForWork(acquisition, node)) ||
+            (kind !== "held" && kind !== "unseen" && acquisition.needed.has(node)),
         );
         if (!isOver && hasLeaseQuorum(acquisition)) return startRenewing(deps, acquisition);
         if (isOver || deps.clock.monotonicMs() > until) break;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { findNewRunBlocker } from "../../../main/recovery/plan/guards";
 import { defaultPreferences } from "../../../contract/model/preferences";
 import { fakeCluster, type FakeStep } from "../../support/fake-service";
 import { createRunnerHarness } from "./runner-harness";
@@ -286,17 +287,23 @@ describe("after a suspend or clock jump", () => {
 });
 
 describe("one recovery at a time", () => {
-  it("50 consecutive attempts run only once until the operator acknowledges the run", async () => {
+  it("a verified run holds back an automatic recovery, and no person", async () => {
     const harness = createRunnerHarness(two);
     await harness.run();
-    for (let at = 0; at < 50; at += 1) {
-      harness.service.switches.a = false;
-      await expect(harness.run()).rejects.toMatchObject(refusal("recovery/cooldown"));
-    }
+    Object.assign(harness.service.switches, { a: false, b: false });
+    const automatic = harness.runner.approveAutomatically(await harness.plan(), "", () => true);
+    await expect(automatic).rejects.toMatchObject(refusal("recovery/cooldown"));
     expect(harness.service.sends).toEqual(["turn on a", "turn on b"]);
-    harness.runner.acknowledge(harness.last().runId, "looked");
-    harness.service.switches.b = false;
     expect((await harness.run()).state).toBe("done");
+  });
+
+  it.each([
+    ["failed", null],
+    ["done", { code: "recovery/done-still-critical", facts: {} }],
+  ])("a run that is %s and not verified holds back a person too", (state, verdict) => {
+    const run = { state, verdict, action: "fake/on", steps: [], endedAt: 0, needsAcknowledgement: true };
+    expect(findNewRunBlocker([run], 1)?.code).toBe("recovery/cooldown");
+    expect(findNewRunBlocker([{ ...run, needsAcknowledgement: false }], 1)).toBeNull();
   });
 
   it("a plan is refused if a host's login changed after planning, and nothing is sent", async () => {

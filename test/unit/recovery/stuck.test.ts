@@ -28,3 +28,26 @@ it("a run is refused if a killed command still holds a host, and the refusal nam
   expect(rival).toMatchObject(reported);
   expect(Number(rival?.facts["since"])).toBe(clock.nowMs() - stuck.ageMs);
 });
+
+it.each([
+  ["patch/run-command", ["n1"], true],
+  ["patch/run-command", ["n1", "n2"], false],
+  ["fake/failover", ["n1"], false],
+])("while %s runs on n2, a run that needs %j may start: %s", async (action, needed, mayStart) => {
+  const clock = createFakeClock();
+  const holder = { runId: "r1", operator: "ann", desktop: "desk", action, cluster: "orders" };
+  const rival = { kind: "other", id: "x", ageMs: 400_000, holder, stuck: null };
+  const leases = createLeaseManager({
+    clock,
+    ask: (node) => Promise.resolve(node === "n2" ? rival : { kind: "held" }),
+    getUnreachableSince: () => null,
+    newId: () => "mine",
+    pause: clock.pause,
+    every: () => () => undefined,
+  });
+  const cluster = { ...fakeCluster, nodes: ["n1", "n2"].map((node) => ({ node, login: { host: node } })) };
+
+  const taken = await leases.take(cluster, needed, { ...holder, runId: "r2", action: "fake/start" }, () => false);
+
+  expect(taken.refused?.code ?? (await taken.confirm(clock.nowMs()))).toBe(mayStart ? null : "recovery/lease-held");
+});

@@ -20,6 +20,8 @@ export function createCatchUpCheck(): CatchUpCheck {
       return !replica.hasReached(mark);
     });
     const [first] = behind;
-    return first === undefined ? null : createMessage("safety/catching-up", { member: first.member, source: first.source });
+    return first === undefined
+      ? null
+      : createMessage("safety/catching-up", { member: first.member, source: first.source });
   };
 }
