@@ -85,7 +85,7 @@ function buildCustomSteps(stop: Step, command: string): readonly Step[] {
 
 export function buildRebootStep(after: CommandPlace, command: string, deadlineMs = rebootTimeoutMs): Step {
   const title = createMessage("recovery/step.reboot", { node: after.node });
-  return { ...buildCommandStep(after, command), title, deadlineMs, reboots: true };
+  return { ...buildShellStep(after, command), title, deadlineMs, reboots: true };
 }
 
 /**
@@ -114,16 +114,17 @@ export function listRebootBlockers(
   });
 }
 
-export function buildCommandStep(
-  { node, postconditions, rollingMember, independentPart }: CommandPlace,
-  command: string,
-): Step {
+/** The host records a command under umask 077, with which a server could not read the files that the command creates. */
+export function buildCommandStep(place: CommandPlace, command: string): Step {
+  return buildShellStep(place, `umask 022; ${command}`);
+}
+
+function buildShellStep({ node, postconditions, rollingMember, independentPart }: CommandPlace, command: string): Step {
   return {
     title: createMessage("recovery/step.command", { node }),
     node,
-    // With `-e`, the shell exits at the first command that fails. The host's record of the command is written under umask
-    // 077, with which a server could not read the files that the command creates.
-    effect: { kind: "run", command: { argv: ["/bin/sh", "-ec", `umask 022; ${command}`], runAs: "root" } },
+    // With `-e`, the shell exits at the first command that fails.
+    effect: { kind: "run", command: { argv: ["/bin/sh", "-ec", command], runAs: "root" } },
     // Evenkeel cannot observe what a custom command does, so the step succeeds if the command exits without an error.
     changes: false,
     deadlineMs: commandTimeoutMs,

@@ -77,12 +77,12 @@ it.each([
   [
     "apt-get -y upgrade\nsystemctl reboot",
     [
-      ["apt-get -y upgrade", false],
+      ["umask 022; apt-get -y upgrade", false],
       ["systemctl reboot", true],
     ],
   ],
-  ["true # later; reboot", [["true # later; reboot", false]]],
-  ["echo reboot", [["echo reboot", false]]],
+  ["true # later; reboot", [["umask 022; true # later; reboot", false]]],
+  ["echo reboot", [["umask 022; echo reboot", false]]],
 ])("splits only a trailing reboot into a separate step: %j", (command, wanted) => {
   const restart = plans.find(({ action }) => action === "etcd/restart-member")?.steps ?? [];
   const own = insertCustomCommand(restart, command).slice(1, -1);
