@@ -94,8 +94,8 @@ async function waitForOutcome(
       pollDelayMs = Math.min(maxPollDelayMs, 2 * pollDelayMs);
     }
     // Reconnect without the usual backoff delay, but only the first time. Most connections recover immediately, and
-    // repeated fast retries would trigger fail2ban or sshd's rate limits.
-    if (!hasSkippedBackoff) deps.retryNow();
+    // repeated fast retries would trigger fail2ban or sshd's rate limits. A host that is off counts no attempt.
+    if (!hasSkippedBackoff || (deps.reboots && isOffNetwork(deps.access))) deps.retryNow();
     hasSkippedBackoff = true;
     // If the previous query showed that the command had not started, the request to start it may still be in transit.
     // The command is then cancelled, so that it cannot start later.
@@ -113,6 +113,12 @@ async function waitForOutcome(
       state = { kind: "unseen" };
     }
   }
+}
+
+function isOffNetwork(access: HostSshClient): boolean {
+  const link = access.state();
+  const kind = link.state === "broken" && link.error instanceof SshError ? link.error.kind : null;
+  return kind === "unreachable" || kind === "silent" || kind === "connection-refused" || kind === "lost-to-peers";
 }
 
 /** Converts the node's command state into an outcome, or returns null if the outcome is not known yet. */
