@@ -24,6 +24,8 @@ export const workRules: readonly WorkRule[] = [
   expectFromPlatformRun,
   // The cluster lacks a server that is away for maintenance.
   expectFromMaintenance,
+  // No host can be read, and all are in maintenance, as while their jump host reboots.
+  expectFromBlindWindow,
   // The cluster changes its leader while every server runs.
   expectFromHandover,
   // A backup has paused the replica.
@@ -73,6 +75,19 @@ function expectFromMaintenance(finding: Finding, others: readonly Finding[], sce
     ? isOutageOfWindow(finding, scene)
     : hasFindingTrait(finding, "maintenance-step") || followsAbsence(finding, scene);
   return isExpected ? describeMaintenance(window) : undefined;
+}
+
+/** It explains only doubts. Whatever a reading confirms is judged as usual. */
+function expectFromBlindWindow(finding: Finding, _others: readonly Finding[], scene: Scene): Expectation {
+  const { assessment, windows } = scene;
+  if (finding.level !== "unknown" || getAgeMs(finding, scene) > limitsMs.restartInWindow) return undefined;
+  const isDeclared = ({ node }: { readonly node: string }): boolean => {
+    const window = windows.get(node);
+    return window !== undefined && window.isRecurring !== true && window.sinceMs <= finding.firstSeenAt;
+  };
+  const isBlind = assessment.members.every((one) => one.role.state === "missing" && isDeclared(one));
+  const [window] = windows.values();
+  return isBlind && window !== undefined ? describeMaintenance(window) : undefined;
 }
 
 /** Work on one host is meant to spare clients, so an outage needs a window for the whole cluster. */
