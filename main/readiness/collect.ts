@@ -1,27 +1,25 @@
 // Reads what the questions need from one cluster's hosts and from the other features. It changes nothing.
 import type { Assessment } from "../../contract/model/assessment";
 import type { BackupDiscovery } from "../../contract/model/backups";
-import type { Cluster, Member } from "../../contract/model/inventory";
+import type { Cluster } from "../../contract/model/inventory";
 import type { HostLabel } from "../../contract/model/readiness";
-import { hasRoleTrait } from "../../contract/logic/traits";
 import { searchForBackups, type BackupServices } from "../backups/handlers";
 import { catalogues } from "../catalogue";
 import type { ConnectionsAndCredentials } from "../credentials/connections";
-import { createBootProbes, type BootCondition } from "../engine/shared/control/boot";
-import { parseServiceControl } from "../engine/shared/control/service-control";
 import { listBlindSpots } from "../investigate/blind-spots";
 import { RequestError } from "../ipc/dispatch";
 import { dryRunRecoveries } from "../preflight/preflight";
-import { createProbeRunner } from "../probe/run-probes";
 import type { Comparisons } from "../verify/start";
 import type { ComparisonStore } from "../verify/store";
 import { checkedRecoveryTraits } from "./answers/recovery";
-import type { Attempt, PlanFacts, ReadinessFacts, ServerBoot } from "./facts";
+import type { Attempt, PlanFacts, ReadinessFacts } from "./facts";
 import type { Survey } from "./survey";
 import { runLossTrials } from "./predict";
+import { listExpectedMembers, readBoot } from "./boot-state";
+import { readDuties } from "./duties/read";
 import { inspectNextBoots } from "./next-boot";
 
-export interface ReadinessDeps extends BackupServices, Pick<ConnectionsAndCredentials, "prompts"> {
+export interface ReadinessDeps extends BackupServices, Pick<ConnectionsAndCredentials, "prompts" | "resolve"> {
   readonly comparing: Comparisons;
   readonly comparisons: ComparisonStore;
 }
@@ -54,6 +52,7 @@ export async function collectFacts(
     requiredFailoverBlockers: trials.failoverBlockers,
     requiredConnections: trials.connections,
     ...{ observed, domains, plans, boots, backupSearch, verification, drift },
+    duties: await readDuties(deps, [...hosts]),
     blindSpots: await listBlindSpots(deps, cluster),
     runs: deps.runner.runs(clusterId),
     nowMs: deps.clock.nowMs(),
@@ -91,25 +90,6 @@ async function readPlanFacts(deps: ReadinessDeps, survey: Survey, cluster: Clust
       startingReadOnly: engine.listStartingReadOnly?.(snapshot) ?? [],
     };
   });
-}
-
-/** A stopped server may be fenced, and nobody should be told to start that at boot. Some members are no process. */
-function listExpectedMembers({ members }: Cluster, assessment: Assessment): readonly Member[] {
-  const stopped = new Set(assessment.members.filter((one) => hasRoleTrait(one, "stopped")).map(({ member }) => member));
-  return members.filter(({ member, settings }) => !stopped.has(member) && "control" in settings);
-}
-
-async function readBoot(deps: ReadinessDeps, { member, node, settings }: Member): Promise<ServerBoot> {
-  const control = parseServiceControl(String(settings["control"]));
-  const probes = createBootProbes({ member, node, control, account: String(settings["account"] ?? "") });
-  if ("code" in probes) return { member, node, conditions: [{ problem: probes }] };
-  const named = Object.fromEntries(probes.map((probe, index) => [`boot${index}`, probe]));
-  const results = await createProbeRunner(deps)(deps.access.node(node), member, named, new Map());
-  const conditions = Object.values(results).map(({ reading }): Attempt<BootCondition> =>
-    // The runner returns the value of each probe's parser.
-    reading.kind === "value" ? { value: reading.value as BootCondition } : { problem: reading.reason },
-  );
-  return { member, node, conditions };
 }
 
 function searchUnlessKnown(

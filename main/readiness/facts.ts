@@ -13,6 +13,7 @@ import type { ClientPath } from "../engine/api/engine";
 import type { ConnectionSurvey } from "../engine/shared/connections/survey";
 import type { BootCondition } from "../engine/shared/control/boot";
 import type { RebootRemark } from "../engine/api/reboot";
+import type { HostDuty } from "./duties/duties";
 
 /** The result of one part of the check, or why it has none. */
 export type Attempt<T> = { readonly value: T; readonly problem?: never } | { readonly problem: Message };
@@ -63,6 +64,7 @@ export interface ReadinessFacts extends ObservedCluster {
   /** Null if the engine keeps no data to compare. */
   readonly verification: VerificationStatus | null;
   readonly drift: Attempt<DriftReport>;
+  readonly duties?: readonly HostDuty[];
   readonly blindSpots?: readonly BlindSpot[];
   readonly runs: readonly RunRecord[];
   readonly nowMs: number;

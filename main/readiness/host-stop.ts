@@ -1,4 +1,5 @@
 // Arranges the predicted loss of a host for someone who wants to stop it. It adds the handovers and the return.
+import { createMessage, type Message } from "../../contract/i18n/message";
 import { listHostImpacts, rateLosses } from "../../contract/logic/host-stop";
 import { compareSeverity } from "../../contract/logic/level";
 import { removeDuplicates } from "../../contract/logic/lists";
@@ -6,10 +7,16 @@ import { compareLossEffects } from "../../contract/logic/readiness";
 import type { HostShutdownImpact } from "../../contract/model/readiness";
 import { predictReturn, wouldRefuseHandover } from "./connections";
 import type { ObservedCluster } from "./facts";
-import { predictLoss, type LossCause, type LossScene, type PredictedLoss } from "./loss";
+import { listOtherDuties, predictLoss, type LossCause, type LossScene, type PredictedLoss } from "./loss";
 
-export function describeHostStop(scene: LossScene, seen: ObservedCluster, node: string): HostShutdownImpact {
-  const { effect, causes, impacts } = addReturn(scene, seen, predictLoss(scene, seen, new Set([node])));
+/** `bootObstacles` says why the cluster's servers on the host would not come back. */
+export function describeHostStop(
+  scene: LossScene,
+  seen: ObservedCluster,
+  node: string,
+  bootObstacles: readonly Message[] = [],
+): HostShutdownImpact {
+  const { effect, causes, impacts } = addReturn(scene, seen, predictLoss(scene, seen, new Set([node])), bootObstacles);
   // A leader's helpers, such as its failover controller, share its outcome and need no handover of their own.
   const isHandedOver = ({ clusterId, members }: LossCause): boolean =>
     members.some((member) => listHandover(scene, scene.observed.get(clusterId) ?? seen, node, member).length > 0);
@@ -38,12 +45,35 @@ export function describeHostStop(scene: LossScene, seen: ObservedCluster, node: 
 }
 
 /** If the loss itself stops the cluster, how its servers would return is beside the point. */
-function addReturn(scene: LossScene, { cluster: { clusterId } }: ObservedCluster, loss: PredictedLoss): PredictedLoss {
+function addReturn(
+  scene: LossScene,
+  { cluster: { clusterId } }: ObservedCluster,
+  loss: PredictedLoss,
+  bootObstacles: readonly Message[],
+): PredictedLoss {
+  if (loss.effect === "stops") return loss;
   const members = loss.impacts.map(({ member }) => member);
-  const cause = loss.effect === "stops" ? null : predictReturn(scene.connections?.get(clusterId), members);
-  if (cause === null) return loss;
-  const effect = compareLossEffects(cause.effect, loss.effect) < 0 ? cause.effect : loss.effect;
-  return { ...loss, effect, causes: [...loss.causes, { ...cause, clusterId }] };
+  const unconnected = predictReturn(scene.connections?.get(clusterId), members);
+  const causes: LossCause[] = unconnected === null ? [] : [{ ...unconnected, clusterId }];
+  const outcome = createMessage("readiness/loss.no-return");
+  if (bootObstacles.length > 0)
+    causes.push({ effect: "needs-operator", outcome, reasons: bootObstacles, clusterId, members: [] });
+  const [effect = loss.effect] = [loss.effect, ...causes.map((one) => one.effect)].sort(compareLossEffects);
+  return { ...loss, effect, causes: [...loss.causes, ...causes] };
+}
+
+/** What belongs to no cluster is said once, with the first. */
+export function addOtherDuties(
+  scene: LossScene,
+  node: string,
+  stops: readonly HostShutdownImpact[],
+): HostShutdownImpact[] {
+  const [first, ...others] = stops;
+  if (first === undefined) return [];
+  const duties = listOtherDuties(scene, node);
+  const [effect = first.effect] = [first.effect, ...duties.map((one) => one.effect)].sort(compareLossEffects);
+  const reasons = duties.map((duty) => ({ level: rateLosses([duty]), reason: duty.message }));
+  return [{ ...first, effect, reasons: [...first.reasons, ...reasons] }, ...others];
 }
 
 /** Lists the best recovery that moves a server's leader role to another host, if any does. Targets come best first. */

@@ -9,6 +9,7 @@ import type { ClusterLoss, LossEffect } from "../../contract/model/readiness";
 import type { FailureImpact, FaultTolerance } from "../../contract/model/tolerance";
 import type { ConnectionSurvey } from "../engine/shared/connections/survey";
 import { predictSuccessions } from "./connections";
+import type { HostDuty } from "./duties/duties";
 import type { ObservedCluster } from "./facts";
 import { isSameHost } from "../../contract/logic/platform";
 import type { Assessment } from "../../contract/model/assessment";
@@ -44,6 +45,8 @@ export interface LossScene {
   readonly failoverBlockers: ReadonlyMap<string, readonly Message[]>;
   /** By cluster ID, the connections that were tried for this prediction. A patch tries them in its trial plans instead. */
   readonly connections?: ReadonlyMap<string, ConnectionSurvey>;
+  /** What the hosts carry besides their saved servers. Absent if the hosts stay up, and only their servers stop. */
+  readonly duties?: readonly HostDuty[];
 }
 
 export function predictLoss(
@@ -68,9 +71,32 @@ export function predictLoss(
     ...listOwnCauses(seen, lost, impacts),
     ...predictSuccessions(scene.connections?.get(clusterId), impacts).map((one) => ({ ...one, clusterId })),
     ...(isStopped ? [] : listUnmonitoredCauses(seen, nodes, ended)),
+    ...(isStopped ? [] : listDutyCauses(scene, clusterId, nodes)),
     ...throughOthers,
   ].sort((one, other) => compareLossEffects(one.effect, other.effect));
   return { effect: causes[0]?.effect ?? "none", causes, impacts };
+}
+
+function listDutyCauses(
+  { duties = [] }: LossScene,
+  clusterId: string,
+  nodes: ReadonlySet<string>,
+): readonly LossCause[] {
+  return duties
+    .filter((duty) => duty.clusterId === clusterId && nodes.has(duty.node) && duty.effect !== "none")
+    .map(({ effect, message }) => ({
+      effect,
+      outcome: message,
+      reasons: [message],
+      clusterId,
+      members: [],
+      fixedAs: message.code,
+    }));
+}
+
+/** Lists the duties of a host that no cluster's predicted loss includes. */
+export function listOtherDuties({ duties = [] }: LossScene, node: string): readonly HostDuty[] {
+  return duties.filter((duty) => duty.node === node && (duty.clusterId === undefined || duty.effect === "none"));
 }
 
 /** Returns the reasons for the worst effect. The lesser ones would not be noticed beside it. */

@@ -8,12 +8,14 @@ import type { ClusterLoss, HostShutdownImpact } from "../../contract/model/readi
 import type { ConnectionSurvey } from "../engine/shared/connections/survey";
 import { dryRunRecoveries } from "../preflight/preflight";
 import type { ObservedCluster } from "./facts";
-import { describeHostStop } from "./host-stop";
+import { listBootObstacles } from "./boot-state";
+import { readDuties, type DutyDeps } from "./duties/read";
+import { addOtherDuties, describeHostStop } from "./host-stop";
 import { listFailoverBlockers, predictLoss, summarizeLoss, type LossScene } from "./loss";
 import type { RecentSurveys } from "./recent-surveys";
 import { listServerHosts, startSurvey, type SurveyPoll } from "./survey";
 
-type PredictionDeps = Parameters<typeof dryRunRecoveries>[0];
+type PredictionDeps = Parameters<typeof dryRunRecoveries>[0] & DutyDeps;
 
 export async function predictHostsLoss(deps: PredictionDeps, hosts: readonly string[]): Promise<ClusterLoss[]> {
   const nodes = new Set(hosts);
@@ -28,8 +30,15 @@ export async function predictHostStop(
   recent: RecentSurveys,
 ): Promise<HostShutdownImpact[]> {
   const { scene, affected } = await readScene(deps, new Set([node]), poll, recent);
-  const stops = affected.map((seen) => redactAll(describeHostStop(scene, seen, node)));
-  return sortWorstFirst(stops.filter(({ members, reasons }) => members.length + reasons.length > 0));
+  const stops: HostShutdownImpact[] = [];
+  for (const seen of affected) {
+    const obstacles = seen.isStale
+      ? []
+      : await recent.recallBoot(seen.assessment, () => listBootObstacles(deps, seen, node));
+    stops.push(describeHostStop(scene, seen, node, obstacles));
+  }
+  const noticed = sortWorstFirst(stops.filter(({ members, reasons }) => members.length + reasons.length > 0));
+  return redactAll(addOtherDuties(scene, node, noticed));
 }
 
 function sortWorstFirst<T extends Pick<ClusterLoss, "effect" | "name">>(losses: readonly T[]): T[] {
@@ -46,14 +55,21 @@ async function readScene(
 ): Promise<{ readonly scene: LossScene; readonly affected: readonly ObservedCluster[] }> {
   deps.fleet.syncLogins();
   const survey = startSurvey(deps, poll);
-  const isTouched = (one: Cluster): boolean => listServerHosts(one).some((node) => nodes.has(node));
-  const clusters = deps.inventory.read().filter((cluster) => survey.listWithRequired(cluster).some(isTouched));
-  const affected = await Promise.all(clusters.map((cluster) => survey.observe(cluster)));
+  const observeAffected = (addressed: readonly (string | undefined)[]): Promise<readonly ObservedCluster[]> => {
+    const isTouched = (one: Cluster): boolean =>
+      addressed.includes(one.clusterId) || listServerHosts(one).some((node) => nodes.has(node));
+    const clusters = deps.inventory.read().filter((cluster) => survey.listWithRequired(cluster).some(isTouched));
+    return Promise.all(clusters.map((cluster) => survey.observe(cluster)));
+  };
+  await observeAffected([]);
+  const duties = await readDuties(deps, [...nodes]);
+  // A host may hold the client address of a cluster that has no server there.
+  const affected = await observeAffected(duties.map(({ clusterId }) => clusterId));
   const observed = new Map(affected.map((one) => [one.cluster.clusterId, one]));
-  return { affected, scene: { observed, ...(await runLossTrials(deps, affected, nodes, recent)) } };
+  return { affected, scene: { observed, duties, ...(await runLossTrials(deps, affected, nodes, recent)) } };
 }
 
-export type LossTrials = Required<Omit<LossScene, "observed">>;
+export type LossTrials = Required<Omit<LossScene, "observed" | "duties">>;
 
 /**
  * Plans the failovers that the loss of these hosts would call for, and tries the connections, because no poll shows whether

@@ -52,3 +52,8 @@ export function remarkOnStart({ blockers = [], warnings = [] }: PartialRecoveryP
     ...warnings.flatMap((one) => toRemarks(doesHarm(one, "unchecked") ? "unread" : "returns-changed", one)),
   ];
 }
+
+/** Returns true if the server would not come back as it is. A patch leaves its host out, and `may-stop` objects. */
+export function preventsReturn({ kind, startsAsLeader }: RebootRemark): boolean {
+  return startsAsLeader ?? (kind === "start-fails" || kind === "returns-empty");
+}

@@ -35,7 +35,7 @@ interface Weakness {
 const maxReasons = 6;
 
 export function predictDomainLosses(facts: ReadinessFacts): readonly DomainPrediction[] {
-  const { cluster, assessment, observed, plans, domains } = facts;
+  const { cluster, assessment, observed, plans, domains, duties = [] } = facts;
   const failoverBlockers = new Map(facts.requiredFailoverBlockers);
   if (plans.problem === undefined)
     failoverBlockers.set(cluster.clusterId, listFailoverBlockers(assessment, plans.value.preflight));
@@ -44,7 +44,7 @@ export function predictDomainLosses(facts: ReadinessFacts): readonly DomainPredi
   if (own !== undefined) connections.set(cluster.clusterId, own);
   return domains.map((domain) => ({
     domain,
-    loss: predictLoss({ observed, failoverBlockers, connections }, facts, new Set(domain.nodes)),
+    loss: predictLoss({ observed, failoverBlockers, connections, duties }, facts, new Set(domain.nodes)),
   }));
 }
 
@@ -85,6 +85,7 @@ export function answerHostLoss(
   const details = [
     ...removeDuplicates(manual.flatMap(({ loss }) => explainLoss(loss))),
     ...(tools === "" ? [] : [createMessage("readiness/host-loss.tools", { tools })]),
+    ...(facts.duties ?? []).map(({ message }) => message),
     createMessage("readiness/host-loss.method", {
       count: ofHosts.filter(({ domain }) => domain.kind === "host").length,
     }),
