@@ -7,6 +7,8 @@ import backupsEn from "./backups/messages.en.json";
 import backupsZh from "./backups/messages.zh-CN.json";
 import configEn from "./config/messages.en.json";
 import configZh from "./config/messages.zh-CN.json";
+import operationEn from "./operation/messages.en.json";
+import operationZh from "./operation/messages.zh-CN.json";
 import patchEn from "./patch/messages.en.json";
 import platformEn from "./platform/messages.en.json";
 import patchZh from "./patch/messages.zh-CN.json";
@@ -88,6 +90,7 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     accessEn,
     assessEn,
     configEn,
+    operationEn,
     patchEn,
     platformEn,
     backupsEn,
@@ -124,6 +127,7 @@ const parts: Readonly<Record<Language, readonly Catalogue[]>> = {
     accessZh,
     assessZh,
     configZh,
+    operationZh,
     patchZh,
     platformZh,
     backupsZh,

@@ -2,6 +2,7 @@ import type alerts from "./alerts/messages.en.json";
 import type assess from "./assess/messages.en.json";
 import type backups from "./backups/messages.en.json";
 import type config from "./config/messages.en.json";
+import type operation from "./operation/messages.en.json";
 import type patch from "./patch/messages.en.json";
 import type platform from "./platform/messages.en.json";
 import type cli from "./cli/messages.en.json";
@@ -52,6 +53,7 @@ type Under<E extends string, M> = { [K in keyof M & string as `${E}/${K}`]: stri
 type OfParts = typeof alerts &
   typeof assess &
   typeof config &
+  typeof operation &
   typeof patch &
   typeof platform &
   typeof backups &

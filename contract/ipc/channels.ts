@@ -18,6 +18,7 @@ import { clusterRequests } from "./requests/cluster";
 import { configRequests } from "./requests/config";
 import { historyRequests } from "./requests/history";
 import { hostRequests } from "./requests/host";
+import { operationRequests } from "./requests/operation";
 import { patchRequests } from "./requests/patch";
 import { readinessRequests } from "./requests/readiness";
 import { recoveryRequests } from "./requests/recovery";
@@ -30,6 +31,7 @@ export const ipcRequests = {
   ...configRequests,
   ...hostRequests,
   ...recoveryRequests,
+  ...operationRequests,
   ...patchRequests,
   ...historyRequests,
   ...readinessRequests,

@@ -1,40 +1,71 @@
 // The wording of a patch's plan and report, for the window and the terminal.
 import { createMessage, type Message } from "../i18n/message";
-import type { HostProgress, LeaderMove, PatchPlan, PatchRun } from "../model/patch";
+import type { HostProgress, LeaderMove, PatchPlan, PatchRun, PatchWork } from "../model/patch";
 import { groupBy } from "./lists";
+import { defaultApprovalMs, isActive, isUnfinished } from "./operation";
+import type { PlanFact } from "./plan-facts";
 
-export function isPatchActive({ state }: Pick<PatchRun, "state">): boolean {
-  return state === "running" || state === "pausing";
+const lastWaveMs = 3 * 3_600_000;
+
+/** A last start, or the end of a take-out, is part of the plan. The work that follows it needs its time too. */
+export function computeApprovalMs({ lastStartAt, outForMs }: PatchWork, approvedAt: number): number {
+  const plannedMs = outForMs ?? (lastStartAt ?? approvedAt) - approvedAt;
+  return Math.max(defaultApprovalMs, plannedMs + lastWaveMs);
 }
 
-export function canContinuePatch({ state }: Pick<PatchRun, "state">): boolean {
-  return state === "paused" || state === "stopped" || state === "interrupted" || state === "out";
+export function getApprovalEnd({ approvedAt, approvalMs = defaultApprovalMs }: PatchRun): number {
+  return approvedAt + approvalMs;
+}
+
+/** A step that may lose data is never part of a patch. What a command does is not known, so it cannot be undone. */
+export function listPatchFacts({ waves, outages, work }: PatchPlan): readonly PlanFact[] {
+  const moves = waves.some((wave) => wave.moves.length > 0);
+  const pause = createMessage(moves ? "patch/fact.pauses" : "patch/fact.reconnections");
+  const interruption: Pick<PlanFact, "level" | "answer"> =
+    outages.length > 0
+      ? { level: "critical", answer: createMessage("patch/fact.outage") }
+      : { level: moves ? "degraded" : "ok", answer: pause };
+  const undo: Pick<PlanFact, "level" | "answer"> =
+    work.command === ""
+      ? {
+          level: "ok",
+          answer: createMessage(work.outForMs === null ? "recovery/fact.nothing-to-undo" : "patch/fact.return"),
+        }
+      : { level: "degraded", answer: createMessage("patch/fact.command-stays") };
+  return [
+    { name: "data", level: "ok", answer: createMessage("recovery/fact.none"), detail: null },
+    { name: "interruption", ...interruption, detail: null },
+    { name: "undo", ...undo, detail: null },
+  ];
 }
 
 /** Finds the unfinished work that took this host out of service. `runs` has the oldest first. */
 export function findTakeOut<R extends PatchRun>(runs: readonly R[], node: string): R | undefined {
   return runs.findLast(
-    (run) => run.work.outForMs !== null && run.hosts[0]?.node === node && (isPatchActive(run) || canContinuePatch(run)),
+    (run) => run.work.outForMs !== null && run.hosts[0]?.node === node && (isActive(run) || isUnfinished(run)),
   );
 }
 
-export function describePatchPlan({ waves, work }: PatchPlan): Message {
+export function describePatchPlan({ waves, work }: Pick<PatchPlan, "waves" | "work">): Message {
   const nodes = waves.flatMap(({ hosts }) => hosts.map(({ node }) => node));
   if (nodes.length === 0) return createMessage("patch/plan.empty");
   if (work.outForMs !== null) return createMessage("patch/plan.take-out", { node: nodes.join() });
+  if (work.rebootsIfNeeded)
+    return createMessage("patch/plan.if-needed", { count: nodes.length, waveCount: waves.length });
   const withCommand = work.reboots ? "both" : "command";
   const kind = work.command === "" ? "reboot" : withCommand;
   return createMessage("patch/plan", { kind, count: nodes.length, waveCount: waves.length });
 }
 
-export function describeReconnections({ waves }: PatchPlan): Message {
-  return createMessage(waves.some(({ moves }) => moves.length > 0) ? "patch/pauses" : "patch/reconnections");
-}
-
-export function describePatchRun({ state, hosts, leftOut, work }: PatchRun): Message {
-  if (work.outForMs !== null) return createMessage("patch/take-out", { state, node: hosts[0]?.node ?? "" });
+export function describePatchRun({ state, hosts, leftOut, work, endedBy }: PatchRun): Message {
+  const node = hosts[0]?.node ?? "";
+  if (endedBy === "start") return createMessage("patch/take-out-over", { node });
   const doneCount = hosts.filter((one) => one.state === "done").length;
-  return createMessage("patch/run", { state, doneCount, count: hosts.length + leftOut.length });
+  const counts = { doneCount, count: hosts.length + leftOut.length };
+  if (endedBy === "abandonment" && !isActive({ state })) return createMessage("patch/abandoned", counts);
+  return work.outForMs === null
+    ? createMessage("patch/run", { state, ...counts })
+    : createMessage("patch/take-out", { state, node });
 }
 
 export function describeMove({ from, to }: Pick<LeaderMove, "from" | "to">): Message {

@@ -1,6 +1,7 @@
 // What of a plan or a run may be shown to someone who is not an administrator, or written to an export or an alert.
 import type { Message } from "../i18n/message";
-import type { PatchNote, PatchPlan, PatchRun } from "../model/patch";
+import type { Note, Operation } from "../model/operation";
+import type { PatchPlan, PatchRun } from "../model/patch";
 import type { Plan, PlanStep, RunRecord, RunStep } from "../model/recovery";
 import {
   createCustomScriptTest,
@@ -91,7 +92,7 @@ export function restrictRun(run: RunRecord, { hidesAll = false, savedCommands }:
     ...keep("runId", "clusterId", "clusterName", "action", "traits", "target", "risk", "effects", "comparisons"),
     ...keep("state", "fingerprint", "operator", "reason", "isAutomatic", "approvedAt", "endedAt", "lease", "leaseId"),
     ...keep("origin", "goal", "deferredFences", "fencesFor", "acts", "wayBackEndedBy", "undoObstacle"),
-    ...keep("needsAcknowledgement", "acknowledgement", "handover", "rehearsal", "clientWarning"),
+    ...keep("needsAcknowledgement", "acknowledgement", "handover", "operationId", "rehearsal", "clientWarning"),
     rolling: hideRollingCommand,
     steps: (steps) =>
       steps.map((one) => (hidesAll || custom.includes(one) ? hideRunStep(one, custom.includes(one)) : one)),
@@ -132,13 +133,20 @@ export function restrictPlan(plan: Plan, commands: readonly string[]): Plan {
   });
 }
 
+function hideOutput(notes: readonly Note[]): Note[] {
+  return notes.map(({ name, message }) => ({ name, message: hideQuotedOutput(message) }));
+}
+
+/** Removes what any command printed. */
+export function restrictOperation(operation: Operation): Operation {
+  return { ...operation, waitsFor: hideOutput(operation.waitsFor), problems: hideOutput(operation.problems) };
+}
+
 /** Removes from a patch its command, and what any command printed. */
 export function restrictPatch(run: PatchRun): PatchRun {
-  const hideOutput = (notes: readonly PatchNote[]): PatchNote[] =>
-    notes.map(({ name, message }) => ({ name, message: hideQuotedOutput(message) }));
   return applyRules(run, {
     ...keep("patchId", "state", "operator", "reason", "approvedAt", "updatedAt", "waves", "hosts"),
-    ...keep("interruptions", "remains"),
+    ...keep("interruptions", "remains", "approvalMs", "endedBy"),
     work: (work) => ({ ...work, command: hideText(work.command) }),
     leftOut: (hosts) => hosts.map((one) => ({ ...one, reasons: hideQuotedCommands(one.reasons, [run.work.command]) })),
     waitsFor: (notes) => hideQuotedCommands(hideOutput(notes), [run.work.command]),

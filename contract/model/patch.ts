@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { messageSchema } from "../i18n/message";
 import { interruptionSchema } from "./leader-change";
+import { noteSchema, operationStateSchema } from "./operation";
 
 export const defaultMaxParallel = 5;
 export const defaultRebootTimeoutMs = 30 * 60_000;
@@ -10,6 +11,8 @@ export const defaultRebootTimeoutMs = 30 * 60_000;
 export const patchWorkSchema = z.object({
   command: z.string().max(8_000),
   reboots: z.boolean(),
+  /** Beside `reboots`: a host reboots only if its system asks for that after the command. */
+  rebootsIfNeeded: z.literal(true).optional(),
   rebootTimeoutMs: z.number().min(1_000).max(86_400_000),
   returnsRoles: z.boolean(),
   /** No wave starts after this time. */
@@ -18,10 +21,6 @@ export const patchWorkSchema = z.object({
   outForMs: z.number().nullable(),
 });
 export type PatchWork = z.infer<typeof patchWorkSchema>;
-
-/** `name` is that of the cluster or host that the message is about, or empty. */
-export const patchNoteSchema = z.object({ name: z.string(), message: messageSchema });
-export type PatchNote = z.infer<typeof patchNoteSchema>;
 
 /** A member is null if an election decides it. Both are null for the return of many leads to their preferred servers. */
 const leaderMoveSchema = z.object({
@@ -42,7 +41,7 @@ const leftOutSchema = z.object({
   node: z.string(),
   /** True if only an outage stands against the host, which the operator may accept. */
   canInclude: z.boolean(),
-  reasons: z.array(patchNoteSchema),
+  reasons: z.array(noteSchema),
 });
 
 const patchStepSchema = z.object({
@@ -62,9 +61,9 @@ export const patchPlanSchema = z.object({
   returns: z.array(leaderMoveSchema),
   leftOut: z.array(leftOutSchema),
   /** The outages that the operator has included. */
-  outages: z.array(patchNoteSchema),
+  outages: z.array(noteSchema),
   /** What else clients will notice, and what the operator should know. */
-  notices: z.array(patchNoteSchema),
+  notices: z.array(noteSchema),
   /** For each host, its steps as they would be now. */
   steps: z.array(z.object({ node: z.string(), steps: z.array(patchStepSchema) })),
   fingerprint: z.string(),
@@ -97,17 +96,21 @@ const hostProgressSchema = z.object({
   ]),
   before: hostVersionsSchema.nullable(),
   after: hostVersionsSchema.nullable(),
+  needsNoReboot: z.literal(true).optional(),
 });
 export type HostProgress = z.infer<typeof hostProgressSchema>;
 
 export const patchRunSchema = z.object({
   patchId: z.string(),
-  /** `stopped` follows a failure, and `interrupted` the end of Evenkeel's process. A later approval makes it `replaced`. */
-  state: z.enum(["running", "pausing", "paused", "out", "stopped", "interrupted", "replaced", "done"]),
+  state: operationStateSchema,
+  /** Set if an operator gave it up, or if somebody else started the servers of a host that was taken out. */
+  endedBy: z.enum(["abandonment", "start"]).optional(),
   work: patchWorkSchema,
   operator: z.string(),
   reason: z.string(),
   approvedAt: z.number(),
+  /** How long the approval lasts. Absent in patches of earlier releases, which have the default. */
+  approvalMs: z.number().optional(),
   updatedAt: z.number(),
   waves: z.array(waveSchema),
   hosts: z.array(hostProgressSchema),
@@ -115,10 +118,10 @@ export const patchRunSchema = z.object({
   interruptions: z.array(
     z.object({ name: z.string(), at: z.number(), cause: messageSchema, length: interruptionSchema }),
   ),
-  waitsFor: z.array(patchNoteSchema),
+  waitsFor: z.array(noteSchema),
   /** Why it has stopped or paused. */
-  problems: z.array(patchNoteSchema),
+  problems: z.array(noteSchema),
   /** What is not as it was, such as a leader that has moved. */
-  remains: z.array(patchNoteSchema),
+  remains: z.array(noteSchema),
 });
 export type PatchRun = z.infer<typeof patchRunSchema>;

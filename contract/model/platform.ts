@@ -42,6 +42,8 @@ export const platformRunSchema = z.object({
   state: z.enum(["running", "done", "incomplete", "interrupted"]),
   operator: z.string(),
   approvedAt: z.number(),
+  /** Set once an operator has given up what is left. */
+  isAbandoned: z.literal(true).optional(),
   stages: z.array(
     z.object({
       ...stageShape,

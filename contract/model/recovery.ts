@@ -368,6 +368,8 @@ export const runRecordSchema = z.object({
   comparisons: z.array(lossComparisonSchema).optional(),
   /** Set on a switchover or failover. Absent in runs of earlier releases. */
   handover: handoverSchema.optional(),
+  /** The long operation whose approval covers this run. Absent in runs of earlier releases. */
+  operationId: z.string().optional(),
   rehearsal: rehearsalHalfSchema.optional(),
   state: runStateSchema,
   fingerprint: z.string(),

@@ -1,7 +1,13 @@
 // Keeps custom commands from those who are not administrators. Viewers get no command or output of a run at all.
 import type { RequestName, RequestOutput, RequestReply } from "../../contract/ipc/channels";
 import { hideQuotedCommands, listRecordedCommands, listSavedCommands } from "../../contract/logic/custom-commands";
-import { restrictPatch, restrictPatchPlan, restrictPlan, restrictRun } from "../../contract/logic/restrict-runs";
+import {
+  restrictOperation,
+  restrictPatch,
+  restrictPatchPlan,
+  restrictPlan,
+  restrictRun,
+} from "../../contract/logic/restrict-runs";
 import type { Cluster } from "../../contract/model/inventory";
 import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
 import type { TeamRole } from "../../contract/model/ssh/server";
@@ -40,6 +46,7 @@ export const replyFilters: {
   "rehearsal:approve": restrictOneRun,
   "patch:plan": (plan, { savedCommands }) => restrictPatchPlan(plan, savedCommands),
   "patch:plan-take-out": (plan, { savedCommands }) => restrictPatchPlan(plan, savedCommands),
+  "operation:list": (operations) => operations.map(restrictOperation),
   "patch:list": (runs) => runs.map(restrictPatch),
   "patch:approve": restrictPatch,
   "patch:continue": restrictPatch,

@@ -54,7 +54,7 @@ interface Session {
 const servedByCommands: readonly RequestName[] = [
   ...(["damage:read", "preferences:read", "fleet:read", "cluster:refresh", "cluster:read"] as const),
   ...(["recovery:runs", "recovery:journal", "recovery:stop", "recovery:acknowledge"] as const),
-  ...(["platform:read", "patch:list", "patch:pause"] as const),
+  ...(["platform:read", "patch:list", "patch:pause", "operation:list", "operation:pause"] as const),
 ];
 const callerEvents: readonly EventName[] = ["question:raised", "discovery:progress", "secret:not-kept"];
 const roleCheckEveryMs = 60_000;

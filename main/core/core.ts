@@ -38,6 +38,7 @@ import { addCanaryToSnapshots } from "../client-check/silence";
 import type { ClientCheck } from "../client-check/start";
 import { startClientChecks } from "./start-client-check";
 import { startHostWork } from "./start-host-work";
+import { startOperations } from "./start-operations";
 import { startMonitor } from "./start-monitor";
 import { startRecoveryRunner } from "./start-runner";
 import type { SuggestionChecker } from "../preflight/suggestion-checker";
@@ -192,22 +193,20 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
     monitor,
     runner,
   });
-  const rehearsals = startRehearsals({
-    ...context,
-    ...connections,
-    monitor,
-    runner,
-    fleet,
-    startMeasuring: clientCheck.startMeasuring,
-  });
+  const operations = startOperations({ clock, runner, monitor });
+  const rehearsals = startRehearsals(
+    { ...context, ...connections, monitor, fleet, startMeasuring: clientCheck.startMeasuring },
+    operations,
+  );
   const hostWork = startHostWork(
     { ...context, ...connections, log, monitor, runner, fleet },
-    { clientCheck, facts, follower, notifier, readiness },
+    { clientCheck, facts, follower, notifier, operations, readiness },
   );
   const handlers = createHandlers({
     ...context,
     ...connections,
     ...hostWork,
+    operations,
     rehearsals,
     follower,
     comparing,
@@ -285,7 +284,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
       stopTests?.();
       copies.close();
       stopSelfChecks();
-      rehearsals.close();
+      operations.close();
       hostWork.patching.close();
       fences.close();
       const platformsSaved = context.platforms.close();

@@ -1,8 +1,10 @@
 import type { Notifier } from "../alerts/notifier";
 import type { ClientCheck } from "../client-check/start";
+import type { ConnectionsAndCredentials } from "../credentials/connections";
 import type { SettingsFollower } from "../discover/follow/start";
 import { createSharedHandlerFunctions } from "../inventory/request-helpers";
 import { createMaintenanceHandlers } from "../maintenance/handlers";
+import type { OperationController } from "../operation/controller";
 import { startPatching, type Patching } from "../patch/start";
 import type { ReadinessChecker } from "../readiness/checker";
 import type { Services } from "../services";
@@ -18,12 +20,16 @@ interface Features {
   readonly facts: SharedFacts;
   readonly follower: SettingsFollower;
   readonly notifier: Notifier;
+  readonly operations: OperationController;
   readonly readiness: ReadinessChecker;
 }
 
 /** Connects maintenance windows, and the patching that opens them. */
-export function startHostWork(services: Services, features: Features): HostWork {
-  const { clientCheck, facts, follower, notifier, readiness } = features;
+export function startHostWork(
+  services: Services & Pick<ConnectionsAndCredentials, "resolve">,
+  features: Features,
+): HostWork {
+  const { clientCheck, facts, follower, notifier, operations, readiness } = features;
   const { clock, core, inventory, monitor } = services;
   const maintenanceRequests = createMaintenanceHandlers({
     ...services,
@@ -39,6 +45,8 @@ export function startHostWork(services: Services, features: Features): HostWork 
   });
   const patching = startPatching({
     ...services,
+    ...operations.deps,
+    operations,
     startMeasuring: clientCheck.startMeasuring,
     findRegression: clientCheck.findRegression,
     listHostLabels: () => readiness.store.decisions().read().labels,

@@ -31,8 +31,9 @@ import type { LossComparison } from "../../contract/model/plan-effects";
 import { compareBeforeReturn } from "./plan/compare-replaced";
 import type { ComposedRecovery } from "./plan/composed";
 import { draftResumePlan } from "./plan/resume";
-import type { RehearsalHalf } from "../../contract/model/leader-change";
 import { createHostJobRunner, type HostJobRunner } from "./host-jobs";
+
+export type RunParent = Pick<RunRecord, "operationId" | "rehearsal">;
 
 export interface RecoveryRunner {
   readonly hostJobs: HostJobRunner;
@@ -67,17 +68,9 @@ export interface RecoveryRunner {
   planUndo(runId: string): Promise<PlanResponse>;
   /**
    * Approves a plan and resolves once its run has started. Progress is emitted as events. Throws RecoveryError if the
-   * run does not start. The first half of a rehearsal reserves the cluster until `endRehearsal`.
+   * run does not start.
    */
-  approve(
-    planId: string,
-    fingerprint: string,
-    typed: string,
-    reason: string,
-    rehearsal?: RehearsalHalf,
-  ): Promise<RunRecord>;
-  /** Adds the result to the last run of the cluster's rehearsal, and lets other runs start. */
-  endRehearsal(clusterId: string, result: NonNullable<RehearsalHalf["result"]>): void;
+  approve(planId: string, fingerprint: string, typed: string, reason: string, parent?: RunParent): Promise<RunRecord>;
   amend(runId: string, change: RunAmendment): RunRecord;
   /** Returns which read-only setting applies to the cluster, or null if none does. */
   explainReadOnly(clusterId: string): Message | null;
@@ -117,6 +110,8 @@ export interface RecoveryRunner {
   addComparison(clusterId: string, comparison: LossComparison): void;
   /** Returns the latest record of each run of a cluster, oldest first. */
   runs(clusterId: string): readonly RunRecord[];
+  /** Returns the runs of all clusters as they are stored, oldest first. */
+  listStoredRuns(): readonly RunRecord[];
   openRun(clusterId: string): RunRecord | null;
   /**
    * Returns true if the cluster has a recovery that is approved, running or unresolved. SSH logins must not be changed
@@ -147,8 +142,6 @@ const maxPendingPlans = 50;
 
 export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
   const plans = new Map<string, PendingPlan>();
-  /** The ID of each cluster's rehearsal in progress. */
-  const rehearsals = new Map<string, string>();
   const runStore = openRunStore(deps);
   const { left, barred, listRawRuns, listClusterRuns, write, getRunById, openRun } = runStore;
   const { resolve, queryOutcome, hostIsBack } = createUnknownRunOutcomeResolver(deps, runStore);
@@ -206,12 +199,10 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     const { clusterId } = cluster;
     assertCanRecover(clusterId);
     assertPlanConfirmed(pending.draft, confirmed, deps.clock.nowMs());
-    const rehearsalId = rehearsals.get(clusterId);
-    const isReserved = rehearsalId !== undefined && rehearsalId !== by.rehearsal?.rehearsalId;
-    if (executor.isBusy(clusterId) || (isReserved && plan.fencesFor === undefined))
-      throw new RecoveryError("refused", createMessage("recovery/another-run"));
+    if (executor.isBusy(clusterId)) throw new RecoveryError("refused", createMessage("recovery/another-run"));
+    // The way back of a rehearsal repairs a first half that has failed.
     const isFirstHalf = ({ rehearsal }: RunRecord): boolean =>
-      rehearsal !== undefined && rehearsal.rehearsalId === rehearsalId;
+      rehearsal !== undefined && rehearsal.rehearsalId === by.rehearsal?.rehearsalId;
     const others = listRawRuns(clusterId).filter((run) => run.runId !== plan.undoes && !isFirstHalf(run));
     const runBlocker =
       plan.fencesFor === undefined
@@ -241,7 +232,6 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
           ? { ...createRunRecord(deps, fresh, runId, by, others), lease: lease.reach, leaseId: lease.id }
           : appendUndoSteps(deps, getRunById(runId), fresh, lease, by.reason),
       );
-      if (by.rehearsal !== undefined) rehearsals.set(clusterId, by.rehearsal.rehearsalId);
       executor.start(fresh, run, lease, plan.undoes !== null);
       return run;
     } catch (error) {
@@ -249,6 +239,12 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
       await lease?.release([]);
       throw error;
     }
+  }
+
+  /** Only the holder of the journal has closed the rehearsals that an exit interrupted. */
+  function isRehearsing(clusterId: string): boolean {
+    const rehearsal = listRawRuns(clusterId).at(-1)?.rehearsal;
+    return barred === null && rehearsal !== undefined && rehearsal.result === undefined;
   }
 
   function explainManualApproval(plan: Plan, accepted: AcceptedRisk = {}): Message | null {
@@ -310,15 +306,8 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
         ),
       );
     },
-    approve: (planId, fingerprint, typed, reason, rehearsal) =>
-      approve(planId, { fingerprint, typed }, { reason, ...(rehearsal && { rehearsal }) }),
-    endRehearsal: (clusterId, result) => {
-      const rehearsalId = rehearsals.get(clusterId);
-      rehearsals.delete(clusterId);
-      const last = listRawRuns(clusterId).findLast(({ rehearsal }) => rehearsal?.rehearsalId === rehearsalId);
-      if (rehearsalId !== undefined && last?.rehearsal !== undefined)
-        runStore.amend(last.runId, { rehearsal: { rehearsalId, half: last.rehearsal.half, result } });
-    },
+    approve: (planId, fingerprint, typed, reason, parent) =>
+      approve(planId, { fingerprint, typed }, { reason, ...parent }),
     hostJobs: createHostJobRunner(deps, barred),
     amend: runStore.amend,
     explainReadOnly: deps.explainReadOnly,
@@ -349,9 +338,10 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     },
     addComparison: runStore.addComparison,
     runs: listClusterRuns,
+    listStoredRuns: runStore.allRuns,
     openRun,
     isRecoveryActive: (clusterId) =>
-      executor.isBusy(clusterId) || rehearsals.has(clusterId) || openRun(clusterId) !== null,
+      executor.isBusy(clusterId) || openRun(clusterId) !== null || isRehearsing(clusterId),
     barred: () => barred,
     journalHead: () => deps.journal.head(),
     journalProblem: () => deps.journal.problem(),

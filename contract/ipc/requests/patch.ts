@@ -26,9 +26,11 @@ export const patchRequests = {
   "patch:list": defineRequest(() => [z.object({ patchId: patchId.optional() }).strict(), z.array(patchRunSchema)]),
   /** Finishes the hosts whose servers are stopped, and begins no other. */
   "patch:pause": defineRequest(() => [z.object({ patchId }).strict(), voidSchema]),
-  /** Without `lastStartAt`, the approved time holds unless it has passed. */
+  /** Without `lastStartAt`, the approved time holds unless it has passed. `forMs` renews a take-out's window. */
   "patch:continue": defineRequest(() => [
-    z.object({ patchId, lastStartAt: z.number().optional() }).strict(),
+    z
+      .object({ patchId, lastStartAt: z.number().optional(), forMs: maintenanceRequestSchema.shape.forMs.optional() })
+      .strict(),
     patchRunSchema,
   ]),
   /** For a host that was not taken out, it only waits until the host's clusters are in sync. */

@@ -5,6 +5,7 @@ import type { BackupTracking } from "../../backups/start";
 import type { ConnectionsAndCredentials } from "../../credentials/connections";
 import type { Investigator } from "../../investigate/investigator";
 import type { SettingsFollower } from "../../discover/follow/start";
+import type { OperationController } from "../../operation/controller";
 import type { SuggestionChecker } from "../../preflight/suggestion-checker";
 import type { ReadinessChecker } from "../../readiness/checker";
 import type { Services } from "../../services";
@@ -20,6 +21,7 @@ export interface HandlerDeps extends Services, CoreContext, ConnectionsAndCreden
   readonly alerting: AlertingSubsystem;
   readonly comparing: Comparisons;
   readonly readiness: ReadinessChecker;
+  readonly operations: OperationController;
   readonly rehearsals: Rehearsals;
   readonly backups: BackupTracking;
   readonly copies: CopyTracker;

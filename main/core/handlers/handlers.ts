@@ -57,6 +57,7 @@ export function createHandlers(deps: HandlerDeps): IpcRequestHandlers {
     ...deps.alerting.requests,
     ...deps.comparing.requests,
     ...createReadinessHandlers(deps, helpers),
+    ...deps.operations.requests,
     ...deps.rehearsals.requests,
     ...createRediscoveryHandlers(deps, helpers, describePendingFences(deps)),
     ...deps.maintenanceRequests,

@@ -20,7 +20,7 @@ export interface OperatorNameAndClock {
   readonly operator: string;
 }
 
-export type RunApproval = Pick<RunRecord, "reason" | "isAutomatic" | "rehearsal">;
+export type RunApproval = Pick<RunRecord, "reason" | "isAutomatic" | "operationId" | "rehearsal">;
 
 export function createOperatorAuditEntry(
   { clock, operator }: OperatorNameAndClock,

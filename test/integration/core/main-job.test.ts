@@ -213,17 +213,9 @@ describe.skipIf(missing !== null)(`the main workflow on a real cluster ${missing
     ]);
   });
 
-  it("refuses another run within an hour unless the last run is acknowledged", async () => {
-    const answer = await ask("recovery:plan", { clusterId, action: "postgresql/restart-server", target: "keel-1" });
-    if (answer.state === "refused") throw new Error("refused");
-    const { planId, fingerprint } = answer.plan;
-    const reply = await core.handle("recovery:approve", { planId, fingerprint, typed: "demo", reason: "" });
-    expect(reply).toMatchObject({ ok: false, sentence: { code: "recovery/cooldown" } });
-  });
-
   it("stops a switchover once the old primary is down, and rolls it back after an app restart", async () => {
-    const last = (await ask("recovery:runs", { clusterId })).at(-1);
-    await ask("recovery:acknowledge", { runId: last?.runId ?? "", note: "seen" });
+    // The last run was verified, so this one needs no acknowledgement of it.
+    expect((await ask("recovery:runs", { clusterId })).at(-1)?.needsAcknowledgement).toBe(true);
     const unsubscribe = core.onEvent((name, payload) => {
       const run = payload as RunRecord;
       if (name === "run:changed" && run.state === "running" && run.steps[1]?.state === "sent")

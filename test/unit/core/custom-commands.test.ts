@@ -159,7 +159,7 @@ describe("a custom command", () => {
     ]);
     expect(new Set(fields.filter((name) => name.endsWith("Command")))).toEqual(customCommandFields);
     const holdsStep = (schema) =>
-      /"runsAs"|"patchId"/.test(JSON.stringify(z.toJSONSchema(schema, { unrepresentable: "any", io: "input" })));
+      /"runsAs"|"patchId"|"owes"/.test(JSON.stringify(z.toJSONSchema(schema, { unrepresentable: "any", io: "input" })));
     const requests = Object.keys(ipcRequests).filter((name) => holdsStep(ipcRequests[name].gives));
     expect(requests.toSorted()).toEqual(Object.keys(replyFilters).toSorted());
     expect(Object.keys(ipcEvents).filter((name) => holdsStep(ipcEvents[name]))).toEqual(["run:changed"]);

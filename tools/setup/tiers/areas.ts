@@ -23,7 +23,7 @@ const areasByPath: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^main\/engine\/api\//, ["engines", "core", "tools"]],
   [/^main\/(engine|assess|backups|discover|investigate|load|logs|verify)\//, ["engines", "core"]],
   [
-    /^main\/(recovery|monitor|core|automatic|credentials|inventory|ipc|leaders|maintenance|platform|preflight|problems|team)\//,
+    /^main\/(recovery|monitor|core|automatic|credentials|inventory|ipc|leaders|maintenance|operation|platform|preflight|problems|team)\//,
     ["engines", "core", "ssh", "app"],
   ],
   [/^main\/probe\//, ["engines", "core", "probe"]],
