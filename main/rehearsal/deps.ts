@@ -1,19 +1,18 @@
+import type { Assessment } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
-import type { Clock } from "../clock";
 import type { AnyEngine } from "../engine/api/engine";
+import type { OperationDeps } from "../operation/execution";
 import type { ClusterObserver } from "../recovery/ports";
 import type { SamplingDeps } from "../client-check/interruption/sampled-run";
 import type { ClusterState } from "./compare";
 import type { ServiceSampler } from "../client-check/interruption/measure";
 
-export interface RehearsalDeps extends SamplingDeps {
-  readonly clock: Clock;
+export interface RehearsalDeps extends SamplingDeps, OperationDeps {
   readonly newId: () => string;
   readonly observer: ClusterObserver;
   readonly findCluster: (clusterId: string) => Cluster | null;
   readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
-  /** Polls the cluster, as the runner demands after a suspend. */
-  readonly refresh: (clusterId: string) => Promise<void>;
+  readonly findAssessment: (clusterId: string) => Assessment | null;
   /** Polls the cluster, and reads its servers' running settings. */
   readonly readState: (cluster: Cluster) => Promise<ClusterState>;
   /** `members` are those that may lead in the rehearsed group. */

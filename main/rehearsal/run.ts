@@ -1,9 +1,12 @@
 // Hands the two halves of a rehearsal to the recovery runner, and measures them.
 import { createMessage, type Message } from "../../contract/i18n/message";
-import type { RehearsalHalf } from "../../contract/model/leader-change";
-import type { Plan, RunRecord } from "../../contract/model/recovery";
-import { describeRecoveryError } from "../recovery/execute/check-step";
-import { RecoveryError } from "../recovery/recovery-error";
+import { defaultApprovalMs, toNotes } from "../../contract/logic/operation";
+import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
+import type { ServiceSampler } from "../client-check/interruption/measure";
+import { recordInterruption, startSampledRun } from "../client-check/interruption/sampled-run";
+import type { OperationController } from "../operation/controller";
+import { describeFailure, Halt, listOwnRuns, type Execution, type Obstacle } from "../operation/execution";
+import { runWhenReady } from "../operation/runs";
 import { describeSameState, listDifferences, type ClusterState } from "./compare";
 import type { RehearsalDeps } from "./deps";
 import { listEndedWork } from "./harm";
@@ -17,27 +20,13 @@ import {
   type EndedHalf,
   type Verdict,
 } from "./judge";
-import type { ServiceSampler } from "../client-check/interruption/measure";
-import { recordInterruption, startSampledRun } from "../client-check/interruption/sampled-run";
 import type { RehearsalDraft } from "./plan";
 
-export interface RehearsalExecution {
-  readonly rehearsalId: string;
-  readonly firstRun: RunRecord;
-  /** Rejects only if the result could not be journalled. */
-  readonly ended: Promise<void>;
-  /** Starts no further half. */
-  stop(): void;
-}
-
-interface Rehearsal {
+interface Rehearsal extends Execution {
   readonly deps: RehearsalDeps;
   readonly draft: RehearsalDraft;
-  readonly rehearsalId: string;
-  readonly reason: string;
   readonly before: ClusterState;
   readonly sample: ServiceSampler;
-  readonly stopping: AbortSignal;
 }
 
 interface StartedHalf {
@@ -51,56 +40,58 @@ const wayBackWaitMs = 3 * 60_000;
 /** Replicas reconnect, and a manager such as Patroni restores its settings, some time after a leader change. */
 const settleWaitMs = 45_000;
 
-/** Resolves once the first half has started. Throws RecoveryError if it does not. */
+/** Resolves to the run of the first half once that has started. Throws RecoveryError if it does not. */
 export async function startRehearsal(
   deps: RehearsalDeps,
+  operations: OperationController,
   draft: RehearsalDraft,
   { typed, reason }: { readonly typed: string; readonly reason: string },
-): Promise<RehearsalExecution> {
+): Promise<RunRecord> {
   const { cluster, plan, route } = draft;
-  const stopping = new AbortController();
+  const operationId = deps.newId();
   const rehearsal: Rehearsal = {
     deps,
     draft,
-    rehearsalId: deps.newId(),
-    reason,
     before: await deps.readState(cluster),
     sample: deps.createSampler(cluster, route.group),
-    stopping: stopping.signal,
+    operationId,
+    kind: "rehearsal",
+    clusterIds: [cluster.clusterId],
+    runReason: reason,
+    startedAt: deps.clock.nowMs(),
+    expiresAt: deps.clock.nowMs() + defaultApprovalMs,
+    progress: { state: "running", waitsFor: [], problems: [] },
+    // The journal is its only record.
+    write: () => Promise.resolve(),
   };
-  const out = await startHalf(rehearsal, "out", plan.out, typed);
-  const ended = out.ended
+  const parent = { operationId, rehearsal: { rehearsalId: operationId, half: "out" } } as const;
+  const out = await startHalf(rehearsal, () =>
+    deps.runner.approve(plan.out.planId, plan.out.fingerprint, typed, reason, parent),
+  );
+  const verdict = out.ended
     .then((half) => finishRehearsal(rehearsal, half))
-    .catch((error: unknown): Verdict => ({ outcome: "failed", notes: [describeRecoveryError(error)] }))
-    .then((verdict) => recordResult(rehearsal, verdict));
-  return { rehearsalId: rehearsal.rehearsalId, firstRun: out.run, ended, stop: () => stopping.abort() };
+    .catch((error: unknown): Verdict => ({
+      outcome: "failed",
+      notes: describeFailure(error).map((one) => one.message),
+    }));
+  await operations.launch(rehearsal, async () => recordResult(rehearsal, await verdict));
+  return out.run;
 }
 
-async function startHalf(
-  rehearsal: Rehearsal,
-  half: RehearsalHalf["half"],
-  plan: Plan,
-  typed: string,
-): Promise<StartedHalf> {
-  const { deps, rehearsalId, reason } = rehearsal;
-  const { run, ended } = await startSampledRun(deps, rehearsal.draft.cluster.clusterId, rehearsal.sample, () =>
-    deps.runner.approve(plan.planId, plan.fingerprint, typed, reason, { rehearsalId, half }),
-  );
-  return { run, ended: ended.then((sampled) => recordInterruption(deps, sampled, rehearsal.draft.plan.clientAddress)) };
+async function startHalf({ deps, draft, sample }: Rehearsal, approve: () => Promise<RunRecord>): Promise<StartedHalf> {
+  const { run, ended } = await startSampledRun(deps, draft.cluster.clusterId, sample, approve);
+  return { run, ended: ended.then((sampled) => recordInterruption(deps, sampled, draft.plan.clientAddress)) };
 }
 
 async function finishRehearsal(rehearsal: Rehearsal, out: EndedHalf): Promise<Verdict> {
   const { from } = rehearsal.draft.plan;
   if (!shouldGoBack(out, from) && !hasPassed(out)) return judgeFailedHalf(out, from);
   const problems = hasPassed(out) ? [] : describeFailedHalf(out);
-  const started = shouldGoBack(out, from)
-    ? await startWayBack(rehearsal, out)
-    : [createMessage("rehearsal/stop-asked")];
-  if (!("run" in started)) {
-    const notes = [...problems, ...started, ...describeService(await rehearsal.sample(), from)];
+  const back = shouldGoBack(out, from) ? await goBack(rehearsal, out) : [createMessage("rehearsal/stop-asked")];
+  if (!("run" in back)) {
+    const notes = [...problems, ...back, ...describeService(await rehearsal.sample(), from)];
     return { outcome: hasPassed(out) ? "stopped" : "failed", notes };
   }
-  const back = await started.ended;
   if (!hasPassed(back)) {
     const { outcome, notes } = judgeFailedHalf(back, from);
     return { outcome, notes: [...problems, ...notes] };
@@ -110,50 +101,56 @@ async function finishRehearsal(rehearsal: Rehearsal, out: EndedHalf): Promise<Ve
   return { outcome: "failed", notes: [...problems, createMessage("rehearsal/went-back"), ...compared.notes] };
 }
 
-/** Waits until the way back is possible and starts it, or returns why it did not. */
-async function startWayBack(rehearsal: Rehearsal, out: EndedHalf): Promise<StartedHalf | readonly Message[]> {
-  const { deps, draft, stopping, rehearsalId } = rehearsal;
-  const untilMs = deps.clock.monotonicMs() + wayBackWaitMs;
-  const notBack = createMessage("rehearsal/back-refused");
-  for (let shownCode = ""; !stopping.aborted; await deps.pause(retryPauseMs)) {
-    deps.closing.throwIfAborted();
-    const attempt = await tryWayBack(rehearsal, out);
-    if ("run" in attempt) return attempt;
-    const { objections, isFinal } = attempt;
-    if (isFinal || deps.clock.monotonicMs() >= untilMs) return [notBack, ...objections];
-    const [waitsFor] = objections;
-    if (waitsFor !== undefined && waitsFor.code !== shownCode)
-      deps.runner.amend(out.run.runId, { rehearsal: { rehearsalId, half: "out", waitsFor } });
-    shownCode = waitsFor?.code ?? "";
-    await deps.refresh(draft.cluster.clusterId);
+/** Waits until the way back is possible and runs it, or returns why it did not start. */
+async function goBack(rehearsal: Rehearsal, out: EndedHalf): Promise<EndedHalf | readonly Message[]> {
+  const { deps, draft, operationId: rehearsalId } = rehearsal;
+  const halves: EndedHalf[] = [];
+  let shownCode = "";
+  try {
+    await runWhenReady(rehearsal, {
+      cluster: draft.cluster,
+      purpose: "return",
+      patienceMs: wayBackWaitMs,
+      rehearsal: { rehearsalId, half: "back" },
+      plan: () => planWayBack(rehearsal, out),
+      review: (plan) => reviewWayBack(rehearsal, out, plan),
+      run: async (approve) => {
+        const half = await (await startHalf(rehearsal, approve)).ended;
+        halves.push(half);
+        return half.run;
+      },
+      noteObstacle: ({ notes: [note] }) => {
+        if (note === undefined || note.message.code === shownCode || halves.length > 0) return;
+        shownCode = note.message.code;
+        deps.runner.amend(out.run.runId, { rehearsal: { rehearsalId, half: "out", waitsFor: note.message } });
+      },
+    });
+  } catch (error) {
+    if (!(error instanceof Halt)) throw error;
+    if (error.notes.length === 0) return [createMessage("rehearsal/stop-asked")];
+    return halves.at(-1) ?? [createMessage("rehearsal/back-refused"), ...error.notes.map(({ message }) => message)];
   }
-  return [createMessage("rehearsal/stop-asked")];
+  return halves.at(-1) ?? [createMessage("rehearsal/back-refused")];
 }
 
-async function tryWayBack(
-  rehearsal: Rehearsal,
-  out: EndedHalf,
-): Promise<StartedHalf | { readonly objections: readonly Message[]; readonly isFinal: boolean }> {
-  const { deps, draft, stopping } = rehearsal;
-  const { action, from, to } = draft.route;
-  const successor = out.run.handover?.to ?? "";
-  const readOnly = deps.runner.explainReadOnly(draft.cluster.clusterId);
-  if (readOnly !== null) return { objections: [readOnly], isFinal: true };
-  try {
-    const response = await deps.runner.planWayBack(draft.cluster, action, to === null ? successor : from, from);
-    if (response.state === "refused") return { objections: response.objections, isFinal: false };
-    const { plan } = response;
-    const changes = listUnapprovedChanges(draft, deps.findCluster(plan.clusterId) ?? draft.cluster, plan);
-    if (changes.length > 0 || stopping.aborted) return { objections: changes, isFinal: changes.length > 0 };
-    // If clients cannot use the new leader, ending their outage comes first.
-    const work = hasPassed(out) ? listEndedWork(plan) : [];
-    if (work.length > 0) return { objections: work, isFinal: false };
-    return await startHalf(rehearsal, "back", plan, plan.confirmation.kind === "type" ? plan.confirmation.text : "");
-  } catch (error) {
-    if (!(error instanceof RecoveryError) || error.kind !== "refused") throw error;
-    // A refusal of the lease is journalled as a run, so it is not repeated.
-    return { objections: [error.sentence], isFinal: listOwnRuns(rehearsal).length > 1 };
-  }
+/** The way back is sent once. A refusal of its lease is journalled as a run, so that is not repeated either. */
+function planWayBack(rehearsal: Rehearsal, out: EndedHalf): Promise<PlanResponse> {
+  const { deps, draft } = rehearsal;
+  const { cluster, route } = draft;
+  const [, earlier] = listOwnRuns(rehearsal, cluster.clusterId);
+  const refusal = earlier?.verdict ?? deps.runner.explainReadOnly(cluster.clusterId);
+  if (refusal !== null) throw new Halt(toNotes(cluster.name, [refusal]));
+  const target = route.to === null ? (out.run.handover?.to ?? "") : route.from;
+  return deps.runner.planWayBack(cluster, route.action, target, route.from);
+}
+
+function reviewWayBack({ deps, draft }: Rehearsal, out: EndedHalf, plan: Plan): Obstacle | null {
+  const { name } = draft.cluster;
+  const changes = listUnapprovedChanges(draft, deps.findCluster(plan.clusterId) ?? draft.cluster, plan);
+  if (changes.length > 0) return { notes: toNotes(name, changes), patienceMs: 0 };
+  // If clients cannot use the new leader, ending their outage comes first.
+  const work = hasPassed(out) ? listEndedWork(plan) : [];
+  return work.length === 0 ? null : { notes: toNotes(name, work), patienceMs: wayBackWaitMs };
 }
 
 async function compareWithStart({ deps, draft, before }: Rehearsal, back: EndedHalf): Promise<Verdict> {
@@ -174,23 +171,24 @@ async function compareWithStart({ deps, draft, before }: Rehearsal, back: EndedH
   }
 }
 
-function listOwnRuns({ deps, draft, rehearsalId }: Rehearsal): readonly RunRecord[] {
-  return deps.runner.runs(draft.cluster.clusterId).filter((run) => run.rehearsal?.rehearsalId === rehearsalId);
-}
-
 /**
  * A rehearsal that passed must not hold back a real recovery for an hour, so its runs are acknowledged. Otherwise the last
  * run that sent a command is left to the operator.
  */
 function recordResult(rehearsal: Rehearsal, { outcome, notes }: Verdict): void {
-  const { deps, reason } = rehearsal;
+  const { deps, runReason, draft } = rehearsal;
   // The next start records that it was interrupted.
   if (deps.closing.aborted) return;
+  const runs = listOwnRuns(rehearsal, draft.cluster.clusterId);
   try {
-    const open = listOwnRuns(rehearsal).filter(({ needsAcknowledgement }) => needsAcknowledgement);
-    for (const { runId } of outcome === "done" ? open : open.slice(0, -1)) deps.runner.acknowledge(runId, reason);
+    const open = runs.filter(({ needsAcknowledgement }) => needsAcknowledgement);
+    for (const { runId } of outcome === "done" ? open : open.slice(0, -1)) deps.runner.acknowledge(runId, runReason);
   } finally {
     const result = { outcome, notes: [...notes], endedAt: deps.clock.nowMs() };
-    deps.runner.endRehearsal(rehearsal.draft.cluster.clusterId, result);
+    const last = runs.at(-1);
+    if (last?.rehearsal !== undefined) {
+      const { rehearsalId, half } = last.rehearsal;
+      deps.runner.amend(last.runId, { rehearsal: { rehearsalId, half, result } });
+    }
   }
 }

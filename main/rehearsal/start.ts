@@ -1,57 +1,54 @@
 import { randomUUID } from "node:crypto";
-import { setTimeout as pause } from "node:timers/promises";
-import { createMessage, type Message } from "../../contract/i18n/message";
+import { createMessage } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
 import type { ClientCheck } from "../client-check/start";
-import { findCaller, runAsCaller } from "../ipc/caller";
+import { refuse, type OperationController } from "../operation/controller";
 import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
 import { createProbeRunner } from "../probe/run-probes";
 import type { Services } from "../services";
-import { logStoreFailure } from "../store/store-error";
-import { createAbortController } from "../verify/deps";
 import { createQuerySender } from "../verify/io";
 import type { RehearsalDeps } from "./deps";
 import { draftRehearsal, type RehearsalDraft } from "./plan";
 import { readClusterState } from "./read-state";
-import { startRehearsal, type RehearsalExecution } from "./run";
+import { createRehearsalKind } from "./operation";
+import { startRehearsal } from "./run";
 import { createServiceSampler } from "../client-check/interruption/sample";
 
 export interface Rehearsals {
   readonly requests: Pick<IpcRequestHandlers, Extract<keyof IpcRequestHandlers, `rehearsal:${string}`>>;
-  close(): void;
 }
 
 type RehearsalServices = Pick<
   Services,
-  "clock" | "access" | "wire" | "monitor" | "runner" | "fleet" | "findCluster" | "getEngineForCluster"
+  "clock" | "access" | "wire" | "monitor" | "fleet" | "findCluster" | "getEngineForCluster"
 > &
   Pick<ClientCheck, "startMeasuring">;
 
-export function startRehearsals(services: RehearsalServices): Rehearsals {
-  const { clock, access, wire, monitor, runner, getEngineForCluster } = services;
-  const closing = createAbortController();
+export function startRehearsals(services: RehearsalServices, operations: OperationController): Rehearsals {
+  const { clock, access, wire, monitor, getEngineForCluster } = services;
   const take = createProbeRunner({ clock, wire });
   const deps: RehearsalDeps = {
-    clock,
+    ...operations.deps,
     newId: randomUUID,
-    pause,
-    runner,
     observer: monitor,
     findCluster: services.findCluster,
     getEngineForCluster,
-    refresh: (clusterId) => monitor.refresh(clusterId),
-    readState: (cluster) => readClusterState(monitor, createQuerySender(services, closing.signal), cluster),
+    findAssessment: (clusterId) => monitor.latest(clusterId),
+    readState: (cluster) => readClusterState(monitor, createQuerySender(services, operations.deps.closing), cluster),
     createSampler: (cluster, group) =>
       createServiceSampler({ clock, access, take }, getEngineForCluster(cluster), cluster, group),
     startMeasuring: services.startMeasuring,
-    closing: closing.signal,
   };
-  return { requests: createRehearsalHandlers(deps, () => services.fleet.syncLogins()), close: () => closing.abort() };
+  return { requests: createRehearsalHandlers(deps, operations, () => services.fleet.syncLogins()) };
 }
 
-export function createRehearsalHandlers(deps: RehearsalDeps, syncLogins: () => void): Rehearsals["requests"] {
+export function createRehearsalHandlers(
+  deps: RehearsalDeps,
+  operations: OperationController,
+  syncLogins: () => void,
+): Rehearsals["requests"] {
   const drafts = new Map<string, RehearsalDraft>();
-  const executions = new Map<string, RehearsalExecution>();
+  operations.register(createRehearsalKind(deps, operations));
   const getCluster = (clusterId: string): Cluster => {
     const cluster = deps.findCluster(clusterId);
     if (cluster !== null) return cluster;
@@ -63,6 +60,7 @@ export function createRehearsalHandlers(deps: RehearsalDeps, syncLogins: () => v
       const cluster = getCluster(clusterId);
       const readOnly = deps.runner.explainReadOnly(clusterId);
       if (readOnly !== null) refuse(readOnly);
+      operations.refuseWhileBusy([cluster]);
       const draft = await draftRehearsal(deps, cluster, target);
       if ("objections" in draft) return { state: "refused", objections: [...draft.objections] };
       for (const [planId, { plan }] of drafts) if (plan.out.expiresAt < deps.clock.nowMs()) drafts.delete(planId);
@@ -75,23 +73,14 @@ export function createRehearsalHandlers(deps: RehearsalDeps, syncLogins: () => v
       // The runner checks the first half again. The way back may have become impossible since the review, too.
       const fresh = await draftRehearsal(deps, getCluster(draft.cluster.clusterId), draft.route.target);
       if ("objections" in fresh) refuse(fresh.objections.at(-1) ?? createMessage("recovery/nothing-to-do"));
-      // The second half outlasts this request, and the journal must name the same person for it.
-      return new Promise((resolve, reject) => {
-        runAsCaller(findCaller(), async () => {
-          const execution = await startRehearsal(deps, draft, { typed, reason });
-          drafts.delete(planId);
-          executions.set(execution.rehearsalId, execution);
-          resolve(execution.firstRun);
-          await execution.ended.catch((error: unknown) => logStoreFailure("rehearsal", error));
-          executions.delete(execution.rehearsalId);
-        }).catch(reject);
-      });
+      operations.refuseWhileBusy([draft.cluster]);
+      const run = await startRehearsal(deps, operations, draft, { typed, reason });
+      drafts.delete(planId);
+      return run;
     },
-    "rehearsal:stop": ({ rehearsalId }) =>
-      Promise.resolve((executions.get(rehearsalId) ?? refuse(createMessage("rehearsal/not-running"))).stop()),
+    "rehearsal:stop": async ({ rehearsalId }) => {
+      if (operations.findProgress(rehearsalId) === undefined) refuse(createMessage("rehearsal/not-running"));
+      await operations.pause(rehearsalId);
+    },
   };
-}
-
-function refuse(reason: Message): never {
-  throw new RequestError("refused", reason);
 }

@@ -70,7 +70,7 @@ test(
       await check("patch-plan");
       await press("Start patching");
       await expect(page.getByText("Patching: 1 of 3")).toBeVisible(patient);
-      await press("Pause after this wave");
+      await press("Pause");
       await expect(page.getByText("Patching is paused")).toBeVisible(patient);
       await expect(page.getByText("not finished")).toHaveCount(0);
       await check("patch-paused");

@@ -7,6 +7,7 @@ import { listJournalledLeaderChanges } from "../../../contract/logic/leader-chan
 import { wasOutageOfRun } from "../../../contract/logic/earlier-history";
 import { defineEngine } from "../../../main/engine/api/engine";
 import { createMetricWithValue } from "../../../main/engine/shared/views/metric-values";
+import { createOperationController } from "../../../main/operation/controller";
 import { createRecoveryRunner } from "../../../main/recovery/runner";
 import { createRehearsalHandlers } from "../../../main/rehearsal/start";
 import { emptyEngineDefaults } from "../../support/empty-engine";
@@ -69,7 +70,16 @@ function createModel() {
     ...emptyEngineDefaults,
     traits: { "fake/role.primary": ["leads"] },
     members: listMembers,
-    recoveries: [switchover],
+    recoveries: [
+      switchover,
+      {
+        ...switchover,
+        action: "fake/repair",
+        traits: [],
+        blockers: () => [],
+        targets: () => [{ target: "b", blockers: [] }],
+      },
+    ],
     evaluateCondition: ({ leader }, { facts }) => (leader === facts.member ? null : createMessage("fake/other")),
   });
   const clock = createFakeClock();
@@ -134,16 +144,11 @@ function createModel() {
         leaders: [world.leader],
         clients: "served",
       });
+    const deps = { ...shared, runner, readState, refresh: turn, closing: closing.signal };
+    const operations = createOperationController(deps);
     const requests = createRehearsalHandlers(
-      {
-        ...shared,
-        runner,
-        readState,
-        findCluster: () => fakeCluster,
-        refresh: turn,
-        createSampler: () => sample,
-        closing: closing.signal,
-      },
+      { ...deps, findCluster: () => fakeCluster, findAssessment: () => null, createSampler: () => sample },
+      operations,
       () => undefined,
     );
     const plan = () => requests["rehearsal:plan"]({ clusterId });
@@ -153,7 +158,7 @@ function createModel() {
     return {
       runner,
       journal,
-      requests,
+      requests: { ...requests, ...operations.requests },
       closing,
       plan,
       approve,
@@ -227,12 +232,11 @@ describe("a rehearsal", () => {
     expect(app.runner.runs(clusterId)[0].needsAcknowledgement).toBe(true);
   });
 
-  it("keeps other runs out between the halves, and can be stopped there", async () => {
+  it("can be stopped between the halves, and then owes the role until it is abandoned", async () => {
     const { app, world, sent } = createModel();
     world.isBackBlocked = true;
-    const { runId, rehearsal } = await app.begin();
+    const { operationId, rehearsal } = await app.begin();
     await app.waitBetweenHalves();
-    app.runner.acknowledge(runId, "seen");
     expect(app.runner.isRecoveryActive(clusterId)).toBe(true);
 
     await app.requests["rehearsal:stop"](rehearsal);
@@ -240,6 +244,24 @@ describe("a rehearsal", () => {
 
     expect(await app.waitForResult()).toMatchObject({ outcome: "stopped" });
     expect(sent).toEqual(["b"]);
+    const owes = [{ message: createMessage("operation/owes.role", { member: "a" }) }];
+    expect(await app.requests["operation:list"]()).toMatchObject([{ operationId, state: "stopped", owes }]);
+    await app.requests["operation:abandon"]({ operationId });
+    expect(await app.requests["operation:list"]()).toMatchObject([{ state: "abandoned", owes: [] }]);
+  });
+
+  it("gives way to a recovery between the halves", async () => {
+    const { app, world, sent } = createModel();
+    world.isBackBlocked = true;
+    await app.begin();
+    await app.waitBetweenHalves();
+
+    const { plan } = await app.runner.plan(fakeCluster, "fake/repair", "b");
+    await app.runner.ended((await app.runner.approve(plan.planId, plan.fingerprint, "fake", "")).runId);
+
+    const { outcome, notes } = await app.waitForResult();
+    expect([outcome, sent]).toEqual(["stopped", ["b", "b"]]);
+    expect(listCodes(notes)).toContain("operation/overtaken");
   });
 
   it("names a setting that is not as it was", async () => {

@@ -1,0 +1,85 @@
+// Shows each cluster's last rehearsal as an operation. Its acknowledgement abandons it.
+import { createMessage } from "../../contract/i18n/message";
+import { findRehearsal } from "../../contract/logic/leader-changes";
+import { defaultApprovalMs, isUnfinished, toNotes } from "../../contract/logic/operation";
+import type { LeaderChange } from "../../contract/model/leader-change";
+import type { Operation } from "../../contract/model/operation";
+import type { RunRecord } from "../../contract/model/recovery";
+import type { OperationController, OperationKind } from "../operation/controller";
+import { describeDebt, isSettled, type Debt } from "../operation/debts";
+import type { Progress } from "../operation/execution";
+import type { RehearsalDeps } from "./deps";
+
+export function createRehearsalKind(deps: RehearsalDeps, operations: OperationController): OperationKind {
+  const listHalves = (id: string): readonly RunRecord[] =>
+    deps.runner.listStoredRuns().filter(({ rehearsal }) => rehearsal?.rehearsalId === id);
+  return {
+    list: () => {
+      const runs = deps.runner.listStoredRuns();
+      const lastIds = new Map(
+        runs.flatMap((run) => (run.rehearsal ? [[run.clusterId, run.rehearsal.rehearsalId]] : [])),
+      );
+      return [...lastIds.values()].flatMap((id) => {
+        const change = findRehearsal(runs, id);
+        return change === null ? [] : describeRehearsal(deps, change, listHalves(id), operations.findProgress(id));
+      });
+    },
+    abandon: (operationId) => {
+      for (const { runId, needsAcknowledgement } of listHalves(operationId))
+        if (needsAcknowledgement) deps.runner.acknowledge(runId, "");
+    },
+  };
+}
+
+function describeRehearsal(
+  deps: RehearsalDeps,
+  change: LeaderChange,
+  halves: readonly RunRecord[],
+  progress: Progress | undefined,
+): Operation {
+  const state = progress?.state ?? decideState(change, halves);
+  const name = halves[0]?.clusterName ?? "";
+  const isOpen = isUnfinished({ state });
+  const abandonment: Operation["actions"] = isOpen ? ["abandon"] : [];
+  return {
+    operationId: change.changeId,
+    kind: "rehearsal",
+    title: createMessage("rehearsal/operation", { name }),
+    clusterIds: [change.clusterId],
+    state,
+    operator: change.operator,
+    approvedAt: change.startedAt,
+    expiresAt: change.startedAt + defaultApprovalMs,
+    parts: (["out", "back"] as const).map((half) => describeHalf(half, halves)),
+    waitsFor: progress?.waitsFor ?? [],
+    problems: isOpen ? toNotes("", change.notes.slice(0, 2)) : [],
+    owes: isOpen ? listOwedRole(deps, change, halves).map((debt) => describeDebt(name, debt)) : [],
+    actions: state === "running" ? ["pause"] : abandonment,
+  };
+}
+
+function decideState({ outcome }: LeaderChange, halves: readonly RunRecord[]): Operation["state"] {
+  if (outcome === "running" || outcome === "done") return outcome;
+  if (outcome === "differs") return "done";
+  if (!halves.some(({ needsAcknowledgement }) => needsAcknowledgement)) return "abandoned";
+  return outcome === "interrupted" ? outcome : "stopped";
+}
+
+function describeHalf(half: "out" | "back", halves: readonly RunRecord[]): Operation["parts"][number] {
+  const run = halves.findLast(({ rehearsal }) => rehearsal?.half === half);
+  const unfinished = run === undefined ? "waiting" : "begun";
+  const stage = run?.state === "done" ? "done" : unfinished;
+  return { name: "", stage, state: createMessage(`rehearsal/half.${half}`) };
+}
+
+function listOwedRole(deps: RehearsalDeps, change: LeaderChange, [out, back]: readonly RunRecord[]): readonly Debt[] {
+  const { clusterId, from, endedAt } = change;
+  if (from === null || out?.state !== "done" || back?.state === "done") return [];
+  const debt: Debt = { kind: "role", clusterId, member: from };
+  const evidence = {
+    sinceMs: endedAt ?? 0,
+    assessment: deps.findAssessment(clusterId),
+    runs: deps.runner.listStoredRuns(),
+  };
+  return isSettled(debt, evidence) ? [] : [debt];
+}
