@@ -1,28 +1,32 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import { createMessage, type Message } from "../../contract/i18n/message";
-import type { PlatformPlan } from "../../contract/model/platform";
+import { defaultApprovalMs } from "../../contract/logic/operation";
+import { createMessage } from "../../contract/i18n/message";
+import type { Cluster } from "../../contract/model/inventory";
+import type { PlatformDirection, PlatformPlan, PlatformRun } from "../../contract/model/platform";
 import type { PlanResponse } from "../../contract/model/recovery";
 import { addBackupsToPlan, type BackupServices } from "../backups/handlers";
 import type { PlatformStore } from "./store";
 import type { SharedHandlerFunctions } from "../inventory/request-helpers";
-import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
-import { findCaller, getOperatorName, runAsCaller } from "../ipc/caller";
+import { refuse, type OperationController } from "../operation/controller";
+import type { IpcRequestHandlers } from "../ipc/dispatch";
+import { getOperatorName } from "../ipc/caller";
 import { findPlatformGraph } from "./graph";
 import { listUnderlyingFindings } from "../problems/service-fault";
 import { planPlatform, type PlatformDeps } from "./plan";
-import { runPlatformPlan, type PlatformExecution } from "./run";
+import { createPlatformKind } from "./operation";
+import { buildPlatformRun, runPlatformPlan, type PlatformExecution } from "./run";
 import type { Services } from "../services";
 
 type RequestName = Extract<keyof IpcRequestHandlers, `platform:${string}`>;
 
 export function createPlatformHandlers(
-  deps: BackupServices & { readonly platforms: PlatformStore },
+  deps: BackupServices & { readonly platforms: PlatformStore; readonly operations: OperationController },
   { getCluster, note }: SharedHandlerFunctions,
 ): Pick<IpcRequestHandlers, RequestName> {
-  const { clock, runner, platforms, monitor } = deps;
+  const { clock, runner, platforms, monitor, operations } = deps;
   const plans = new Map<string, PlatformPlan>();
-  const executions = new Map<string, PlatformExecution>();
+  operations.register(createPlatformKind(platforms, operations));
   const platformDeps: PlatformDeps = {
     nowMs: () => clock.nowMs(),
     newId: randomUUID,
@@ -38,12 +42,39 @@ export function createPlatformHandlers(
     plan: async (clusterId, action, options) =>
       addBackupsToPlan(deps, await runner.plan(getCluster(clusterId), action, "all", "", options)),
   };
-  const refuseWhileRunning = (clusterId: string): void => {
-    if (platforms.findRun(clusterId)?.state === "running") refuse(createMessage("platform/busy"));
-  };
+  /** A start ends an outage, so no other kind of operation holds it back. */
+  const refuseWhileBusy = (
+    clusters: readonly Pick<Cluster, "clusterId" | "name">[],
+    direction: PlatformDirection,
+  ): void => operations.refuseWhileBusy(clusters, direction === "start" ? "platform" : undefined);
+
+  async function launch(plan: PlatformPlan, runReason: string): Promise<PlatformRun> {
+    const run = buildPlatformRun(plan, getOperatorName(deps.operator), clock.nowMs());
+    const started = structuredClone(run);
+    const execution: PlatformExecution = {
+      deps: operations.deps,
+      platform: platformDeps,
+      run,
+      operationId: run.platformRunId,
+      kind: "platform",
+      clusterIds: plan.stages.map(({ clusterId }) => clusterId),
+      runReason,
+      startedAt: run.approvedAt,
+      expiresAt: run.approvedAt + defaultApprovalMs,
+      progress: { state: "running", waitsFor: [], problems: [] },
+      write: () => Promise.resolve(platforms.setRun(run)),
+      stopsRunOnPause: true,
+    };
+    await operations.launch(execution, async () => {
+      await runPlatformPlan(execution, plan);
+      if (deps.core.watch) for (const clusterId of execution.clusterIds) monitor.refreshSoon(clusterId);
+    });
+    return started;
+  }
+
   return {
     "platform:plan": async ({ clusterId, direction }) => {
-      refuseWhileRunning(getCluster(clusterId).clusterId);
+      refuseWhileBusy([getCluster(clusterId)], direction);
       deps.fleet.syncInventory();
       const plan = await planPlatform(platformDeps, findPlatformGraph(deps.inventory.read(), clusterId), direction);
       for (const { planId, expiresAt } of plans.values()) if (expiresAt < clock.nowMs()) plans.delete(planId);
@@ -61,29 +92,15 @@ export function createPlatformHandlers(
       if (fingerprint !== plan.fingerprint) refuse(createMessage("recovery/not-this-plan"));
       if (clock.nowMs() > plan.expiresAt) refuse(createMessage("recovery/plan-expired"));
       if (typed !== plan.confirmation.text) refuse(createMessage("recovery/not-confirmed"));
-      for (const { clusterId } of plan.stages) refuseWhileRunning(clusterId);
+      refuseWhileBusy(plan.stages, plan.direction);
       for (const { name } of plan.stages)
         note(name, name, [{ name: `platform ${plan.direction}`, before: null, after: fingerprint }]);
       plans.delete(planId);
-      // The runs outlast this request, and the journal must name the same person for each of them.
-      return new Promise((resolve, reject) => {
-        runAsCaller(findCaller(), async () => {
-          const execution = runPlatformPlan(platformDeps, plan, { operator: getOperatorName(deps.operator), reason });
-          executions.set(planId, execution);
-          resolve(execution.started);
-          await execution.ended;
-          executions.delete(planId);
-          if (deps.core.watch) for (const { clusterId } of plan.stages) monitor.refreshSoon(clusterId);
-        }).catch(reject);
-      });
+      return launch(plan, reason);
     },
     "platform:read": ({ clusterId }) => Promise.resolve(platforms.findRun(clusterId)),
-    "platform:halt": ({ platformRunId }) => Promise.resolve(executions.get(platformRunId)?.halt()),
+    "platform:halt": ({ platformRunId }) => operations.pause(platformRunId),
   };
-}
-
-function refuse(reason: Message): never {
-  throw new RequestError("refused", reason);
 }
 
 /** Warns that a server may not come up, because a cluster that it relies on is down. */

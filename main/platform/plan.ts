@@ -17,7 +17,7 @@ export interface PlatformDeps {
   readonly nowMs: () => number;
   readonly newId: () => string;
   readonly pause: (ms: number) => Promise<void>;
-  readonly runner: Pick<RecoveryRunner, "runs" | "approve" | "ended" | "acknowledge" | "stop">;
+  readonly runner: Pick<RecoveryRunner, "runs">;
   readonly platforms: Pick<PlatformStore, "findStop" | "findRun" | "setRun">;
   readonly poll: (clusterId: string) => Promise<Assessment>;
   readonly plan: (clusterId: string, action: string, options?: RecoveryOptionValues) => Promise<PlanResponse>;

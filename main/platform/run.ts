@@ -1,161 +1,162 @@
+// Starts or stops a platform's clusters in turn.
 import { createMessage, type Message } from "../../contract/i18n/message";
+import { toNotes } from "../../contract/logic/operation";
 import { findSuccessCaveat } from "../../contract/logic/run-caveat";
-import type { PlatformPlan, PlatformRun, PlatformStage, StageProgress } from "../../contract/model/platform";
-import type { Plan, RunRecord } from "../../contract/model/recovery";
-import { hostUnreachableCode } from "../../contract/model/host-codes";
 import { findOffer } from "../../contract/logic/traits";
+import type { Assessment } from "../../contract/model/assessment";
+import { hostUnreachableCode } from "../../contract/model/host-codes";
+import type { PlatformPlan, PlatformRun, PlatformStage, StageProgress } from "../../contract/model/platform";
+import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
+import { describeFailure, Halt, waitUntilClear, type Execution, type Obstacle } from "../operation/execution";
+import type { Purpose } from "../operation/rules";
+import { acknowledge, runWhenReady } from "../operation/runs";
 import { findServiceFault, listStoppedMembers, measureAbsence } from "../problems/service-fault";
-import { describeRecoveryError } from "../recovery/execute/check-step";
 import { findUnapprovedChange, isNeedless, type PlatformDeps } from "./plan";
 import { hasTarget, startGraceMs } from "./planned-stops";
 
-export interface PlatformExecution {
-  readonly started: PlatformRun;
-  /** Never rejects. */
-  readonly ended: Promise<PlatformRun>;
-  /** Sends no further step. The step in progress is still verified. */
-  halt(): void;
+export interface PlatformExecution extends Execution {
+  readonly platform: PlatformDeps;
+  /** Changed in place. */
+  readonly run: PlatformRun;
 }
 
 type StageOutcome = Pick<StageProgress, "state" | "notes">;
 
 interface Turn {
+  readonly execution: PlatformExecution;
   readonly stage: PlatformStage;
-  readonly direction: PlatformPlan["direction"];
-  readonly reason: string;
-  readonly signal: AbortSignal;
-  readonly report: (change: Partial<StageProgress>) => void;
+  readonly progress: StageProgress;
 }
 
-const gatePollMs = 1_000;
+export function buildPlatformRun(plan: PlatformPlan, operator: string, approvedAt: number): PlatformRun {
+  const stages = plan.stages.map(({ clusterId, name, plans }): StageProgress => ({
+    clusterId,
+    name,
+    hasPlans: plans.length > 0,
+    state: "waiting",
+    notes: [],
+    runIds: [],
+  }));
+  return { platformRunId: plan.planId, direction: plan.direction, state: "running", operator, approvedAt, stages };
+}
 
-/** Hands each cluster's plans to the recovery runner in turn. */
-export function runPlatformPlan(
-  deps: PlatformDeps,
-  plan: PlatformPlan,
-  { operator, reason }: { readonly operator: string; readonly reason: string },
-): PlatformExecution {
-  const { direction } = plan;
-  const halting = new AbortController();
-  let run: PlatformRun = {
-    platformRunId: plan.planId,
-    direction,
-    state: "running",
-    operator,
-    approvedAt: deps.nowMs(),
-    stages: plan.stages.map(({ clusterId, name, plans }) => ({
-      clusterId,
-      name,
-      hasPlans: plans.length > 0,
-      state: "waiting",
-      notes: [],
-      runIds: [],
-    })),
-  };
-  const save = (change: Partial<PlatformRun>): PlatformRun => {
-    run = { ...run, ...change };
-    deps.platforms.setRun(run);
-    return run;
-  };
-  const execute = async (): Promise<PlatformRun> => {
-    for (const stage of plan.stages) {
-      const report: Turn["report"] = (change) =>
-        void save({
-          stages: run.stages.map((one) => (one.clusterId === stage.clusterId ? { ...one, ...change } : one)),
-        });
-      const missing = run.stages.find(
-        ({ clusterId, state }) => stage.after.includes(clusterId) && state !== "done" && state !== "partly",
-      );
-      if (stage.isLeftOut) report({ state: "skipped", notes: stage.notes });
-      else if (halting.signal.aborted) report({ state: "skipped", notes: [createMessage("platform/halted")] });
-      else if (missing !== undefined)
-        report({ state: "skipped", notes: [createMessage("platform/waits-for", { name: missing.name })] });
-      else
-        report(
-          await runStage(deps, { stage, direction, reason, report, signal: halting.signal }).catch((error: unknown) =>
-            fail(describeRecoveryError(error)),
-          ),
-        );
-    }
-    return save({ state: run.stages.every(({ state }) => state === "done") ? "done" : "incomplete" });
-  };
-  return { started: save({}), ended: execute(), halt: () => halting.abort() };
+export async function runPlatformPlan(execution: PlatformExecution, plan: PlatformPlan): Promise<void> {
+  const { run, platform } = execution;
+  for (const [index, stage] of plan.stages.entries()) {
+    const progress = run.stages[index];
+    if (progress === undefined) throw new Error(`${stage.name} has no progress`);
+    const turn = { execution, stage, progress };
+    const skipped = explainSkip(turn);
+    report(turn, skipped === null ? await runStage(turn).catch(toFailure) : { state: "skipped", notes: skipped });
+  }
+  run.state = run.stages.every(({ state }) => state === "done") ? "done" : "incomplete";
+  platform.platforms.setRun(run);
+}
+
+function report({ execution, progress }: Turn, change: Partial<StageProgress>): void {
+  Object.assign(progress, change);
+  execution.platform.platforms.setRun(execution.run);
+}
+
+function explainSkip({ execution, stage }: Turn): Message[] | null {
+  if (stage.isLeftOut) return stage.notes;
+  if (execution.progress.state === "pausing") return [createMessage("platform/halted")];
+  const missing = execution.run.stages.find(
+    ({ clusterId, state }) => stage.after.includes(clusterId) && state !== "done" && state !== "partly",
+  );
+  return missing === undefined ? null : [createMessage("platform/waits-for", { name: missing.name })];
 }
 
 function fail(...notes: Message[]): StageOutcome {
   return { state: "failed", notes };
 }
 
-async function runStage(deps: PlatformDeps, turn: Turn): Promise<StageOutcome> {
-  const { stage, reason, signal, report } = turn;
-  const runIds: string[] = [];
-  for (const runId of stage.acknowledges) deps.runner.acknowledge(runId, reason);
+function toFailure(error: unknown): StageOutcome {
+  const notes = describeFailure(error).map(({ message }) => message);
+  return fail(...(notes.length > 0 ? notes : [createMessage("platform/halted")]));
+}
+
+function getPurpose({ run }: PlatformExecution): Purpose {
+  return run.direction === "start" ? "recover" : "out";
+}
+
+async function runStage(turn: Turn): Promise<StageOutcome> {
+  const { execution, stage } = turn;
+  for (const runId of stage.acknowledges) execution.deps.runner.acknowledge(runId, execution.runReason);
   for (const approved of stage.plans) {
-    report({ state: "running" });
-    // After a suspend, the runner plans nothing until the cluster has been polled.
-    const assessment = await deps.poll(stage.clusterId);
-    const fresh = await deps.plan(stage.clusterId, approved.action, approved.options);
-    if (isNeedless(fresh) && approved.action === findOffer(assessment, "resumes-jobs")?.action)
-      return fail(createMessage("platform/jobs-not-resumed", approved.options));
-    if (isNeedless(fresh)) continue;
-    if (fresh.state === "refused") return fail(...fresh.objections);
-    const change = findUnapprovedChange(approved, fresh.plan);
-    if (change !== null) return fail(createMessage("platform/plan-changed"), change);
-    if (signal.aborted) return fail(createMessage("platform/halted"));
-    const run = await runToEnd(deps, turn, fresh.plan, (runId) => {
-      runIds.push(runId);
-      report({ runIds: [...runIds] });
-    });
+    report(turn, { state: "running" });
+    const run = await runApproved(turn, approved);
+    if (run === null) continue;
     // The gate decides about a run in which only some servers failed to start.
     if (run.state !== "done" && findSuccessCaveat(run) === null)
       return fail(run.verdict ?? createMessage("platform/halted"));
     if (run.acts.some(({ kind }) => kind === "stop-asked")) return fail(createMessage("platform/halted"));
-    deps.runner.acknowledge(run.runId, reason);
+    acknowledge(execution, run);
   }
-  report({ state: "gate" });
-  return turn.direction === "start" ? awaitService(deps, turn) : confirmStop(deps, turn);
+  report(turn, { state: "gate" });
+  return execution.run.direction === "start" ? awaitService(turn) : confirmStop(turn);
 }
 
-async function runToEnd(
-  { runner }: PlatformDeps,
-  { reason, signal }: Turn,
-  plan: Plan,
-  onStarted: (runId: string) => void,
-): Promise<RunRecord> {
-  const typed = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
-  const { runId } = await runner.approve(plan.planId, plan.fingerprint, typed, reason);
-  onStarted(runId);
-  const stop = (): void => {
-    if (runner.runs(plan.clusterId).some((one) => one.runId === runId && one.endedAt === null)) runner.stop(runId);
-  };
-  if (signal.aborted) stop();
-  signal.addEventListener("abort", stop);
-  return runner.ended(runId).finally(() => signal.removeEventListener("abort", stop));
+function runApproved(turn: Turn, approved: Plan): Promise<RunRecord | null> {
+  const { execution, stage, progress } = turn;
+  return runWhenReady(execution, {
+    cluster: stage,
+    purpose: getPurpose(execution),
+    patienceMs: 0,
+    plan: () => planAgain(turn, approved),
+    review: (fresh): Obstacle | null => {
+      const change = findUnapprovedChange(approved, fresh);
+      return change && { notes: toNotes(stage.name, [createMessage("platform/plan-changed"), change]), patienceMs: 0 };
+    },
+    run: async (approve) => {
+      const { runId } = await approve();
+      report(turn, { runIds: [...progress.runIds, runId] });
+      return execution.deps.runner.ended(runId);
+    },
+  });
 }
 
-async function awaitService(deps: PlatformDeps, { stage, signal, report }: Turn): Promise<StageOutcome> {
-  for (const untilMs = deps.nowMs() + startGraceMs; ; await deps.pause(gatePollMs)) {
-    const assessment = await deps.poll(stage.clusterId);
+async function planAgain({ execution: { platform }, stage }: Turn, approved: Plan): Promise<PlanResponse | null> {
+  const assessment = await platform.poll(stage.clusterId);
+  const fresh = await platform.plan(stage.clusterId, approved.action, approved.options);
+  if (!isNeedless(fresh)) return fresh;
+  if (approved.action !== findOffer(assessment, "resumes-jobs")?.action) return null;
+  throw new Halt(toNotes(stage.name, [createMessage("platform/jobs-not-resumed", approved.options)]));
+}
+
+async function awaitService(turn: Turn): Promise<StageOutcome> {
+  const { execution, stage } = turn;
+  let notes: Message[] = [];
+  await waitUntilClear(execution, "recover", async () => {
+    const assessment = await execution.platform.poll(stage.clusterId);
     const fault = findServiceFault(assessment);
     if (fault === undefined) {
-      const members = listStoppedMembers(assessment).join(", ");
-      const notes = [
-        ...(members === "" ? [] : [createMessage("platform/still-stopped", { members })]),
-        ...assessment.findings
-          .filter(({ level, code }) => level === "critical" || code === hostUnreachableCode)
-          .map(({ code, facts }) => ({ code, facts })),
-      ];
-      return { state: notes.length === 0 ? "done" : "partly", notes };
+      notes = listShortcomings(assessment);
+      return null;
     }
     const note = { code: fault.code, facts: fault.facts };
-    if (signal.aborted || deps.nowMs() > untilMs || measureAbsence(assessment) === 1)
-      return fail(createMessage("platform/gate-closed"), note);
-    report({ notes: [note] });
-  }
+    report(turn, { notes: [note] });
+    return {
+      notes: toNotes(stage.name, [createMessage("platform/gate-closed"), note]),
+      patienceMs: measureAbsence(assessment) === 1 ? 0 : startGraceMs,
+    };
+  });
+  return { state: notes.length === 0 ? "done" : "partly", notes };
 }
 
-async function confirmStop(deps: PlatformDeps, { stage }: Turn): Promise<StageOutcome> {
-  const assessment = await deps.poll(stage.clusterId);
+/** Lists what a cluster lacks although it serves. */
+function listShortcomings(assessment: Assessment): Message[] {
+  const members = listStoppedMembers(assessment).join(", ");
+  return [
+    ...(members === "" ? [] : [createMessage("platform/still-stopped", { members })]),
+    ...assessment.findings
+      .filter(({ level, code }) => level === "critical" || code === hostUnreachableCode)
+      .map(({ code, facts }) => ({ code, facts })),
+  ];
+}
+
+async function confirmStop({ execution, stage }: Turn): Promise<StageOutcome> {
+  const assessment = await execution.platform.poll(stage.clusterId);
   if (findOffer(assessment, "cluster-stop") === undefined && measureAbsence(assessment) < 1)
     return { state: "partly", notes: stage.notes };
   if (hasTarget(assessment, "cluster-stop")) return fail(createMessage("platform/still-running"));

@@ -18,6 +18,7 @@ export interface PlatformStore {
   setStop(clusterId: string, stop: PlannedStop | undefined): void;
   /** A run that an earlier process left unfinished is returned as interrupted. */
   findRun(clusterId: string): PlatformRun | null;
+  listRuns(): readonly PlatformRun[];
   setRun(run: PlatformRun): void;
   close(): Promise<void>;
 }
@@ -47,6 +48,10 @@ export function openPlatformStore(
     stages.some((one) => one.clusterId === clusterId);
   const findStop: PlatformStore["findStop"] = (clusterId) =>
     applyUnsaved(document.read()).stops.find((one) => one.clusterId === clusterId);
+  const listRuns: PlatformStore["listRuns"] = () =>
+    applyUnsaved(document.read()).runs.map((run) =>
+      run.state === "running" && !ownRunIds.has(run.platformRunId) ? { ...run, state: "interrupted" } : run,
+    );
   return {
     findStop,
     setStop: (clusterId, stop) => {
@@ -56,11 +61,10 @@ export function openPlatformStore(
         stops: state.stops.filter((one) => one.clusterId !== clusterId).concat(stop ?? []),
       }));
     },
-    findRun: (clusterId) => {
-      const run = applyUnsaved(document.read()).runs.find((one) => covers(one, clusterId)) ?? null;
-      return run?.state === "running" && !ownRunIds.has(run.platformRunId) ? { ...run, state: "interrupted" } : run;
-    },
-    setRun: (run) => {
+    findRun: (clusterId) => listRuns().find((one) => covers(one, clusterId)) ?? null,
+    listRuns,
+    setRun: (changing) => {
+      const run = structuredClone(changing);
       ownRunIds.add(run.platformRunId);
       change((state) => ({
         ...state,
