@@ -1,25 +1,27 @@
 // Returns hosts to service, after their work or after a failure. One part that fails does not keep the others down.
 import { createMessage } from "../../contract/i18n/message";
-import type { PatchNote } from "../../contract/model/patch";
 import type { ComposedRecovery } from "../recovery/plan/composed";
 import {
   attempt,
+  findRunOfOthers,
+  listOwnRuns,
   patienceMs,
-  PatchHalt,
+  Halt,
   save,
-  setHostState,
   waitUntilClear,
-  type Execution,
   type Obstacle,
-} from "./execution";
-import { checkClusters } from "./gates";
-import { toNotes } from "./harm";
+} from "../operation/execution";
+import { setHostState, type PatchExecution } from "./execution";
+import { waitForClusters } from "./gates";
 import { listClustersOn, listMembersOn, readBootState, viewCluster } from "./read";
-import { listOwnRuns, runWhenReady } from "./runs";
+import { runToSuccess } from "./runs";
 import { checkInSync, describeAbsence, listOffers, listServers } from "./servers";
 import { composeRestoration, composeStart } from "./start-servers";
-import { listApprovedOutages, type StoredPatch } from "./store";
+import type { SecondHalf } from "./stop-servers";
+import { listApprovedOutages, listHostsBehind, type StoredPatch } from "./store";
 import { listWindowHosts } from "./take-out";
+import type { Note } from "../../contract/model/operation";
+import { toNotes } from "../../contract/logic/operation";
 
 type StoppedServers = StoredPatch["stopped"][number];
 
@@ -27,7 +29,7 @@ type StoppedServers = StoredPatch["stopped"][number];
 const maxBootWaitMs = 3 * 60_000;
 
 /** Returns true if every cluster on the hosts is in sync. The windows end either way, so that what is still wrong alerts. */
-export async function bringBack(execution: Execution, nodes: readonly string[]): Promise<boolean> {
+export async function bringBack(execution: PatchExecution, nodes: readonly string[]): Promise<boolean> {
   const { deps, patch } = execution;
   await attempt(execution, () => setHostState(execution, nodes, "starting"));
   const reached = await Promise.all(nodes.map((node) => attempt(execution, () => waitForBoot(execution, node))));
@@ -47,18 +49,23 @@ export async function bringBack(execution: Execution, nodes: readonly string[]):
 }
 
 /** The boot may still mount a disk or start a server. A reboot by other means may not have ended at all. */
-function waitForBoot(execution: Execution, node: string): Promise<void> {
+function waitForBoot(execution: PatchExecution, node: string): Promise<void> {
   const { deps, patch } = execution;
   const untilMs = deps.clock.monotonicMs() + maxBootWaitMs;
   return waitUntilClear(execution, "back", async () => {
     const state = await readBootState(deps, node);
-    if (state === "up" || (state === "booting" && deps.clock.monotonicMs() > untilMs)) return null;
-    const notes = toNotes(node, [createMessage(`patch/host-${state}`)]);
-    return { notes, patienceMs: state === "booting" || patch.isReturning ? patienceMs.settling : patienceMs.failure };
+    if (state.kind === "unreachable") {
+      const limitMs = patch.isReturning ? patienceMs.settling : patienceMs.failure;
+      return { notes: toNotes(node, [state.reason]), patienceMs: state.needsOperator ? 0 : limitMs };
+    }
+    if (state.kind === "booting" && deps.clock.monotonicMs() <= untilMs)
+      return { notes: toNotes(node, [createMessage("patch/host-booting")]), patienceMs: patienceMs.settling };
+    deps.access.retryNow(listHostsBehind(patch, [node]));
+    return null;
   });
 }
 
-async function endDrains(execution: Execution, nodes: readonly string[]): Promise<void> {
+async function endDrains(execution: PatchExecution, nodes: readonly string[]): Promise<void> {
   const { deps, patch } = execution;
   for (const drain of patch.draining) {
     const { cluster, engine, snapshot } = await viewCluster(deps, drain.clusterId);
@@ -66,31 +73,53 @@ async function endDrains(execution: Execution, nodes: readonly string[]): Promis
     const action = listOffers(engine, snapshot, "ends-drain").get(drain.member)?.recovery.action;
     if (action !== undefined) {
       const plan = () => deps.runner.plan(cluster, action, drain.member);
-      await runWhenReady(execution, { cluster, direction: "back", patienceMs: patienceMs.failure, plan });
+      await runToSuccess(execution, { cluster, purpose: "back", patienceMs: patienceMs.failure, plan });
     }
     patch.draining = patch.draining.filter((one) => one !== drain);
   }
 }
 
-async function startServers(execution: Execution, stopped: StoppedServers): Promise<void> {
+async function startServers(execution: PatchExecution, stopped: StoppedServers): Promise<void> {
   const { deps, patch } = execution;
   await waitUntilClear(execution, "back", () => checkReadable(execution, stopped));
   const hadFailed = stopped.hasFailed;
   stopped.hasFailed = true;
   try {
-    await startAllOrEach(execution, stopped);
+    const { due, outdated } = await sortHalves(execution, stopped);
+    if (due.length > 0) await startAllOrEach(execution, { ...stopped, halves: due });
+    if (outdated.length > 0) await runOn(execution, { ...stopped, halves: outdated }, composeRestoration(outdated));
   } catch (error) {
     // After a first failure an operator may have repaired the cluster in a way that the stored steps no longer fit.
     const { engine, snapshot } = await viewCluster(deps, stopped.clusterId);
-    if (!(error instanceof PatchHalt && hadFailed && checkInSync(engine, snapshot) === null)) throw error;
+    if (!(error instanceof Halt && hadFailed && checkInSync(engine, snapshot) === null)) throw error;
   }
   patch.stopped = patch.stopped.filter((one) => one !== stopped);
   recordOutage(execution, stopped);
   await save(execution);
 }
 
+/**
+ * The stored steps put a server back into the role that it had. After the approval has expired, or somebody has changed the
+ * cluster, a server that runs may have another role with good reason. Only the cluster's settings are then reset for it.
+ */
+async function sortHalves(
+  execution: PatchExecution,
+  { clusterId, at, halves, isInherited }: StoppedServers,
+): Promise<Readonly<Record<"due" | "outdated", SecondHalf[]>>> {
+  const { deps, expiresAt } = execution;
+  const isCurrent =
+    !isInherited && deps.clock.nowMs() <= expiresAt && findRunOfOthers(execution, [clusterId], at) === undefined;
+  if (isCurrent) return { due: halves, outdated: [] };
+  const { engine, snapshot } = await viewCluster(deps, clusterId);
+  const running = listServers(engine, snapshot).flatMap(({ member, state }) => (state === "running" ? member : []));
+  return {
+    due: halves.filter(({ member }) => !running.includes(member)),
+    outdated: halves.filter(({ member }) => running.includes(member)),
+  };
+}
+
 /** A refusal may concern one server, such as a Redis beside its Sentinel. A start that was sent is never repeated. */
-async function startAllOrEach(execution: Execution, stopped: StoppedServers): Promise<void> {
+async function startAllOrEach(execution: PatchExecution, stopped: StoppedServers): Promise<void> {
   const { clusterId, halves } = stopped;
   const countSentRuns = (): number =>
     listOwnRuns(execution, clusterId).filter(({ state }) => state !== "refused").length;
@@ -98,25 +127,25 @@ async function startAllOrEach(execution: Execution, stopped: StoppedServers): Pr
   try {
     await runOn(execution, stopped, composeStart(halves));
   } catch (error) {
-    if (!(error instanceof PatchHalt) || halves.length === 1 || countSentRuns() > sentCount) throw error;
-    const notes: PatchNote[] = [];
+    if (!(error instanceof Halt) || halves.length === 1 || countSentRuns() > sentCount) throw error;
+    const notes: Note[] = [];
     for (const half of halves)
       await runOn(execution, { ...stopped, halves: [half] }, composeStart([half]), 0).catch((failure: unknown) => {
-        if (!(failure instanceof PatchHalt)) throw failure;
+        if (!(failure instanceof Halt)) throw failure;
         notes.push(...failure.notes);
       });
-    if (notes.length > 0) throw new PatchHalt(notes);
+    if (notes.length > 0) throw new Halt(notes);
   }
 }
 
 /** A server that the package or the boot has started may need a while to answer, or run under new settings. */
-async function checkReadable({ deps }: Execution, { clusterId, node }: StoppedServers): Promise<Obstacle | null> {
+async function checkReadable({ deps }: PatchExecution, { clusterId, node }: StoppedServers): Promise<Obstacle | null> {
   await deps.monitor.refresh(clusterId);
   await deps.followSettings(clusterId);
   const { cluster, engine, snapshot } = await viewCluster(deps, clusterId);
   const unread = listServers(engine, snapshot).filter((one) => one.node === node && one.state === "unknown");
   if (unread.length === 0) return null;
-  const isLost = (await readBootState(deps, node)) === "unreachable";
+  const isLost = (await readBootState(deps, node)).kind === "unreachable";
   return {
     notes: toNotes(cluster.name, unread.map(describeAbsence)),
     patienceMs: isLost ? patienceMs.failure : patienceMs.work,
@@ -124,7 +153,7 @@ async function checkReadable({ deps }: Execution, { clusterId, node }: StoppedSe
 }
 
 function runOn(
-  execution: Execution,
+  execution: PatchExecution,
   { clusterId, halves }: StoppedServers,
   recovery: ComposedRecovery,
   limitMs = patienceMs.failure,
@@ -132,15 +161,15 @@ function runOn(
   const { deps } = execution;
   const plan = () =>
     deps.runner.plan(deps.getCluster(clusterId), recovery, halves.map(({ member }) => member).join(", "));
-  return runWhenReady(execution, {
+  return runToSuccess(execution, {
     cluster: deps.getCluster(clusterId),
-    direction: "back",
+    purpose: "back",
     patienceMs: limitMs,
     plan,
   });
 }
 
-function recordOutage({ deps, patch }: Execution, { clusterId, node, at }: StoppedServers): void {
+function recordOutage({ deps, patch }: PatchExecution, { clusterId, node, at }: StoppedServers): void {
   if (!listApprovedOutages(patch, [node]).includes(clusterId)) return;
   patch.interruptions.push({
     name: deps.getCluster(clusterId).name,
@@ -151,9 +180,9 @@ function recordOutage({ deps, patch }: Execution, { clusterId, node, at }: Stopp
   });
 }
 
-async function waitForSync(execution: Execution, nodes: readonly string[]): Promise<void> {
+async function waitForSync(execution: PatchExecution, nodes: readonly string[]): Promise<void> {
   const { deps } = execution;
   await setHostState(execution, nodes, "syncing");
-  await waitUntilClear(execution, "back", () => checkClusters(execution, nodes));
+  await waitForClusters(execution, "back", nodes);
   for (const { clusterId } of listClustersOn(deps.inventory.read(), nodes)) await deps.followSettings(clusterId);
 }

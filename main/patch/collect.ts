@@ -5,6 +5,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { HostLabel } from "../../contract/model/readiness";
 import type { PatchWork } from "../../contract/model/patch";
 import { createConcurrencyLimiter } from "../limiter";
+import { readDuties } from "../readiness/duties/read";
 import { listFailureDomains } from "../readiness/domains";
 import type { LossScene } from "../readiness/loss";
 import type { PatchDeps } from "./deps";
@@ -57,10 +58,27 @@ export async function takeReadings(deps: PatchDeps, nodes: readonly string[], wo
     const scene = await readScene(deps, listAffectedClusters(inventory, nodes));
     if (attempt === maxReadAttempts || views.every((view) => isSettled(view, scene))) {
       const machines = work.reboots ? await readMachines(deps, scene) : null;
-      return { inventory, scene, views, labels: deps.listHostLabels(), machines };
+      const staysUp = !work.reboots && work.outForMs === null;
+      return {
+        inventory,
+        scene: staysUp ? scene : await addDuties(deps, scene, nodes),
+        views,
+        labels: deps.listHostLabels(),
+        machines,
+      };
     }
     await deps.pause(rereadPauseMs);
   }
+}
+
+/** A host may hold the client address of a cluster that has no server there. */
+async function addDuties(deps: PatchDeps, scene: LossScene, nodes: readonly string[]): Promise<LossScene> {
+  const duties = await readDuties(deps, nodes);
+  const unobserved = deps.inventory
+    .read()
+    .filter(({ clusterId }) => !scene.observed.has(clusterId) && duties.some((duty) => duty.clusterId === clusterId));
+  const { observed } = await readScene(deps, unobserved);
+  return { ...scene, duties, observed: new Map([...observed, ...scene.observed]) };
 }
 
 /** One slow reading, or a replica that is behind for a moment, must not leave a cluster out for the night. */
@@ -96,7 +114,7 @@ export async function tryHosts(
     return {
       node,
       rack: racks.find((one) => one.nodes.includes(node))?.name ?? "",
-      affects: listAffectedClusters(inventory, [node]).map(({ clusterId }) => clusterId),
+      affects: listAffectedIds(inventory, scene, node),
       servers,
       tasks:
         isRefused || own[0] === undefined
@@ -105,6 +123,14 @@ export async function tryHosts(
     };
   };
   return { scene, hosts: await Promise.all(nodes.map((node) => limiter.run(() => collectHost(node)))) };
+}
+
+function listAffectedIds(inventory: readonly Cluster[], { duties = [] }: LossScene, node: string): readonly string[] {
+  const own = duties.filter((duty) => duty.node === node);
+  const clusters = listAffectedClusters(inventory, [node, ...own.flatMap(({ hosts = [] }) => hosts)]);
+  return [
+    ...new Set([...clusters.map(({ clusterId }) => clusterId), ...own.flatMap(({ clusterId }) => clusterId ?? [])]),
+  ];
 }
 
 interface Machines {

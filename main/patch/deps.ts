@@ -3,12 +3,14 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { HostLabel } from "../../contract/model/readiness";
 import type { ClientCheck } from "../client-check/start";
 import type { Engine } from "../engine/api/engine";
+import type { OperationController } from "../operation/controller";
+import type { OperationDeps } from "../operation/execution";
+import type { DutyDeps } from "../readiness/duties/read";
 import type { Services } from "../services";
 
-export interface PatchDeps extends Services, Pick<ClientCheck, "startMeasuring" | "findRegression"> {
-  readonly pause: (ms: number) => Promise<void>;
-  /** Aborted when the core closes. */
-  readonly closing: AbortSignal;
+export interface PatchDeps
+  extends Services, OperationDeps, DutyDeps, Pick<ClientCheck, "startMeasuring" | "findRegression"> {
+  readonly operations: OperationController;
   readonly getCluster: (clusterId: string) => Cluster;
   readonly listHostLabels: () => readonly HostLabel[];
   /** Updates the saved settings of the servers that have restarted, which a package may have changed. */
@@ -23,5 +25,12 @@ export interface PatchDeps extends Services, Pick<ClientCheck, "startMeasuring" 
 
 export type PatchedEngine<S> = Pick<
   Engine<never, never, S>,
-  "recoveries" | "safety" | "members" | "traits" | "versions" | "evaluateCondition" | "describeClients"
+  | "recoveries"
+  | "safety"
+  | "members"
+  | "traits"
+  | "versions"
+  | "evaluateCondition"
+  | "describeClients"
+  | "listReplicaPositions"
 >;

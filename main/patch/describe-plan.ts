@@ -3,15 +3,16 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import { groupBy } from "../../contract/logic/lists";
 import { isSharedMessage } from "../../contract/logic/traits";
 import { formatNameList } from "../../contract/logic/verdicts";
-import type { LeaderMove, PatchNote, PatchStep, PatchWork } from "../../contract/model/patch";
+import type { LeaderMove, PatchStep, PatchWork } from "../../contract/model/patch";
 import type { Plan, PlanStep } from "../../contract/model/recovery";
 import type { HostFacts } from "./collect";
-import { toNotes } from "./harm";
 import type { TriedLeader } from "./trials";
 import type { Schedule } from "./waves";
+import type { Note } from "../../contract/model/operation";
+import { toNotes } from "../../contract/logic/operation";
 
 export interface Turn {
-  readonly host: HostFacts & { readonly leaders: readonly TriedLeader[]; readonly shortages: readonly PatchNote[] };
+  readonly host: HostFacts & { readonly leaders: readonly TriedLeader[]; readonly shortages: readonly Note[] };
   readonly moves: readonly LeaderMove[];
 }
 
@@ -51,7 +52,7 @@ export function listHostSteps(turn: Turn): PatchStep[] {
   ];
 }
 
-export function listNotices(turns: readonly Turn[], { mayMoveAgain }: Schedule, work: PatchWork): PatchNote[] {
+export function listNotices(turns: readonly Turn[], { mayMoveAgain }: Schedule, work: PatchWork): Note[] {
   const ofHosts = turns.flatMap((turn) => [
     ...listHostPlans(turn).flatMap(({ name, plan }) => toNotes(name, listWarnings(plan, turn.host.node, work))),
     ...turn.host.servers.flatMap(({ of, remarks }) => toNotes(of.cluster.name, remarks)),
@@ -67,18 +68,22 @@ export function listNotices(turns: readonly Turn[], { mayMoveAgain }: Schedule, 
 function listWarnings({ warnings }: Plan, node: string, { returnsRoles }: PatchWork): readonly Message[] {
   return warnings
     .filter(({ consequences = [] }) => consequences.length > 0)
-    .map((one) =>
-      returnsRoles && isSharedMessage(one, "warning.clients-not-moved")
-        ? createMessage("patch/clients-not-moved", { node })
-        : one,
-    );
+    .map((one) => (returnsRoles ? limitToPatch(one, node) : one));
+}
+
+/** What a switchover leaves behind lasts only until the role returns. */
+function limitToPatch(warning: Message, node: string): Message {
+  if (isSharedMessage(warning, "warning.clients-not-moved")) return createMessage("patch/clients-not-moved", { node });
+  if (isSharedMessage(warning, "warning.logical-slots-stay"))
+    return createMessage("rehearsal/warning.logical-slots-wait", warning.facts);
+  return warning;
 }
 
 const subjectFacts = ["member", "lostMember", "node"];
 
 /** Notes that differ only in their server become one, which names all of them. */
-function mergeAlike(notes: readonly PatchNote[]): readonly PatchNote[] {
-  const identify = ({ name, message }: PatchNote): string =>
+function mergeAlike(notes: readonly Note[]): readonly Note[] {
+  const identify = ({ name, message }: Note): string =>
     JSON.stringify([
       name,
       message.code,

@@ -7,11 +7,15 @@ import { hasRoleTrait } from "../../contract/logic/traits";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Cluster } from "../../contract/model/inventory";
 import type { LossScene } from "../readiness/loss";
-import { patienceMs, type Execution, type Obstacle } from "./execution";
-import { describeFinding, isOutage, listHarms, toNotes } from "./harm";
+import { createCatchUpCheck, maxCatchUpMs, type CatchUpCheck } from "../engine/shared/safety/catch-up";
+import { findRunOfOthers, patienceMs, waitUntilClear, type Obstacle } from "../operation/execution";
+import type { Purpose } from "../operation/rules";
+import { type PatchExecution } from "./execution";
+import { describeFinding, isOutage, listHarms } from "./harm";
 import { listAffectedClusters, listClustersOn, readScene, viewCluster } from "./read";
 import { checkInSync } from "./servers";
 import { listApprovedOutages } from "./store";
+import { toNotes } from "../../contract/logic/operation";
 
 interface Fault {
   readonly key: string;
@@ -78,18 +82,22 @@ function toDownObstacle(down: readonly Fault[]): Obstacle | null {
 }
 
 async function readNewFaults(
-  { deps, patch }: Execution,
+  { deps, patch }: PatchExecution,
   nodes: readonly string[],
 ): Promise<{ scene: LossScene; faults: readonly Fault[] }> {
   const scene = await readScene(deps, listAffectedClusters(deps.inventory.read(), nodes));
   return { scene, faults: listFaults(scene).filter(({ key }) => !patch.knownFaults.includes(key)) };
 }
 
-/** The clusters on `nodes` must be in sync, and none that `watched` affects may have a new fault. */
+/**
+ * The clusters on `nodes` must be in sync, and none that `watched` affects may have a new fault. `catchUps` has the checks
+ * of one wait by cluster; without it, the replicas need only be connected.
+ */
 export async function checkClusters(
-  execution: Execution,
+  execution: PatchExecution,
   nodes: readonly string[],
   watched = nodes,
+  catchUps?: Map<string, CatchUpCheck>,
 ): Promise<Obstacle | null> {
   const { deps } = execution;
   const { faults } = await readNewFaults(execution, watched);
@@ -97,14 +105,32 @@ export async function checkClusters(
   if (down.length > 0) return toDownObstacle(down);
   for (const { clusterId, name } of listClustersOn(deps.inventory.read(), nodes)) {
     const { engine, snapshot } = await viewCluster(deps, clusterId);
-    const reason = checkInSync(engine, snapshot);
-    if (reason !== null) return { notes: toNotes(name, [reason]), patienceMs: patienceMs.work };
+    const findBehind = catchUps?.get(clusterId) ?? createCatchUpCheck();
+    catchUps?.set(clusterId, findBehind);
+    const replicas = catchUps === undefined ? [] : (engine.listReplicaPositions?.(snapshot) ?? []);
+    const reason = checkInSync(engine, snapshot) ?? findBehind(replicas);
+    if (reason !== null) return { notes: toNotes(name, [reason]), patienceMs: maxCatchUpMs };
   }
   return (await checkClients(execution, watched)) ?? toObstacle(faults, patienceMs.settling);
 }
 
+/** After somebody else's recovery, a server that the patch has started may have nobody to follow, and no wait would help. */
+export function waitForClusters(
+  execution: PatchExecution,
+  purpose: Purpose,
+  nodes: readonly string[],
+  watched = nodes,
+): Promise<void> {
+  const catchUps = new Map<string, CatchUpCheck>();
+  return waitUntilClear(execution, purpose, async () => {
+    const obstacle = await checkClusters(execution, nodes, watched, catchUps);
+    if (obstacle === null || findRunOfOthers(execution) === undefined) return obstacle;
+    return { ...obstacle, patienceMs: patienceMs.failure };
+  });
+}
+
 /** No server may fail a client check that it passed before the patch, even if that is only a warning on another day. */
-async function checkClients({ deps, patch }: Execution, nodes: readonly string[]): Promise<Obstacle | null> {
+async function checkClients({ deps, patch }: PatchExecution, nodes: readonly string[]): Promise<Obstacle | null> {
   for (const { clusterId, name } of listAffectedClusters(deps.inventory.read(), nodes)) {
     const failure = await deps.findRegression(clusterId, { sinceMs: patch.approvedAt, nodes: [], isServing: true });
     if (failure !== null) return { notes: toNotes(name, [failure]), patienceMs: patienceMs.busy };
@@ -113,7 +139,7 @@ async function checkClients({ deps, patch }: Execution, nodes: readonly string[]
 }
 
 /** No server on another host may be down. The absence of the wave's own servers causes findings, so those are not judged. */
-export async function checkOtherHosts(execution: Execution, nodes: readonly string[]): Promise<Obstacle | null> {
+export async function checkOtherHosts(execution: PatchExecution, nodes: readonly string[]): Promise<Obstacle | null> {
   const { scene, faults: all } = await readNewFaults(execution, nodes);
   // The servers of a cluster without a quorum may not answer either.
   const excused = listApprovedOutages(execution.patch, nodes).map((id) => scene.observed.get(id)?.cluster.name);
@@ -122,7 +148,7 @@ export async function checkOtherHosts(execution: Execution, nodes: readonly stri
 }
 
 /** The predictor must find no outage in the joint loss of the hosts, other than one that was approved. */
-export async function checkSpared({ deps, patch }: Execution, nodes: readonly string[]): Promise<Obstacle | null> {
+export async function checkSpared({ deps, patch }: PatchExecution, nodes: readonly string[]): Promise<Obstacle | null> {
   const scene = await readScene(deps, listAffectedClusters(deps.inventory.read(), nodes));
   const approved = listApprovedOutages(patch, nodes);
   const notes = [...scene.observed.values()]

@@ -6,15 +6,10 @@ import { getFindingMessage } from "../../contract/logic/findings";
 import { mayLoseData } from "../../contract/logic/plan-risk";
 import type { Assessment } from "../../contract/model/assessment";
 import type { Finding } from "../../contract/model/health";
-import type { PatchNote } from "../../contract/model/patch";
 import type { Plan } from "../../contract/model/recovery";
 import { catalogues } from "../catalogue";
 import type { ObservedCluster } from "../readiness/facts";
 import { predictLoss, type LossCause, type LossScene } from "../readiness/loss";
-
-export function toNotes(name: string, messages: readonly Message[]): PatchNote[] {
-  return messages.map(({ code, facts }) => ({ name, message: { code, facts } }));
-}
 
 /** Lists what a cluster would notice of these hosts' absence, once the leaders for which `isMoved` holds have handed over. */
 export function listHarms(

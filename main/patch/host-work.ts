@@ -18,6 +18,9 @@ export interface HostTask {
 const unattended =
   "export DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 DPKG_FORCE=security-mac,downgrade,confdef,confold";
 
+/** apt-get fails at once on a lock that another program has just taken. dnf, yum and zypper wait without being told. */
+const lockWait = `export APT_CONFIG=/run/evenkeel-apt.conf; echo 'DPkg::Lock::Timeout "1800";' >"$APT_CONFIG"`;
+
 /** A login's PATH may lack the directories of `reboot`, `ldconfig` and the like. */
 const adminPath = 'PATH="$PATH:/usr/sbin:/sbin"';
 
@@ -25,7 +28,7 @@ export function listHostTasks({ command, reboots, rebootTimeoutMs }: PatchWork, 
   const place = { node, postconditions: [] };
   const tasks: HostTask[] = [];
   if (command !== "") {
-    const step = buildCommandStep(place, `${unattended} ${adminPath}; ${command}`);
+    const step = buildCommandStep(place, `${unattended} ${adminPath}; ${lockWait}; ${command}`);
     tasks.push({ state: "command", recovery: compose(hostActions.command, step) });
   }
   if (reboots) {

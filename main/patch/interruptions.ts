@@ -10,7 +10,7 @@ import { measureInterruption, type ServiceSampler } from "../client-check/interr
 import { createServiceSampler } from "../client-check/interruption/sample";
 import { recordInterruption, startSampledRun } from "../client-check/interruption/sampled-run";
 import type { PatchDeps } from "./deps";
-import type { Execution } from "./execution";
+import type { PatchExecution } from "./execution";
 import type { ClusterView } from "./read";
 
 /** A stop ends with the process, and the elections that it causes can go on. */
@@ -26,7 +26,7 @@ function createSampler(deps: PatchDeps, cluster: Cluster, group: readonly string
 }
 
 export async function measureSwitchover(
-  { deps, patch }: Execution,
+  { deps, patch }: PatchExecution,
   { cluster, snapshot }: ClusterView,
   group: readonly string[],
   approve: () => Promise<RunRecord>,
@@ -41,7 +41,7 @@ export async function measureSwitchover(
 
 /** For a run during which the cluster itself moves leads, such as those of partitions, shards or regions. */
 export async function measureMovingLeads(
-  { deps, patch }: Execution,
+  { deps, patch }: PatchExecution,
   cluster: Cluster,
   cause: Message,
   approve: () => Promise<RunRecord>,

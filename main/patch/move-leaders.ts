@@ -1,14 +1,15 @@
 // Moves leaders off a wave's hosts, and back at the end.
-import { createMessage } from "../../contract/i18n/message";
 import { describeMove } from "../../contract/logic/patch";
 import type { Cluster } from "../../contract/model/inventory";
 import type { PlanResponse } from "../../contract/model/recovery";
-import { patienceMs, save, waitUntilClear, type Execution } from "./execution";
-import { checkClusters } from "./gates";
+import type { Purpose } from "../operation/rules";
+import { patienceMs, save } from "../operation/execution";
+import { type PatchExecution } from "./execution";
+import { waitForClusters } from "./gates";
 import { measureMovingLeads, measureSwitchover } from "./interruptions";
 import { chooseSuccessor, listLeaderships, type Leadership } from "./leaderships";
 import { listClustersOn, listMembersOn, viewCluster, type ClusterView } from "./read";
-import { runWhenReady } from "./runs";
+import { runToSuccess } from "./runs";
 import { listOpenActions } from "./servers";
 
 const findNode = ({ members }: Cluster, name: string): string =>
@@ -16,7 +17,7 @@ const findNode = ({ members }: Cluster, name: string): string =>
 
 /** Returns true if a leader was moved. Whoever leads now is moved, since an election may have changed that since the plan. */
 export async function moveLeadersAway(
-  execution: Execution,
+  execution: PatchExecution,
   clusterId: string,
   nodes: readonly string[],
 ): Promise<boolean> {
@@ -30,16 +31,19 @@ export async function moveLeadersAway(
     const original = patch.formerLeaders.find(
       (one) => one.clusterId === clusterId && group.includes(one.member),
     )?.member;
-    if (original === undefined) patch.formerLeaders.push({ clusterId, member: leader });
+    if (original === undefined)
+      patch.formerLeaders.push({ clusterId, member: leader, ...(!leadership.canChoose && { isElected: true }) });
     await save(execution);
     const target = chooseTarget(execution, view.cluster, leadership, nodes, original);
-    await switchOver(execution, view, leadership, () => deps.runner.plan(deps.getCluster(clusterId), action, target));
+    await switchOver(execution, "out", view, leadership, () =>
+      deps.runner.plan(deps.getCluster(clusterId), action, target),
+    );
   }
   return leaderships.length > 0;
 }
 
 function chooseTarget(
-  { patch }: Execution,
+  { patch }: PatchExecution,
   cluster: Cluster,
   { leader, isElected, successors, group }: Leadership,
   nodes: readonly string[],
@@ -55,14 +59,15 @@ function chooseTarget(
 }
 
 async function switchOver(
-  execution: Execution,
+  execution: PatchExecution,
+  purpose: Purpose,
   view: ClusterView,
   { group }: Leadership,
   plan: () => Promise<PlanResponse>,
 ): Promise<void> {
-  await runWhenReady(execution, {
+  await runToSuccess(execution, {
     cluster: view.cluster,
-    direction: "out",
+    purpose,
     patienceMs: patienceMs.settling,
     plan,
     run: (approve) => measureSwitchover(execution, view, group, approve),
@@ -70,37 +75,37 @@ async function switchOver(
   await save(execution);
 }
 
-export async function returnLeaders(execution: Execution): Promise<void> {
+export async function returnLeaders(execution: PatchExecution): Promise<void> {
   const { deps, patch } = execution;
   for (const { clusterId, member } of patch.formerLeaders) {
     const nodes = [findNode(deps.getCluster(clusterId), member)];
-    await waitUntilClear(execution, "out", () => checkClusters(execution, nodes));
+    await waitForClusters(execution, "return", nodes);
     const view = await viewCluster(deps, clusterId);
     const leadership = listLeaderships(view.engine, view.snapshot).find(({ group }) => group.includes(member));
     if (leadership === undefined || leadership.leader === member || !leadership.canChoose) continue;
     const { action, isElected, leader } = leadership;
-    await switchOver(execution, view, leadership, () =>
+    await switchOver(execution, "return", view, leadership, () =>
       deps.runner.planWayBack(deps.getCluster(clusterId), action, isElected ? leader : member, member),
     );
   }
   const done = patch.hosts.filter(({ state, before }) => state === "done" && before !== null).map(({ node }) => node);
   for (const cluster of listClustersOn(deps.inventory.read(), done)) await restoreLeads(execution, cluster);
-  await waitUntilClear(execution, "out", () => checkClusters(execution, done));
+  await waitForClusters(execution, "return", done);
 }
 
 /** The cluster may restore its leads automatically at any time, so each attempt asks again whether that is needed. */
-function restoreLeads(execution: Execution, cluster: Cluster): Promise<void> {
+function restoreLeads(execution: PatchExecution, cluster: Cluster): Promise<void> {
   const { deps } = execution;
-  const plan = async (): Promise<PlanResponse> => {
+  const plan = async (): Promise<PlanResponse | null> => {
     const { engine, snapshot } = await viewCluster(deps, cluster.clusterId);
     const [open] = listOpenActions(engine, snapshot, "restores-leads");
-    if (open === undefined) return { state: "refused", objections: [createMessage("recovery/nothing-to-do")] };
+    if (open === undefined) return null;
     const [target, action] = open;
     return deps.runner.plan(cluster, action, target);
   };
-  return runWhenReady(execution, {
+  return runToSuccess(execution, {
     cluster,
-    direction: "out",
+    purpose: "return",
     patienceMs: patienceMs.settling,
     plan,
     run: (approve) => measureMovingLeads(execution, cluster, describeMove({ from: null, to: null }), approve),

@@ -1,13 +1,16 @@
 // The readings that patching takes.
+import { createMessage, type Message } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
 import type { HostVersions } from "../../contract/model/patch";
 import type { RebootRemark } from "../engine/api/reboot";
 import { createOnDemandReader } from "../load/server-load";
 import { findPlatformGraph } from "../platform/graph";
-import type { Probe } from "../probe/probe";
+import type { Probe, Reading } from "../probe/probe";
 import type { LossScene } from "../readiness/loss";
 import { inspectNextBoots } from "../readiness/next-boot";
 import { startSurvey } from "../readiness/survey";
+import { loadScript } from "../ssh/script";
+import { isHostKeyError } from "../ssh/ssh-error";
 import type { PatchDeps, PatchedEngine } from "./deps";
 
 /** One fresh poll of a cluster, with the readings that only recoveries take. */
@@ -61,15 +64,32 @@ export function listMembersOn({ members }: Cluster, nodes: readonly string[]): r
 /** A host is at its busiest while it boots. */
 const readDeadlineMs = 15_000;
 
-/** Returns what a script prints, or null if the host does not answer. */
-async function readLine(deps: PatchDeps, node: string, script: string): Promise<string | null> {
+function readText(deps: PatchDeps, node: string, script: string): Promise<Reading<string>> {
   const probe: Probe<string> = {
     ask: { kind: "read", script },
     parse: (text) => text.trim(),
     deadlineMs: readDeadlineMs,
   };
-  const reading = await createOnDemandReader(deps)(node, probe);
+  return createOnDemandReader(deps)(node, probe);
+}
+
+/** Returns what a script prints, or null if the host does not answer. */
+async function readLine(deps: PatchDeps, node: string, script: string): Promise<string | null> {
+  const reading = await readText(deps, node, script);
   return reading.kind === "value" ? reading.value : null;
+}
+
+const packageLockScript = loadScript(new URL("./package-lock.sh", import.meta.url));
+const needsRebootScript = loadScript(new URL("./needs-reboot.sh", import.meta.url));
+
+/** A host that does not answer is left to the next check. */
+export async function findPackageLockHolder(deps: PatchDeps, node: string): Promise<string | null> {
+  return (await readLine(deps, node, `(${packageLockScript}\n)`)) || null;
+}
+
+/** The reboot has been approved, so only a clear no prevents it. */
+export async function readRebootNeed(deps: PatchDeps, node: string): Promise<boolean> {
+  return (await readLine(deps, node, `(${needsRebootScript}\n)`)) !== "no";
 }
 
 export function readKernelValue(
@@ -80,11 +100,25 @@ export function readKernelValue(
   return readLine(deps, node, `read -r line </proc/sys/kernel/${name} && echo "$line"`);
 }
 
-export async function readBootState(deps: PatchDeps, node: string): Promise<"unreachable" | "booting" | "up"> {
+export type BootState =
+  | { readonly kind: "booting" | "up" }
+  /** `needsOperator` is true if no wait can help, as with a changed host key. */
+  | { readonly kind: "unreachable"; readonly reason: Message; readonly needsOperator: boolean };
+
+export async function readBootState(deps: PatchDeps, node: string): Promise<BootState> {
   deps.access.retryNow([node]);
-  const state = await readLine(deps, node, "systemctl is-system-running 2>/dev/null; echo");
-  if (state === null || state === "stopping") return "unreachable";
-  return state === "initializing" || state === "starting" ? "booting" : "up";
+  const reading = await readText(deps, node, "systemctl is-system-running 2>/dev/null; echo");
+  if (reading.kind !== "value") {
+    const link = deps.access.node(node).state();
+    return {
+      kind: "unreachable",
+      reason: reading.reason,
+      needsOperator: link.state === "broken" && isHostKeyError(link.error),
+    };
+  }
+  if (reading.value === "stopping")
+    return { kind: "unreachable", reason: createMessage("patch/host-unreachable"), needsOperator: false };
+  return { kind: reading.value === "initializing" || reading.value === "starting" ? "booting" : "up" };
 }
 
 export async function readVersions(deps: PatchDeps, node: string): Promise<HostVersions> {

@@ -33,8 +33,13 @@ function listDoubtfulHosts(draft: PatchDraft, earlier: PatchDraft | null): reado
 }
 
 function mergeFacts(older: PatchFacts, newer: PatchFacts): PatchFacts {
+  const isRetried = (node: string): boolean => newer.hosts.some((one) => one.node === node);
   return {
-    scene: { ...older.scene, observed: new Map([...older.scene.observed, ...newer.scene.observed]) },
+    scene: {
+      ...older.scene,
+      observed: new Map([...older.scene.observed, ...newer.scene.observed]),
+      duties: [...(older.scene.duties ?? []).filter(({ node }) => !isRetried(node)), ...(newer.scene.duties ?? [])],
+    },
     hosts: older.hosts.map((host) => {
       const retried = newer.hosts.find(({ node }) => node === host.node);
       return retried === undefined ? host : { ...retried, rack: host.rack };

@@ -1,57 +1,71 @@
 // Runs a patch from wherever it stands: first it settles what an earlier attempt left, then the waves follow.
 import { createMessage } from "../../contract/i18n/message";
 import { groupBy } from "../../contract/logic/lists";
+import { toNotes } from "../../contract/logic/operation";
 import { describePatchRun } from "../../contract/logic/patch";
 import { hideQuotedOutput } from "../../contract/logic/restrict-runs";
-import type { HostProgress, PatchNote, PatchRun } from "../../contract/model/patch";
+import type { Note } from "../../contract/model/operation";
+import type { HostProgress, PatchRun } from "../../contract/model/patch";
 import type { RunRecord } from "../../contract/model/recovery";
+import { attempt, explainHalt, Halt, listOwnRuns, patienceMs, save, waitUntilClear } from "../operation/execution";
+import { acknowledge } from "../operation/runs";
 import { findPlatformGraph } from "../platform/graph";
 import { getHostScopeId } from "../recovery/host-scope";
 import { isStepInFlight, wasStepSent } from "../recovery/journal/run-state";
 import { bringBack } from "./bring-back";
-import {
-  attempt,
-  isHalted,
-  patienceMs,
-  PatchHalt,
-  save,
-  selectHosts,
-  setHostState,
-  waitUntilClear,
-  type Execution,
-} from "./execution";
-import { checkClusters, digestSetup } from "./gates";
-import { toNotes } from "./harm";
+import { listDebts } from "./debts";
+import { listNodes, selectHosts, setHostState, type PatchExecution } from "./execution";
+import { checkClusters, digestSetup, waitForClusters } from "./gates";
 import { returnLeaders } from "./move-leaders";
 import { listClustersOn, readVersions, viewCluster } from "./read";
-import { acknowledge, describeFailure, listOwnRuns } from "./runs";
-import { describeAbsence, listServers } from "./servers";
+import { describeFailedRun } from "./runs";
+import { listServers } from "./servers";
+import type { StoredPatch } from "./store";
 import { openWindows, takeOut } from "./take-out";
 import { listOpenTasks, workOnHost } from "./work-on-host";
 
-const listNodes = ({ patch }: Execution): readonly string[] => patch.hosts.map(({ node }) => node);
-
 /** Rejects only if the core closes, or the result cannot be saved. */
-export async function runPatch(execution: Execution): Promise<void> {
+export async function runPatch(execution: PatchExecution): Promise<void> {
   const { patch } = execution;
   await attempt(execution, async () => {
-    if (await isStillOut(execution)) return openWindows(execution, listNodes(execution));
+    if (await isStillOut(execution)) return openWindows(execution, listNodes(patch));
     await settleEarlierAttempt(execution);
-    await runWaves(execution);
-    const isOut = patch.hosts.some(({ state }) => state === "out");
-    if (patch.work.returnsRoles && !isOut && !isHalted(execution)) await returnLeaders(execution);
+    if (patch.endedBy === undefined) await runWaves(execution);
   });
-  await attempt(execution, async () => (patch.remains = await listRemains(execution)));
-  patch.state = decideState(execution);
-  if (patch.state === "paused" && isTooLate(execution))
-    patch.problems = toNotes("", [createMessage("patch/too-late", { at: patch.work.lastStartAt ?? 0 })]);
+  await attempt(execution, async () => {
+    if (await shouldReturnRoles(execution)) await returnLeaders(execution);
+  });
+  await attempt(execution, async () => (patch.remains = await reviewRoles(execution)));
+  conclude(execution);
   await save(execution);
   if (patch.state === "stopped") notifyOfStop(execution);
 }
 
+/**
+ * Roles return at the end, and after a failure that has left every server running. A paused patch keeps them where they
+ * are, because its next wave may need that.
+ */
+async function shouldReturnRoles(execution: PatchExecution): Promise<boolean> {
+  const { patch } = execution;
+  if (!patch.work.returnsRoles || patch.state === "pausing" || patch.hosts.some(({ state }) => state === "out"))
+    return false;
+  if (patch.problems.length === 0) return patch.formerLeaders.length > 0 || explainHalt(execution, "return") === null;
+  if (patch.formerLeaders.length === 0 || patch.stopped.length > 0) return false;
+  return explainHalt(execution, "return") === null && (await checkClusters(execution, listNodes(patch))) === null;
+}
+
+function conclude(execution: PatchExecution): void {
+  const { patch } = execution;
+  const isOwing = listDebts(patch).length > 0;
+  patch.state = decideState(execution);
+  if (patch.state === "paused" && isTooLate(execution))
+    patch.problems = toNotes("", [createMessage("patch/too-late", { at: patch.work.lastStartAt ?? 0 })]);
+  if (patch.state === "replaced" && isOwing) patch.isOwing = true;
+}
+
 /** Taking a host out again only renews its window, unless something has started a server meanwhile. */
-async function isStillOut({ deps, patch }: Execution): Promise<boolean> {
-  if (patch.isReturning || patch.hosts[0]?.state !== "out") return false;
+async function isStillOut({ deps, patch }: PatchExecution): Promise<boolean> {
+  if (patch.isReturning || patch.endedBy !== undefined || patch.hosts[0]?.state !== "out") return false;
   for (const { clusterId, halves } of patch.stopped) {
     const { engine, snapshot } = await viewCluster(deps, clusterId);
     const running = listServers(engine, snapshot).filter(({ state }) => state === "running");
@@ -61,21 +75,43 @@ async function isStillOut({ deps, patch }: Execution): Promise<boolean> {
 }
 
 /** A host that was left midway returns to service. If work remains on it, it then takes its turn from the beginning. */
-async function settleEarlierAttempt(execution: Execution): Promise<void> {
+async function settleEarlierAttempt(execution: PatchExecution): Promise<void> {
   const { deps, patch } = execution;
-  const clusterIds = listClustersOn(deps.inventory.read(), listNodes(execution)).map(({ clusterId }) => clusterId);
+  const clusterIds = listClustersOn(deps.inventory.read(), listNodes(patch)).map(({ clusterId }) => clusterId);
   const begun = patch.hosts.filter(({ state }) => state !== "waiting" && state !== "done").map(({ node }) => node);
   const runs = [...clusterIds, ...begun.map(getHostScopeId)].flatMap((id) => listOwnRuns(execution, id));
   const open = runs.filter(({ state, needsAcknowledgement }) => needsAcknowledgement || state === "in-doubt");
   await Promise.all(open.map((run) => attempt(execution, () => settleRun(execution, run))));
   const away = selectHosts(execution, begun)
     .filter(({ state, after }) => state !== "unfinished" || after === null)
-    .map(({ node }) => node);
+    .map(({ node }) => node)
+    // An abandoned patch waits for no cluster to which it owes nothing.
+    .filter((node) => patch.endedBy === undefined || isStillAway(patch, node));
   await Promise.all(groupByPlatform(execution, away).map((nodes) => finishTurn(execution, nodes)));
+  await payInheritedDebts(execution);
+}
+
+function isStillAway({ stopped, draining, windows }: StoredPatch, node: string): boolean {
+  return stopped.some((one) => one.node === node) || windows.includes(node) || draining.length > 0;
+}
+
+/** A host that only an earlier patch has touched keeps its own turn. */
+async function payInheritedDebts(execution: PatchExecution): Promise<void> {
+  const { deps, patch } = execution;
+  const drained = patch.draining.flatMap(
+    ({ clusterId, member }) => deps.findCluster(clusterId)?.members.filter((one) => one.member === member) ?? [],
+  );
+  const nodes = [
+    ...new Set([...patch.stopped.filter(({ isInherited }) => isInherited), ...drained].map(({ node }) => node)),
+  ];
+  if (nodes.length === 0 || patch.problems.length > 0) return;
+  const states = selectHosts(execution, nodes).map((host) => [host, host.state] as const);
+  await bringBack(execution, nodes);
+  for (const [host, state] of states) host.state = state;
 }
 
 /** A failure that nobody has seen stops the patch, so a command is never sent again unless an operator continues after it. */
-async function settleRun(execution: Execution, earlier: RunRecord): Promise<void> {
+async function settleRun(execution: PatchExecution, earlier: RunRecord): Promise<void> {
   const { deps } = execution;
   const dueAt = Math.max(
     0,
@@ -91,10 +127,10 @@ async function settleRun(execution: Execution, earlier: RunRecord): Promise<void
   acknowledge(execution, run);
   const isHalfSwitched = run.handover !== undefined && run.state === "stopped" && run.steps.some(wasStepSent);
   if (earlier.needsAcknowledgement && (run.state === "failed" || run.state === "in-doubt" || isHalfSwitched))
-    throw new PatchHalt(toNotes(run.clusterName, describeFailure(run)));
+    throw new Halt(toNotes(run.clusterName, describeFailedRun(run)));
 }
 
-async function runWaves(execution: Execution): Promise<void> {
+async function runWaves(execution: PatchExecution): Promise<void> {
   const { deps, patch } = execution;
   for (const { hosts } of patch.waves) {
     const open = selectHosts(
@@ -104,20 +140,20 @@ async function runWaves(execution: Execution): Promise<void> {
     const nodes = open.map(({ node }) => node);
     if (nodes.length === 0) continue;
     if (isTooLate(execution)) return;
-    await waitUntilClear(execution, "out", () => checkClusters(execution, nodes, listNodes(execution)));
+    await waitForClusters(execution, "out", nodes, listNodes(patch));
     if (isTooLate(execution)) return;
-    if (digestSetup(listClustersOn(deps.inventory.read(), listNodes(execution))) !== patch.setup)
-      throw new PatchHalt(toNotes("", [createMessage("patch/setup-changed")]));
+    if (digestSetup(listClustersOn(deps.inventory.read(), listNodes(patch))) !== patch.setup)
+      throw new Halt(toNotes("", [createMessage("patch/setup-changed")]));
     await Promise.all(groupByPlatform(execution, nodes).map((group) => runTurn(execution, group)));
   }
 }
 
-function isTooLate({ deps, patch }: Execution): boolean {
+function isTooLate({ deps, patch }: PatchExecution): boolean {
   return deps.clock.nowMs() > (patch.work.lastStartAt ?? Infinity);
 }
 
 /** A run holds the lease of all its cluster's hosts, so only the hosts of unrelated clusters proceed independently. */
-function groupByPlatform({ deps }: Execution, nodes: readonly string[]): readonly (readonly string[])[] {
+function groupByPlatform({ deps }: PatchExecution, nodes: readonly string[]): readonly (readonly string[])[] {
   const inventory = deps.inventory.read();
   return groupBy(nodes, (node) => {
     const clusterId = listClustersOn(inventory, [node])[0]?.clusterId ?? "";
@@ -125,14 +161,14 @@ function groupByPlatform({ deps }: Execution, nodes: readonly string[]): readonl
   });
 }
 
-async function runTurn(execution: Execution, nodes: readonly string[]): Promise<void> {
+async function runTurn(execution: PatchExecution, nodes: readonly string[]): Promise<void> {
   const isOut = await attempt(execution, () => takeOut(execution, nodes));
   if (isOut && execution.patch.work.outForMs !== null) return setHostState(execution, nodes, "out");
   if (isOut) await Promise.all(nodes.map((node) => attempt(execution, () => workOnHost(execution, node, nodes))));
   await finishTurn(execution, nodes);
 }
 
-async function finishTurn(execution: Execution, nodes: readonly string[]): Promise<void> {
+async function finishTurn(execution: PatchExecution, nodes: readonly string[]): Promise<void> {
   const { deps } = execution;
   const isBack = await bringBack(execution, nodes);
   await attempt(execution, async () => {
@@ -146,42 +182,40 @@ async function finishTurn(execution: Execution, nodes: readonly string[]): Promi
 }
 
 /** For a host that is back in service. A pause can end its turn before any work on it. */
-function decideHostState(execution: Execution, node: string): HostProgress["state"] {
-  const { work, isReturning, problems } = execution.patch;
-  if (work.outForMs !== null) return isReturning ? "done" : "unfinished";
+function decideHostState(execution: PatchExecution, node: string): HostProgress["state"] {
+  const { work, isReturning, endedBy, problems } = execution.patch;
+  if (work.outForMs !== null) return isReturning || endedBy !== undefined ? "done" : "unfinished";
   if (listOpenTasks(execution, node).length === 0) return "done";
   return problems.length === 0 && listOwnRuns(execution, getHostScopeId(node)).length === 0 ? "waiting" : "unfinished";
 }
 
-async function listRemains({ deps, patch }: Execution): Promise<PatchNote[]> {
-  const notes: PatchNote[] = [];
-  const isOut = patch.hosts.some(({ state }) => state === "out") && !patch.isReturning;
-  const notBack = isOut ? [] : patch.stopped.map(({ node }) => node);
-  for (const clusterId of new Set([...patch.stopped, ...patch.formerLeaders].map((one) => one.clusterId))) {
-    const { cluster, engine, snapshot } = await viewCluster(deps, clusterId);
-    const servers = listServers(engine, snapshot);
-    const down = servers.filter(({ node, state }) => state !== "running" && notBack.includes(node));
-    const moved = servers.filter(
-      ({ member, leads }) =>
-        !leads && patch.formerLeaders.some((one) => one.clusterId === clusterId && one.member === member),
-    );
-    const messages = [
-      ...down.map(describeAbsence),
-      ...moved.map(({ member }) => createMessage("patch/leader-moved", { member })),
-    ];
-    notes.push(...toNotes(cluster.name, messages));
+/**
+ * Forgets the roles that are back, and lists those that stay where they are. A role that should have returned stays owed,
+ * and the report lists it with the other debts.
+ */
+async function reviewRoles({ deps, patch }: PatchExecution): Promise<Note[]> {
+  const notes: Note[] = [];
+  const isComplete = patch.problems.length === 0 && patch.hosts.every(({ state }) => state === "done");
+  for (const former of patch.formerLeaders) {
+    const { cluster, engine, snapshot } = await viewCluster(deps, former.clusterId);
+    const leads = listServers(engine, snapshot).some((one) => one.member === former.member && one.leads);
+    const isOwed = patch.work.returnsRoles && !former.isElected && !(isComplete && patch.state === "running");
+    if (leads) patch.formerLeaders = patch.formerLeaders.filter((one) => one !== former);
+    else if (!isOwed)
+      notes.push(...toNotes(cluster.name, [createMessage("operation/owes.role", { member: former.member })]));
   }
   return notes;
 }
 
-function decideState({ patch }: Execution): PatchRun["state"] {
+function decideState({ patch }: PatchExecution): PatchRun["state"] {
+  if (patch.endedBy === "abandonment") return "replaced";
   if (patch.problems.length > 0) return "stopped";
   if (patch.hosts.some(({ state }) => state === "out")) return "out";
   return patch.state === "running" && patch.hosts.every(({ state }) => state === "done") ? "done" : "paused";
 }
 
 /** This is a notice and no page. Whatever needs a person is a finding, now that the windows have ended. */
-function notifyOfStop(execution: Execution): void {
+function notifyOfStop(execution: PatchExecution): void {
   const { deps, patch } = execution;
   const open = patch.hosts.find(({ state }) => state !== "done") ?? patch.hosts[0];
   const [cluster] = listClustersOn(deps.inventory.read(), [open?.node ?? ""]);

@@ -1,23 +1,26 @@
 // Connects patching to the core, and answers its requests.
 import { randomUUID } from "node:crypto";
-import { setTimeout as pause } from "node:timers/promises";
 import { createMessage } from "../../contract/i18n/message";
-import { findCommandPassword } from "../../contract/logic/command-passwords";
-import { canContinuePatch, findTakeOut, isPatchActive } from "../../contract/logic/patch";
-import { defaultRebootTimeoutMs, type PatchPlan, type PatchWork } from "../../contract/model/patch";
+import { computeApprovalMs } from "../../contract/logic/patch";
+import { redactAll } from "../../contract/logic/redact";
+import type { PatchPlan } from "../../contract/model/patch";
 import { createSharedHandlerFunctions } from "../inventory/request-helpers";
 import { getOperatorName } from "../ipc/caller";
-import { RequestError, type IpcRequestHandlers } from "../ipc/dispatch";
-import type { LossScene } from "../readiness/loss";
-import { hasMisplacedReboot, splitOffReboot } from "../recovery/plan/custom-command";
+import type { IpcRequestHandlers } from "../ipc/dispatch";
+import { refuse, type OperationKind } from "../operation/controller";
+import { logStoreFailure } from "../store/store-error";
+import { audit, buildPatch, buildTakeOut, checkWork, requireServersOn } from "./build";
 import { takeReadings, tryHosts, type PatchFacts } from "./collect";
-import { createPatchController, refuse, toPatchRun, type PatchController } from "./controller";
+import { createPatchController, type PatchController } from "./controller";
+import { inheritDebts } from "./debts";
 import type { PatchDeps } from "./deps";
-import { digestSetup, listFaults } from "./gates";
-import type { ApprovedLimits, PatchChoices } from "./plan";
-import { listAffectedClusters, listClustersOn, readScene } from "./read";
+import { listNodes } from "./execution";
+import { describeOperation } from "./operation";
+import type { PatchChoices } from "./plan";
+import { listClustersOn } from "./read";
+import { createReopening, type Reopening } from "./reopen";
 import { draftWithRetries } from "./retry-hosts";
-import type { StoredPatch } from "./store";
+import { openPatchStore, type StoredPatch } from "./store";
 
 export interface Patching extends Pick<PatchController, "resumeInterrupted"> {
   readonly requests: Pick<IpcRequestHandlers, Extract<keyof IpcRequestHandlers, `patch:${string}`>>;
@@ -25,16 +28,21 @@ export interface Patching extends Pick<PatchController, "resumeInterrupted"> {
 }
 
 const planTtlMs = 15 * 60_000;
+const settleEveryMs = 5_000;
 
-export function startPatching(services: Omit<PatchDeps, "pause" | "closing" | "getCluster">): Patching {
-  const closing = new AbortController();
+export function startPatching(services: Omit<PatchDeps, "getCluster">): Patching {
   const { getCluster } = createSharedHandlerFunctions(services);
-  const deps: PatchDeps = { ...services, pause, closing: closing.signal, getCluster };
-  const controller = createPatchController(deps);
+  const deps: PatchDeps = { ...services, getCluster };
+  const controller = createPatchController(deps, openPatchStore(deps));
+  const reopening = createReopening(deps, controller);
+  deps.operations.register(createPatchKind(deps, controller, reopening));
+  const saveSettled = (): void =>
+    void controller.saveSettled().catch((error: unknown) => logStoreFailure("patch", error));
+  const timer = deps.core.watch && deps.runner.barred() === null ? setInterval(saveSettled, settleEveryMs) : undefined;
   return {
-    requests: { ...createPlanHandlers(deps, controller), ...createRunHandlers(deps, controller) },
+    requests: { ...createPlanHandlers(deps, controller), ...createRunHandlers(deps, controller, reopening) },
     resumeInterrupted: () => controller.resumeInterrupted(),
-    close: () => closing.abort(),
+    close: () => clearInterval(timer),
   };
 }
 
@@ -49,7 +57,10 @@ function createPlanHandlers(deps: PatchDeps, controller: PatchController): Pick<
     controller.refuseWhileBusy(nodes);
     const collect = async (tried: readonly string[]): Promise<PatchFacts> =>
       tryHosts(deps, await takeReadings(deps, tried, choices.work), tried, choices.work);
-    const { facts, draft } = await draftWithRetries(collect, nodes, choices);
+    const clusterIds = listClustersOn(deps.inventory.read(), nodes).map(({ clusterId }) => clusterId);
+    const listOwedRoles = (): StoredPatch["formerLeaders"] => inheritDebts(controller.list(), clusterIds).formerLeaders;
+    // The readings of the plan may show that somebody has returned a role.
+    const { facts, draft } = await draftWithRetries(collect, nodes, { ...choices, listOwedRoles });
     const plan = { ...draft.plan, planId: randomUUID(), expiresAt: deps.clock.nowMs() + planTtlMs };
     for (const [planId, one] of drafts) if (one.plan.expiresAt < deps.clock.nowMs()) drafts.delete(planId);
     drafts.set(plan.planId, { plan, patch: buildPatch(deps, plan, draft.limits, facts.scene) });
@@ -72,11 +83,15 @@ function createPlanHandlers(deps: PatchDeps, controller: PatchController): Pick<
       if (typed !== plan.confirmation.text) refuse(createMessage("recovery/not-confirmed"));
       drafts.delete(planId);
       audit(deps, patch, fingerprint);
+      const approvedAt = deps.clock.nowMs();
+      const clusterIds = listClustersOn(deps.inventory.read(), listNodes(patch)).map(({ clusterId }) => clusterId);
       const run = await controller.start({
         ...patch,
+        ...inheritDebts(controller.list(), clusterIds),
         reason,
         operator: getOperatorName(deps.operator),
-        approvedAt: deps.clock.nowMs(),
+        approvedAt,
+        approvalMs: computeApprovalMs(patch.work, approvedAt),
       });
       await controller.replaceEarlier(patch);
       return run;
@@ -84,140 +99,40 @@ function createPlanHandlers(deps: PatchDeps, controller: PatchController): Pick<
   };
 }
 
-function createRunHandlers(deps: PatchDeps, controller: PatchController): Omit<Patching["requests"], PlanRequestName> {
-  const readAffected = (nodes: readonly string[]): Promise<LossScene> =>
-    readScene(deps, listAffectedClusters(deps.inventory.read(), nodes));
-  const find = (patchId: string): StoredPatch =>
-    controller.list().find((one) => one.patchId === patchId) ?? refuse(createMessage("patch/unknown", { id: patchId }));
+function createPatchKind(deps: PatchDeps, controller: PatchController, reopening: Reopening): OperationKind {
+  return {
+    list: () =>
+      controller.list().map((patch) => {
+        const nodes = listNodes(patch);
+        const own = deps.inventory.read().filter(({ members }) => members.some(({ node }) => nodes.includes(node)));
+        const clusterIds = own.map(({ clusterId }) => clusterId);
+        return redactAll(
+          describeOperation(patch, { clusterIds, owes: controller.listOwed(patch), nowMs: deps.clock.nowMs() }),
+        );
+      }),
+    continue: (patchId) => {
+      const { work, hosts } = reopening.find(patchId);
+      return work.outForMs === null ? reopening.resume(patchId, {}) : reopening.returnHost(hosts[0]?.node ?? "", true);
+    },
+    abandon: (patchId, returnsRoles) => reopening.abandon(patchId, returnsRoles),
+  };
+}
+
+function createRunHandlers(
+  deps: PatchDeps,
+  controller: PatchController,
+  reopening: Reopening,
+): Omit<Patching["requests"], PlanRequestName> {
   return {
     "patch:list": ({ patchId }) =>
       Promise.resolve(
         controller
           .list()
           .filter((one) => one.patchId.startsWith(patchId ?? ""))
-          .map(toPatchRun),
+          .map((one) => controller.toRun(one)),
       ),
-    "patch:pause": async ({ patchId }) => controller.pause(find(patchId).patchId),
-    "patch:continue": async ({ patchId, lastStartAt }) => {
-      const scene = await readAffected(find(patchId).hosts.map(({ node }) => node));
-      const patch = find(patchId);
-      if (patch.isReturning) refuse(createMessage("patch/returning"));
-      if (isPatchActive(patch)) return toPatchRun(patch);
-      if (!canContinuePatch(patch)) refuse(createMessage("patch/ended"));
-      const approved = (patch.work.lastStartAt ?? 0) > deps.clock.nowMs() ? patch.work.lastStartAt : null;
-      audit(deps, patch, "continued");
-      return controller.start({
-        ...reopen(deps, patch, scene),
-        work: { ...patch.work, lastStartAt: lastStartAt ?? approved },
-      });
-    },
-    "patch:return": async ({ node, returnsRoles }) => {
-      requireServersOn(deps, [node]);
-      const scene = await readAffected([node]);
-      const earlier = findTakeOut(controller.list(), node);
-      if (earlier?.isReturning === true && isPatchActive(earlier)) return toPatchRun(earlier);
-      const patch = earlier ?? buildWait(deps, node, scene);
-      audit(deps, patch, "returned");
-      return controller.start({
-        ...reopen(deps, patch, scene),
-        isReturning: true,
-        hosts: patch.hosts.map((host) => ({ ...host, state: "out" })),
-        work: { ...patch.work, returnsRoles },
-      });
-    },
+    "patch:pause": async ({ patchId }) => deps.operations.pause(reopening.find(patchId).patchId),
+    "patch:continue": ({ patchId, ...change }) => reopening.resume(patchId, change),
+    "patch:return": ({ node, returnsRoles }) => reopening.returnHost(node, returnsRoles),
   };
-}
-
-function requireServersOn({ inventory }: PatchDeps, nodes: readonly string[]): void {
-  const known = new Set(inventory.read().flatMap(({ members }) => members.map(({ node }) => node)));
-  const node = nodes.find((one) => !known.has(one));
-  if (node !== undefined) throw new RequestError("not-found", createMessage("request/node-unknown", { node }));
-}
-
-/** A reboot on the command's last line is the same as asking for one. */
-function checkWork(asked: PatchWork): PatchWork {
-  const command = asked.command.replaceAll("\r\n", "\n").trim();
-  const password = findCommandPassword(command);
-  if (password !== null) refuse(password);
-  if (hasMisplacedReboot(command)) refuse(createMessage("recovery/reboot-not-last"));
-  if (command === "" && !asked.reboots) refuse(createMessage("patch/no-work"));
-  const { before, reboot } = splitOffReboot(command);
-  return { ...asked, command: before, reboots: asked.reboots || reboot !== "" };
-}
-
-function buildTakeOut(outForMs: number): PatchWork {
-  return {
-    command: "",
-    reboots: false,
-    rebootTimeoutMs: defaultRebootTimeoutMs,
-    returnsRoles: true,
-    lastStartAt: null,
-    outForMs,
-  };
-}
-
-function buildPatch(
-  deps: PatchDeps,
-  { work, waves, leftOut }: Pick<PatchPlan, "work" | "waves" | "leftOut">,
-  limits: ApprovedLimits,
-  scene: LossScene,
-): StoredPatch {
-  const nodes = waves.flatMap(({ hosts }) => hosts.map(({ node }) => node));
-  const known = listFaults(scene).filter(({ downOn = "" }) => !nodes.includes(downOn));
-  return {
-    patchId: randomUUID(),
-    state: "running",
-    work,
-    operator: getOperatorName(deps.operator),
-    reason: "",
-    approvedAt: deps.clock.nowMs(),
-    updatedAt: deps.clock.nowMs(),
-    waves,
-    hosts: nodes.map((node) => ({ node, state: "waiting", before: null, after: null })),
-    leftOut,
-    interruptions: [],
-    waitsFor: [],
-    problems: [],
-    remains: [],
-    limits,
-    knownFaults: known.map(({ key }) => key),
-    setup: digestSetup(listClustersOn(deps.inventory.read(), nodes)),
-    stopped: [],
-    draining: [],
-    formerLeaders: [],
-    windows: [],
-    isReturning: false,
-  };
-}
-
-/** The return of a host that was not taken out has nothing to start. */
-function buildWait(deps: PatchDeps, node: string, scene: LossScene): StoredPatch {
-  const clusters = listClustersOn(deps.inventory.read(), [node]).map(({ name }) => name);
-  const plan = { work: buildTakeOut(0), waves: [{ hosts: [{ node, clusters }], moves: [] }], leftOut: [] };
-  return buildPatch(deps, plan, { harms: [], outages: [], stayingLeaders: [] }, scene);
-}
-
-/** Whoever continues has seen the findings that stopped it, and may have corrected a setting. */
-function reopen({ inventory }: PatchDeps, patch: StoredPatch, scene: LossScene): StoredPatch {
-  const seen = listFaults(scene).filter(
-    ({ name, message, downOn }) =>
-      downOn === undefined && patch.problems.some((one) => one.name === name && one.message.code === message.code),
-  );
-  const knownFaults = [...patch.knownFaults, ...seen.map(({ key }) => key)];
-  const setup = digestSetup(
-    listClustersOn(
-      inventory.read(),
-      patch.hosts.map(({ node }) => node),
-    ),
-  );
-  return { ...patch, state: "running", problems: [], knownFaults, setup };
-}
-
-function audit(deps: PatchDeps, { patchId, hosts }: StoredPatch, after: string): void {
-  const { note } = createSharedHandlerFunctions(deps);
-  for (const { name } of listClustersOn(
-    deps.inventory.read(),
-    hosts.map(({ node }) => node),
-  ))
-    note(name, name, [{ name: `patch ${patchId.slice(0, 8)}`, before: null, after }]);
 }

@@ -1,10 +1,11 @@
 // Keeps each patch with all that continuing it needs. Only the process that holds the journal writes it.
 import { z } from "zod";
-import { canContinuePatch, isPatchActive } from "../../contract/logic/patch";
+import { noteSchema } from "../../contract/model/operation";
 import { patchRunSchema } from "../../contract/model/patch";
 import type { LocalServices } from "../services";
 import { openJsonDocument } from "../store/durable-file";
 import type { SecondHalf } from "./stop-servers";
+import { isActive, isUnfinished } from "../../contract/logic/operation";
 
 const memberSchema = z.object({ clusterId: z.string(), member: z.string() });
 
@@ -21,6 +22,10 @@ const storedPatchSchema = patchRunSchema.extend({
     harms: z.array(z.string()),
     outages: z.array(z.object({ node: z.string(), clusterId: z.string() })),
     stayingLeaders: z.array(memberSchema),
+    /** What else stops with a host, apart from the saved servers on it. */
+    casualties: z.array(noteSchema.extend({ node: z.string() })).optional(),
+    /** The hosts that Evenkeel reaches only through another. */
+    jumps: z.array(z.object({ node: z.string(), hosts: z.array(z.string()) })).optional(),
   }),
   /** The faults that the clusters had at the approval. */
   knownFaults: z.array(z.string()),
@@ -34,20 +39,32 @@ const storedPatchSchema = patchRunSchema.extend({
       at: z.number(),
       halves: z.array(secondHalfSchema),
       hasFailed: z.boolean(),
+      /** Set once the servers have been seen running, so that a later stop is not the patch's. */
+      haveRun: z.literal(true).optional(),
+      /** Set if an earlier patch stopped them. */
+      isInherited: z.literal(true).optional(),
     }),
   ),
   draining: z.array(memberSchema),
-  formerLeaders: z.array(memberSchema),
+  /** `isElected` is set if no switchover can return the role. */
+  formerLeaders: z.array(memberSchema.extend({ isElected: z.literal(true).optional() })),
   /** The hosts whose maintenance window this patch has opened. */
   windows: z.array(z.string()),
   /** Set once the return of a host that was taken out has been requested. */
   isReturning: z.boolean(),
+  /** Set on a patch that has ended before it had put everything back. */
+  isOwing: z.literal(true).optional(),
 });
 export type StoredPatch = z.infer<typeof storedPatchSchema>;
 
 /** Returns the IDs of the clusters that may stop serving while these hosts are away. */
 export function listApprovedOutages({ limits }: StoredPatch, nodes: readonly string[]): readonly string[] {
   return limits.outages.filter(({ node }) => nodes.includes(node)).map(({ clusterId }) => clusterId);
+}
+
+/** Returns the hosts that Evenkeel cannot reach while these are down. */
+export function listHostsBehind({ limits }: StoredPatch, nodes: readonly string[]): readonly string[] {
+  return (limits.jumps ?? []).filter(({ node }) => nodes.includes(node)).flatMap(({ hosts }) => hosts);
 }
 
 export interface PatchStore {
@@ -72,6 +89,6 @@ export function openPatchStore({ getDataPath, corruptionHandling }: LocalService
 
 function prune(all: readonly StoredPatch[]): StoredPatch[] {
   const sorted = all.toSorted((one, other) => one.approvedAt - other.approvedAt);
-  const oldest = sorted.filter((one) => !isPatchActive(one) && !canContinuePatch(one)).slice(0, -maxEndedCount);
+  const oldest = sorted.filter((one) => !isActive(one) && !isUnfinished(one) && !one.isOwing).slice(0, -maxEndedCount);
   return sorted.filter((one) => !oldest.includes(one));
 }

@@ -1,39 +1,33 @@
 // Takes hosts out of service: leaders and work move away, and the servers stop, each before those that it relies on.
 import { createMessage } from "../../contract/i18n/message";
 import { groupBy } from "../../contract/logic/lists";
-import {
-  patienceMs,
-  save,
-  selectHosts,
-  setHostState,
-  waitUntilClear,
-  type Execution,
-  type Obstacle,
-} from "./execution";
-import { checkClusters, checkOtherHosts, checkSpared } from "./gates";
-import { toNotes } from "./harm";
+import { patienceMs, save, waitUntilClear, type Obstacle } from "../operation/execution";
+import { selectHosts, setHostState, type PatchExecution } from "./execution";
+import { checkOtherHosts, checkSpared, waitForClusters } from "./gates";
 import { measureMovingLeads } from "./interruptions";
 import { moveLeadersAway } from "./move-leaders";
-import { listClustersOn, listMembersOn, readVersions, viewCluster } from "./read";
-import { findUnapprovedHarm, formatRunReason, runWhenReady } from "./runs";
+import { findPackageLockHolder, listClustersOn, listMembersOn, readVersions, viewCluster } from "./read";
+import { findUnapprovedHarm, runToSuccess } from "./runs";
 import { listOpenActions, listServers } from "./servers";
 import { composeStop, type SecondHalf, type StopRequest } from "./stop-servers";
-import { listApprovedOutages } from "./store";
+import { listApprovedOutages, listHostsBehind } from "./store";
 import { tryRestart } from "./trials";
+import { toNotes } from "../../contract/logic/operation";
 
 /** Covers a drain, or the command and the catching up. If Evenkeel is gone, the hosts alert after this long. */
 const windowMs = 2 * 3_600_000;
 
-export async function takeOut(execution: Execution, nodes: readonly string[]): Promise<void> {
+export async function takeOut(execution: PatchExecution, nodes: readonly string[]): Promise<void> {
   const { deps } = execution;
   const clusterIds = listClustersOn(deps.inventory.read(), nodes).map(({ clusterId }) => clusterId);
   await setHostState(execution, nodes, "moving");
   for (const host of selectHosts(execution, nodes)) host.before ??= await readVersions(deps, host.node);
+  if (execution.patch.work.command !== "")
+    await waitUntilClear(execution, "out", () => checkPackageManagers(execution, nodes));
   await openWindows(execution, nodes);
   // A coordinator's election can move the leaders that rely on it, so it comes first.
   for (const clusterId of clusterIds)
-    if (await moveLeadersAway(execution, clusterId, nodes))
-      await waitUntilClear(execution, "out", () => checkClusters(execution, nodes));
+    if (await moveLeadersAway(execution, clusterId, nodes)) await waitForClusters(execution, "out", nodes);
   await waitUntilClear(
     execution,
     "out",
@@ -50,27 +44,39 @@ export async function takeOut(execution: Execution, nodes: readonly string[]): P
   }
 }
 
+/** An automatic update would fail the command. Waiting for it costs nothing while the servers still run. */
+async function checkPackageManagers({ deps }: PatchExecution, nodes: readonly string[]): Promise<Obstacle | null> {
+  for (const node of nodes) {
+    const program = await findPackageLockHolder(deps, node);
+    if (program !== null)
+      return { notes: toNotes(node, [createMessage("patch/package-lock", { program })]), patienceMs: patienceMs.work };
+  }
+  return null;
+}
+
 /** An outage is expected only of a cluster whose every host is in maintenance. An operator's own window is left alone. */
-export async function openWindows(execution: Execution, nodes: readonly string[]): Promise<void> {
+export async function openWindows(execution: PatchExecution, nodes: readonly string[]): Promise<void> {
   const { deps, patch } = execution;
   const forMs = patch.work.outForMs ?? windowMs + patch.work.rebootTimeoutMs;
   for (const node of listWindowHosts(execution, nodes)) {
     if (deps.windows.isOpen(node) && !patch.windows.includes(node)) continue;
     patch.windows = [...new Set([...patch.windows, node])];
     await save(execution);
-    await deps.windows.begin(node, forMs, formatRunReason(patch));
+    await deps.windows.begin(node, forMs, execution.runReason);
   }
 }
 
-export function listWindowHosts({ deps, patch }: Execution, nodes: readonly string[]): readonly string[] {
+export function listWindowHosts({ deps, patch }: PatchExecution, nodes: readonly string[]): readonly string[] {
   const others = listApprovedOutages(patch, nodes)
     .flatMap((id) => deps.findCluster(id)?.nodes ?? [])
     .map(({ node }) => node);
-  return [...new Set([...nodes, ...others])];
+  // A take-out may last for hours, and for most of them the jump host is up.
+  const jumps = patch.work.reboots ? listHostsBehind(patch, nodes) : [];
+  return [...new Set([...nodes, ...others, ...jumps])];
 }
 
 /** Every server must be able to start again, in the role that it has now, before the first is stopped. */
-async function checkRestarts({ deps, patch }: Execution, nodes: readonly string[]): Promise<Obstacle | null> {
+async function checkRestarts({ deps, patch }: PatchExecution, nodes: readonly string[]): Promise<Obstacle | null> {
   for (const { clusterId, name, members } of listClustersOn(deps.inventory.read(), nodes)) {
     const view = await viewCluster(deps, clusterId);
     const acceptsOutage = listApprovedOutages(patch, nodes).includes(clusterId);
@@ -87,7 +93,7 @@ async function checkRestarts({ deps, patch }: Execution, nodes: readonly string[
 
 /** Returns the members that have exited. Their drain is ended at once, so that they may register when the host boots. */
 async function drainWorkers(
-  execution: Execution,
+  execution: PatchExecution,
   clusterId: string,
   nodes: readonly string[],
 ): Promise<readonly string[]> {
@@ -99,7 +105,7 @@ async function drainWorkers(
     patch.draining.push({ clusterId, member });
     await save(execution);
     const plan = () => deps.runner.plan(cluster, action, member);
-    await runWhenReady(execution, { cluster, direction: "out", patienceMs: patienceMs.settling, plan });
+    await runToSuccess(execution, { cluster, purpose: "out", patienceMs: patienceMs.settling, plan });
   }
   for (const [member] of drains) {
     await waitUntilClear(
@@ -114,13 +120,13 @@ async function drainWorkers(
   return drains.map(([member]) => member);
 }
 
-async function checkExited({ deps }: Execution, clusterId: string, member: string): Promise<Obstacle | null> {
+async function checkExited({ deps }: PatchExecution, clusterId: string, member: string): Promise<Obstacle | null> {
   const { cluster, engine, snapshot } = await viewCluster(deps, clusterId);
   if (listServers(engine, snapshot).some((one) => one.member === member && one.state === "stopped")) return null;
   return { notes: toNotes(cluster.name, [createMessage("patch/draining", { member })]), patienceMs: patienceMs.drain };
 }
 
-async function stopServers(execution: Execution, clusterId: string, request: StopRequest): Promise<void> {
+async function stopServers(execution: PatchExecution, clusterId: string, request: StopRequest): Promise<void> {
   if (request.members.length === 0) return;
   const { deps } = execution;
   const { cluster, engine, snapshot } = await viewCluster(deps, clusterId);
@@ -129,9 +135,9 @@ async function stopServers(execution: Execution, clusterId: string, request: Sto
   const cause = createMessage("patch/stop-of", { members: request.members.join(", ") });
   let planned: readonly SecondHalf[] = [];
   const recovery = composeStop(request, (halves) => void (planned = halves));
-  await runWhenReady(execution, {
+  await runToSuccess(execution, {
     cluster,
-    direction: "out",
+    purpose: "out",
     patienceMs: patienceMs.settling,
     plan: () => deps.runner.plan(cluster, recovery, request.members.join(", ")),
     run: async (approve) => {
@@ -143,7 +149,7 @@ async function stopServers(execution: Execution, clusterId: string, request: Sto
 }
 
 /** What stops later starts earlier. */
-function keepSecondHalves(execution: Execution, clusterId: string, all: readonly SecondHalf[]): Promise<void> {
+function keepSecondHalves(execution: PatchExecution, clusterId: string, all: readonly SecondHalf[]): Promise<void> {
   const { deps, patch } = execution;
   for (const halves of groupBy(all, ({ start }) => start.node)) {
     const { node } = halves[0].start;

@@ -5,7 +5,7 @@ import { listHostImpacts } from "../../contract/logic/host-stop";
 import type { Assessment } from "../../contract/model/assessment";
 import type { PatchWork } from "../../contract/model/patch";
 import type { Plan, PlanResponse } from "../../contract/model/recovery";
-import type { RebootRemark } from "../engine/api/reboot";
+import { preventsReturn, type RebootRemark } from "../engine/api/reboot";
 import { hostMonitoringEngine } from "../engine/registry";
 import { buildHostScope } from "../recovery/host-scope";
 import { findNewRunBlocker } from "../recovery/plan/guards";
@@ -146,11 +146,9 @@ function judgeBoot(all: readonly RebootRemark[], { reboots, outForMs }: PatchWor
   const relevant = all.filter(
     ({ kind, startsAsLeader }) => startsAsLeader ?? ((reboots || outForMs !== null) && kind !== "limit"),
   );
-  const isBlocking = ({ kind, startsAsLeader }: RebootRemark): boolean =>
-    startsAsLeader ?? (kind === "start-fails" || kind === "returns-empty");
   return {
-    blockers: relevant.filter(isBlocking).map(({ message }) => message),
-    remarks: relevant.filter((one) => !isBlocking(one)).map(({ message }) => message),
+    blockers: relevant.filter(preventsReturn).map(({ message }) => message),
+    remarks: relevant.filter((one) => !preventsReturn(one)).map(({ message }) => message),
   };
 }
 

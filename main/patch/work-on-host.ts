@@ -1,51 +1,106 @@
 // Runs a host's command and its reboot. The journal says which of them are done.
 import { createMessage } from "../../contract/i18n/message";
+import { removeDuplicates } from "../../contract/logic/lists";
+import { toNotes } from "../../contract/logic/operation";
 import { resolveLookups } from "../engine/api/lookups";
+import { preventsReturn } from "../engine/api/reboot";
 import { createOnDemandReader } from "../load/server-load";
+import {
+  explainHalt,
+  findRunOfOthers,
+  Halt,
+  listOwnRuns,
+  patienceMs,
+  waitUntilClear,
+  type Obstacle,
+} from "../operation/execution";
+import { acknowledge } from "../operation/runs";
 import { findHostScope, getHostScopeId } from "../recovery/host-scope";
-import { patienceMs, PatchHalt, setHostState, waitUntilClear, type Execution, type Obstacle } from "./execution";
+import { selectHosts, setHostState, type PatchExecution } from "./execution";
 import { checkOtherHosts } from "./gates";
-import { toNotes } from "./harm";
 import { listHostTasks, type HostTask } from "./host-work";
-import { viewCluster } from "./read";
-import { acknowledge, listOwnRuns, runWhenReady } from "./runs";
+import { readRebootNeed, viewCluster } from "./read";
+import { runToSuccess } from "./runs";
 import { listBootObstacles } from "./start-servers";
 
-export function listOpenTasks(execution: Execution, node: string): readonly HostTask[] {
+export function listOpenTasks(execution: PatchExecution, node: string): readonly HostTask[] {
   const done = listOwnRuns(execution, getHostScopeId(node)).filter(({ steps }) => steps[0]?.state === "kept");
+  const needsNoReboot = selectHosts(execution, [node]).some((host) => host.needsNoReboot);
   return listHostTasks(execution.patch.work, node).filter(
-    ({ recovery }) => !done.some(({ action }) => action === recovery.action),
+    ({ state, recovery }) =>
+      !(state === "rebooting" && needsNoReboot) && !done.some(({ action }) => action === recovery.action),
   );
 }
 
-/** A pause lets the work finish, because the servers are stopped already. A failure anywhere does not. */
-export async function workOnHost(execution: Execution, node: string, wave: readonly string[]): Promise<void> {
+/** A pause lets the work finish, because the servers are stopped already. A failure or another recovery does not. */
+export async function workOnHost(execution: PatchExecution, node: string, wave: readonly string[]): Promise<void> {
   const { deps, patch } = execution;
   const cluster = findHostScope(deps.inventory.read(), getHostScopeId(node));
-  if (cluster === null) throw new PatchHalt(toNotes("", [createMessage("request/node-unknown", { node })]));
+  if (cluster === null) throw new Halt(toNotes("", [createMessage("request/node-unknown", { node })]));
   // What a replaced patch left open would block this host's runs. A command that still runs holds its lease.
   for (const run of deps.runner.runs(cluster.clusterId)) acknowledge(execution, run);
   for (const { state, recovery } of listOpenTasks(execution, node)) {
-    if (state === "rebooting")
-      await waitUntilClear(
-        execution,
-        "back",
-        async () => (await checkBoot(execution, node)) ?? checkOtherHosts(execution, wave),
-      );
+    throwIfOvertaken(execution);
+    if (state === "rebooting" && !(await prepareReboot(execution, node, wave))) break;
     if (patch.problems.length > 0) return;
     await setHostState(execution, [node], state);
     const plan = () => deps.runner.plan(cluster, recovery, node);
-    await runWhenReady(execution, { cluster, direction: "back", patienceMs: patienceMs.failure, plan });
+    const startedAt = deps.clock.nowMs();
+    await runToSuccess(execution, { cluster, purpose: "back", patienceMs: patienceMs.failure, plan }).finally(() => {
+      if (state === "rebooting") recordCasualties(execution, node, startedAt);
+    });
   }
+  throwIfOvertaken(execution);
 }
 
-async function checkBoot({ deps, patch }: Execution, node: string): Promise<Obstacle | null> {
+function throwIfOvertaken(execution: PatchExecution): void {
+  if (findRunOfOthers(execution) !== undefined) throw new Halt(explainHalt(execution, "out") ?? []);
+}
+
+/** Returns false if the host needs no reboot. Throws Halt if its servers would not come back from one. */
+async function prepareReboot(execution: PatchExecution, node: string, wave: readonly string[]): Promise<boolean> {
+  const { deps, patch } = execution;
+  if (patch.work.rebootsIfNeeded && !(await readRebootNeed(deps, node))) {
+    for (const host of selectHosts(execution, [node])) host.needsNoReboot = true;
+    return false;
+  }
+  await waitUntilClear(
+    execution,
+    "back",
+    async () => (await checkBoot(execution, node)) ?? checkOtherHosts(execution, wave),
+  );
+  return true;
+}
+
+/** The command may have changed any file that was checked before the stop, such as a unit or /etc/fstab. */
+async function checkBoot({ deps, patch }: PatchExecution, node: string): Promise<Obstacle | null> {
   for (const { clusterId, halves } of patch.stopped.filter((one) => one.node === node)) {
-    const { cluster, engine, snapshot } = await viewCluster(deps, clusterId);
-    const obstacles = await resolveLookups(createOnDemandReader(deps), (lookUp) =>
+    const view = await viewCluster(deps, clusterId);
+    const { cluster, engine, snapshot } = view;
+    const ofRoles = await resolveLookups(createOnDemandReader(deps), (lookUp) =>
       halves.flatMap((half) => listBootObstacles(engine, snapshot, half, lookUp)),
     );
-    if (obstacles.length > 0) return { notes: toNotes(cluster.name, obstacles), patienceMs: 0 };
+    const isUnchanged = patch.work.command === "";
+    const remarks =
+      ofRoles.length > 0 || isUnchanged ? [] : await view.inspectBoots(halves.map(({ member }) => member));
+    const obstacles = removeDuplicates([...ofRoles, ...remarks.filter(preventsReturn).map(({ message }) => message)]);
+    if (obstacles.length > 0)
+      return {
+        notes: toNotes(cluster.name, [createMessage("patch/not-rebooted", { node }), ...obstacles]),
+        patienceMs: 0,
+      };
   }
   return null;
+}
+
+/** Evenkeel does not watch these, so it knows only how long their host was away. */
+function recordCasualties({ deps, patch }: PatchExecution, node: string, at: number): void {
+  const durationMs = deps.clock.nowMs() - at;
+  for (const { name, message } of (patch.limits.casualties ?? []).filter((one) => one.node === node))
+    patch.interruptions.push({
+      name,
+      at,
+      cause: message,
+      length: { state: "measured", durationMs, isBelowResolution: false, clientAddress: null },
+    });
 }

@@ -1,0 +1,87 @@
+// Checks what was asked for, and builds the record of a patch.
+import { randomUUID } from "node:crypto";
+import { createMessage } from "../../contract/i18n/message";
+import { findCommandPassword } from "../../contract/logic/command-passwords";
+import { defaultRebootTimeoutMs, type PatchPlan, type PatchWork } from "../../contract/model/patch";
+import { createSharedHandlerFunctions } from "../inventory/request-helpers";
+import { getOperatorName } from "../ipc/caller";
+import { RequestError } from "../ipc/dispatch";
+import { refuse } from "../operation/controller";
+import type { LossScene } from "../readiness/loss";
+import { hasMisplacedReboot, splitOffReboot } from "../recovery/plan/custom-command";
+import type { PatchDeps } from "./deps";
+import { digestSetup, listFaults } from "./gates";
+import type { ApprovedLimits } from "./plan";
+import { listClustersOn } from "./read";
+import type { StoredPatch } from "./store";
+
+export function requireServersOn({ inventory }: PatchDeps, nodes: readonly string[]): void {
+  const known = new Set(inventory.read().flatMap(({ members }) => members.map(({ node }) => node)));
+  const node = nodes.find((one) => !known.has(one));
+  if (node !== undefined) throw new RequestError("not-found", createMessage("request/node-unknown", { node }));
+}
+
+/** A reboot on the command's last line is the same as asking for one. */
+export function checkWork(asked: PatchWork): PatchWork {
+  const command = asked.command.replaceAll("\r\n", "\n").trim();
+  const password = findCommandPassword(command);
+  if (password !== null) refuse(password);
+  if (hasMisplacedReboot(command)) refuse(createMessage("recovery/reboot-not-last"));
+  if (command === "" && !asked.reboots) refuse(createMessage("patch/no-work"));
+  const { before, reboot } = splitOffReboot(command);
+  return { ...asked, command: before, reboots: asked.reboots || reboot !== "" };
+}
+
+export function buildTakeOut(outForMs: number): PatchWork {
+  return {
+    command: "",
+    reboots: false,
+    rebootTimeoutMs: defaultRebootTimeoutMs,
+    returnsRoles: true,
+    lastStartAt: null,
+    outForMs,
+  };
+}
+
+export function buildPatch(
+  deps: PatchDeps,
+  { work, waves, leftOut }: Pick<PatchPlan, "work" | "waves" | "leftOut">,
+  limits: ApprovedLimits,
+  scene: LossScene,
+): StoredPatch {
+  const nodes = waves.flatMap(({ hosts }) => hosts.map(({ node }) => node));
+  const known = listFaults(scene).filter(({ downOn = "" }) => !nodes.includes(downOn));
+  return {
+    patchId: randomUUID(),
+    state: "running",
+    work,
+    operator: getOperatorName(deps.operator),
+    reason: "",
+    approvedAt: deps.clock.nowMs(),
+    updatedAt: deps.clock.nowMs(),
+    waves,
+    hosts: nodes.map((node) => ({ node, state: "waiting", before: null, after: null })),
+    leftOut,
+    interruptions: [],
+    waitsFor: [],
+    problems: [],
+    remains: [],
+    limits,
+    knownFaults: known.map(({ key }) => key),
+    setup: digestSetup(listClustersOn(deps.inventory.read(), nodes)),
+    stopped: [],
+    draining: [],
+    formerLeaders: [],
+    windows: [],
+    isReturning: false,
+  };
+}
+
+export function audit(deps: PatchDeps, { patchId, hosts }: StoredPatch, after: string): void {
+  const { note } = createSharedHandlerFunctions(deps);
+  for (const { name } of listClustersOn(
+    deps.inventory.read(),
+    hosts.map(({ node }) => node),
+  ))
+    note(name, name, [{ name: `patch ${patchId.slice(0, 8)}`, before: null, after }]);
+}
