@@ -89,6 +89,7 @@ export const optionDefinitions = {
   yes: {},
   command: { value: "command" },
   reboot: {},
+  "reboot-if-needed": {},
   "reboot-timeout": { value: "duration" },
   parallel: { value: "count" },
   "accept-outage": { value: "host", isRepeatable: true },

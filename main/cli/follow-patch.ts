@@ -2,7 +2,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { RequestReply } from "../../contract/ipc/channels";
-import { isPatchActive } from "../../contract/logic/patch";
 import type { PatchRun } from "../../contract/model/patch";
 import { getConfirmation, printPlanRefusalReasons } from "./approve-plan";
 import { failCommand, sendCoreRequest, type CommandContext } from "./context";
@@ -16,12 +15,13 @@ import {
   formatPatchReport,
   toPatchJson,
 } from "./patch-text";
+import { isActive } from "../../contract/logic/operation";
 
 const progressIntervalMs = 1_000;
 /** Every restart passes through short waits, which are no news. */
 const minShownWaitMs = 10_000;
 
-function reportRefusal(
+export function reportRefusal(
   context: CommandContext,
   { kind, sentence }: { readonly kind: string; readonly sentence: Message },
 ): number {
@@ -73,9 +73,32 @@ export async function followPatch(
 ): Promise<number> {
   if (!started.ok) return reportRefusal(context, started);
   const run = await showProgress(context, started.value);
-  context.data({ outcome: run.state, plan, run: toPatchJson(context, run), blockers: [] });
+  context.data({
+    outcome: run.endedBy === "abandonment" ? "abandoned" : run.state,
+    plan,
+    run: toPatchJson(context, run),
+    blockers: [],
+  });
   for (const line of formatPatchReport(context.translate, run)) context.deps.out(line);
+  if (run.endedBy === "abandonment") return (await isOwing(context, run)) ? 2 : 0;
   return (run.state === "done" || run.state === "out") && run.leftOut.length === 0 ? 0 : 2;
+}
+
+async function isOwing(context: CommandContext, { patchId }: PatchRun): Promise<boolean> {
+  const operations = await sendCoreRequest(context, "operation:list", {});
+  return operations.some(({ operationId, owes }) => operationId === patchId && owes.length > 0);
+}
+
+/** Follows a patch that a request for its operation has started again. */
+export async function followReopenedPatch(
+  context: CommandContext,
+  patchId: string,
+  reply: RequestReply<"operation:continue">,
+): Promise<number> {
+  if (!reply.ok) return reportRefusal(context, reply);
+  const [run] = await sendCoreRequest(context, "patch:list", { patchId });
+  if (run === undefined) return failCommand(context, createMessage("patch/unknown", { id: patchId }));
+  return followPatch(context, { ok: true, value: run });
 }
 
 /** The first Ctrl-C pauses the patch; the second exits the command. */
@@ -92,7 +115,7 @@ async function showProgress(context: CommandContext, started: PatchRun): Promise
       if (!reply.ok) return failCommand(context, reply.sentence, lost);
       const [run] = reply.value;
       if (run === undefined || interruptCount > 1) return failCommand(context, lost);
-      if (!isPatchActive(run)) return run;
+      if (!isActive(run)) return run;
       printChanges(run);
       if (interruptCount === 0 || run.state === "pausing") continue;
       await sendCoreRequest(context, "patch:pause", { patchId });

@@ -1,26 +1,30 @@
 // A patch's plan and report, for the terminal and as JSON.
 import { createMessage, type Message, type MessageCode } from "../../contract/i18n/message";
 import {
-  canContinuePatch,
   describeMove,
   describePatchPlan,
   describePatchRun,
-  describeReconnections,
+  computeApprovalMs,
+  getApprovalEnd,
+  listPatchFacts,
   groupLeftOut,
   listVersionChanges,
 } from "../../contract/logic/patch";
 import { describeInterruptionLength } from "../../contract/logic/rehearsal";
-import type { HostProgress, LeaderMove, PatchNote, PatchPlan, PatchRun } from "../../contract/model/patch";
+import type { HostProgress, LeaderMove, PatchPlan, PatchRun } from "../../contract/model/patch";
 import { quoteShellArgs } from "../ssh/quote";
 import type { CommandOutput } from "./context";
 import { addTranslatedText } from "./output";
+import { formatPlanFacts } from "./run-text";
+import { isUnfinished } from "../../contract/logic/operation";
+import type { Note } from "../../contract/model/operation";
 
 type Translate = (one: Message) => string;
 
 const indent = (lines: readonly string[]): string[] =>
   lines.flatMap((one) => one.split("\n")).map((line) => `  ${line}`);
 
-export function formatNote(translate: Translate, { name, message }: PatchNote): string {
+export function formatNote(translate: Translate, { name, message }: Note): string {
   return name === "" ? translate(message) : `${name}: ${translate(message)}`;
 }
 
@@ -45,15 +49,18 @@ export function formatPatchPlan(translate: Translate, plan: PatchPlan): readonly
     `${at + 1}. ${hosts.map(({ node, clusters }) => `${node} (${clusters.join(", ")})`).join(", ")}`,
     ...moves.map((move) => `     ${formatMove(move)}`),
   ]);
-  const reconnections = waves.length === 0 ? [] : [translate(describeReconnections(plan))];
+  const facts = waves.length === 0 ? [] : formatPlanFacts(translate, listPatchFacts(plan));
+  const approval = createMessage("operation/approval", { forMs: computeApprovalMs(work, Date.now()) });
   const notices = [...plan.outages, ...plan.notices].map((one) => formatNote(translate, one));
   return [
     translate(describePatchPlan(plan)),
+    ...facts,
     ...indent(waveLines),
     ...formatSection(translate, "patch/heading.returns", returns.map(formatMove)),
-    ...formatSection(translate, "patch/heading.notices", [...notices, ...reconnections]),
+    ...formatSection(translate, "patch/heading.notices", notices),
     ...formatLeftOut(translate, plan.leftOut),
     ...(work.lastStartAt === null ? [] : [translate(createMessage("patch/last-start", { at: work.lastStartAt }))]),
+    ...(waves.length === 0 ? [] : [translate(approval)]),
   ];
 }
 
@@ -75,11 +82,17 @@ export function formatHostState(translate: Translate, { node, state }: HostProgr
 }
 
 export function formatPatchReport(translate: Translate, run: PatchRun): readonly string[] {
-  const formatNotes = (notes: readonly PatchNote[]): string[] => notes.map((one) => formatNote(translate, one));
+  const formatNotes = (notes: readonly Note[]): string[] => notes.map((one) => formatNote(translate, one));
   const begun = run.hosts.filter(({ state }) => state !== "waiting");
   const waiting = run.hosts.filter(({ state }) => state === "waiting").map(({ node }) => node);
   const hosts = [
-    ...begun.map((host) => [formatHostState(translate, host), ...listVersionChanges(host)].join("; ")),
+    ...begun.map((host) =>
+      [
+        formatHostState(translate, host),
+        ...listVersionChanges(host),
+        ...(host.needsNoReboot ? [translate(createMessage("patch/needs-no-reboot"))] : []),
+      ].join("; "),
+    ),
     ...(waiting.length === 0 ? [] : [`${waiting.join(", ")}: ${translate(createMessage("patch/host.waiting"))}`]),
   ];
   const interruptions = run.interruptions.map(
@@ -92,17 +105,31 @@ export function formatPatchReport(translate: Translate, run: PatchRun): readonly
     ...formatSection(translate, "patch/heading.interruptions", interruptions),
     ...formatSection(translate, "patch/heading.remains", formatNotes(run.remains)),
     ...formatLeftOut(translate, run.leftOut),
-    ...(canContinuePatch(run) ? [translate(describeNextStep(run))] : []),
+    ...listNextSteps(run).map(translate),
   ];
 }
 
-function describeNextStep({ patchId, work, hosts }: PatchRun): Message {
-  if (work.outForMs === null) return createMessage("patch/next.continue", { id: patchId.slice(0, 8) });
-  return createMessage("patch/next.return", { node: quoteShellArgs(hosts.map(({ node }) => node)) });
+function listNextSteps(run: PatchRun): readonly Message[] {
+  const { patchId, work, hosts } = run;
+  const id = patchId.slice(0, 8);
+  const hasWorkLeft = isUnfinished(run) || (run.endedBy === "start" && run.remains.length > 0);
+  if (!hasWorkLeft) return [];
+  if (work.outForMs !== null)
+    return [createMessage("patch/next.return", { node: quoteShellArgs(hosts.map(({ node }) => node)) })];
+  const abandon = createMessage("patch/next.abandon", { id });
+  if (Date.now() <= getApprovalEnd(run)) return [createMessage("patch/next.continue", { id }), abandon];
+  const open = hosts.filter(({ state }) => state !== "done").map(({ node }) => node);
+  const command = quoteShellArgs(["evenkeel", "patch", ...open, ...listWorkOptions(work)]);
+  return [...(open.length === 0 ? [] : [createMessage("patch/next.plan", { command })]), abandon];
 }
 
-/** Gives every message in a plan or report its text. */
-export function toPatchJson(output: CommandOutput, value: PatchPlan | PatchRun): unknown {
+function listWorkOptions({ command, reboots, rebootsIfNeeded }: PatchRun["work"]): readonly string[] {
+  const reboot = rebootsIfNeeded ? "--reboot-if-needed" : "--reboot";
+  return [...(command === "" ? [] : ["--command", command]), ...(reboots ? [reboot] : [])];
+}
+
+/** Gives every message in a plan, report or operation its text. */
+export function toPatchJson(output: CommandOutput, value: object): unknown {
   const isMessage = (one: unknown): one is Message =>
     typeof one === "object" && one !== null && "code" in one && "facts" in one;
   return JSON.parse(JSON.stringify(value), (_name, one: unknown) =>

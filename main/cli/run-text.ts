@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
-import { isPermanentStep, listPlanFacts, rankWarnings } from "../../contract/logic/plan-facts";
+import { isPermanentStep, listPlanFacts, rankWarnings, type PlanFact } from "../../contract/logic/plan-facts";
 import { assessPlanLoss, assessRunLoss, type DataLoss } from "../../contract/logic/data-loss";
 import { getPartFailureCode } from "../../contract/logic/salvage";
-import { getRunStateKey, listRunNotes , needsReview } from "../../contract/logic/run-caveat";
+import { getRunStateKey, listRunNotes, needsReview } from "../../contract/logic/run-caveat";
 import { findClientRedirect } from "../../contract/logic/statements/client-redirect";
 import type { HealthLevel } from "../../contract/model/health";
 import type { Plan, PlanStep, RunRecord, RunState, RunStep } from "../../contract/model/recovery";
@@ -104,7 +104,7 @@ export function formatPlan(
   const warnings = formatWarnings(translate, plan);
   return [
     formatPlanHeading(translate, plan, cluster),
-    ...formatPlanFacts(translate, plan),
+    ...formatPlanFacts(translate, listPlanFacts(plan)),
     ...formatPlanSteps(translate, plan, detail),
     ...(warnings.length === 0 ? [] : ["", translate(createMessage("cli/plan.warnings")), ...warnings]),
     "",
@@ -116,8 +116,8 @@ export function formatPlanHeading(translate: MessageFormatter, plan: Plan, clust
   return translate(createMessage(plan.undoes === null ? "cli/plan.heading" : "cli/plan.undo-heading", params));
 }
 
-function formatPlanFacts(translate: MessageFormatter, plan: Plan): readonly string[] {
-  const facts = listPlanFacts(plan).map((fact) => ({
+export function formatPlanFacts(translate: MessageFormatter, planFacts: readonly PlanFact[]): readonly string[] {
+  const facts = planFacts.map((fact) => ({
     ...fact,
     label: translate(createMessage(`recovery/fact-name.${fact.name}`)),
   }));
@@ -317,6 +317,7 @@ export function toRunSummaryJson(output: CommandOutput, run: RunRecord): object 
     title: describeAction(output.translate, run),
     isAutomatic: run.isAutomatic === true,
     needsAcknowledgement: run.needsAcknowledgement,
+    ...(run.operationId !== undefined && { operationId: run.operationId }),
     verdict: verdict && addTranslatedText(output, verdict),
     effects: toEffectsJson(output, run),
     loss: toLossJson(assessRunLoss(run)),

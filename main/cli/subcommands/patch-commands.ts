@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { canContinuePatch, findNextTimeOfDay, findTakeOut, isPatchActive } from "../../../contract/logic/patch";
+import { findNextTimeOfDay, findTakeOut, getApprovalEnd } from "../../../contract/logic/patch";
 import { environments } from "../../../contract/model/choices";
 import { defaultMaxParallel, defaultRebootTimeoutMs, type PatchRun } from "../../../contract/model/patch";
 import { approvalOptions, checkApprovalOptions, requireWritableJournal } from "../approve-plan";
@@ -15,8 +15,10 @@ import {
 import type { CliCommandUsingBackend, ParsedCliOptions } from "../definition";
 import { parseDurationMs } from "../duration";
 import { approvePatch, followPatch } from "../follow-patch";
+import { abandonOperation, readOperations } from "../operations";
 import { formatPatchReport, toPatchJson } from "../patch-text";
 import { suggestCorrections } from "../suggest";
+import { isActive, isUnfinished } from "../../../contract/logic/operation";
 
 const changing = { access: "recover", promptsForSecrets: true } as const;
 
@@ -26,12 +28,12 @@ export const patchCommands: readonly CliCommandUsingBackend[] = [
     name: "patch",
     arguments: "[host...]",
     options: [
-      ...(["cluster", "environment", "command", "reboot", "parallel", "last-start"] as const),
+      ...(["cluster", "environment", "command", "reboot", "reboot-if-needed", "parallel", "last-start"] as const),
       ...(["accept-outage", "leave-roles", "reboot-timeout"] as const),
       ...approvalOptions,
     ],
     examples: [
-      "patch --environment staging --command 'apt-get update && apt-get -y upgrade' --reboot --last-start 04:30",
+      "patch --environment staging --command 'apt-get update && apt-get -y --with-new-pkgs upgrade' --reboot-if-needed --last-start 04:30",
       "patch --cluster orders --reboot --dry-run",
     ],
     run: planAndPatch,
@@ -43,7 +45,7 @@ export const patchCommands: readonly CliCommandUsingBackend[] = [
     examples: ["patch show"],
     access: "plan",
     run: async (context, [id]) => {
-      const run = await findPatch(context, id, () => true);
+      const run = await readAgainIfOwing(context, await findPatch(context, id, () => true));
       context.data({ run: toPatchJson(context, run) });
       for (const line of formatPatchReport(context.translate, run)) context.deps.out(line);
       const { patchId, operator, approvedAt: at } = run;
@@ -58,7 +60,7 @@ export const patchCommands: readonly CliCommandUsingBackend[] = [
     examples: ["patch pause"],
     access: "plan",
     run: async (context, [id]) => {
-      const { patchId } = await findPatch(context, id, isPatchActive);
+      const { patchId } = await findPatch(context, id, isActive);
       await sendCoreRequest(context, "patch:pause", { patchId });
       context.data({ patchId });
       context.deps.out(context.translate(createMessage("patch/pausing")));
@@ -73,13 +75,24 @@ export const patchCommands: readonly CliCommandUsingBackend[] = [
     examples: ["patch continue --last-start 2h"],
     run: async (context, [id], options) => {
       const lastStartAt = parseLastStart(options);
-      const isOpen = (run: PatchRun): boolean =>
-        run.work.outForMs === null && (isPatchActive(run) || canContinuePatch(run));
+      const isOpen = (run: PatchRun): boolean => run.work.outForMs === null && (isActive(run) || isUnfinished(run));
       const { patchId } = await findPatch(context, id, isOpen);
       return followPatch(
         context,
         await context.core.handle("patch:continue", { patchId, ...(lastStartAt !== null && { lastStartAt }) }),
       );
+    },
+  },
+  {
+    ...changing,
+    name: "patch abandon",
+    arguments: "[patch]",
+    options: ["leave-roles"],
+    examples: ["patch abandon"],
+    run: async (context, [id], options) => {
+      const isOpen = (run: PatchRun): boolean => id !== undefined || isActive(run) || isUnfinished(run);
+      const { patchId } = await findPatch(context, id, isOpen);
+      return abandonOperation(context, { operationId: patchId, kind: "patch" }, !options["leave-roles"]);
     },
   },
   {
@@ -113,11 +126,15 @@ async function planAndPatch(
 ): Promise<number> {
   checkApprovalOptions(options);
   const { command = "", parallel = String(defaultMaxParallel), "reboot-timeout": timeout } = options;
-  if (command.trim() === "" && !options.reboot)
+  const isConditional = options["reboot-if-needed"] === true;
+  if (options.reboot && isConditional)
+    throw new UsageError([createMessage("cli/options-conflict", { one: "--reboot", other: "--reboot-if-needed" })]);
+  if (command.trim() === "" && !options.reboot && !isConditional)
     throw new UsageError([createMessage("cli/missing-option", { name: "--command | --reboot" })]);
   const request = {
     command,
-    reboots: options.reboot === true,
+    reboots: options.reboot === true || isConditional,
+    ...(isConditional && { rebootsIfNeeded: true as const }),
     rebootTimeoutMs:
       timeout === undefined ? defaultRebootTimeoutMs : parseDurationMs("--reboot-timeout", timeout, 1, "1m … 24h"),
     returnsRoles: !options["leave-roles"],
@@ -141,15 +158,33 @@ async function takeOut(
   checkApprovalOptions(options);
   const forMs = parseDurationMs("--for", options.for ?? "1h", 30, "cli/expected.duration");
   await selectHosts(context, [node], {});
-  const earlier = findTakeOut(await sendCoreRequest(context, "patch:list", {}), node);
-  if (earlier !== undefined && earlier.state !== "stopped" && !options["dry-run"])
-    return followPatch(context, await context.core.handle("patch:continue", { patchId: earlier.patchId }));
+  const known = findTakeOut(await sendCoreRequest(context, "patch:list", {}), node);
+  const earlier = known && (await readAgainIfOwing(context, known));
+  if (earlier !== undefined && isRepetition(earlier) && !options["dry-run"]) {
+    const renewal = forMs === earlier.work.outForMs ? {} : { forMs };
+    return followPatch(context, await context.core.handle("patch:continue", { patchId: earlier.patchId, ...renewal }));
+  }
   const acceptsOutage = options["accept-outage"]?.includes(node) === true;
   return approvePatch(
     context,
     await context.core.handle("patch:plan-take-out", { node, forMs, acceptsOutage }),
     options,
   );
+}
+
+function isRepetition(earlier: PatchRun): boolean {
+  if (isActive(earlier) || earlier.state === "out") return true;
+  return isUnfinished(earlier) && earlier.state !== "stopped" && Date.now() <= getApprovalEnd(earlier);
+}
+
+/** Somebody may have started its servers or returned its roles, which only a poll shows. */
+async function readAgainIfOwing(context: CommandContext, run: PatchRun): Promise<PatchRun> {
+  const operation = (await readOperations(context)).find(({ operationId }) => operationId === run.patchId);
+  if (operation === undefined || operation.owes.length === 0) return run;
+  await Promise.all(
+    operation.clusterIds.map((clusterId) => sendCoreRequest(context, "cluster:refresh", { clusterId })),
+  );
+  return findPatch(context, run.patchId, () => true);
 }
 
 function parseLastStart({ "last-start": text }: ParsedCliOptions): number | null {

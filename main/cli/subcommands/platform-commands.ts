@@ -1,5 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import { listPlatformFacts } from "../../../contract/logic/operation";
 import type { PlatformDirection, PlatformPlan, PlatformRun, StageProgress } from "../../../contract/model/platform";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { quoteShellArgs } from "../../ssh/quote";
@@ -15,7 +16,14 @@ import { failCommand, resolveClusterId, sendCoreRequest, type CommandContext } f
 import type { CliCommandUsingBackend, ParsedCliOptions } from "../definition";
 import { addTranslatedText } from "../output";
 import { createRunProgress } from "../run-progress";
-import { formatPlanHeading, formatPlanSteps, formatWarnings, toPlanJson, type StepDetail } from "../run-text";
+import {
+  formatPlanFacts,
+  formatPlanHeading,
+  formatPlanSteps,
+  formatWarnings,
+  toPlanJson,
+  type StepDetail,
+} from "../run-text";
 
 const progressIntervalMs = 500;
 
@@ -164,6 +172,7 @@ function formatPlatformPlan(
   );
   return [
     translate(createMessage("platform/plan-heading", { title: `platform/${direction}`, risk: `cli/risk.${risk}` })),
+    ...formatPlanFacts(translate, listPlatformFacts({ stages })),
     ...(detail === "commands" ? [...commands, ""] : []),
     ...stages.flatMap(({ name, plans, notes }, index) => [
       `  ${index + 1}. ${translate(createMessage("platform/stage-size", { name, count: plans.flatMap(({ steps }) => steps).length }))}`,

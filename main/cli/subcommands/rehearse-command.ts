@@ -1,5 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { findRehearsal } from "../../../contract/logic/leader-changes";
+import { listRehearsalFacts } from "../../../contract/logic/operation";
 import {
   describeHalf,
   describeInterruptionSentence,
@@ -28,6 +29,7 @@ import { findClusterRecoveryBlockers } from "../read-runs";
 import { createRunProgress } from "../run-progress";
 import {
   describeAction,
+  formatPlanFacts,
   formatPlanSteps,
   formatRunFollowUpHints,
   formatWarnings,
@@ -198,6 +200,7 @@ function formatRehearsalPlan(
   ];
   return [
     translate(createMessage("rehearsal/cli.heading", { cluster, risk: `cli/risk.${out.risk}` })),
+    ...formatPlanFacts(translate, listRehearsalFacts(plan)),
     `  ${translate(describeRehearsalRoute(plan))}`,
     `  ${translate(describeMeasurement(plan))}`,
     ...(detail === "none" ? [] : halves),

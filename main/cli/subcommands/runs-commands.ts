@@ -1,6 +1,7 @@
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
+import { isLasting } from "../../../contract/logic/operation";
 import { isUndoing } from "../../recovery/journal/run-state";
 import {
   approvalOptions,
@@ -9,8 +10,18 @@ import {
   getRunExitCode,
   requireWritableJournal,
 } from "../approve-plan";
-import { sendCoreRequest, resolveClusterId, rejectInvalidValue, type CommandContext } from "../context";
+import { failCommand, sendCoreRequest, resolveClusterId, rejectInvalidValue, type CommandContext } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
+import {
+  abandonOperation,
+  continueOperation,
+  findOperation,
+  formatOperation,
+  pauseOperation,
+  readOperations,
+  showOperation,
+} from "../operations";
+import { toPatchJson } from "../patch-text";
 import { printTable } from "../output";
 import { findRun, readAllRuns, readRuns } from "../read-runs";
 import {
@@ -28,11 +39,18 @@ import {
 const listRuns: CliCommandUsingBackend["run"] = async (context, [cluster], { limit = "20" }) => {
   const { deps, translate, language } = context;
   if (!/^[1-9]\d*$/.test(limit)) rejectInvalidValue("--limit", limit, "cli/expected.count");
-  const all = await (cluster === undefined
-    ? readAllRuns(context)
-    : readRuns(context, await resolveClusterId(context, cluster)));
+  const clusterId = cluster === undefined ? null : await resolveClusterId(context, cluster);
+  const all = await (clusterId === null ? readAllRuns(context) : readRuns(context, clusterId));
+  const operations = (await readOperations(context)).filter(
+    (one) => isLasting(one, Date.now()) && (clusterId === null || one.clusterIds.includes(clusterId)),
+  );
   const runs = all.toReversed().slice(0, Number(limit));
-  context.data({ runs: runs.map((run) => toRunSummaryJson(context, run)), total: all.length });
+  context.data({
+    runs: runs.map((run) => toRunSummaryJson(context, run)),
+    total: all.length,
+    operations: toPatchJson(context, operations),
+  });
+  for (const operation of operations) for (const line of [...formatOperation(context, operation), ""]) deps.out(line);
   const columns = ["id", "started", "cluster", "state", "operator", "what"] as const;
   const rows = runs.map((run) => [
     shortenRunId(run.runId),
@@ -78,6 +96,9 @@ function defineFollowUpCommand(
     run: async (context, [id = ""], options) => {
       checkApprovalOptions(options);
       await requireWritableJournal(context);
+      const operation = request === "recovery:plan-rest" ? await findOperation(context, id) : null;
+      if (operation !== null)
+        return options["dry-run"] ? showOperation(context, operation) : continueOperation(context, operation);
       const { runId, clusterId, clusterName } = await findRun(context, id);
       // Poll the cluster first, because planning is refused if this computer has been asleep since the last poll.
       await sendCoreRequest(context, "cluster:refresh", { clusterId });
@@ -98,6 +119,8 @@ export const runsCommands: readonly CliCommandUsingBackend[] = [
     examples: ["runs show 3f9c2a71"],
     access: "read",
     run: async (context, [id = ""]) => {
+      const operation = await findOperation(context, id);
+      if (operation !== null) return showOperation(context, operation);
       const run = await findRun(context, id);
       context.data({ run: toRunJson(context, run) });
       for (const line of formatRun(context.translate, run)) context.deps.out(line);
@@ -112,6 +135,8 @@ export const runsCommands: readonly CliCommandUsingBackend[] = [
     access: "recover",
     run: async (context, [id = ""]) => {
       await requireWritableJournal(context);
+      const operation = await findOperation(context, id);
+      if (operation !== null) return pauseOperation(context, operation);
       const { runId } = await findRun(context, id);
       context.data({ run: toRunJson(context, await sendCoreRequest(context, "recovery:stop", { runId })) });
       context.deps.out(context.translate(createMessage("cli/run.stop-asked", { id: shortenRunId(runId) })));
@@ -149,6 +174,23 @@ export const runsCommands: readonly CliCommandUsingBackend[] = [
       printOutcome(context, run);
       const wasUndoRequested = isUndoing(run) && run.acts.some(({ kind }) => kind === "undo-approved");
       return getRunExitCode(run, wasUndoRequested ? "undone" : "done");
+    },
+  },
+  {
+    name: "runs abandon",
+    arguments: "<operation>",
+    options: ["leave-roles"],
+    examples: ["runs abandon 3f9c2a71"],
+    access: "recover",
+    promptsForSecrets: true,
+    run: async (context, [id = ""], options) => {
+      await requireWritableJournal(context);
+      const [found, another] = (await readOperations(context)).filter(
+        (one) => id !== "" && one.operationId.startsWith(id),
+      );
+      if (found === undefined || another !== undefined)
+        return failCommand(context, createMessage("operation/unknown", { id }));
+      return abandonOperation(context, found, !options["leave-roles"]);
     },
   },
   defineFollowUpCommand("runs undo", "recovery:plan-undo"),

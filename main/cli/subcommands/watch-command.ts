@@ -18,7 +18,7 @@ import { sendCoreRequest, failCommand, type CommandContext } from "../context";
 import type { CliCommandUsingBackend } from "../definition";
 import { isKnownMessageCode } from "../output";
 import { formatOwnFault } from "../own-fault-text";
-import { canContinuePatch, describePatchRun, isPatchActive } from "../../../contract/logic/patch";
+import { describePatchRun } from "../../../contract/logic/patch";
 import { isHostScope } from "../../recovery/host-scope";
 import { readAllRuns } from "../read-runs";
 import {
@@ -31,6 +31,7 @@ import {
   toRunSummaryJson,
 } from "../run-text";
 import { startHeartbeats } from "./watch-heartbeat";
+import { isActive, isUnfinished } from "../../../contract/logic/operation";
 
 /**
  * How often `evenkeel watch` checks for newly added clusters while it has none to monitor. Once there is a cluster,
@@ -95,7 +96,7 @@ async function printUnfinishedWork(context: CommandContext): Promise<void> {
   const runs = (await readAllRuns(context)).filter(({ clusterId }) => !isHostScope(clusterId));
   for (const run of runs.filter(doesRunNeedAttention)) printUnfinishedRun(context, run);
   const patches = await sendCoreRequest(context, "patch:list", {});
-  for (const patch of patches.filter((one) => isPatchActive(one) || canContinuePatch(one)))
+  for (const patch of patches.filter((one) => isActive(one) || isUnfinished(one)))
     printEvent(context, "patch", context.translate(describePatchRun(patch)), { patchId: patch.patchId });
 }
 
