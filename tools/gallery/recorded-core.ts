@@ -137,6 +137,7 @@ export const recordedHandlers: RequestHandlers = {
   "host:predict": ({ node }, { clusterIds }) => predictExampleStop(clusterIds, node, getGalleryTimeMs()),
   "readiness:predict": ({ nodes }, { clusterIds }) => predictExampleLoss(clusterIds, nodes, getGalleryTimeMs()),
   "patch:list": () => [],
+  "operation:list": () => [],
   "platform:read": (_taken, { isStarting, clusterIds: [hdfs = "", zookeeper = "", yarn = ""] }) => {
     const stages = (
       [

@@ -4,6 +4,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { findPlannedStop } from "../../../contract/logic/platform";
 import type { Finding } from "../../../contract/model/health";
 import { DetailTable } from "../../components/detail-table";
+import { OperationBanners } from "../operation/operation-banners";
 import { StoppedBanner } from "../platform/stopped-banner";
 import { ViewedTimeContext } from "../../state/clock";
 import { useIsPollDataStale } from "../../components/level-icon";
@@ -39,6 +40,7 @@ export function ClusterHealthTab({ assessment, atMs }: OverviewProps): ReactElem
   const load = useStableValue(selectWorkloadMetric(assessment));
   return (
     <div key={assessment.clusterId} className="stack health">
+      {atMs === null && <OperationBanners clusterId={assessment.clusterId} />}
       {atMs === null && assessment.level !== "ok" && <LikelyCauseAlerts clusterId={assessment.clusterId} />}
       <HealthSummary assessment={assessment} />
       <MainObjects assessment={assessment} />

@@ -11,6 +11,7 @@ import { ReportMenu } from "../../components/report-menu";
 import { RootCauseAlert } from "../../components/root-cause";
 import { useStore } from "../../state/store";
 import { useRelatedClusterGroups, useRootCauses } from "../../state/use-platforms";
+import { OperationBanners } from "../operation/operation-banners";
 import { GettingStartedPanel } from "./first-steps";
 import { countFleetHosts, groupFleetByStatus } from "./fleet-model";
 import { FleetList } from "./fleet-list";
@@ -88,6 +89,7 @@ export function FleetView(): ReactElement {
           importButton={importButton}
         />
       )}
+      <OperationBanners />
       {causes.slice(0, maxIncidentCards).map((cause) => (
         <RootCauseAlert key={JSON.stringify(cause)} cause={cause} />
       ))}

@@ -2,10 +2,11 @@ import { Button } from "@mantine/core";
 import type { ReactElement } from "react";
 import { groupLeftOut } from "../../../contract/logic/patch";
 import { formatNameList } from "../../../contract/logic/verdicts";
-import type { PatchNote, PatchPlan } from "../../../contract/model/patch";
+import type { PatchPlan } from "../../../contract/model/patch";
 import { useTranslator } from "../../i18n/translator";
+import type { Note } from "../../../contract/model/operation";
 
-export function Notes({ notes }: { readonly notes: readonly PatchNote[] }): ReactElement {
+export function Notes({ notes }: { readonly notes: readonly Note[] }): ReactElement {
   const { t, translateMessage } = useTranslator();
   return (
     <ul className="patch-notes">

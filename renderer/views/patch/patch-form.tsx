@@ -13,6 +13,7 @@ export interface PatchFormValues {
   readonly selected: string[];
   readonly command: string;
   readonly reboots: boolean;
+  readonly rebootsIfNeeded: boolean;
   readonly returnsRoles: boolean;
   readonly maxParallel: number | string;
   readonly lastStart: string;
@@ -22,6 +23,7 @@ export const emptyPatchForm: PatchFormValues = {
   selected: [],
   command: "",
   reboots: true,
+  rebootsIfNeeded: false,
   returnsRoles: true,
   maxParallel: defaultMaxParallel,
   lastStart: "",
@@ -41,6 +43,7 @@ function buildRequest(values: PatchFormValues, fleet: readonly ClusterSummary[])
     includes: [],
     command,
     reboots,
+    ...(reboots && values.rebootsIfNeeded && { rebootsIfNeeded: true }),
     returnsRoles,
     rebootTimeoutMs: defaultRebootTimeoutMs,
     maxParallel: Number(values.maxParallel) || 1,
@@ -94,7 +97,7 @@ export function PatchForm({ values, change, isPlanning, plan }: PatchFormProps):
         />
         <Textarea
           label={t("ui/patch.command")}
-          placeholder="apt-get update && apt-get -y upgrade"
+          placeholder="apt-get update && apt-get -y --with-new-pkgs upgrade"
           spellCheck={false}
           rows={3}
           value={values.command}
@@ -104,6 +107,13 @@ export function PatchForm({ values, change, isPlanning, plan }: PatchFormProps):
           label={t("ui/patch.reboots")}
           checked={values.reboots}
           onChange={(event) => set({ reboots: event.currentTarget.checked })}
+        />
+        <Checkbox
+          ml="xl"
+          label={t("ui/patch.reboots-if-needed")}
+          disabled={!values.reboots}
+          checked={values.rebootsIfNeeded}
+          onChange={(event) => set({ rebootsIfNeeded: event.currentTarget.checked })}
         />
         <Checkbox
           label={t("ui/patch.returns-roles")}

@@ -1,11 +1,13 @@
 import { Alert, Button, NativeSelect, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
-import { describePatchPlan, describeReconnections } from "../../../contract/logic/patch";
+import { createMessage } from "../../../contract/i18n/message";
+import { computeApprovalMs, describePatchPlan, listPatchFacts } from "../../../contract/logic/patch";
 import type { PatchPlan } from "../../../contract/model/patch";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { unwrapOrShowError } from "../../state/store";
 import { ApproveButton, TypedConfirmation } from "../recovery/confirm";
+import { FactList } from "../recovery/plan-facts";
 import { LeftOut, Notes } from "./notes";
 import { Waves } from "./waves";
 
@@ -19,12 +21,14 @@ interface PatchPlanProps {
 export function PatchPlanView({ plan, include, close }: PatchPlanProps): ReactElement {
   const { t, translateMessage } = useTranslator();
   const { waves, returns, outages, notices, work } = plan;
+  const [approvalMs] = useState(() => computeApprovalMs(work, Date.now()));
   return (
     <>
       <div>
         <h1>{translateMessage(describePatchPlan(plan))}</h1>
         {work.lastStartAt !== null && <p className="dim">{t("patch/last-start", { at: work.lastStartAt })}</p>}
       </div>
+      {waves.length > 0 && <FactList facts={listPatchFacts(plan)} />}
       {work.command !== "" && <pre className="patch-command">{work.command}</pre>}
       {outages.length > 0 && (
         <Alert color="red">
@@ -37,7 +41,9 @@ export function PatchPlanView({ plan, include, close }: PatchPlanProps): ReactEl
           <Waves waves={waves} returns={returns} />
           <section className="card pad">
             <h2>{t("patch/heading.notices")}</h2>
-            <Notes notes={[...notices, { name: "", message: describeReconnections(plan) }]} />
+            <Notes
+              notes={[...notices, { name: "", message: createMessage("operation/approval", { forMs: approvalMs }) }]}
+            />
           </section>
           <HostCommands hosts={plan.steps} />
         </>

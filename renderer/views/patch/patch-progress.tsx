@@ -1,20 +1,21 @@
-import { Alert, Button } from "@mantine/core";
-import { useState, type ReactElement } from "react";
-import { canContinuePatch, describePatchRun, isPatchActive, listVersionChanges } from "../../../contract/logic/patch";
+import { Alert } from "@mantine/core";
+import type { ReactElement } from "react";
+import { describePatchRun, listVersionChanges } from "../../../contract/logic/patch";
 import { describeInterruptionLength } from "../../../contract/logic/rehearsal";
 import type { PatchRun } from "../../../contract/model/patch";
-import { request } from "../../api";
-import { NeedsRole } from "../../components/needs-role";
 import { Timestamp } from "../../components/time";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapOrShowError } from "../../state/store";
+import { useLastingOperations } from "../../state/use-operations";
+import { OperationActions } from "../operation/operation-actions";
 import { LeftOut, Notes } from "./notes";
 import { Waves } from "./waves";
+import { isActive } from "../../../contract/logic/operation";
 
 /** A patch's progress, which becomes its report. */
 export function PatchProgress({ run }: { readonly run: PatchRun }): ReactElement {
   const { t, translateMessage } = useTranslator();
   const { patchId, operator, approvedAt, problems, waitsFor, remains } = run;
+  const operation = useLastingOperations().find(({ operationId }) => operationId === patchId);
   return (
     <section className="stack">
       <div className="row between wraps">
@@ -22,15 +23,15 @@ export function PatchProgress({ run }: { readonly run: PatchRun }): ReactElement
           <h2 aria-live="polite">{translateMessage(describePatchRun(run))}</h2>
           <p className="dim small">{t("patch/approved", { id: patchId.slice(0, 8), operator, at: approvedAt })}</p>
         </div>
-        <NextAction run={run} />
+        <div className="row">{operation !== undefined && <OperationActions operation={operation} />}</div>
       </div>
       {problems.length > 0 && (
         <Alert color="orange">
           <Notes notes={problems} />
         </Alert>
       )}
-      {(run.work.outForMs === null || isPatchActive(run)) && (
-        <Waves waves={run.waves} progress={run.hosts} isActive={isPatchActive(run)} />
+      {(run.work.outForMs === null || isActive(run)) && (
+        <Waves waves={run.waves} progress={run.hosts} isActive={isActive(run)} />
       )}
       {[
         { notes: waitsFor, title: t("ui/patch.waits") },
@@ -49,40 +50,6 @@ export function PatchProgress({ run }: { readonly run: PatchRun }): ReactElement
   );
 }
 
-function chooseAction(
-  run: PatchRun,
-): { readonly name: "pause" | "continue" | "return"; send(): Promise<unknown> } | null {
-  const { patchId, state, work, hosts } = run;
-  if (state === "running" && work.outForMs === null)
-    return { name: "pause", send: () => unwrapOrShowError(request("patch:pause", { patchId })) };
-  if (!canContinuePatch(run)) return null;
-  if (work.outForMs === null)
-    return { name: "continue", send: () => unwrapOrShowError(request("patch:continue", { patchId })) };
-  return {
-    name: "return",
-    send: () => unwrapOrShowError(request("patch:return", { node: hosts[0]?.node ?? "", returnsRoles: true })),
-  };
-}
-
-function NextAction({ run }: { readonly run: PatchRun }): ReactElement | null {
-  const { t } = useTranslator();
-  const [isAsking, setAsking] = useState(false);
-  const action = chooseAction(run);
-  if (action === null) return null;
-  const send = async (): Promise<void> => {
-    setAsking(true);
-    await action.send();
-    setAsking(false);
-  };
-  return (
-    <NeedsRole request={`patch:${action.name}`}>
-      <Button variant={action.name === "pause" ? "default" : "filled"} loading={isAsking} onClick={() => void send()}>
-        {t(run.state === "stopped" && action.name === "continue" ? "ui/patch.retry" : `ui/patch.${action.name}`)}
-      </Button>
-    </NeedsRole>
-  );
-}
-
 function Results({ run: { hosts, interruptions } }: { readonly run: PatchRun }): ReactElement {
   const { t, translateMessage } = useTranslator();
   const compared = hosts.filter(({ before, after }) => before !== null && after !== null);
@@ -95,7 +62,7 @@ function Results({ run: { hosts, interruptions } }: { readonly run: PatchRun }):
             {compared.map((host) => (
               <li key={host.node}>
                 <span className="strong">{host.node + t("ui/colon")}</span>
-                {listVersionChanges(host).join(" · ")}
+                {[...listVersionChanges(host), ...(host.needsNoReboot ? [t("patch/needs-no-reboot")] : [])].join(" · ")}
               </li>
             ))}
           </ul>

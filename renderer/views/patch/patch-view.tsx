@@ -1,20 +1,22 @@
 import { Alert, Button } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { RequestInput } from "../../../contract/ipc/channels";
-import { canContinuePatch, isPatchActive } from "../../../contract/logic/patch";
 import type { PatchPlan } from "../../../contract/model/patch";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { unwrapOrShowError } from "../../state/store";
+import { useLastingOperations } from "../../state/use-operations";
 import { emptyPatchForm, PatchForm } from "./patch-form";
 import { PatchPlanView } from "./patch-plan";
 import { PatchProgress } from "./patch-progress";
 import { usePatches } from "./use-patches";
+import { isActive } from "../../../contract/logic/operation";
 
 /** Plans a patch, and shows those that are unfinished and the last report. */
 export function PatchView(): ReactElement {
   const { t, translateMessage } = useTranslator();
   const { reply, reload } = usePatches();
+  const lasting = useLastingOperations();
   const [values, setValues] = useState(emptyPatchForm);
   const [wantsForm, setWantsForm] = useState<boolean | null>(null);
   const [isPlanning, setPlanning] = useState(false);
@@ -44,7 +46,9 @@ export function PatchView(): ReactElement {
   }
   if (reply === null) return <p className="dim">{t("ui/loading")}</p>;
   if (!reply.ok) return <Alert color="orange">{translateMessage(reply.sentence)}</Alert>;
-  const open = reply.value.filter((run) => isPatchActive(run) || canContinuePatch(run));
+  const open = reply.value.filter(
+    (run) => isActive(run) || lasting.some(({ operationId }) => operationId === run.patchId),
+  );
   const shown = [...new Set([...open, ...reply.value.slice(-1)])].toReversed();
   const showsForm = wantsForm ?? open.length === 0;
   return (

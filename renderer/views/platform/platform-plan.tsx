@@ -1,11 +1,13 @@
 import { Alert, Button, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
+import { listPlatformFacts } from "../../../contract/logic/operation";
 import type { PlatformPlan, PlatformStage } from "../../../contract/model/platform";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { unwrapOrShowError } from "../../state/store";
 import { ApproveButton, TypedConfirmation } from "../recovery/confirm";
 import { RecoveryRiskLabel } from "../recovery/offers";
+import { FactList } from "../recovery/plan-facts";
 import { PlanSteps } from "../recovery/plan-steps";
 
 export function PlatformPlanView({
@@ -31,6 +33,7 @@ export function PlatformPlanView({
         <h1>{t(`platform/${direction}`)}</h1>
         <p className="dim">{t(`platform/${direction}.help`)}</p>
       </div>
+      {stages.some(({ plans }) => plans.length > 0) && <FactList facts={listPlatformFacts(plan)} />}
       {stages.map((stage, at) => (
         <StageSection key={stage.clusterId} stage={stage} number={at + 1} />
       ))}

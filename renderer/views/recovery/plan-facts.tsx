@@ -29,7 +29,7 @@ export function PlanFacts({
   readonly assessment: Assessment;
 }): ReactElement {
   const translator = useTranslator();
-  const { t, translateMessage } = translator;
+  const { translateMessage } = translator;
   const facts = listPlanFacts(plan);
   const lag = useFailoverTargetLagText(assessment, plan, plan.madeAt);
   // A plan that loses nothing has proof of it, which the lag at some poll would only put in doubt.
@@ -44,6 +44,17 @@ export function PlanFacts({
     const line = detail === null ? measured[name] : translateMessage(detail);
     return line === null ? null : { line, details: [] };
   };
+  return <FactList facts={facts} explain={explain} />;
+}
+
+export function FactList({
+  facts,
+  explain = () => null,
+}: {
+  readonly facts: readonly PlanFact[];
+  readonly explain?: (fact: PlanFact) => FoldedText | null;
+}): ReactElement {
+  const { t, translateMessage } = useTranslator();
   return (
     <dl className="card plan-facts">
       {facts.map((fact) => {

@@ -77,9 +77,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
   const rehearsing = useRehearsalPlanning(clusterId, setRefusal);
 
   // A failover and the fence of its returned host can both be waiting.
-  const unacknowledged = own.find(
-    (run, at) => needsReview(run) && (at === 0 || own[0]?.fencesFor === run.runId),
-  );
+  const unacknowledged = own.find((run, at) => needsReview(run) && (at === 0 || own[0]?.fencesFor === run.runId));
   if (rehearsing.plan !== null && plan === null)
     return (
       <>
