@@ -5,6 +5,7 @@ import { benchFleet, fleetRecipes } from "./fleet/fleet";
 import { benchReadiness, readinessRecipes } from "./fleet/readiness";
 import { benchLabCycles, buildLabImages, selectLabCycleBenchmarks } from "./lab-cycle";
 import { benchLargeServers, largeServerRecipe } from "./large-server";
+import { benchPatchNight, patchNightRecipe } from "./patch-night";
 import { benchServerCost, serverCostRecipe } from "./server-cost";
 import { selectVerifySubjects } from "./verify/subjects";
 
@@ -63,6 +64,7 @@ const allBenchmarks: typeof usualBenchmarks = {
     }),
   "--readiness": () => benchReadiness(readNumberOption("--clusters", scale(12, 100))),
   "--large-server": () => benchLargeServers(readNumberOption("--seconds", 65)),
+  "--patch-night": () => benchPatchNight(readNumberOption("--passes", 3)),
   "--server-cost": () => benchServerCost(listBuilds(), readNumberOption("--seconds", wholeRoundSeconds)),
 };
 
@@ -136,6 +138,7 @@ if (process.getuid?.() === 0 && !isInNetworkNamespace()) {
     ...(selected.includes("--fleet") ? fleetRecipes : []),
     ...(selected.includes("--readiness") ? readinessRecipes : []),
     ...(selected.includes("--large-server") ? [largeServerRecipe] : []),
+    ...(selected.includes("--patch-night") ? [patchNightRecipe] : []),
     ...(selected.includes("--server-cost") ? [serverCostRecipe] : []),
   ]);
   process.exitCode = rerunInNamespace();
