@@ -81,7 +81,7 @@ async function playRound(site: Site, fault: string) {
   await canaryFaults[fault]({
     lab,
     unit: target.unit,
-    hosts: [first, ...target.hosts.filter((host) => host !== first)],
+    hosts: [first, ...(target.unitHosts ?? target.hosts).filter((host) => host !== first)],
   });
   const host = await waitUntilSettled(site);
   const [endMs, untilMs] = [performance.now(), Date.now()];

@@ -10,6 +10,8 @@ import { refereeTargets } from "../referee/targets";
 import { connectToRedis, drillTargets } from "../targets";
 
 export type CanaryTarget = Pick<RefereeTarget, "hosts" | "unit" | "prepare" | "connect" | "writeIntervalMs"> & {
+  /** The hosts that run the unit, if not all do. */
+  readonly unitHosts?: readonly string[];
   readonly engine?: string;
   /** Set if the client cannot list its rows. A quorum acknowledges them, so the drill then takes none to be lost. */
   readonly isWriteOnly?: true;
@@ -131,6 +133,7 @@ const redisSentinel: CanaryTarget = {
 export const canaryTargets: Readonly<Record<string, CanaryTarget>> = {
   ...refereeTargets,
   "redis-sentinel": redisSentinel,
+  hdfs: { ...refereeTargets.hdfs, unitHosts: ["h1", "h2"] },
   patroni: { ...patroni, connect: (address) => patroni.connect(address) },
   etcd,
   zookeeper,
