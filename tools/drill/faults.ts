@@ -37,6 +37,12 @@ export const drillFaults: Readonly<Record<string, Fault>> = {
     begin: ({ lab, leader, others }) => lab.faults.partition([leader], others),
     end: ({ lab }) => lab.faults.healPartitions(),
   },
+  // A loss this short must not cause a failover.
+  "network-blinks": {
+    begin: ({ lab, leader }) => lab.faults.losePackets(leader, 99.9),
+    lastsMs: 3_000,
+    end: ({ lab, leader }) => lab.faults.removePacketLoss(leader),
+  },
   "host-rebooted": {
     begin: ({ lab, leader }) => lab.faults.switchOff(leader),
     end: ({ lab, leader }) => lab.faults.switchOn(leader),
