@@ -10,7 +10,7 @@ const sql = (lab, host, statement) =>
 
 describe.skipIf(checkLabRequirements("postgresql") !== null)("live: postgresql / client check", () => {
   it("canary: measures a rehearsal and an outage, reports lost writes, and is nobody's lost commit", async () => {
-    const { lab, evenkeel, approve, readJson, readStatus, readCanary, listFired, ...canary } = await openCanaryLab(
+    const { lab, approve, readJson, readStatus, readCanary, listFired, ...canary } = await openCanaryLab(
       "postgresql",
       "p1",
     );
