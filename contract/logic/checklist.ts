@@ -87,7 +87,10 @@ export function listChecklist(
   const isAnyAway = assessment.members.some((one) => isReplacedBy(run, one.member) && !hasRoleTrait(one, "replica"));
   const endsWithReturn = (one: Finding): boolean =>
     isAnyAway && one.level === "watch" && hasFindingTrait(one, "run-effect");
-  const left = listRootCauseFindings(findings).filter((one) => !isAboutLostHost(one) && !endsWithReturn(one));
+  // A maintenance window belongs to other work, such as a patch, which ends it.
+  const left = listRootCauseFindings(findings).filter(
+    (one) => !isAboutLostHost(one) && !endsWithReturn(one) && one.code !== "assess/InMaintenance",
+  );
   return [
     ...(isRedirected ? [] : listRedirectTasks(clusterId, run)),
     ...hostTasks,

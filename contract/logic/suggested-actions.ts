@@ -221,6 +221,8 @@ function chooseTarget(
   // Use the target that the finding itself names (`own`), if there is one. Without such a target, do not guess if the
   // recovery may lose data (risk R3) or could fail over the wrong shard.
   if (own !== undefined || risk === "R3" || (isLeaderChange(offer) && finding.subject.kind === "object")) return own;
+  // The start of another server does not help one that is down, and that server may be down for maintenance.
+  if (hasRecoveryTrait(offer, "start") && listDownMembers([finding]).length > 0) return undefined;
   const affectedTargets = new Set(
     findings.flatMap(({ code, subject }) =>
       code === finding.code && "member" in subject ? ["object" in subject ? subject.object : subject.member] : [],

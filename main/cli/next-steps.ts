@@ -2,6 +2,7 @@
 import { createMessage } from "../../contract/i18n/message";
 import { findChecklistRun, listChecklist } from "../../contract/logic/checklist";
 import { maxAftermathMs } from "../../contract/logic/outages";
+import { needsReview } from "../../contract/logic/run-caveat";
 import { findClientRedirect, isRedirectConfirmed } from "../../contract/logic/statements/client-redirect";
 import type { Assessment } from "../../contract/model/assessment";
 import type { IncidentTask } from "../../contract/model/history/incident";
@@ -65,7 +66,7 @@ export async function readChecklist(context: CommandContext, assessment: Assessm
   if (change === null) return null;
   const isRedirected = await readIsRedirected(context, change);
   const tasks = listChecklist(assessment, change, { isRedirected, has: isKnownMessageCode });
-  const unacknowledged = runs.filter((run) => run.needsAcknowledgement && run.approvedAt >= change.approvedAt);
+  const unacknowledged = runs.filter((run) => needsReview(run) && run.approvedAt >= change.approvedAt);
   return tasks.length === 0 ? null : { tasks, unacknowledged };
 }
 

@@ -38,6 +38,15 @@ describe("the suggested actions for a finding", () => {
     );
   });
 
+  it("do not answer a stopped server with the start of another, which may be in maintenance", () => {
+    const engine = engines.find(({ id }) => id === "postgresql");
+    const { findings, recoveries } = engine.open((opened) => assessCase(opened, "standby-stopped"));
+    const [stopped] = listRootCauseFindings(findings);
+    const start = recoveries.find(({ action }) => action === "postgresql/start-standby");
+    const ofOther = { ...start, targets: [{ target: "pg-2", objections: [] }] };
+    expect(listSuggestedActions(stopped, [stopped], [ofOther])).toEqual([]);
+  });
+
   it("target the finding's own subject", () => {
     const assess = (engine: string, name: string) =>
       engines.find(({ id }) => id === engine)!.open((opened) => assessCase(opened, name));
