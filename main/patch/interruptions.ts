@@ -1,5 +1,6 @@
 // Runs what clients may notice, and adds its measured length to the report.
-import type { Message } from "../../contract/i18n/message";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { uniteIntervals } from "../../contract/logic/downtime";
 import { describeMove } from "../../contract/logic/patch";
 import type { Cluster } from "../../contract/model/inventory";
 import type { RunRecord } from "../../contract/model/recovery";
@@ -12,6 +13,7 @@ import { recordInterruption, startSampledRun } from "../client-check/interruptio
 import type { PatchDeps } from "./deps";
 import type { PatchExecution } from "./execution";
 import type { ClusterView } from "./read";
+import type { StoredPatch } from "./store";
 
 /** A stop ends with the process, and the elections that it causes can go on. */
 const maxElectionSampleCount = 30;
@@ -58,4 +60,21 @@ export async function measureMovingLeads(
     measured ?? measureInterruption({ samples, writesPausedAt: null, clientAddress: null, movesLeads: true });
   if (run.steps.some(wasStepSent)) patch.interruptions.push({ name: cluster.name, at: run.approvedAt, cause, length });
   return run;
+}
+
+/** A canary also feels what no run measures, such as commits that wait for a stopped synchronous replica. */
+export async function recordOtherPauses(
+  { deps, patch }: PatchExecution,
+  { clusterId, node, at }: Pick<StoredPatch["stopped"][number], "clusterId" | "node" | "at">,
+): Promise<void> {
+  const { name } = deps.getCluster(clusterId);
+  if (patch.interruptions.some((one) => one.name === name && one.at >= at)) return;
+  const { episodes } = await deps.past.read(clusterId, at, deps.clock.nowMs());
+  const pauses = episodes.filter(({ told, fromMs }) => told.kind === "pause" && fromMs >= at);
+  const cause = createMessage("patch/outage-of", { node });
+  const clientAddress = deps.monitor.latest(clusterId)?.clientCheck?.canary?.address ?? null;
+  for (const { fromMs, untilMs } of uniteIntervals(pauses)) {
+    const length = { durationMs: untilMs - fromMs, isBelowResolution: false, clientAddress };
+    patch.interruptions.push({ name, at: fromMs, cause, length: { ...length, state: "measured", isByCanary: true } });
+  }
 }

@@ -16,6 +16,7 @@ import { bringBack } from "./bring-back";
 import { listDebts } from "./debts";
 import { listNodes, selectHosts, setHostState, type PatchExecution } from "./execution";
 import { checkClusters, digestSetup, waitForClusters } from "./gates";
+import { recordOtherPauses } from "./interruptions";
 import { returnLeaders } from "./move-leaders";
 import { listClustersOn, readVersions, viewCluster } from "./read";
 import { describeFailedRun } from "./runs";
@@ -169,8 +170,10 @@ async function runTurn(execution: PatchExecution, nodes: readonly string[]): Pro
 }
 
 async function finishTurn(execution: PatchExecution, nodes: readonly string[]): Promise<void> {
-  const { deps } = execution;
+  const { deps, patch } = execution;
+  const stops = patch.stopped.filter(({ node, isInherited }) => nodes.includes(node) && !isInherited);
   const isBack = await bringBack(execution, nodes);
+  for (const stop of stops) await attempt(execution, () => recordOtherPauses(execution, stop));
   await attempt(execution, async () => {
     for (const host of selectHosts(execution, nodes)) {
       const state = isBack ? decideHostState(execution, host.node) : "unfinished";

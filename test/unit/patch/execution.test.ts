@@ -11,9 +11,9 @@ vi.mock("../../../main/patch/read", async (importOriginal) => ({
   readRebootNeed: (deps) => Promise.resolve(deps.model.world.needsReboot),
   findPackageLockHolder: () => Promise.resolve(null),
 }));
-vi.mock("../../../main/patch/interruptions", () => {
+vi.mock("../../../main/patch/interruptions", async (importOriginal) => {
   const runToEnd = async ({ deps }, _cluster, _detail, approve) => deps.runner.ended((await approve()).runId);
-  return { measureSwitchover: runToEnd, measureMovingLeads: runToEnd };
+  return { ...(await importOriginal()), measureSwitchover: runToEnd, measureMovingLeads: runToEnd };
 });
 
 const listTurn = (host) => ["stop", "command", "reboot", "start"].map((verb) => `${verb} ${host}`);
@@ -91,6 +91,17 @@ describe("a patch", () => {
       ["safety/catching-up"],
       listTurn("b"),
     ]);
+  });
+
+  it("reports a pause that the canary felt while a host was out, once", async () => {
+    const model = createModel();
+    model.onSend = (text) => {
+      const fromMs = model.clock.nowMs();
+      if (text === "stop b") model.episodes.push({ told: { kind: "pause" }, fromMs, untilMs: fromMs + 9_000 });
+      model.clock.pass(10_000);
+    };
+    const { interruptions } = await model.follow(model.approve());
+    expect(interruptions).toMatchObject([{ cause: { facts: { node: "b" } }, length: { durationMs: 9_000 } }]);
   });
 
   it("reboots only a host that needs it, if asked so", async () => {

@@ -182,7 +182,15 @@ function buildPatch(clock, patchId, order, work) {
 export function createModel() {
   const clock = createFakeClock();
   const world = { leader: "a", stopped: [], behind: [], needsReboot: true };
-  const model = { world, clock, sent: [], succeeded: [], windows: new Set(), onSend: (_text) => undefined };
+  const model = {
+    world,
+    clock,
+    sent: [],
+    succeeded: [],
+    episodes: [],
+    windows: new Set(),
+    onSend: (_text) => undefined,
+  };
   model.pause = (ms) => turn().then(() => clock.pass(ms));
   const runner = createRunner(model);
   const base = {
@@ -216,6 +224,7 @@ export function createModel() {
     getCluster: () => cluster,
     access: { retryNow: () => undefined },
     monitor: { refresh: base.refresh, latest: assess },
+    past: { read: () => Promise.resolve({ episodes: model.episodes }) },
     followSettings: base.refresh,
     findRegression: () => Promise.resolve(null),
     notify: () => undefined,
