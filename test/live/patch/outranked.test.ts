@@ -25,7 +25,7 @@ it.skipIf(checkLabRequirements("postgresql") !== null)(
     const patch = run("patch", "p3", "--command", command, "--reboot", "--yes");
     await vi.waitFor(() => lab.run("p3", "test -e /root/begun"), patient);
     expect((await ask("runs")).operations).toMatchObject([{ kind: "patch", state: "running" }]);
-    await lab.faults.crash("p1", refereeTargets.postgresql.unit);
+    await lab.faults.kill("p1", refereeTargets.postgresql.unit);
     await vi.waitFor(() => expect(night.listEvents("firing").join()).toContain("critical"), patient);
     expect((await run("recover", name, "start-primary", "--yes")).code).toBe(0);
 
