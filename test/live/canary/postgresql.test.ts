@@ -48,7 +48,7 @@ describe.skipIf(checkLabRequirements("postgresql") !== null)("live: postgresql /
     await expect.poll(() => lab.attempt("p1", `systemctl stop ${unit}`), patient).toMatchObject({ code: 0 });
     const planRewind = () => readJson("recover", "c", "rewind-to-primary", "p1", "--dry-run");
     await expect.poll(planRewind, patient).toMatchObject({ outcome: "planned" });
-    expect((await planRewind()).plan.comparisons).toMatchObject([{ lostCount: 0 }]);
+    expect((await planRewind()).plan.loss).toMatchObject({ answer: "none" });
     await canary.expectRemoval();
     expect(await sql(lab, "p2", "select count(*) from pg_roles where rolname = 'evenkeel_canary'")).toMatch(/^0/);
   });
