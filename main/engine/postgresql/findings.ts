@@ -83,6 +83,7 @@ const own: EngineFindings<keyof typeof messages, PostgresClusterSnapshot> = {
     traits: ["absence-effect", "run-effect"],
     consequences: ["clients-refused eventually"],
   },
+  "postgresql/DelayedStandbyWaits": { level: "watch", traits: ["run-effect"], consequences: ["replication-stops now"] },
   "postgresql/SlotLeftOver": { level: "watch", traits: ["run-effect"], consequences: ["replication-stops eventually"] },
   "postgresql/StandbyNotStreaming": {
     level: "degraded",

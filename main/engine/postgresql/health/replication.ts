@@ -9,6 +9,7 @@ import {
   listPrimaries,
   getReceivedWalPosition,
   findSolePrimary,
+  findUpstreamServer,
   listStandbys,
   formatUpstreamName,
   explainMissingWalReceiver,
@@ -27,6 +28,7 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
           ({ memberState }) =>
             memberState.state.receiver?.status !== "streaming" && !isLogShippingStandby(memberState.state),
         )
+        .filter((server) => !connectsAfterDelay(snapshot, server))
         .map((server) => ({
           subject: toAffectedMember(server),
           facts: {
@@ -37,6 +39,17 @@ export const replicationHealthRules: readonly FindingRule<PostgresClusterSnapsho
           ...(server.memberState.state.activity === null && {
             unconfirmedReason: explainMissingWalReceiver(server.memberState.state),
           }),
+        })),
+  },
+  {
+    code: "postgresql/DelayedStandbyWaits",
+    find: (snapshot) =>
+      listStandbys(snapshot)
+        .filter((server) => connectsAfterDelay(snapshot, server))
+        .map((server) => ({
+          subject: toAffectedMember(server),
+          facts: { member: server.member },
+          evidence: [server.replay.evidence.id, server.state.evidence.id],
         })),
   },
   {
@@ -194,4 +207,12 @@ function getReplayLagBytes({ memberState }: PostgresServerSnapshot): number {
  */
 function getExcessReplayLagMs({ replay, isReplayStalled }: PostgresServerSnapshot): number {
   return replay.kind !== "value" || !isReplayStalled ? 0 : (replay.value.lagMs ?? 0) - replay.value.delayMs;
+}
+
+/** A standby starts its WAL receiver only when it has replayed the WAL that it holds, which takes up to its apply delay. */
+function connectsAfterDelay({ servers }: PostgresClusterSnapshot, server: PostgresServerSnapshot): boolean {
+  const { memberState, replay } = server;
+  if (memberState.kind !== "standby" || replay.kind !== "value" || !replay.value.awaitsDelay) return false;
+  const upstream = findUpstreamServer(memberState.state, servers);
+  return memberState.state.receiver === null && upstream?.state.kind === "value";
 }

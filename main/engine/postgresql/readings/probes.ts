@@ -276,6 +276,8 @@ export interface WalReplayState {
    * The configured recovery_min_apply_delay. Before PostgreSQL 12 it is not visible through SQL and is treated as 0.
    */
   readonly delayMs: number;
+  /** True while that delay holds a commit back. False also if the role may not see other sessions. */
+  readonly awaitsDelay: boolean;
   /**
    * The replay lag: the age of the last replayed transaction, or 0 if all received WAL has been replayed. It is
    * measured on the upstream server's clock. Null if there is no WAL receiver or no transaction has been replayed yet.
@@ -294,6 +296,7 @@ export interface WalReplayState {
  */
 const replayStateSql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
  s.delay_ms, s.target,
+ CASE WHEN s.delay_ms <> '0' THEN EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'RecoveryApplyDelay') END AS awaits_delay,
  CASE WHEN pg_is_in_recovery() THEN CASE WHEN pg_last_wal_receive_lsn() = pg_last_wal_replay_lsn() THEN 0
   ELSE round(extract(epoch FROM clock_timestamp() - (r.last_msg_receipt_time - r.last_msg_send_time)
    - pg_last_xact_replay_timestamp()) * 1000) END END AS lag_ms,
@@ -316,6 +319,7 @@ function parseReplay(text: string): WalReplayState {
     // Older recorded test fixtures have no `target` column.
     target: row.has("target") ? row.textOrNull("target") : null,
     delayMs: row.numberOrNull("delay_ms") ?? 0,
+    awaitsDelay: row.has("awaits_delay") && row.textOrNull("awaits_delay") !== null && row.flag("awaits_delay"),
     lagMs: lagMs === null ? null : Math.max(0, lagMs),
     lastContactAt: row.numberOrNull("heard_at"),
   };

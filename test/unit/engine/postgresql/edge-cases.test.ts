@@ -147,6 +147,23 @@ it("does not offer to resume a standby at its recovery target, because it would 
   expect(getResumeAdvice("recovery_target_time")).toBe("postgresql/replay.at-target");
 });
 
+it.each([
+  ["healthy", "t", "watch postgresql/DelayedStandbyWaits"],
+  ["healthy", "f", "degraded postgresql/StandbyNotStreaming"],
+  // Its primary_conninfo names no server of the cluster.
+  ["standby-not-streaming", "t", "degraded postgresql/StandbyNotStreaming"],
+])("in %s, a delayed standby without a WAL receiver whose replay waits (%s) is %s", (name, awaits_delay, wanted) => {
+  const changes = {
+    replay: { delay_ms: "3600000", awaits_delay },
+    state: { receiver_status: null, sender_host: null, sender_port: null },
+  };
+  const { findings } = seen(name, (raw, probe, member) =>
+    member === "pg-3" && probe in changes ? set(raw, changes[probe]) : raw,
+  );
+  const codes = findings.map(({ level, code }) => `${level} ${code}`);
+  expect(codes.filter((one) => /Waits|NotStreaming/.test(one))).toEqual([wanted]);
+});
+
 it("reports an outage while the primary refuses connections during crash recovery", () => {
   const noPrimary = (member: string): readonly unknown[] =>
     assessRefusing("postgresql", "healthy", member, "wire/starting-up", "the database system is in recovery mode")
