@@ -144,6 +144,8 @@ export interface Sessions {
   readonly commitWaitCount: number;
   /** The commits that wait for a replica's acknowledgement. Later commits queue behind them, in `commitWaitCount`. */
   readonly acknowledgementWaitCount: number;
+  /** True if a commit waits for an acknowledgement, however briefly, and no replica is connected to send it. */
+  readonly awaitsAbsentReplica: boolean;
   /** The statements that wait for FLUSH TABLES WITH READ LOCK or for a backup's lock. */
   readonly globalLockWaitCount: number;
   /** The part of `globalLockWaitCount` that waits for a backup's lock. In MySQL, that lock holds up only schema changes. */
@@ -200,6 +202,9 @@ export function parseSessions(response: string): Sessions {
     binlogReaderHosts: rows.flatMap((row) => row.textOrNull("reader")?.replace(/:\d+$/, "") ?? []),
     commitWaitCount: countWaiting(statePatterns.commit),
     acknowledgementWaitCount: countWaiting(statePatterns.acknowledgement),
+    awaitsAbsentReplica:
+      clients.length === rows.length &&
+      clients.some((row) => statePatterns.acknowledgement.test(row.textOrNull("state") ?? "")),
     globalLockWaitCount: countWaiting(statePatterns.globalLock),
     backupLockWaitCount: countWaiting(statePatterns.backupLock),
     metadataLockWaitCount: countWaiting(statePatterns.metadataLock),

@@ -190,10 +190,14 @@ export function createMysqlProbes(memberConfig: MysqlMemberConfig): MysqlProbes 
 
 /**
  * A commit that waits for the disk holds the binary log's lock. A statement that waits for that lock cannot be
- * cancelled, so each poll would use up one more of the server's connections.
+ * cancelled, so each poll would use up one more of the server's connections. In MariaDB, so does a commit that queues
+ * behind one that waits for a replica. A poll would then hold up the step that attaches that replica.
  */
 function canReadBinaryLog(others: Readings<Probes>): boolean {
-  return getVariables(others)?.hasBinaryLog === true && getSessions(others)?.commitWaitCount === 0;
+  const sessions = getSessions(others);
+  return (
+    getVariables(others)?.hasBinaryLog === true && sessions?.commitWaitCount === 0 && !sessions.awaitsAbsentReplica
+  );
 }
 
 /** `[{"Log_name":"binlog.000003","Pos":"256","Event_type":"Gtid_list","Info":"[0-171-10]"},…]` */
