@@ -29,7 +29,8 @@ export function describeInterruptionLength(interruption: Interruption): Message 
 /** Says where the interruption was measured, or why it was not. */
 export function describeInterruptionSource(interruption: Interruption): Message {
   if (interruption.state === "not-measured") return interruption.reason;
-  const { clientAddress: address } = interruption;
+  const { clientAddress: address, isByCanary } = interruption;
+  if (address === null && isByCanary) return createMessage("rehearsal/source.canary");
   return address === null
     ? createMessage("rehearsal/source.servers")
     : createMessage("rehearsal/source.address", { address });

@@ -1,5 +1,6 @@
 // Measures the interruption of a run by the canary's writes, which come five times as often meanwhile.
 import { uniteIntervals } from "../../../contract/logic/downtime";
+import type { WritePause } from "../../../contract/model/client-check";
 import type { Interruption } from "../../../contract/model/leader-change";
 import type { Canary, HurriedWrites } from "../canary/run";
 
@@ -12,13 +13,24 @@ const minGapIntervals = 3;
 export async function startMeasuring(canary: Canary): Promise<CanaryMeasurement> {
   const finish = canary.hurry();
   await canary.tryNow();
-  const wasWriting = canary.getStatus().state === "writing";
+  const before = canary.getStatus();
   return async () => {
     await canary.tryNow();
-    const { state, address } = canary.getStatus();
+    const { state, address, pauses } = canary.getStatus();
     const writes = finish();
-    return wasWriting && state === "writing" && !writes.hasDoubt ? sumGaps(writes, address) : null;
+    if (before.state !== "writing" || state !== "writing") return null;
+    if (!writes.hasDoubt) return sumGaps(writes, address);
+    const isNew = ({ fromMs }: WritePause): boolean => !before.pauses.some((one) => one.fromMs === fromMs);
+    return sumPauses(pauses.filter(isNew), address);
   };
+}
+
+/** Some gaps are in doubt, but a recorded pause is not. The servers' reports would miss it if commits only waited. */
+function sumPauses(pauses: readonly WritePause[], clientAddress: string | null): Interruption | null {
+  if (pauses.length === 0) return null;
+  const united = uniteIntervals(pauses.map(({ fromMs, untilMs }) => ({ fromMs, untilMs, end: "over" })));
+  const durationMs = united.reduce((sum, { fromMs, untilMs }) => sum + untilMs - fromMs, 0);
+  return { state: "measured", durationMs, isBelowResolution: false, clientAddress, isByCanary: true };
 }
 
 export function sumGaps({ acknowledgedAtMs, intervalMs }: HurriedWrites, clientAddress: string | null): Interruption {

@@ -1,7 +1,7 @@
 // The canary against servers that fail on demand, on a fake clock.
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { createCanary } from "../../../main/client-check/canary/run";
-import { sumGaps } from "../../../main/client-check/interruption/by-canary";
+import { startMeasuring, sumGaps } from "../../../main/client-check/interruption/by-canary";
 import { ServiceProtocolError } from "../../../main/probe/wire-error";
 import { SshError } from "../../../main/ssh/ssh-error";
 
@@ -142,4 +142,18 @@ it.each([
   ],
 ])("sums the gaps of a run's writes %j", (acknowledgedAtMs, interruption) => {
   expect(sumGaps({ acknowledgedAtMs, intervalMs: 200, hasDoubt: false }, null)).toMatchObject(interruption);
+});
+
+it.each([
+  [[{ fromMs: 50_000, untilMs: 60_000 }], { durationMs: 10_000 }],
+  [[], null],
+])("measures a run with a doubtful gap by its recorded pauses %j", async (added, interruption) => {
+  const pauses = [{ fromMs: 0, untilMs: 3_000 }];
+  const finish = await startMeasuring({
+    hurry: () => () => ({ acknowledgedAtMs: [[0, 90_000]], intervalMs: 200, hasDoubt: true }),
+    tryNow: () => Promise.resolve(),
+    getStatus: () => ({ state: "writing", address: null, pauses: [...pauses] }),
+  });
+  pauses.push(...added);
+  expect(await finish()).toEqual(interruption && expect.objectContaining(interruption));
 });
