@@ -21,6 +21,17 @@ it.skipIf(checkLabRequirements("postgresql") !== null)(
     });
     await lab.run("p2", "systemctl stop redis-server");
 
+    const dropIn = "/etc/systemd/system/postgresql@.service.d";
+    const setHelper = (line) =>
+      lab.run(
+        "p2",
+        `mkdir -p ${dropIn}; printf '[Service]\\n${line}\\n' >${dropIn}/helper.conf; systemctl daemon-reload`,
+      );
+    await setHelper("ExecStartPre=/opt/gone");
+    expect(await run("may-stop", "p2")).toEqual({ code: 1, text: expect.stringContaining("/opt/gone is missing") });
+    await setHelper("ExecStartPre=-/opt/gone");
+    expect((await run("may-stop", "p2")).code).toBe(0);
+
     const boot = await lab.run("p3", "cat /proc/sys/kernel/random/boot_id");
     const patch = run("patch", "p3", "--command", command, "--reboot", "--yes");
     await vi.waitFor(() => lab.run("p3", "test -e /root/begun"), patient);

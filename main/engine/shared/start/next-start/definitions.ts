@@ -65,6 +65,18 @@ export function listEnvironmentFiles(unit: UnitProperties): readonly string[] {
   return lines.map((line) => line.replace(/ \(ignore_errors=\w+\)$/, ""));
 }
 
+/** Lists the programs before and after the server's own whose failure fails the start. A boot may create those under /run. */
+export function listRequiredHelpers(unit: UnitProperties): readonly string[] {
+  const hasOwnRoot = ["RootDirectory", "RootImage", "BindPaths", "BindReadOnlyPaths"].some(
+    (name) => unit.get(name)?.[0],
+  );
+  if (hasOwnRoot) return [];
+  return ["ExecStartPre", "ExecStartPost"]
+    .flatMap((where) => unit.get(where) ?? [])
+    .flatMap((value) => /^\{ path=(\/.*?) ; argv\[\]=.* ; ignore_errors=no ;/.exec(value)?.[1] ?? [])
+    .filter((path) => !/^\/(?:run|var\/run|tmp)\//.test(path));
+}
+
 /** ExecStopPost runs between a stop and the next start, so it comes first. */
 export function buildUnitDefinition(unit: UnitProperties, environmentFiles: readonly StartFile[]): StartDefinition {
   const lines = environmentFiles.flatMap((file) => (file.kind === "text" ? file.text.split("\n") : []));

@@ -97,6 +97,16 @@ export async function readStartTrace(
   }
 }
 
+const absentFilesScript = `${pathIsAbsentShellFunction}
+for path; do if absent "$path"; then echo "$path"; fi; done`;
+
+/** Lists the paths that are proved not to exist. Throws SshError. */
+export async function listAbsentFiles(access: HostSshClient, paths: readonly string[]): Promise<readonly string[]> {
+  if (paths.length === 0) return [];
+  const { stdout } = await access.run({ argv: ["/bin/sh", "-c", absentFilesScript, "sh", ...paths] }, limits);
+  return paths.filter((path) => stdout.split("\n").includes(path));
+}
+
 const hostFileScript = `${pathIsAbsentShellFunction}
 if absent "$1"; then exit 3; elif [ -f "$1" ]; then head -c ${maxScriptBytes} "$1"; else [ -e "$1" ]; fi`;
 

@@ -6,7 +6,8 @@ import { getStartArguments } from "../../control/launch-commands";
 import { getUnderlyingProcessControl, type ServiceControl } from "../../control/service-control";
 import type { PlannedStopOrStart } from "../../control/unit-check";
 import { assessStartTrace } from "./assess-trace";
-import { readStartDefinition, readStartTrace } from "./read-start";
+import { listRequiredHelpers } from "./definitions";
+import { listAbsentFiles, readStartDefinition, readStartTrace } from "./read-start";
 import type { UnitGraph } from "./unit-graph";
 
 /**
@@ -37,7 +38,11 @@ export async function verifyNextStart(
     return isOverridden
       ? []
       : [warnFromHost(createMessage("control/next-start.unread", { node, name }), "start-fails unchecked")];
-  const results: HostCheckResult[] = [];
+  const unit = direct.kind === "systemd" && needsStart && !isOnlyFenced && !isOverridden && graph?.get(direct.unit);
+  const missing = unit ? await listAbsentFiles(access, [...new Set(listRequiredHelpers(unit))]) : [];
+  const results: HostCheckResult[] = missing.map((path) =>
+    createMessage("control/start-needs.program", { node, name: path }),
+  );
   for (const intended of occasions) {
     const assumptions = "role" in intended ? intended : {};
     const trace = await readStartTrace(access, findContainer(direct), definition, assumptions, programs);
