@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { listSavedCommands } from "../../contract/logic/custom-commands";
+import { crashedCode } from "../../contract/logic/findings";
 import { listProblems } from "../../contract/logic/problems";
 import { hasRoleTrait } from "../../contract/logic/traits";
 import type { Assessment } from "../../contract/model/assessment";
@@ -17,12 +18,14 @@ import { checkInSync } from "./servers";
 import { listApprovedOutages } from "./store";
 import { toNotes } from "../../contract/logic/operation";
 
-interface Fault {
+export interface Fault {
   readonly key: string;
   readonly name: string;
   readonly message: Message;
   /** For a server that is down or unreadable, its host. */
   readonly downOn?: string;
+  /** For a crash that is over, its server. */
+  readonly crashed?: string;
   /** True for an unreadable server whose host can be reached. */
   readonly mayBeBusy?: boolean;
 }
@@ -59,6 +62,7 @@ function listFindings(assessment: Assessment): readonly Fault[] {
       key: JSON.stringify([clusterId, one.code, one.level]),
       name,
       message: describeFinding(one),
+      ...(one.code === crashedCode && "member" in one.subject && { crashed: one.subject.member }),
     }));
 }
 

@@ -8,7 +8,7 @@ import { audit, buildPatch, buildTakeOut, requireServersOn } from "./build";
 import type { PatchController } from "./controller";
 import type { PatchDeps } from "./deps";
 import { listNodes } from "./execution";
-import { listFaults } from "./gates";
+import { listFaults, type Fault } from "./gates";
 import { listAffectedClusters, listClustersOn, readScene } from "./read";
 import type { StoredPatch } from "./store";
 
@@ -79,12 +79,16 @@ function buildWait(deps: PatchDeps, node: string, scene: LossScene): StoredPatch
   return buildPatch(deps, plan, { harms: [], outages: [], stayingLeaders: [] }, scene);
 }
 
-/** Whoever continues has seen the findings that stopped it, but no plan of a changed set-up. */
+/**
+ * Whoever continues has seen the findings that stopped it, but no plan of a changed set-up. A server whose absence
+ * stopped it is reported as a past crash once it is back.
+ */
 function reopen(patch: StoredPatch, scene: LossScene): StoredPatch {
-  const seen = listFaults(scene).filter(
-    ({ name, message, downOn }) =>
-      downOn === undefined && patch.problems.some((one) => one.name === name && one.message.code === message.code),
-  );
+  const wasSeen = ({ name, message, crashed }: Fault): boolean =>
+    patch.problems
+      .filter((one) => one.name === name)
+      .some(({ message: { code, facts } }) => code === message.code || (crashed && facts["member"] === crashed));
+  const seen = listFaults(scene).filter((one) => one.downOn === undefined && wasSeen(one));
   const knownFaults = [...patch.knownFaults, ...seen.map(({ key }) => key)];
   return { ...patch, state: "running", endedBy: undefined, isOwing: undefined, problems: [], knownFaults };
 }
