@@ -34,11 +34,13 @@ describe.skipIf(checkLabRequirements("postgresql") !== null)("live: postgresql /
     await lab.faults.switchOff("p1");
     for (const host of ["p2", "p3"]) await lab.run(host, `systemctl start ${unit}`);
     await expect.poll(readCanary, patient).toMatchObject({ state: "failing" });
-    await lab.run("p2", "runuser -u postgres -- psql -Xc 'select pg_promote()'");
-    const promotedAtMs = Date.now();
+    const failover = ["recover", "c", "failover-on-attestation", "p2"];
+    await expect.poll(() => readJson(...failover, "--dry-run"), patient).toMatchObject({ outcome: "planned" });
+    const { run } = await approve(...failover);
     await canary.expectWriting();
     const [outage] = (await readCanary()).pauses.filter(({ untilMs }) => untilMs > killedAtMs);
-    expect(Math.abs(outage.untilMs - outage.fromMs - (promotedAtMs - killedAtMs))).toBeLessThan(2_000);
+    expect(Math.abs(outage.fromMs - killedAtMs)).toBeLessThan(2_000);
+    expect(outage.untilMs).toSatisfy((atMs) => atMs > run.approvedAt && atMs < run.endedAt + 2_000);
     const listLosses = () => listFired().filter(({ code }) => code === "problem/DataLost");
     await expect
       .poll(listLosses, patient)
@@ -48,7 +50,8 @@ describe.skipIf(checkLabRequirements("postgresql") !== null)("live: postgresql /
     await expect.poll(() => lab.attempt("p1", `systemctl stop ${unit}`), patient).toMatchObject({ code: 0 });
     const planRewind = () => readJson("recover", "c", "rewind-to-primary", "p1", "--dry-run");
     await expect.poll(planRewind, patient).toMatchObject({ outcome: "planned" });
-    expect((await planRewind()).plan.loss).toMatchObject({ answer: "none" });
+    const { loss, warnings } = (await planRewind()).plan;
+    expect(loss, warnings.map(({ text }) => text).join("\n")).toMatchObject({ answer: "none" });
     await canary.expectRemoval();
     expect(await sql(lab, "p2", "select count(*) from pg_roles where rolname = 'evenkeel_canary'")).toMatch(/^0/);
   });
