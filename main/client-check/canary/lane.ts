@@ -164,7 +164,8 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
     const [first] = paths;
     if (first === undefined) return report("unknown", createMessage("access/canary.no-host"), deps.nowMs());
     const known = current;
-    const usual = known === null ? undefined : paths.find((path) => identifyPath(path) === known.key);
+    // The server's own host writes only while no other host can. Its path is a control again once one has returned.
+    const usual = paths.find((path) => !path.isControl && identifyPath(path) === known?.key);
     const isUntried = record.last === null || record.last.state === "unusable";
     const path = isUntried ? first : usual;
     if (path === undefined) return search(lane, paths);

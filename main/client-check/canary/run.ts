@@ -49,6 +49,9 @@ const hurriedShare = 0.2;
 const retryMs = 500;
 /** A server that is often slow must not be polled all the time. */
 const latePollMs = 15_000;
+/** Every attempt ends sooner. A write that is older proves nothing, whatever has kept the next one from being tried. */
+const maxAttemptMs = 20_000;
+const staleSummary = { state: "unknown", reason: createMessage("access/canary.stale") } as const;
 
 /** sshd logs each connection that fails, so a long outage is tried less often. A refused login is not tried again soon. */
 function choosePauseMs({ last, open }: LaneRecord, intervalMs: number): number {
@@ -147,8 +150,11 @@ export function createCanary(deps: CanaryDeps): Canary {
     const records = listRecords();
     const { pauses, failure } = listPauses(records);
     const [first] = lanes.values();
+    const oldestMs = deps.nowMs() - 3 * deps.getIntervalMs() - maxAttemptMs;
+    const isStale = records.some(({ last }) => last?.state === "writing" && last.endedAtMs < oldestMs);
+    const summary = summarize(route, records, failure !== null);
     return {
-      ...summarize(route, records, failure !== null),
+      ...(isStarted && isStale && summary.state === "writing" ? staleSummary : summary),
       intervalMs: deps.getIntervalMs(),
       latencyMs: latenciesMs.toSorted((one, other) => one - other)[latenciesMs.length >> 1] ?? null,
       address: first?.writer.getAddress(first.lane) ?? null,

@@ -17,7 +17,7 @@ async function startCanary({ clientAddress } = {}) {
   const site = { leaders: ["a"], tokens: {}, writers: [], isSshSilent: false, answer: () => "ok" };
   const getHost = (node) => ({
     node,
-    state: () => ({ state: "ready" }),
+    state: () => ({ state: site.hostsOff?.includes(node) ? "broken" : "ready" }),
     read: () => (site.isSshSilent ? wait(60_000) : Promise.resolve()),
   });
   async function call({ node: from }, { to }, deadlineMs) {
@@ -107,6 +107,15 @@ it.each([
   Object.assign(site, { isSshSilent: false, answer: () => "ok" });
   await pass(310);
   expect([canary.getStatus().state, listSeconds()]).toEqual(["writing", []]);
+});
+
+it("goes on writing when the other hosts return, after the leader's own host has stood in", async () => {
+  const { site, listSeconds } = await startCanary();
+  site.hostsOff = ["b", "c"];
+  await pass(5);
+  Object.assign(site, { hostsOff: [], writers: [] });
+  await pass(5);
+  expect([site.writers.length, listSeconds()]).toEqual([5, []]);
 });
 
 it("does not write while two servers say that they lead", async () => {
