@@ -211,7 +211,7 @@ export interface Replacement {
 export interface Joining {
   readonly member: string;
   readonly source: string;
-  /** Set if a replica goes on with the login that it has, instead of being set up anew. */
+  /** Set if a replica goes on with the login that it has, instead of being set up again. */
   readonly keepsLogin?: true;
 }
 

@@ -48,7 +48,7 @@ export function createZnodeServer(
       version = reply.number("version");
       return { token: reply.text("data") || null, acceptsWrites: true };
     },
-    // A deposed leader answers `sync` by itself. Only a write that requires the version proves that the read was current.
+    // A deposed leader answers `sync` without a quorum. Only a write that requires the version proves that the read was current.
     write: async (send, slot, data) => void (await ask(send, slot, { name: "set", data, version })),
   };
 }
