@@ -28,7 +28,7 @@ describe.skipIf(checkLabRequirements("postgresql") !== null)("live: postgresql /
     expect(listFired()).toEqual([]);
 
     // The standbys are stopped, so that only the primary has the canary's next writes.
-    for (const host of ["p2", "p3"]) await lab.run(host, `systemctl stop ${unit}`);
+    for (const host of ["p3", "p2"]) await lab.run(host, `systemctl stop ${unit}`);
     await pause(4_000);
     const killedAtMs = Date.now();
     await lab.faults.switchOff("p1");
