@@ -4,7 +4,7 @@ answer() {
   echo "$1"
   exit 0
 }
-[ ! -e /run/reboot-required ] && [ ! -e /run/reboot-needed ] || answer yes
+if [ -e /run/reboot-required ] || [ -e /run/reboot-needed ]; then answer yes; fi
 # Debian writes that file for a new kernel only if unattended-upgrades is installed.
 for image in /boot/vmlinuz-[0-9]* /boot/vmlinux-[0-9]*; do
   [ -e "$image" ] || continue

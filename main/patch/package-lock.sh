@@ -5,7 +5,8 @@
 for file in /var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/lib/rpm/.rpm.lock; do
   inode=$(stat -L -c %i "$file" 2>/dev/null) || continue
   while read -r _ _ _ _ pid place _; do
-    [ "${place##*:}" = "$inode" ] && read -r name 2>/dev/null <"/proc/$pid/comm" || continue
+    [ "${place##*:}" = "$inode" ] || continue
+    read -r name 2>/dev/null <"/proc/$pid/comm" || continue
     case $name in
       apt* | dpkg | unattended-upgr | packagekitd | synaptic | dnf* | yum* | rpm | zypper)
         echo "$name"
