@@ -55,7 +55,8 @@ it.each<[string, DetachedCommandState[], object]>([
   ],
 ])("a reboot %s", async (_, states, wanted) => {
   const next = (): Promise<DetachedCommandState> => Promise.resolve(states.shift() ?? { kind: "unseen" });
-  const fakeAccess = { node: "e1", runDurably: next, reattach: next } as Partial<HostSshClient> as HostSshClient;
+  const state = () => ({ state: "connecting" });
+  const fakeAccess = { node: "e1", runDurably: next, reattach: next, state } as Partial<HostSshClient> as HostSshClient;
   const clock = { ...createFakeClock(), monotonicMs: () => (states.length > 0 ? 0 : Infinity) };
   const parts = { access: fakeAccess, clock, retryNow: () => undefined, reboots: true } as const;
   expect([await runCommandAtMostOnce(parts, "r.0", { argv: ["reboot"] }, 1), states]).toMatchObject([wanted, []]);
