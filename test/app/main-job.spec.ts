@@ -124,9 +124,9 @@ test("shows the impact of stopping a host and the action that hands over its rol
   const { page } = world();
   await page.getByRole("button", { name: "Impact of stopping keel-2" }).click();
   await expect(page.getByRole("heading", { name: "If keel-2 stops now" })).toBeVisible();
-  await expect(
-    page.getByText("This host can be stopped after its leader roles have been moved to other hosts."),
-  ).toBeVisible();
+  // The embedded cluster's data is in the temporary directory, so none of its servers would come back.
+  await expect(page.getByText("Stopping this host would require manual intervention.")).toBeVisible();
+  await expect(page.getByText(/^keel-2 keeps data /)).toBeVisible();
   await saveScreenshot(page, "11-before-a-stop");
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await expect(page.getByRole("button", { name: /^Switch over to keel-/ })).toBeVisible();
