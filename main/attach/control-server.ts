@@ -24,11 +24,17 @@ export interface ControlServerDeps extends SessionDeps, Pick<CoreDeps, "isServic
 
 const maxTeamConnections = 200;
 
+export interface ControlServer {
+  /** Resolves when the runs that a one-shot command has started for other commands have ended. */
+  readonly finishGuestRuns: () => Promise<void>;
+  readonly close: () => Promise<void>;
+}
+
 /**
  * Serves the account's own commands and windows and, with an attach directory, the team's. Only the holder of the journal
- * lock may call this. Returns a function that closes the sockets.
+ * lock may call this.
  */
-export function startControlServer(deps: ControlServerDeps): () => Promise<void> {
+export function startControlServer(deps: ControlServerDeps): ControlServer {
   const { directory, attachDirectory, isWatching, isService, failed } = deps;
   const token = randomUUID();
   const program = identifyOwnProgram();
@@ -96,12 +102,15 @@ export function startControlServer(deps: ControlServerDeps): () => Promise<void>
     listen().catch(failed),
     attachDirectory && listenForTeam(attachDirectory).catch(failed),
   ]);
-  return async () => {
-    await listening;
-    server.close();
-    teamServer.close();
-    sessions.close();
-    for (const path of created) rmSync(path, { recursive: true, force: true });
+  return {
+    finishGuestRuns: sessions.finishGuestRuns,
+    close: async () => {
+      await listening;
+      server.close();
+      teamServer.close();
+      sessions.close();
+      for (const path of created) rmSync(path, { recursive: true, force: true });
+    },
   };
 }
 

@@ -23,6 +23,7 @@ import type { BackendApi, CoreListener } from "../ipc/port";
 import { currentBuild } from "../ipc/build";
 import { findCaller } from "../ipc/caller";
 import { adaptToEarlierClient } from "./earlier-client";
+import { createGuestRuns } from "./guest-runs";
 import { restrictRunForRole } from "./restrict-reply";
 import { hideChannelSecrets } from "./roles";
 import { createRowBatcher } from "./row-batches";
@@ -50,11 +51,13 @@ interface Session {
   isAttached: boolean;
 }
 
-/** A one-shot command serves only these, because it could exit in the middle of a run that it started for another. */
+/** A one-shot command serves only these. It may be patching for hours, so a recovery is among them. */
 const servedByCommands: readonly RequestName[] = [
   ...(["damage:read", "preferences:read", "fleet:read", "cluster:refresh", "cluster:read"] as const),
   ...(["recovery:runs", "recovery:journal", "recovery:stop", "recovery:acknowledge"] as const),
   ...(["platform:read", "patch:list", "patch:pause", "operation:list", "operation:pause"] as const),
+  ...(["recovery:plan", "recovery:approve", "preflight:run", "preflight:suggestions"] as const),
+  ...(["incidents:list", "incident:read"] as const),
 ];
 const callerEvents: readonly EventName[] = ["question:raised", "discovery:progress", "secret:not-kept"];
 const roleCheckEveryMs = 60_000;
@@ -70,6 +73,7 @@ function formatEvent(event: EventName, payload: unknown): string {
 /** Serves the clients of all of a core's sockets. */
 export function createSessionServer(deps: SessionDeps) {
   const sessions = new Set<Session>();
+  const guestRuns = createGuestRuns(deps.core);
   let lastAttention: object | null = null;
 
   function broadcast(lines: string, isFor: (session: Session) => boolean): void {
@@ -128,7 +132,8 @@ export function createSessionServer(deps: SessionDeps) {
       } satisfies ServerHello);
     }
     const name = (deps.isWatching ? requestNames : servedByCommands).find((one) => one === request.name);
-    if (name === undefined) {
+    const isGuestApproval = !deps.isWatching && name === "recovery:approve";
+    if (name === undefined || (isGuestApproval && guestRuns.isFinishing())) {
       const busy = createMessage("cli/other-command-running", { pid: String(process.pid), host: hostname() });
       const side = request.version === undefined ? "client" : "server";
       return {
@@ -144,7 +149,11 @@ export function createSessionServer(deps: SessionDeps) {
       if (event === "question:raised") session.prompts.set((payload as UserPrompt).questionId, payload as UserPrompt);
       sendJsonLine(session.socket, { event, payload });
     };
-    return serveWithinRole(deps, { ...identity, notify: isAdmin && session.isAttached ? notify : null }, name, request);
+    const caller = { ...identity, notify: isAdmin && session.isAttached ? notify : null };
+    const answering = serveWithinRole(deps, caller, name, request);
+    if (!isGuestApproval) return answering;
+    guestRuns.follow(session.socket.ref(), answering);
+    return answering;
   }
 
   function accept(socket: Socket, authenticate: Authenticator): void {
@@ -194,6 +203,7 @@ export function createSessionServer(deps: SessionDeps) {
 
   return {
     accept,
+    finishGuestRuns: () => guestRuns.finish(),
     close: (): void => {
       stopForwarding();
       for (const { socket } of sessions) socket.destroySoon();

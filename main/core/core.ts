@@ -279,6 +279,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
       return () => listeners.delete(listener);
     },
     close: async () => {
+      await control?.finishGuestRuns();
       clearInterval(heartbeatTimer);
       stopCopying?.();
       stopTests?.();
@@ -292,7 +293,7 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
       monitor.close();
       clientCheck.close();
       connections.prompts.close();
-      if (holdsJournal) await closeControl?.();
+      if (holdsJournal) await control?.close();
       // Close the components that write to disk before closing the connections, so that an unresponsive host cannot
       // delay pending writes.
       await comparing.close();
@@ -314,12 +315,13 @@ export function createCore(deps: CoreDeps): BackendApi & { readonly resumed: Pro
       if (holdsJournal) recovery.close();
     },
     releaseJournal: async () => {
+      await control?.finishGuestRuns();
       holdsJournal = false;
-      await closeControl?.();
+      await control?.close();
       recovery.close();
     },
   };
-  const closeControl = recovery.isAlone
+  const control = recovery.isAlone
     ? startControlServer({
         ...deps,
         directory: deps.userDataDirectory,

@@ -111,7 +111,8 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
     const { child, waitFor, exited, text } = start("failover demo keel-2 --reason drill");
     await waitFor(/to run this plan: $/);
     expect(await json("runs undo none")).toMatchObject({ code: 3 });
-    expect(await json("recover demo start-primary keel-1 --yes")).toMatchObject({
+    expect(await json("recover demo start-primary keel-1 --dry-run")).toMatchObject({ code: 0, outcome: "planned" });
+    expect(await json("patch keel-2 --command true --yes")).toMatchObject({
       code: 1,
       blockers: [{ code: "cli/other-command-running" }],
     });
