@@ -1,4 +1,5 @@
 import type { RunRecord } from "../../contract/model/recovery";
+import { canGiveWay } from "../../contract/logic/command-runs";
 import { getHostScopeId } from "../recovery/host-scope";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { isJournalInUse } from "../ipc/control-client";
@@ -75,7 +76,7 @@ export async function findClusterRecoveryBlockers(
   );
   if (readOnly !== null) return [readOnly];
   const nowMs = Date.now();
-  const others = (await readRuns(context, clusterId)).filter(({ runId }) => runId !== undoes);
+  const others = (await readRuns(context, clusterId)).filter((run) => run.runId !== undoes && !canGiveWay(run));
   return others.flatMap((run) => {
     const reason = findNewRunBlocker([run], nowMs);
     const hint = isRunUnresolved(run) ? "cli/next.show" : "cli/next.acknowledge";

@@ -17,6 +17,6 @@ export function startOperations({
   const closing = createAbortController();
   const refresh = (clusterId: string): Promise<void> => monitor.refresh(clusterId);
   const controller = createOperationController({ clock, runner, pause, refresh, closing: closing.signal });
-  controller.register(createRollingKind(controller.deps));
+  controller.register(createRollingKind({ runner }, (clusterId) => monitor.latest(clusterId)));
   return { ...controller, close: () => closing.abort() };
 }

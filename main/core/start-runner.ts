@@ -21,6 +21,7 @@ import { listStartObstacles } from "../investigate/start-obstacles";
 import { listDependentWarnings } from "../platform/dependents";
 import type { Cluster } from "../../contract/model/inventory";
 import { hostMonitoringEngine } from "../engine/registry";
+import { markCommandLease } from "../recovery/give-way";
 import { findHostScope, isHostScope, listClustersInScope } from "../recovery/host-scope";
 import { warnOfMaintainedStarts } from "../recovery/plan/maintenance-warnings";
 import type { RecoveryRunnerDeps } from "../recovery/runner-deps";
@@ -46,6 +47,7 @@ export function startRecoveryRunner(
   { recovery, observer, trust, performer, facts, checkClients, onRunChanged }: RunnerStartOptions,
 ): RecoveryRunner {
   const { core, clock, operator, announce, getEngineForCluster, inventory, preferences, debugLog } = context;
+  const leaseClient = createSshLeaseClient(access);
   const deps: RecoveryRunnerDeps = {
     journal: recovery.journal,
     observer,
@@ -91,7 +93,8 @@ export function startRecoveryRunner(
     },
     desktop: hostname(),
     leases: createLeaseManager({
-      ...createSshLeaseClient(access),
+      ...leaseClient,
+      ask: async (...request) => markCommandLease(await leaseClient.ask(...request), () => recovery.journal.runs()),
       clock,
       newId: randomUUID,
       pause,

@@ -31,6 +31,7 @@ import type { LossComparison } from "../../contract/model/plan-effects";
 import { compareBeforeReturn } from "./plan/compare-replaced";
 import type { ComposedRecovery } from "./plan/composed";
 import { draftResumePlan } from "./plan/resume";
+import { findRunToOvertake, warnOfOvertaking } from "./give-way";
 import { createHostJobRunner, type HostJobRunner } from "./host-jobs";
 
 export type RunParent = Pick<RunRecord, "operationId" | "rehearsal">;
@@ -184,7 +185,8 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     // the plan. It is the likely cause of the cluster's current state.
     if (rival !== null) return { state: "refused", objections: [rival] };
     if (response.state === "refused") return response;
-    return { ...response, plan: { ...response.plan, warnings: [...shared, ...response.plan.warnings] } };
+    const warnings = [...warnOfOvertaking(listRawRuns(clusterId), response.plan), ...shared, ...response.plan.warnings];
+    return { ...response, plan: { ...response.plan, warnings } };
   }
 
   async function approve(
@@ -199,6 +201,13 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     const { clusterId } = cluster;
     assertCanRecover(clusterId);
     assertPlanConfirmed(pending.draft, confirmed, deps.clock.nowMs());
+    const isByPerson = by.isAutomatic !== true && by.operationId === undefined;
+    const overtaken = isByPerson ? findRunToOvertake(listRawRuns(clusterId), plan) : undefined;
+    if (overtaken !== undefined) {
+      // A plan that no longer holds must not end the other run.
+      await revalidatePlan(pending);
+      await executor.giveWay(overtaken.runId);
+    }
     if (executor.isBusy(clusterId)) throw new RecoveryError("refused", createMessage("recovery/another-run"));
     // The way back of a rehearsal repairs a first half that has failed.
     const isFirstHalf = ({ rehearsal }: RunRecord): boolean =>

@@ -11,6 +11,7 @@ import {
   applyFailure,
   endRunAfterError,
   endRunAtStep,
+  findExpiry,
   getRunStep,
   shouldStopAt,
   stopRunBetweenSteps,
@@ -48,7 +49,8 @@ export async function executeRun(
       if (getRunStep(live.run(), index).isLeftUndone) continue;
       const behind = await awaitCatchUp(deps, live, work, index);
       if (shouldStopAt(live, index)) return stopRunBetweenSteps(deps, live, createMessage("recovery/stopped"));
-      if (behind !== null) return stopRunBetweenSteps(deps, live, behind);
+      const obstacle = behind ?? findExpiry(live.run(), index, deps.clock.nowMs());
+      if (obstacle !== null) return stopRunBetweenSteps(deps, live, obstacle);
       if (deps.trust.wasSuspendedSince(trustedAt)) {
         const suspendedReason = createMessage("recovery/stopped-away");
         const hasNothingToRollBack = listAutomaticRollbackSteps(live.run(), index).length === 0;

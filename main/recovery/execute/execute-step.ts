@@ -3,7 +3,7 @@ import { redact } from "../../../contract/logic/redact";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { RecoveryStepCommand, PoweredOffHost, StepResult } from "../../engine/api/recovery";
 import { wasStepSent } from "../journal/run-state";
-import { isCustomCommand } from "../plan/custom-command";
+import { isCustomCommand } from "../../../contract/logic/command-runs";
 import { isRestartUnsafeAfterTakeover } from "../plan/guards";
 import type { StepOutcome } from "../ports";
 import { describeInternalError, pollClusterAndConfirmLease } from "./check-step";
@@ -75,7 +75,10 @@ export async function executeStep(
   if (lost !== null) return { state, reason: lost, endsRun: true };
   saveRunStepChange(live, index, { state: "sent", startedAt: deps.clock.nowMs(), wasSo: missing === null });
   const sending = sendStep(deps, live.run(), index, effect, work.lease.id);
-  const performed = await waitForStepWithProgress(deps, live, work, index, sending);
+  const waiting = waitForStepWithProgress(deps, live, work, index, sending);
+  const performed = await (isCustomCommand(step) ? live.awaitCommand(waiting) : waiting);
+  if (performed === null)
+    return { state: "unknown", reason: createMessage("recovery/gave-way", { node: step.node }), endsRun: true };
   switch (performed.kind) {
     case "not-sent":
       return { state, reason: performed.reason, unsent: performed.isRefused ? "refused" : "failed" };

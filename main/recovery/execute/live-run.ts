@@ -1,4 +1,5 @@
 import type { Cluster } from "../../../contract/model/inventory";
+import { defaultApprovalMs } from "../../../contract/logic/operation";
 import { redact } from "../../../contract/logic/redact";
 import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import type { RunRecord, RunState, RunStep } from "../../../contract/model/recovery";
@@ -6,7 +7,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition, RecoveryStepCommand, PoweredOffHost } from "../../engine/api/recovery";
 import { findRollbackBlocker, isRestartUnsafeAfterTakeover } from "../plan/guards";
 import type { StepCheckDeps } from "./check-step";
-import type { Lease, RecoveryStepExecutor } from "../ports";
+import type { Lease, RecoveryStepExecutor, StepOutcome } from "../ports";
 import { RecoveryError } from "../recovery-error";
 import {
   getRunStateAfterInterruption,
@@ -15,7 +16,7 @@ import {
   skipUnsentSteps,
   wasStepSent,
 } from "../journal/run-state";
-import { isCustomCommand } from "../plan/custom-command";
+import { isCustomCommand } from "../../../contract/logic/command-runs";
 import type { SnapshotConditionChecker } from "./observe";
 import type { ExitWatch } from "./watch-exits";
 
@@ -38,6 +39,8 @@ export interface ActiveRecoveryRunHandle {
   /** Sends the run's current state to listeners, such as the UI, without writing it to the journal. */
   readonly publish: (run: RunRecord) => void;
   readonly isStopRequested: () => boolean;
+  /** Waits for a custom command. Resolves to null if the run gives way first, and leaves the command to finish. */
+  readonly awaitCommand: (performing: Promise<StepOutcome>) => Promise<StepOutcome | null>;
 }
 
 /** Everything needed to execute a recovery run's steps, starting at the step index `from`. */
@@ -138,12 +141,23 @@ export function endRunAtStep(
  * restart or a custom command, the run continues until that server is started again.
  */
 export function shouldStopAt(live: ActiveRecoveryRunHandle, index: number): boolean {
-  const { steps } = live.run();
-  if (!live.isStopRequested() || steps[index]?.cleansUp !== undefined) return false;
+  return live.isStopRequested() && mayStopAt(live.run(), index);
+}
+
+function mayStopAt({ steps }: RunRecord, index: number): boolean {
+  if (steps[index]?.cleansUp !== undefined) return false;
   const [before, next, undone] = [index - 1, index, steps[index]?.undoes ?? -1].map((at) => steps[at]?.step);
   const isMidTurn =
     undone?.turnOf !== undefined || (next?.turnOf !== undefined && next.turnOf === before?.turnOf && before.takesBack);
   return !isMidTurn && !isCustomCommand(before);
+}
+
+/** Once its approval has expired, a rolling run finishes the present server and begins no other. */
+export function findExpiry(run: RunRecord, index: number, nowMs: number): Message | null {
+  const at = run.approvedAt + defaultApprovalMs;
+  const member = run.steps[index]?.step.turnOf;
+  const beginsTurn = member !== undefined && run.steps.findIndex(({ step }) => step.turnOf === member) === index;
+  return nowMs > at && beginsTurn && mayStopAt(run, index) ? createMessage("operation/expired", { at }) : null;
 }
 
 /**

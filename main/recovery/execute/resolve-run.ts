@@ -5,7 +5,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import { findRollbackBlocker, getStateAfterRollback, listStepsToUndo } from "../plan/guards";
 import { observeCluster, type SnapshotConditionChecker } from "./observe";
 import { redactMessage, transitionRun, type ExecutionDeps } from "./live-run";
-import { isCustomCommand } from "../plan/custom-command";
+import { isCustomCommand } from "../../../contract/logic/command-runs";
 import type { StepOutcome } from "../ports";
 import {
   getRunStateAfterInterruption,

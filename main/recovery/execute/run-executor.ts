@@ -6,7 +6,7 @@ import { executeAndRestoreSettings, restoreSettings } from "./restore-settings";
 import { findInterruptedStep, listUnrestoredSteps, wasOvertaken } from "../plan/guards";
 import type { ActiveRecoveryRunHandle, RunExecutionContext } from "./live-run";
 import type { PlanDraft } from "../plan/planning";
-import type { Lease, LeaseHolder } from "../ports";
+import type { Lease, LeaseHolder, StepOutcome } from "../ports";
 import { RecoveryError } from "../recovery-error";
 import type { openRunStore } from "../journal/run-store";
 import { createOperatorAuditEntry, createRunRecord, type RunApproval } from "../journal/run-record";
@@ -17,13 +17,19 @@ import { createExitWatch } from "./watch-exits";
 
 const leaseReleaseWaitMs = 4_000;
 
+interface RunControl {
+  stopRequested: boolean;
+  /** Ends the wait for the run's custom command, if it is waiting for one. */
+  leaveCommand?: () => void;
+}
+
 /** Takes the lease for an approved run, executes it, and tracks which clusters have a run in progress. */
 export function createRunExecutor(
   deps: RecoveryRunnerDeps,
   { allRuns, presented, write, getRunById }: ReturnType<typeof openRunStore>,
   refreshRun: (runId: string) => Promise<RunRecord>,
 ) {
-  const activeRuns = new Map<string, { stopRequested: boolean }>();
+  const activeRuns = new Map<string, RunControl>();
   const executions = new Map<string, Promise<void>>();
   const busyClusters = new Set<string>();
   /** The IDs of the runs that hold a lease or are acquiring one. */
@@ -103,19 +109,42 @@ export function createRunExecutor(
     lease: Lease,
     work: (live: ActiveRecoveryRunHandle) => Promise<void>,
   ): Promise<void> {
-    const control = { stopRequested: false };
+    const control: RunControl = { stopRequested: false };
     activeRuns.set(runId, control);
     await work({
       run: () => getRunById(runId),
       record: (change) => void write({ ...getRunById(runId), ...change }),
       publish: (run) => deps.announce(presented(run)),
       isStopRequested: () => control.stopRequested,
+      awaitCommand: (performing) => awaitCommand(runId, control, performing),
     });
     activeRuns.delete(runId);
     unreserve(clusterId, runId);
     const { steps, endedAt } = getRunById(runId);
     if (endedAt === null) abandonedRuns.add(runId);
     await lease.release(listNodesWithRunningSteps(steps));
+  }
+
+  /** A run that has left its command is in doubt until the command ends. */
+  async function awaitCommand(
+    runId: string,
+    control: RunControl,
+    performing: Promise<StepOutcome>,
+  ): Promise<StepOutcome | null> {
+    const left = new Promise<null>((resolve) => (control.leaveCommand = () => resolve(null)));
+    const outcome = await Promise.race([performing, left]);
+    if (outcome === null) void Promise.allSettled([performing, executions.get(runId)]).then(() => refreshRun(runId));
+    return outcome;
+  }
+
+  /** Ends a run during its custom command. If the command has just ended, the run starts its server first. */
+  async function giveWay(runId: string): Promise<void> {
+    const control = activeRuns.get(runId);
+    if (control === undefined) return;
+    write({ ...getRunById(runId), gaveWay: true });
+    control.stopRequested = true;
+    control.leaveCommand?.();
+    await executions.get(runId);
   }
 
   async function resumeInterruptedRun({ runId, clusterId, leaseId, action, steps }: RunRecord): Promise<void> {
@@ -169,6 +198,7 @@ export function createRunExecutor(
     unreserve,
     acquireLease,
     start,
+    giveWay,
     resumeInterruptedRun,
     isBusy: (clusterId: string): boolean => busyClusters.has(clusterId),
     findRival: (cluster: Cluster, action: string): Promise<Message | null> =>

@@ -58,6 +58,7 @@ export async function waitForStepWithProgress(
   while (!(await Promise.race([ended, deps.pause(progressIntervalMs).then(() => false)]))) {
     if (step.reboots && live.isStopRequested() && deps.clock.monotonicMs() - startedMs > typicalRebootMs)
       return { kind: "unknown", reason: createMessage("recovery/not-rebooted", { node: step.node }) };
+    if (live.run().gaveWay) break;
     const seen = await pollClusterBeforeSteps(deps, cluster, [step]);
     const waitsFor = seen.kind === "read" ? seen.observation.missing(step.postconditions) : null;
     if (waitsFor !== null) reportStepProgress(live, index, waitsFor);

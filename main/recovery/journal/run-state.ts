@@ -31,10 +31,10 @@ export function isUnfinishedRunState(state: RunState): boolean {
 
 /**
  * Returns true if a run blocks new runs because it has no final outcome. A run with an unknown outcome (`in-doubt`)
- * stops blocking once an operator acknowledges it.
+ * stops blocking once an operator acknowledges it, or has made it give way.
  */
-export function isRunUnresolved(run: RunRecord): boolean {
-  return isUnfinishedRunState(run.state) && !(run.state === "in-doubt" && run.acknowledgement !== null);
+export function isRunUnresolved({ state, acknowledgement, gaveWay }: RunRecord): boolean {
+  return state === "in-doubt" ? acknowledgement === null && gaveWay !== true : isUnfinishedRunState(state);
 }
 
 /** The initial state of a step that has not started. */

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { PlanStep } from "../../../contract/model/recovery";
+import { isCustomCommand } from "../../../contract/logic/command-runs";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../contract/model/warning";
 import type { Step } from "../../engine/api/recovery";
@@ -134,10 +134,6 @@ function buildShellStep({ node, postconditions, rollingMember, independentPart }
     ...(rollingMember !== undefined && { rollingMember }),
     ...(independentPart !== undefined && { independentPart }),
   };
-}
-
-export function isCustomCommand(step: Pick<PlanStep, "title"> | undefined): boolean {
-  return step?.title.code === "recovery/step.command" || step?.title.code === "recovery/step.reboot";
 }
 
 export function listCustomCommandWarnings(steps: readonly Step[]): readonly Warning[] {

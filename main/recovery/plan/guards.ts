@@ -3,7 +3,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import { needsReview } from "../../../contract/logic/run-caveat";
 import type { Condition } from "../../engine/api/recovery";
 import type { SnapshotConditionChecker } from "../execute/observe";
-import { isCustomCommand } from "./custom-command";
+import { isCustomCommand } from "../../../contract/logic/command-runs";
 import { isRunUnresolved, wasStepSent } from "../journal/run-state";
 
 /** How long an unacknowledged run holds back the next one on its cluster. */
@@ -22,6 +22,7 @@ export function findNewRunBlocker(
 ): Message | null {
   if (runs.some(isRunUnresolved)) return createMessage("recovery/another-run");
   const recent = runs
+    .filter(({ gaveWay }) => gaveWay !== true)
     .filter((run) => (startedBy === "automatic" ? run.needsAcknowledgement : needsReview(run)))
     .find((run) => nowMs - (run.endedAt ?? run.approvedAt) < cooldownMs);
   return recent === undefined ? null : createMessage("recovery/cooldown", { action: recent.action });

@@ -11,6 +11,7 @@ import type {
 } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { createWarning, type Warning } from "../../../contract/model/warning";
+import { isCustomCommand } from "../../../contract/logic/command-runs";
 import { getRollingProgress } from "../../../contract/logic/rolling-progress";
 import type {
   Condition,
@@ -32,7 +33,6 @@ import {
 } from "../execute/observe";
 import {
   listCustomCommandWarnings,
-  isCustomCommand,
   listRebootBlockers,
   supportsCustomCommand,
   insertCustomCommand,

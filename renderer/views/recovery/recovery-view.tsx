@@ -2,6 +2,7 @@ import { Alert } from "@mantine/core";
 import { useCallback, useEffect, useState, type ReactElement } from "react";
 import { findChecklistRun } from "../../../contract/logic/checklist";
 import { getRunStateKey } from "../../../contract/logic/run-caveat";
+import { canGiveWay } from "../../../contract/logic/command-runs";
 import { hasRecoveryTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RequestReply } from "../../../contract/ipc/channels";
@@ -118,7 +119,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
     (isRunUnresolved(newest) || (isReceiptDue(newest, now) && refusal.length === 0));
   const pastRuns = own.filter((run) => !isFirst || run !== newest);
   const hasOwnNextSteps = isFirst && (isRunUnresolved(newest) || ["done", "undone"].includes(newest.state));
-  const isBusy = rehearsal?.outcome === "running" || (newest !== undefined && isRunUnresolved(newest));
+  const isBusy = rehearsal?.outcome === "running" || own.some((run) => isRunUnresolved(run) && !canGiveWay(run));
   // A receipt offers the next steps itself. The other actions return when it is acknowledged.
   const isReceiptOpen = hasOwnNextSteps && newest.needsAcknowledgement;
   const change = hasOwnNextSteps || isBusy ? null : findChecklistRun(assessment, own);
@@ -248,8 +249,8 @@ function isReceiptDue(run: RunRecord, nowMs: number): boolean {
   return hasRecoveryTrait(run, "start-check") && nowMs - (run.endedAt ?? nowMs) < startCheckReceiptMs;
 }
 
-function isRunUnresolved({ endedAt, state, acknowledgement }: RunRecord): boolean {
-  return endedAt === null || (state === "in-doubt" && acknowledgement === null);
+function isRunUnresolved({ endedAt, state, acknowledgement, gaveWay }: RunRecord): boolean {
+  return endedAt === null || (state === "in-doubt" && acknowledgement === null && gaveWay !== true);
 }
 
 /** Sorts runs newest first, with unfinished and unresolved runs at the top. */

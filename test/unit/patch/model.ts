@@ -18,7 +18,7 @@ import { createFakeJournal } from "../../support/fake-journal";
 import { fakeLeases } from "../../support/fake-leases";
 
 export const names = ["a", "b", "c"];
-const cluster = {
+export const cluster = {
   clusterId: "fake",
   name: "fake",
   engine: "fake",
@@ -28,7 +28,7 @@ const cluster = {
 };
 const holds = (state, member) => createMessage(`fake/${state}`, { member });
 
-function buildStep(verb, member, postcondition, extras = {}) {
+export function buildStep(verb, member, postcondition, extras = {}) {
   return {
     title: createMessage(`fake/${verb}`, { member }),
     node: member,
@@ -136,6 +136,7 @@ function createRunner(model) {
       whyNoRecord: () => Promise.resolve(null),
       readStartFailure: () => Promise.resolve(null),
       perform,
+      recall: () => Promise.resolve({ kind: "answered", output: "", problem: null }),
     },
     operator: "operator",
     desktop: "desktop",
@@ -272,6 +273,7 @@ export function createModel() {
       .map(({ message }) => `${message.code.split(".")[1]} ${message.facts.member}`);
   return Object.assign(model, {
     runner,
+    assess,
     operations,
     controller,
     reopening,
