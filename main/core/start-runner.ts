@@ -13,7 +13,7 @@ import type { ConnectionsAndCredentials } from "../credentials/connections";
 import type { RecoveryRunner } from "../recovery/runner";
 import type { Monitor } from "../monitor/monitor";
 import type { RunRecord } from "../../contract/model/recovery";
-import type { SharedFactsPort } from "../recovery/ports";
+import { noLease, type SharedFactsPort } from "../recovery/ports";
 import { findSignOfLife } from "../automatic/sign-of-life";
 import { listRejectedFiles } from "../investigate/rejected-file";
 import { createRecentLogReader } from "../investigate/start";
@@ -22,7 +22,7 @@ import { listDependentWarnings } from "../platform/dependents";
 import type { Cluster } from "../../contract/model/inventory";
 import { hostMonitoringEngine } from "../engine/registry";
 import { markCommandLease } from "../recovery/give-way";
-import { findHostScope, isHostScope, listClustersInScope } from "../recovery/host-scope";
+import { findHostScope, isHostScope, isJobScope, listClustersInScope } from "../recovery/host-scope";
 import { warnOfMaintainedStarts } from "../recovery/plan/maintenance-warnings";
 import type { RecoveryRunnerDeps } from "../recovery/runner-deps";
 import { getOperatorName } from "../ipc/caller";
@@ -111,6 +111,7 @@ export function startRecoveryRunner(
     announce: (run, isAmendment = false) => {
       const { runId, action, target, state, steps } = run;
       debugLog.note("run", { runId, action, target, state, steps: steps.map((one) => one.state) });
+      if (isJobScope(run.clusterId)) return;
       announce("run:changed", run);
       if (!isAmendment && !isHostScope(run.clusterId)) onRunChanged(run);
     },
@@ -142,8 +143,14 @@ function addHostScopes(
       return reasons.find((one) => one !== null) ?? null;
     },
     trust: { ...deps.trust, explainStaleness: (id) => (isHostScope(id) ? null : deps.trust.explainStaleness(id)) },
+    leases: {
+      ...deps.leases,
+      take: async (cluster, ...rest) => (isJobScope(cluster.clusterId) ? noLease : deps.leases.take(cluster, ...rest)),
+      rival: async (cluster, ...rest) => (isJobScope(cluster.clusterId) ? null : deps.leases.rival(cluster, ...rest)),
+    },
     facts: {
       ...facts,
+      findHold: async (cluster, plan) => (isHostScope(cluster.clusterId) ? null : facts.findHold(cluster, plan)),
       listWarnings: async (cluster, target) =>
         isHostScope(cluster.clusterId) ? [] : facts.listWarnings(cluster, target),
       noteStart: async (cluster, run) => (isHostScope(cluster.clusterId) ? undefined : facts.noteStart(cluster, run)),

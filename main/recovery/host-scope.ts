@@ -31,8 +31,23 @@ export function buildHostScope(host: Node): Cluster {
   };
 }
 
-/** Lists the saved clusters that have the scope's host. */
+const jobPrefix = `${prefix}job-`;
+
+/**
+ * A job, such as the start of a backup's isolated copy, works for a cluster on a host that need not be saved. It changes no
+ * server, so it takes no lease and never holds up a failover.
+ */
+export function buildJobScope(host: Node, ownerId: string): Cluster {
+  return { ...buildHostScope(host), clusterId: jobPrefix + ownerId };
+}
+
+export function isJobScope(clusterId: string): boolean {
+  return clusterId.startsWith(jobPrefix);
+}
+
+/** Lists the saved clusters that have the scope's host, or the one that its job works for. */
 export function listClustersInScope(inventory: readonly Cluster[], scopeId: string): readonly Cluster[] {
+  if (isJobScope(scopeId)) return inventory.filter(({ clusterId }) => jobPrefix + clusterId === scopeId);
   return inventory.filter(({ nodes }) => nodes.some(({ node }) => getHostScopeId(node) === scopeId));
 }
 

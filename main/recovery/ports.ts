@@ -1,6 +1,6 @@
 import type { Cluster } from "../../contract/model/inventory";
 import type { PlanStep, Plan, RunRecord } from "../../contract/model/recovery";
-import type { Message } from "../../contract/i18n/message";
+import { createMessage, type Message } from "../../contract/i18n/message";
 import type { RecoveryStepCommand } from "../engine/api/recovery";
 import type { HostCheckResult } from "../engine/api/start-checks";
 import type { Engine } from "../engine/api/engine";
@@ -44,7 +44,13 @@ export type StepOutcome =
   | { readonly kind: "unknown"; readonly reason: Message };
 
 /** Stands for the lease of a shell command that changes no cluster, and so needs none. */
-export const noLeaseId = "none";
+export const noLease: Lease = {
+  id: "none",
+  reach: createMessage("recovery/lease-none"),
+  confirm: () => Promise.resolve(null),
+  forget: () => undefined,
+  release: () => Promise.resolve(),
+};
 
 export interface RecoveryStepExecutor {
   /** Returns the exact text of a step's command or API call, as shown in the plan and included in its fingerprint. */

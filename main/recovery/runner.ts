@@ -32,12 +32,11 @@ import { compareBeforeReturn } from "./plan/compare-replaced";
 import type { ComposedRecovery } from "./plan/composed";
 import { draftResumePlan } from "./plan/resume";
 import { findRunToOvertake, warnOfOvertaking } from "./give-way";
-import { createHostJobRunner, type HostJobRunner } from "./host-jobs";
+import { isJobScope } from "./host-scope";
 
-export type RunParent = Pick<RunRecord, "operationId" | "rehearsal">;
+export type RunParent = Pick<RunRecord, "operationId" | "rehearsal" | "isAutomatic">;
 
 export interface RecoveryRunner {
-  readonly hostJobs: HostJobRunner;
   /** Plans a recovery. `command` is an optional custom command that runs on each host while its server is stopped. */
   plan(
     cluster: Cluster,
@@ -269,8 +268,9 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
    * Returns the cluster's current configuration, for rebuilding a plan at approval. If the SSH logins have changed
    * since the review, the rebuilt plan differs and the approval is refused.
    */
-  function getCurrentCluster({ clusterId, name }: Cluster): Cluster {
-    const now = deps.getCluster(clusterId);
+  function getCurrentCluster(cluster: Cluster): Cluster {
+    const { clusterId, name } = cluster;
+    const now = isJobScope(clusterId) ? cluster : deps.getCluster(clusterId);
     if (now === null) throw new RecoveryError("not-found", createMessage("recovery/cluster-gone", { name }));
     return now;
   }
@@ -317,7 +317,6 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
     },
     approve: (planId, fingerprint, typed, reason, parent) =>
       approve(planId, { fingerprint, typed }, { reason, ...parent }),
-    hostJobs: createHostJobRunner(deps, barred),
     amend: runStore.amend,
     explainReadOnly: deps.explainReadOnly,
     explainManualApproval,

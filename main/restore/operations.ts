@@ -1,18 +1,17 @@
 // Starts, prolongs and removes copies, each through the runner.
 import { randomBytes } from "node:crypto";
-import { createMessage } from "../../contract/i18n/message";
+import { createMessage, type Message } from "../../contract/i18n/message";
 import { isCopyOnHost } from "../../contract/logic/restore";
 import type { Cluster } from "../../contract/model/inventory";
 import type { Plan, RunRecord } from "../../contract/model/recovery";
 import { maxKeepDays, type BackupCopy, type RestoreRequest } from "../../contract/model/restore";
-import { applyImportedLogin, getSavedLogins } from "../inventory/logins";
 import { RequestError } from "../ipc/dispatch";
-import { getUserFacingMessage } from "../ipc/user-facing-error";
-import type { HostJob } from "../recovery/host-jobs";
+import { deriveUniqueId } from "../recovery/execute/placeholders";
 import type { Services } from "../services";
 import { Refusal, type RestoreDeps } from "./deps";
+import { planJob, runJob } from "./job";
 import { draftCopy, type CopyDraft } from "./plan";
-import { stateDirectory } from "./program";
+import { copyIdLength, stateDirectory } from "./program";
 import { putCopy } from "./store";
 import type { CopyTracker } from "./tracker";
 
@@ -20,16 +19,6 @@ export type RestoreServices = Services & RestoreDeps & { readonly copies: CopyTr
 
 export interface PlannedCopy extends CopyDraft {
   readonly plan: Plan;
-}
-
-async function planJob(deps: RestoreServices, cluster: Cluster, job: HostJob): Promise<Plan> {
-  const { node } = job;
-  const login =
-    getSavedLogins(deps.inventory.read()).get(node) ?? applyImportedLogin(deps.hosts.read(), { host: node });
-  const response = await deps.runner.hostJobs.plan({ ...cluster, nodes: [{ node, login }] }, job);
-  if (response.state === "planned") return response.plan;
-  const [first = createMessage("recovery/nothing-to-do"), ...more] = response.objections;
-  throw new Refusal(first, ...more);
 }
 
 /** Reads the cluster and the sources afresh. Throws Refusal. */
@@ -41,7 +30,7 @@ export async function planCopy(deps: RestoreServices, cluster: Cluster, request:
   const backups = (cluster.backups ?? []).filter(({ name }) => name === (request.source ?? name));
   await deps.backups.tracker.read({ ...cluster, backups }, { isForced: true, isHurried: false });
   const draft = await draftCopy(deps, cluster, request);
-  return { ...draft, plan: await planJob(deps, cluster, draft.job) };
+  return { ...draft, plan: await planJob(deps, cluster.clusterId, draft.job) };
 }
 
 export function createCopy(
@@ -49,7 +38,7 @@ export function createCopy(
 ): BackupCopy {
   return {
     ...facts,
-    copyId: randomBytes(4).toString("hex"),
+    copyId: randomBytes(copyIdLength / 2).toString("hex"),
     state: "restoring",
     phasesMs: {},
     checks: [],
@@ -57,36 +46,28 @@ export function createCopy(
   };
 }
 
-/** The copy is recorded first, so that it is found again if Evenkeel exits or the host's answer is lost. */
+/** The copy is recorded at the approval, so that it is found again if Evenkeel exits or the host's answer is lost. */
 export async function startCopy(
   deps: RestoreServices,
   { known: { cluster, source }, plan, purpose, title, expected }: PlannedCopy,
   approval: Pick<RunRecord, "fingerprint" | "reason" | "isAutomatic">,
 ): Promise<BackupCopy> {
   const isTest = purpose.kind === "test";
-  const copy = createCopy({ source: source.name, copyNode: plan.target, isTest, title, startedAt: deps.clock.nowMs() });
-  const save = (saved: BackupCopy): Promise<unknown> =>
+  const base = createCopy({ source: source.name, copyNode: plan.target, isTest, title, startedAt: deps.clock.nowMs() });
+  const getCopy = (runId: string): BackupCopy => ({ ...base, copyId: deriveUniqueId(runId).slice(0, copyIdLength) });
+  const save = (copy: BackupCopy): Promise<unknown> =>
     deps.copies
       .getStore()
-      .update((stored) => putCopy(stored, { clusterId: cluster.clusterId, source, expected, copy: saved }));
-  await save(copy);
-  try {
-    const { state, verdict } = await deps.runner.hostJobs.run({
-      ...approval,
-      planId: plan.planId,
-      uniqueId: copy.copyId,
-    });
-    if (verdict !== null && state !== "in-doubt") throw new Refusal(verdict);
-    return copy;
-  } catch (error) {
-    await save({
-      ...copy,
-      state: "not-run",
-      endedAt: deps.clock.nowMs(),
-      problem: getUserFacingMessage(error) ?? undefined,
-    });
-    throw error;
-  }
+      .update((stored) => putCopy(stored, { clusterId: cluster.clusterId, source, expected, copy }));
+  const run = await runJob(deps, plan, approval, (runId) => save(getCopy(runId)));
+  const problem = findJobProblem(run);
+  if (problem === null || run.state === "in-doubt") return getCopy(run.runId);
+  await save({ ...getCopy(run.runId), state: "not-run", endedAt: deps.clock.nowMs(), problem });
+  throw new Refusal(problem);
+}
+
+function findJobProblem({ state, verdict }: RunRecord): Message | null {
+  return state === "done" ? null : verdict;
 }
 
 async function requireCopy({ copies }: RestoreServices, { clusterId }: Cluster, copyId: string): Promise<BackupCopy> {
@@ -108,7 +89,7 @@ async function changeCopy(
   change: keyof typeof changeScripts,
   ...args: readonly string[]
 ): Promise<BackupCopy> {
-  const { planId, fingerprint } = await planJob(deps, cluster, {
+  const plan = await planJob(deps, cluster.clusterId, {
     action: `restore/${change}`,
     title: createMessage(`restore/${change}`),
     node: copyNode,
@@ -120,9 +101,9 @@ async function changeCopy(
     wayBack: createMessage("restore/plan.again"),
     warnings: [],
   });
-  const { verdict } = await deps.runner.hostJobs.run({ planId, fingerprint, reason: "", uniqueId: copyId });
+  const problem = findJobProblem(await runJob(deps, plan, { fingerprint: plan.fingerprint, reason: "" }));
   const changed = await requireCopy(deps, cluster, copyId);
-  if (verdict !== null && isCopyOnHost(changed)) throw new Refusal(verdict);
+  if (problem !== null && isCopyOnHost(changed)) throw new Refusal(problem);
   return changed;
 }
 

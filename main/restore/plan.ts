@@ -8,7 +8,6 @@ import { defaultCopyDirectory, type RestoreRequest } from "../../contract/model/
 import { toWarnings } from "../../contract/model/warning";
 import { defaultSegmentBytes } from "../backups/wal-chain";
 import { uniqueIdPlaceholder } from "../engine/api/recovery";
-import type { HostJob } from "../recovery/host-jobs";
 import {
   buildSettings,
   chooseAccount,
@@ -18,6 +17,7 @@ import {
   type Placement,
 } from "./choose";
 import { catchRefusal, readValue, Refusal, type KnownSource, type RestoreDeps } from "./deps";
+import type { CopyJob } from "./job";
 import { findTarget, requireBackup, type RestoreTarget } from "./moment";
 import { buildProgramCommand, createProgramProbe, findCommandProblem, findRecord, type Records } from "./program";
 import type { Expectation } from "./store";
@@ -26,7 +26,7 @@ export interface CopyDraft {
   readonly known: KnownSource;
   readonly purpose: RestoreRequest["purpose"];
   readonly title: Message;
-  readonly job: HostJob;
+  readonly job: CopyJob;
   readonly expected: Expectation;
 }
 
@@ -182,13 +182,13 @@ function buildJob(
   target: RestoreTarget,
   purpose: CopyDraft["purpose"],
   table: string,
-): HostJob {
+): CopyJob {
   const { node } = survey.placement;
   const settings = {
     ...buildSettings(known, survey.placement, target.backup),
     ...target.stop,
     table,
-    copy_id: uniqueIdPlaceholder,
+    unique_id: uniqueIdPlaceholder,
     needed_bytes: survey.space.neededBytes,
     keep_seconds: purpose.kind === "copy" ? Math.ceil(purpose.keepMs / 1_000) : 0,
   };
@@ -201,7 +201,7 @@ function buildJob(
     action: `restore/${purpose.kind}`,
     title: createMessage("restore/step.start", { node }),
     node,
-    effect: { kind: "run", command, readResult },
+    effect: { kind: "run", command, readResult, usesUniqueId: true },
     deadlineMs: 60_000,
     wayBack: createMessage("restore/plan.removable"),
     warnings: toWarnings(

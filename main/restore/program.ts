@@ -56,6 +56,7 @@ export interface Program {
 }
 
 export const stateDirectory = "/run/evenkeel-copies";
+export const copyIdLength = 8;
 export const maxRestoreMs = 48 * 3_600_000;
 const maxSearchMs = 10 * 60_000;
 
@@ -64,6 +65,7 @@ export function buildProgramCommand(program: Program, verb: "survey" | "search" 
   const settings: ProgramSettings = {
     ...program.settings,
     state_directory: stateDirectory,
+    copy_id_length: copyIdLength,
     max_restore_seconds: maxRestoreMs / 1_000,
     max_keep_seconds: maxKeepDays * 86_400,
     max_search_seconds: (verb === "start" ? maxRestoreMs : maxSearchMs) / 1_000,

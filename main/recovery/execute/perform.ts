@@ -4,7 +4,7 @@ import { readStartFailure } from "../../engine/shared/control/start-failure";
 import { verifyPlanCommandsOnHost } from "../../engine/shared/control/verify";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import { noLeaseId, type StepOutcome, type RecoveryStepExecutor } from "../ports";
+import { noLease, type StepOutcome, type RecoveryStepExecutor } from "../ports";
 import type { SshConnectionPool, Command, HostSshClient } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import { isLeaseValid } from "../lease/lease";
@@ -153,7 +153,7 @@ export function createRecoveryStepExecutor(deps: {
           commandId,
           command,
           deadlineMs,
-          leaseId === noLeaseId ? undefined : buildLeaseRequest("keep", leaseId),
+          leaseId === noLease.id ? undefined : buildLeaseRequest("keep", leaseId),
         );
       const outcome = await run(id, appendInput(prependInput(effect.command, secret), relayed));
       if (effect.withdrawal === undefined || outcome.kind !== "answered" || outcome.problem === null) return outcome;

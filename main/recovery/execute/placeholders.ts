@@ -48,6 +48,9 @@ export function fillInUniqueId(
   work: RunExecutionContext,
 ): void {
   if (!work.effects.some(({ usesUniqueId }) => usesUniqueId === true)) return;
-  const id = createHash("sha256").update(live.run().runId).digest("hex").slice(0, 32);
-  fillInPlaceholder(deps, live, work, work.from, uniqueIdPlaceholder, id);
+  fillInPlaceholder(deps, live, work, work.from, uniqueIdPlaceholder, deriveUniqueId(live.run().runId));
+}
+
+export function deriveUniqueId(runId: string): string {
+  return createHash("sha256").update(runId).digest("hex").slice(0, 32);
 }

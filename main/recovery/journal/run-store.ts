@@ -67,6 +67,7 @@ export function openRunStore(deps: RunStoreDeps): RunStore {
    */
   const unwritten = new Map(blocker === null ? [] : closed.map((run) => [run.runId, run]));
 
+  /** A job changes no cluster, so no list or pause counts it. */
   const allRuns = (): readonly RunRecord[] =>
     journal
       .runs()
@@ -105,7 +106,7 @@ export function openRunStore(deps: RunStoreDeps): RunStore {
   }
 
   function getRunById(runId: string): RunRecord {
-    const run = allRuns().find((one) => one.runId === runId);
+    const run = unwritten.get(runId) ?? journal.runs().find((one) => one.runId === runId);
     if (run === undefined) throw new RecoveryError("not-found", createMessage("recovery/run-unknown"));
     return run;
   }

@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The life of a copy. It is one systemd unit, which removes the copy however it ends, and needs nothing from Evenkeel.
+copy_id=${unique_id:0:copy_id_length}
 unit=evenkeel-copy-$copy_id
 copy=${parent%/}/$unit
 state=$state_directory/$copy_id
