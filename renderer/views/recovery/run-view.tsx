@@ -34,7 +34,7 @@ export function RunView({ run, assessment, planAfter }: RunViewProps): ReactElem
         </h2>
         <RecoveryStages now={getRunStateKey(run) === "done-unverified" ? "done" : isDone ? "proven" : "runs"} />
       </div>
-      {run.state === "in-doubt" && (
+      {run.state === "in-doubt" && !run.gaveWay && (
         <Alert color="red" variant="light" icon={<IconHelpCircle aria-hidden />} title={t("ui/in-doubt-title")}>
           {t("ui/in-doubt")} {t("ui/in-doubt-banner")}
         </Alert>
