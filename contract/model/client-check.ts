@@ -49,7 +49,7 @@ export const canaryStatusSchema = z.object({
   /** The client address through which it writes. Null if it connects to the servers. */
   address: z.string().nullable(),
   /** How old the newest write on each replica was, beside the newest acknowledged one. Null if it could not be read. */
-  lags: z.array(z.object({ member: z.string(), lagMs: z.number().nullable() })),
+  lags: z.array(z.object({ member: z.string(), lagMs: z.number().nullable(), reason: messageSchema.optional() })),
   /** The pause that lasts. */
   failure: writePauseSchema.nullable(),
   /** That one, and those that have ended in the last minutes. */

@@ -31,7 +31,7 @@ export function describeCanary({ state, reason, latencyMs, address, lags }: Cana
     member,
     lagMs: lagMs ?? 0,
   });
-  return [written, lag];
+  return [written, lag, ...(slowest.reason ? [slowest.reason] : [])];
 }
 
 function describeQuery({ state, reason, user, tookMs }: QueryStatus): readonly Message[] {

@@ -1,5 +1,6 @@
 // Writes one lane of a canary as a client would: to one server while that works, and otherwise to whichever now accepts writes.
 import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { CanaryStatus } from "../../../contract/model/client-check";
 import { canarySlotCount, type CanaryLane } from "../../engine/api/clients";
 import type { LostWrites } from "../../monitor/server-readings";
 import { settlesWithin } from "../../probe/dial-from-peer";
@@ -22,7 +23,7 @@ export interface LaneWriter {
   /** Makes one attempt, and resolves when it is over. An earlier one need not be. */
   attempt(lane: CanaryLane): Promise<void>;
   /** Reads the last write back from the replicas. */
-  readReplicas(lane: CanaryLane): Promise<readonly { readonly member: string; readonly lagMs: number | null }[]>;
+  readReplicas(lane: CanaryLane): Promise<CanaryStatus["lags"]>;
   suspend(reason: Message): void;
   getRecord(): LaneRecord;
   getAddress(lane: CanaryLane): string | null;
@@ -41,8 +42,8 @@ const maxSilenceAgeMs = 4_000;
 const maxPendingWrites = 2;
 /** How long the server's own host vouches for a server that the other hosts cannot reach. */
 const controlMs = 3_000;
-/** A refused login is logged, and can get a host banned. */
-const refusedPauseMs = 10 * 60_000;
+/** A refused login is logged, and can get a host banned. The first may be from a server that a recovery is still rejoining. */
+const refusedPauseMs = { first: 30_000, later: 10 * 60_000 };
 
 export function createLaneWriter(deps: LaneDeps): LaneWriter {
   const pool = createPathPool(deps, () => (wasInterrupted = true));
@@ -55,11 +56,10 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
   let controlledAtMs = -Infinity;
   let replicaPaths: readonly Path[] = [];
   const claimedAtMs = new Map<string, number>();
-  const refusedAtMs = new Map<string, number>();
+  const refusals = new Map<string, { readonly untilMs: number; readonly reason: Message }>();
   const silences = new Map<string, { readonly fromMs: number; readonly untilMs: number }>();
 
-  const isRefusing = (address: string): boolean =>
-    deps.nowMs() - (refusedAtMs.get(address) ?? -Infinity) < refusedPauseMs;
+  const isRefusing = (address: string): boolean => deps.nowMs() < (refusals.get(address)?.untilMs ?? -Infinity);
   const listWriters = ({ clientAddress, writers }: CanaryLane): CanaryLane["writers"] =>
     clientAddress === undefined || isRefusing(clientAddress.address) ? writers : [clientAddress];
 
@@ -81,7 +81,7 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
   /** Only a server that was expected to accept the write speaks for the cluster. The others may be replicas. */
   function noteFailure(lane: CanaryLane, path: Path, { kind, reason }: RequestFailure, startedAtMs: number): void {
     if (kind === "unusable" && path.server === lane.clientAddress)
-      return void refusedAtMs.set(path.server.address, deps.nowMs());
+      return void refusals.set(path.server.address, { untilMs: deps.nowMs() + refusedPauseMs.later, reason });
     const isCutOff = kind === "unanswered" && deps.nowMs() - controlledAtMs < controlMs;
     if (kind === "unknown" || isCutOff) return report("unknown", reason, startedAtMs);
     report(kind === "unusable" ? "unusable" : "failing", reason, startedAtMs);
@@ -178,13 +178,22 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
     if (await read(lane, path, true)) await write(lane, path);
   }
 
-  async function readReplica(path: Path): Promise<number | null> {
-    const { server } = path;
-    if (pool.isBusy(path) || isRefusing(server.address)) return null;
+  async function readReplica(path: Path): Promise<CanaryStatus["lags"][number]> {
+    const { server, tester } = path;
+    const { member, address } = server;
+    const unknown = (reason: Message | undefined) => ({ member, lagMs: null, reason });
+    if (isRefusing(address)) return unknown(refusals.get(address)?.reason);
+    if (pool.isBusy(path)) return unknown(createMessage("access/canary.silent", { address, tester }));
     const startedAtMs = deps.nowMs();
     const result = await pool.ask(path, (send) => server.read(send, slot));
-    if (result.kind === "unusable") refusedAtMs.set(server.address, deps.nowMs());
-    return result.kind === "answered" ? ledger.measureLagMs(result.value.token, startedAtMs) : null;
+    if (result.kind === "unusable") {
+      const pauseMs = refusals.has(address) ? refusedPauseMs.later : refusedPauseMs.first;
+      refusals.set(address, { untilMs: deps.nowMs() + pauseMs, reason: result.reason });
+    }
+    if (result.kind !== "answered") return unknown(result.reason);
+    refusals.delete(address);
+    const lagMs = ledger.measureLagMs(result.value.token, startedAtMs);
+    return lagMs === null ? unknown(createMessage("access/canary.none-arrived")) : { member, lagMs };
   }
 
   return {
@@ -192,9 +201,7 @@ export function createLaneWriter(deps: LaneDeps): LaneWriter {
     readReplicas: ({ replicas }) => {
       const others = replicas.filter(({ address }) => current?.key.endsWith(` ${address}`) !== true);
       replicaPaths = others.flatMap((server) => listPaths([server], deps).slice(0, 1));
-      return Promise.all(
-        replicaPaths.map(async (path) => ({ member: path.server.member, lagMs: await readReplica(path) })),
-      );
+      return Promise.all(replicaPaths.map(readReplica));
     },
     suspend: (reason) => {
       report("suspended", reason, deps.nowMs());

@@ -63,7 +63,8 @@ describe.each([
       const rejoin = ["recover", "c", "rejoin-as-replica", first];
       expect.soft(await evenkeel.run(...rejoin, "--dry-run")).toContain("Nothing was lost");
       expect(await approve(...rejoin)).toMatchObject({ outcome: "done" });
-      await expect.poll(async () => (await readCanary()).lags.map(({ lagMs }) => lagMs), patient).toEqual([0, 0]);
+      const readLags = async () => (await readCanary()).lags.map(({ lagMs, reason }) => lagMs ?? reason);
+      await expect.poll(readLags, patient).toEqual([0, 0]);
       expect.soft(await evenkeel.run("status", "c")).not.toMatch(/errant|lacks/i);
 
       await sql(lab, second, "CREATE USER shop IDENTIFIED BY 'shop-secret'");
