@@ -3,12 +3,13 @@ import { createMessage, type Message, type MessageCode } from "../i18n/message";
 import type { Backup, BackupSourceSettings, BackupStatus, BackupTool } from "../model/backups";
 import type { BackupCopy, RestoreTests } from "../model/restore";
 
-/** `log` reaches any moment, `backup` only the time of a backup, and `test` leaves no copy to connect to. */
+/** `log` reaches any moment, `backup` its own time unless it records a place in the binary logs, and `test` leaves no copy to connect to. */
 export const restoreReach: Readonly<Partial<Record<BackupTool, "log" | "backup" | "test">>> = {
   pgbackrest: "log",
   barman: "log",
   "wal-archive": "log",
   "mariadb-backup": "log",
+  xtrabackup: "log",
   dump: "backup",
   "redis-snapshot": "test",
   "etcd-snapshot": "test",
@@ -16,6 +17,15 @@ export const restoreReach: Readonly<Partial<Record<BackupTool, "log" | "backup" 
 
 export function supportsRestore({ tool }: BackupSourceSettings, purpose: "copy" | "test"): boolean {
   return restoreReach[tool] !== undefined && (purpose === "test" || restoreReach[tool] !== "test");
+}
+
+export function hasIncrementFiles({ tool }: Pick<BackupSourceSettings, "tool">): boolean {
+  return tool === "mariadb-backup" || tool === "xtrabackup";
+}
+
+/** A copy that runs is complete only if it has passed every check. */
+export function isIncomplete({ state, checks }: BackupCopy): boolean {
+  return state === "ready" && checks.some(({ isMade }) => !isMade);
 }
 
 export function isCopyOnHost({ state }: BackupCopy): boolean {
@@ -41,7 +51,10 @@ export function describeCopyState(copy: BackupCopy): Message {
         ? createMessage(`restore/doing.${phase}`)
         : createMessage("restore/state.restoring", { doing: `restore/doing.${phase}`, sizeBytes });
     case "ready":
-      return createMessage("restore/state.ready", { copyNode, expiresAt });
+      return createMessage(isIncomplete(copy) ? "restore/state.incomplete" : "restore/state.ready", {
+        copyNode,
+        expiresAt,
+      });
     case "passed":
       return createMessage("restore/state.passed", { tookMs: measureRecoveryMs(copy), copyNode });
     case "not-run":

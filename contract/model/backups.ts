@@ -44,7 +44,7 @@ export const backupSourceSettingsSchema = z.object({
   configFile: lineSchema.optional(),
   /** For a plain WAL archive, the pattern of the directories that pg_basebackup wrote. */
   baseBackups: lineSchema.optional(),
-  /** For mariadb-backup, a directory with copies of the binary logs. Only a restore reads it. */
+  /** For MySQL and MariaDB, a directory with copies of the binary logs. Only a restore reads it. */
   binaryLogs: lineSchema.optional(),
 });
 export type BackupSourceSettings = z.infer<typeof backupSourceSettingsSchema>;
@@ -64,6 +64,8 @@ const backupSchema = z.object({
   label: z.string(),
   /** When the backup ended, or was last written to. */
   at: z.number(),
+  /** The time of its data, if that is known to be earlier, as a dump has the data of its start. */
+  dataAt: z.number().optional(),
   /**
    * `usable` passed every check for its tool, and `unverified` could not be checked. `broken` lacks an earlier backup or
    * the log that it needs. `foreign` is another cluster's, and `diverged` holds writes that this cluster's history lacks.
@@ -89,7 +91,7 @@ const backupSchema = z.object({
       missing: z.string().nullable(),
     })
     .optional(),
-  /** How far the log after it reaches: that archive, or for MariaDB a server's own binary logs. */
+  /** How far the log after it reaches: that archive, or for MySQL and MariaDB a server's own binary logs. */
   replaysUntil: z.number().optional(),
 });
 export type Backup = z.infer<typeof backupSchema>;
@@ -107,6 +109,8 @@ export const backupReadingSchema = z.object({
   strayTimeline: z.number().nullable(),
   /** What PostgreSQL last reported. It is kept through an outage, when a restore needs it most. */
   server: z.object({ timeline: z.number(), segmentBytes: z.number(), version: z.number().optional() }).optional(),
+  /** The timeline along which the archive was judged, and which a restore therefore follows. */
+  lastTimeline: z.number().optional(),
   /** Barman's directories of base backups, and of stored, incoming and streamed WAL. */
   directories: z.array(z.string()).optional(),
   /** Null if it is not known where the backups or the data are stored. */

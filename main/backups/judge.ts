@@ -1,4 +1,5 @@
 import { isSuccessfulBackup } from "../../contract/logic/backups";
+import { hasIncrementFiles, restoreReach } from "../../contract/logic/restore";
 import type { Backup, BackupReading, BackupSourceSettings } from "../../contract/model/backups";
 import type { BackupReference } from "../engine/api/backups";
 import { mayWriteTo, type BackupJob } from "./jobs";
@@ -39,7 +40,7 @@ export function judgeBackups(seen: BackupObservation): BackupReading {
   const { source, listing, readAt } = seen;
   const reader = source.tool === catalogueTool ? null : backupReaders[source.tool];
   const listed = reader?.parse(listing, source) ?? seen.catalogued ?? [];
-  const chain = reader?.hasWalArchive ? buildWalChain(listing, seen.server) : null;
+  const chain = reader?.hasWalArchive ? buildWalChain(listing, seen.server, seen.previous?.strayTimeline) : null;
   const jobs = [...seen.jobs.values()].flat().filter((job) => mayWriteTo(job, source));
   // The same timer often runs on every server and fails on the standbys by design.
   const failures = jobs.flatMap(({ failedAt, foundIn, source: { node } }) =>
@@ -56,7 +57,7 @@ export function judgeBackups(seen: BackupObservation): BackupReading {
   const disks = listing.all("disk").filter(([own, data]) => own && data);
   const server = seen.server ?? seen.previous?.server;
   const [directories] = listing.all("directories");
-  // A restore with mariadb-backup names every increment since the full backup.
+  // A restore of InnoDB files names every increment since the full backup.
   const lastFullIndex = judged.findIndex((one) => isSuccessfulBackup(one) && !one.isIncremental);
   return {
     readAt,
@@ -64,7 +65,7 @@ export function judgeBackups(seen: BackupObservation): BackupReading {
       .filter(
         (one, index) =>
           index < maxListedBackups ||
-          (source.tool === "mariadb-backup" && index <= lastFullIndex) ||
+          (hasIncrementFiles(source) && index <= lastFullIndex) ||
           one === success ||
           one === usable,
       )
@@ -72,6 +73,7 @@ export function judgeBackups(seen: BackupObservation): BackupReading {
     ...(server && {
       server: { timeline: server.timeline, segmentBytes: server.segmentBytes, version: server.version },
     }),
+    ...(chain && { lastTimeline: chain.lastTimeline }),
     ...(directories && { directories: [...directories] }),
     recoveryPointAt:
       usable === undefined ? null : Math.max(usable.dataAt ?? usable.at, usable.reachedAt ?? 0) + offsetMs,
@@ -99,11 +101,12 @@ function toStoredBackup(
     sizeBytes,
     isIncremental,
     detail,
+    ...(backup.dataAt !== undefined && { dataAt: backup.dataAt + offsetMs }),
     ...(position && { position }),
     ...(parent && { parent }),
     ...(tool === "dump" && typeof holds === "object" && { databases: [...holds] }),
     ...(range && reachedBytes !== undefined && { wal: { ...range, reachedBytes, missing: backup.missingLog ?? null } }),
-    ...(tool === "mariadb-backup" && position && reference.keepsLogAfter?.(position) && { replaysUntil: readAt }),
+    ...(restoreReach[tool] !== "test" && position && reference.keepsLogAfter?.(position) && { replaysUntil: readAt }),
     ...(reachedAt != null && { replaysUntil: reachedAt + offsetMs }),
   };
 }

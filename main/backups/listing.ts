@@ -8,8 +8,6 @@ import { loadScript } from "../ssh/script";
 
 /** A backup as its tool lists it, before it is compared with the cluster and the log. */
 export interface ListedBackup extends Omit<Backup, "wal"> {
-  /** The time of the data, if it is known to be earlier than `at`. */
-  readonly dataAt?: number | undefined;
   /** The labels of the backups that a restore also reads. */
   readonly needs?: readonly string[];
   /** The names of the parts that it holds, or `one` for a single part without a name. Absent if it holds everything. */

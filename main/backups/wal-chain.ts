@@ -8,6 +8,7 @@ export const walRunsFunction = String.raw`wal_runs() { sort | awk '
 function hex(text,  at, n) { for (at = 1; at <= 8; at++) n = n * 16 + index("0123456789ABCDEF", substr(text, at, 1)) - 1; return n }
 function flush() { if (first != "") print "wal\t" first "\t" last "\t" time }
 $1 ~ /^[0-9A-F]+\.history/ { print "history\t" substr($1, 1, 8); next }
+$1 ~ /^[0-9A-F]+(\.[a-z0-9]+)?\.partial$/ { at = $0; sub(/^[^ ]+ /, "", at); print "partial\t" substr($1, 1, 24) "\t" at; next }
 $1 ~ /partial|backup|tmp|json/ || !match($1, /^[0-9A-F]+/) || RLENGTH != 24 { next }
 { name = substr($1, 1, 24); n = hex(substr(name, 17))
   if (substr(name, 1, 16) != substr(last, 1, 16) || n > before + 1) { flush(); first = name }
@@ -33,6 +34,8 @@ export interface TimelineEnd {
 }
 
 interface WalChain {
+  /** The timeline at which a restore ends. */
+  readonly lastTimeline: number;
   readonly strayTimeline: number | null;
   judge(wal: NonNullable<ListedBackup["wal"]>): {
     readonly state: "usable" | "broken" | "diverged";
@@ -66,7 +69,12 @@ export function getSegmentStartBytes(name: string, segmentBytes = defaultSegment
   return parseHex(name.slice(8, 16)) * 2 ** 32 + parseHex(name.slice(16, 24)) * segmentBytes;
 }
 
-export function buildWalChain(listing: Listing, server: WalPosition | null): WalChain {
+/** Without a server, the chain ends at the archive's newest timeline, unless that was `knownStray` while one ran. */
+export function buildWalChain(
+  listing: Listing,
+  server: WalPosition | null,
+  knownStray: number | null = null,
+): WalChain {
   const segmentBytes = server?.segmentBytes ?? defaultSegmentBytes;
   const roundDown = (bytes: number): number => Math.floor(bytes / segmentBytes) * segmentBytes;
   const runs = listing.all("wal").map(([first = "", last = "", time]) => ({
@@ -76,9 +84,11 @@ export function buildWalChain(listing: Listing, server: WalPosition | null): Wal
     at: parseTimeMs(time),
   }));
   const histories = listing.all("history").map(([name = ""]) => parseHex(name));
-  const archived = [...new Set(runs.map(({ timeline }) => timeline))];
+  const partials = new Map(listing.all("partial").map(([name, time]) => [name, parseTimeMs(time)]));
+  const isOwn = (timeline: number): boolean => server !== null || timeline !== knownStray;
+  const archived = [...new Set(runs.map(({ timeline }) => timeline))].filter(isOwn);
   const primary = server?.writeBytes == null ? null : { ...server, writeBytes: server.writeBytes };
-  const current = server?.timeline ?? Math.max(1, ...archived);
+  const current = server?.timeline ?? Math.max(1, ...archived, ...histories.filter(isOwn));
   // Without the history file, assume that each timeline ended somewhere in the first segment of the next.
   const switches =
     server?.switches ??
@@ -116,13 +126,14 @@ export function buildWalChain(listing: Listing, server: WalPosition | null): Wal
       }
       if (bytes >= limitBytes) continue;
       const next = [timeline, Math.floor(bytes / 2 ** 32), (bytes % 2 ** 32) / segmentBytes].map(formatHex).join("");
-      return { bytes, reachedAt, next, isDue: isLaterWalDue(bytes, reachedAt) };
+      return { bytes, reachedAt: partials.get(next) ?? reachedAt, next, isDue: isLaterWalDue(bytes, reachedAt) };
     }
     throw new RangeError("the last timeline has no end");
   }
 
   return {
-    strayTimeline: primary !== null && latest > current ? latest : null,
+    lastTimeline: current,
+    strayTimeline: latest > current && (primary !== null || latest === knownStray) ? latest : null,
     judge: ({ timeline, startBytes, endBytes, isIncluded = false }) => {
       const index = path.findIndex((leg) => leg.timeline === timeline);
       const isUnplaced = index < 0 && (timeline > current ? primary === null : server?.switches == null);

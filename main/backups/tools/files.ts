@@ -101,6 +101,7 @@ newest "$location" ${maxListedBackups} | while read -r time size path; do
   result=$(timeout "$budget" /bin/sh -c "$inspection" sh "$path" 2>/dev/null </dev/null) || result=slow
  fi
  put inspected "$key" "$result"
+ put born "$path" "$(stat -Lc %W "$path" 2>/dev/null)"
 done`;
   return { locationPattern: /^\/.+$/, script, parse: (listing) => parseFiles(listing, parseContents) };
 }
@@ -132,7 +133,20 @@ export function listInspectedFiles(listing: Listing, known: readonly string[], i
     .map((fields) => fields.join("\t"));
 }
 
-export const dumpReader = createFileReader(inspectDump, parseDumpContents);
+/** A dump has the data of its start, which is when its file was created, unless each run overwrites the same file. */
+function addStarts(dumps: readonly ListedBackup[], listing: Listing, everyMs: number): readonly ListedBackup[] {
+  const bornAt = new Map(listing.all("born").map(([path, seconds]) => [path, Number(seconds) * 1_000]));
+  return dumps.map((dump) => {
+    const dataAt = bornAt.get(dump.label) ?? 0;
+    return dataAt < dump.at && dump.at - dataAt < everyMs / 2 ? { ...dump, dataAt } : dump;
+  });
+}
+
+const dumpFiles = createFileReader(inspectDump, parseDumpContents);
+export const dumpReader: BackupReader = {
+  ...dumpFiles,
+  parse: (listing, source) => addStarts(dumpFiles.parse(listing, source), listing, source.everyMs),
+};
 export const redisSnapshotReader = createFileReader(inspectRedis, () => "one");
 export const etcdSnapshotReader = createFileReader(inspectEtcd);
 export const hdfsImageReader = createFileReader(inspectImage);

@@ -13,6 +13,8 @@ export interface BackupReference {
   readonly mysql?: { readonly node: string; readonly login: MysqlLogin } | undefined;
   /** By host, where a server keeps binary logs that have all of the cluster's transactions. */
   readonly binaryLogDirectories?: Readonly<Record<string, string>>;
+  /** The GTIDs that the only writable server has committed. */
+  readonly leaderPosition?: string | undefined;
   /** True if a server is known to have its log from this position on. */
   readonly keepsLogAfter?: (position: string) => boolean;
   /** Judges a GTID set, revision or transaction ID. */

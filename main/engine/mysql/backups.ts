@@ -39,6 +39,8 @@ export const mysqlBackups: EngineBackups<MysqlSnapshot> = {
         listLoggingServers(snapshot).length > 0 &&
         states.some(({ purged }) => purged !== null && hasReachedGtids(position, purged)),
       leaderNode: primary?.node,
+      leaderPosition: listRunningServers(snapshot).find(({ member }) => member === primary?.member)?.memberState.state
+        .gtids.executed,
       judgePosition: isHistoryKnown ? (position) => judgeGtids(states, position) : undefined,
     };
   },
