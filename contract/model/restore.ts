@@ -7,6 +7,9 @@ export const defaultKeepMs = 4 * 3_600_000;
 export const maxKeepDays = 7;
 export const maxTestIntervalDays = 366;
 
+/** A transaction ID, a GTID, or a binary log with an offset. */
+export const transactionPattern = /^[\w.:-]{1,255}$/;
+
 const nameSchema = z
   .string()
   .min(1)
@@ -22,7 +25,7 @@ const momentSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("latest"), table: nameSchema.optional() }),
   /** The copy has what was committed before `atMs`. */
   z.object({ kind: z.literal("time"), atMs: timeSchema, table: nameSchema.optional() }),
-  /** Just before the table last lost its rows, or before the loss that has a marker at `markerAtMs`. */
+  /** Just before the table lost its rows, or before the loss that has a marker at `markerAtMs`. */
   z.object({
     kind: z.literal("before"),
     table: nameSchema,
@@ -48,6 +51,8 @@ export const restoreRequestSchema = z
     source: nameSchema.optional(),
     node: nameSchema.optional(),
     directory: nameSchema.optional(),
+    /** Chooses among the mistakes that fit a moment `before`. */
+    transaction: z.string().regex(transactionPattern).optional(),
     purpose: z.discriminatedUnion("kind", [
       z.object({ kind: z.literal("copy"), moment: momentSchema, keepMs: keepMsSchema }),
       z.object({ kind: z.literal("test"), recurrence: recurrenceSchema.optional() }),
@@ -78,7 +83,8 @@ export const backupCopySchema = z.object({
   pointAt: z.number().optional(),
   /** Why it ended. While it runs: why its host could not be asked, so that the rest may be out of date. */
   problem: messageSchema.optional(),
-  checks: z.array(z.object({ isMade: z.boolean(), text: messageSchema })),
+  /** A note fails nothing, and shows no success either. */
+  checks: z.array(z.object({ isMade: z.boolean(), isNote: z.literal(true).optional(), text: messageSchema })),
   commands: z.array(z.object({ kind: z.enum(["connect", "export"]), text: z.string() })),
 });
 export type BackupCopy = z.infer<typeof backupCopySchema>;
@@ -91,7 +97,7 @@ export const testScheduleSchema = recurrenceSchema.extend({
 
 /** What the restore tests of one source have shown. */
 export const restoreTestsSchema = z.object({
-  /** The last test that passed or failed. */
+  /** The last test that failed, or that passed and was followed by none that could not run. */
   last: backupCopySchema.optional(),
   /** A later one that could not run. */
   notRun: backupCopySchema.optional(),

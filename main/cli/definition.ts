@@ -75,6 +75,7 @@ export const optionDefinitions = {
   "base-backups": { value: "pattern" },
   "binary-logs": { value: "directory" },
   before: { value: "table" },
+  transaction: { value: "id" },
   table: { value: "table" },
   database: { value: "database" },
   "time-limit": { value: "seconds" },

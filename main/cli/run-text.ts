@@ -219,7 +219,10 @@ export function formatRunFollowUpHints(
     [run.state === "in-doubt" && !run.gaveWay, "cli/next.resolve"],
     [run.endedAt !== null && run.undoObstacle === null, "cli/next.undo"],
     [getRollingProgress(run) !== null, "cli/next.continue"],
-    [run.needsAcknowledgement && !run.gaveWay, needsReview(run) ? "cli/next.acknowledge" : "cli/next.acknowledge-verified"],
+    [
+      run.needsAcknowledgement && !run.gaveWay,
+      needsReview(run) ? "cli/next.acknowledge" : "cli/next.acknowledge-verified",
+    ],
     [listResumableSteps(run).length > 0, "team/resume.hint"],
   ];
   const manual = (run.byHand?.commands ?? []).flatMap(({ node, runsAs, shown }) => [

@@ -1,8 +1,7 @@
-// Interprets what binary-logs.sh found.
-import { formatLogTime, parseLogTime, type LogFormat, type Loss } from "./losses";
-import { listRecords } from "./program";
-
-const kinds = ["drop", "truncate", "rows", "all", "some"] as const;
+// Interprets what binary-log-events.sh found.
+import { formatLogTime, parseExtent, splitList, type LogFormat, type Loss } from "./losses";
+import type { LostTable } from "./lost-table";
+import { findRecord, listRecords, type Records } from "./records";
 
 export const binaryLogFormat: LogFormat = {
   buildSearch: (_known, _backup, { fromMs, untilMs }, table) => ({
@@ -10,19 +9,52 @@ export const binaryLogFormat: LogFormat = {
     until: formatLogTime(untilMs),
     table: table?.name ?? "",
   }),
-  listLosses: (records) =>
-    kinds
-      .flatMap((kind) => listRecords(records, kind).map((fields) => parseLoss(kind, fields)))
-      .sort((one, other) => one.atMs - other.atMs || getSequence(one) - getSequence(other)),
+  listLosses: (records, _backup, table) => [
+    ...(["drop", "truncate", "all"] as const).flatMap((kind) =>
+      listRecords(records, kind).map((fields) => parseLoss(kind, fields.slice(0, 4), fields[4])),
+    ),
+    ...listRecords(records, "deletes").map((fields) =>
+      parseLoss(fields[4] === "0" ? "some" : "rows", fields, fields[8]),
+    ),
+    ...listRecords(records, "database").flatMap((fields) => parseDatabaseLoss(fields, table)),
+  ],
   stopAtTime: (_records, _backup, atMs) => ({ until: formatLogTime(atMs) }),
 };
 
-/** Parses `0-171-9`, `2025-03-01 14:32:07`, `shop.orders` and, for row events, `20001`. */
-function parseLoss(kind: Loss["kind"], [gtid = "", time, tableId = "", count]: readonly string[]): Loss {
-  const loss = { kind, tableId, transaction: gtid, atMs: parseLogTime(time), stop: { stop_gtid: gtid } };
-  return count === undefined ? loss : { ...loss, rowCount: Number(count) };
+/** Parses `shop.orders`, its transaction's place in the log, and the extent. */
+function parseLoss(kind: Loss["kind"], [table = "", place, ...fields]: readonly string[], others?: string): Loss {
+  const extent = parseExtent(fields);
+  const taken = { lost_tables: splitList(others) };
+  return { kind, table, place: Number(place), ...extent, stop: { stop_gtid: extent.transaction }, taken };
 }
 
-function getSequence({ transaction }: Loss): number {
-  return Number(transaction.split("-")[2]);
+/** The log does not say which tables a dropped database had, unless the user has named it. */
+function parseDatabaseLoss([database = "", ...fields]: readonly string[], { name }: LostTable): readonly Loss[] {
+  const isNamed = name.startsWith(`${database}.`);
+  if (!isNamed && name.includes(".")) return [];
+  const table = isNamed || name === database ? name : `${database}.${name}`;
+  const loss = parseLoss(isNamed ? "drop" : "database", [table, ...fields.slice(0, 3)]);
+  return [{ ...loss, taken: { lost_databases: [database] } }];
+}
+
+/** Maps each of MariaDB's domains, or of MySQL's servers and tags, to its last transaction. */
+function listEnds(gtids: string): ReadonlyMap<string, number> {
+  const ends = new Map<string, number>();
+  for (const entry of splitList(gtids.replace(/\s/g, ""))) {
+    const [server = "", ...parts] = entry.split(":");
+    if (parts.length === 0) ends.set(server.replace(/-.*/, ""), Number(server.replace(/.*-/, "")));
+    let origin = server;
+    for (const part of parts)
+      if (/^\d/.test(part)) ends.set(origin, Number(part.replace(/.*-/, "")));
+      else origin = `${server}:${part}`;
+  }
+  return ends;
+}
+
+/** Returns true if the logs were read to their end, and that is before these GTIDs. */
+export function lacksTransactions(records: Records, gtids: string): boolean {
+  const [reached] = findRecord(records, "reached") ?? [];
+  if (reached === undefined) return false;
+  const ends = listEnds(reached);
+  return [...listEnds(gtids)].some(([origin, end]) => (ends.get(origin) ?? 0) < end);
 }

@@ -1,6 +1,7 @@
 // Decides which backups a copy is made of, on which hosts it could run, and with which settings.
 import { createMessage } from "../../contract/i18n/message";
 import { getBackupSeries, isSuccessfulBackup } from "../../contract/logic/backups";
+import { hasIncrementFiles } from "../../contract/logic/restore";
 import type { Backup } from "../../contract/model/backups";
 import type { Cluster } from "../../contract/model/inventory";
 import type { KnownSource } from "./deps";
@@ -28,7 +29,7 @@ export function includeDefectiveBackup(known: KnownSource): KnownSource {
 /** Lists what is restored together with `backup`, in order: its parents, or the other files of the same run. */
 export function listBackupSet(known: KnownSource, backup: Backup): readonly Backup[] {
   const { source, reading } = known;
-  if (source.tool === "mariadb-backup") {
+  if (hasIncrementFiles(source)) {
     const parent = reading.backups.find(({ label }) => label === backup.parent);
     return [...(parent === undefined ? [] : listBackupSet(known, parent)), backup];
   }
@@ -45,9 +46,10 @@ export function listBackupSet(known: KnownSource, backup: Backup): readonly Back
   return sameRun.filter((one, index) => !sameRun.slice(0, index).some((newer) => overlaps(newer, one)));
 }
 
-/** A host outside the cluster comes first, and the primary's last. */
-export function listCandidateHosts({ cluster, source, reference }: KnownSource): readonly string[] {
+/** A host outside the cluster comes first, and the primary's last. A MySQL dump's position may hold only on its own host. */
+export function listCandidateHosts({ cluster, source, reference, dialect }: KnownSource): readonly string[] {
   const nodes = [...new Set([source.node, ...cluster.members.map(({ node }) => node)])];
+  if (dialect === "mysql" && source.tool === "dump") return nodes;
   return nodes.toSorted((one, other) => Number(one === reference.leaderNode) - Number(other === reference.leaderNode));
 }
 
@@ -86,13 +88,21 @@ export function findLiveLog({ cluster, source, reference, dialect }: KnownSource
   return isMember && !isTest ? `${readSetting(cluster, node, "dataDirectory")}/pg_wal` : "";
 }
 
+/** Returns the file with which a MySQL replica logs in to its source. A test is of the backups alone. */
+export function findReplicaFile({ cluster, reference, dialect }: KnownSource, { node, isTest }: Placement): string {
+  const isReplica = cluster.members.some((one) => one.node === node) && node !== (reference.leaderNode ?? node);
+  return dialect === "mysql" && isReplica && !isTest
+    ? `${readSetting(cluster, node, "dataDirectory")}/master.info`
+    : "";
+}
+
 /** Returns the settings for a restore of `backup` to the end of its log. */
 export function buildSettings(known: KnownSource, placement: Placement, backup: Backup): ProgramSettings {
-  const { cluster, source, reading } = known;
+  const { cluster, source, reading, production } = known;
   const { node, directory, fleet } = placement;
   const set = listBackupSet(known, backup);
   const neighbours = fleet.flatMap(({ members }) => members.filter((one) => one.node === node));
-  const timeline = reading.server?.timeline ?? 0;
+  const timeline = reading.lastTimeline ?? reading.server?.timeline ?? 0;
   return {
     parent: directory,
     account: chooseAccount(known, node),
@@ -110,6 +120,17 @@ export function buildSettings(known: KnownSource, placement: Placement, backup: 
     timeline: timeline > (backup.wal?.timeline ?? 1) ? timeline : "current",
     live_log: findLiveLog(known, placement),
     archived_log: source.binaryLogs ?? "",
+    replica_file: findReplicaFile(known, placement),
+    is_source_host: node === source.node ? "yes" : "",
+    follows_logs: "yes",
+    server_options: production.serverOptions,
+    collations: set.map(
+      ({ databases }) => production.collations.get(databases?.[0] ?? "") ?? production.collations.get("") ?? "",
+    ),
+    zone_name: production.zone?.name ?? "",
+    zone_rule: production.zone?.rule ?? "",
+    ...{ lost_tables: [], lost_ids: [], lost_files: [], lost_databases: [], is_drop: 0, follows_cascades: "" },
+    transaction: "",
     recovery_target: [],
     stop_gtid: "",
     from: "",

@@ -9,6 +9,17 @@ import type { LocalServices } from "../services";
 
 export type RestoreDeps = LocalServices & { readonly backups: BackupTracking };
 
+/** What could not be read is absent or empty. */
+export interface ProductionSettings {
+  readonly serverOptions: readonly string[];
+  /** By database, and for any other under the empty name. PostgreSQL's are LC_COLLATE/LC_CTYPE. */
+  readonly collations: ReadonlyMap<string, string>;
+  /** The system time zone of a MySQL server, by its name and as a POSIX rule. */
+  readonly zone?: { readonly name: string; readonly rule: string } | undefined;
+  /** The first transaction ID after all that the PostgreSQL server has completed. */
+  readonly nextTransaction?: number;
+}
+
 /** A source with what was last read of it and of its cluster. */
 export interface KnownSource {
   readonly cluster: Cluster;
@@ -16,6 +27,7 @@ export interface KnownSource {
   readonly reading: BackupReading;
   readonly reference: BackupReference;
   readonly dialect: SqlDialect | undefined;
+  readonly production: ProductionSettings;
   /** What the reading found wrong with a backup that is tested all the same. */
   readonly defect?: Message;
 }
@@ -28,6 +40,9 @@ export class Refusal extends RequestError {
     this.reasons = [reason, ...more];
   }
 }
+
+/** Another source or host would only ask the same. */
+export class Question extends Refusal {}
 
 export async function catchRefusal<T>(work: () => Promise<T>): Promise<T | Refusal> {
   try {

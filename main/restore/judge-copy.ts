@@ -1,17 +1,23 @@
 // Turns the records that a copy has written on its host into its state.
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { groupBy } from "../../contract/logic/lists";
+import { formatNameList } from "../../contract/logic/verdicts";
 import { restorePhases, type BackupCopy } from "../../contract/model/restore";
 import { getSegmentStartBytes } from "../backups/wal-chain";
-import { quoteShellArgs } from "../ssh/quote";
-import { formatTableName, type TableName } from "./production-tables";
-import { findProblem, findRecord, listRecords, type CopyProblem, type Records } from "./program";
-import type { Expectation } from "./store";
-
-type Check = BackupCopy["checks"][number];
+import { lacksTransactions } from "./binary-log";
+import { listCommands } from "./copy-commands";
+import { checkTables, createNote, listCopyTables, type Check } from "./copy-tables";
+import { findProblem, type CopyProblem } from "./problems";
+import { formatTableName } from "./production-tables";
+import { findRecord, listRecords, type Records } from "./records";
+import type { Expectation, ProductionRows } from "./store";
 
 /** A test that this calls passed has yet to be compared with production. */
-export function judgeCopy(before: BackupCopy, expected: Expectation, records: Records): BackupCopy {
+export function judgeCopy(
+  before: BackupCopy,
+  expected: Expectation,
+  records: Records,
+  production: ProductionRows | null,
+): BackupCopy {
   const copy = { ...before, ...readProgress(records), problem: undefined, commands: [] };
   const [endedAt] = findRecord(records, "ended") ?? [];
   if (endedAt !== undefined) return judgeEnd({ ...copy, endedAt: Number(endedAt) }, expected, records);
@@ -21,8 +27,8 @@ export function judgeCopy(before: BackupCopy, expected: Expectation, records: Re
     state: "ready",
     expiresAt: Number(findRecord(records, "expires")?.[0]) * 1_000,
     pointAt: findPointMs(copy, expected, records),
-    checks: listChecks(copy, expected, records),
-    commands: listCommands(copy, expected, records),
+    checks: [...checkLog(expected, records), ...checkTables(expected, records, production), ...checkSettings(records)],
+    commands: listCommands(copy, expected, records, production),
   };
 }
 
@@ -40,7 +46,7 @@ function judgeEnd(copy: BackupCopy, expected: Expectation, records: Records): Ba
   if (!copy.isTest) return { ...over, state: "removed", problem: reason };
   const problem = expected.defect ?? findGap(expected, records);
   if (problem !== undefined) return { ...over, state: "failed", problem };
-  const checks = [...listChecks(copy, expected, records), ...remains];
+  const checks = [...listTestChecks(expected, records), ...remains];
   return { ...copy, state: "passed", pointAt: findPointMs(copy, expected, records), checks };
 }
 
@@ -69,7 +75,7 @@ function explainEnd({ copyNode }: BackupCopy, records: Records): CopyProblem {
   if (unitResult === "oom-kill") return endedBy("memory");
   if (unitResult === "timeout") return endedBy("expired");
   const problem = findProblem(records, copyNode) ?? endedBy("stopped");
-  const unread = listCopyTables(records)[listRecords(records, "rows").length];
+  const unread = listCopyTables(records).find(({ rowCount }) => rowCount === undefined);
   if (unread === undefined || !problem.blamesBackup) return problem;
   return {
     ...problem,
@@ -93,23 +99,36 @@ function findPointMs({ isTest }: BackupCopy, { backupAt }: Expectation, records:
   return Math.max(backupAt, Math.floor(Number(seconds) * 1_000));
 }
 
-export function listCopyTables(records: Records): readonly TableName[] {
-  return listRecords(records, "reading").map(([database = "", schema = "", name = ""]) => ({ database, schema, name }));
-}
-
-function listChecks({ isTest }: BackupCopy, expected: Expectation, records: Records): Check[] {
+function listTestChecks(expected: Expectation, records: Records): Check[] {
   const [keys] = findRecord(records, "keys") ?? [];
   if (keys !== undefined) return [{ isMade: true, text: createMessage("restore/check.keys", { count: Number(keys) }) }];
   const counts = listRecords(records, "rows").map(([count]) => Number(count));
-  const facts = { count: counts.length, rowCount: counts.reduce((sum, one) => sum + one, 0), table: expected.table };
-  if (isTest)
-    return [describeReplay(expected, records), { isMade: true, text: createMessage("restore/check.read", facts) }];
+  const facts = { count: counts.length, rowCount: counts.reduce((sum, one) => sum + one, 0) };
+  return [describeReplay(expected, records), { isMade: true, text: createMessage("restore/check.read", facts) }];
+}
+
+/** An archive always lags, so ending with it is only noted. A server's own log should have had everything. */
+function checkLog(expected: Expectation, records: Records): Check[] {
   const gap = findGap(expected, records);
-  const ofTable = {
-    isMade: counts.length > 0,
-    text: createMessage(counts.length > 0 ? "restore/check.table" : "restore/check.no-table", facts),
-  };
-  return [...(expected.table === "" ? [] : [ofTable]), ...(gap === undefined ? [] : [{ isMade: false, text: gap }])];
+  if (gap !== undefined) return [{ isMade: false, text: gap }];
+  const hasOwnLog = findRecord(records, "live") !== undefined;
+  if (expected.leaderPosition === undefined) return [];
+  if (expected.leaderPosition === "") return hasOwnLog ? [] : [createNote(createMessage("restore/check.only-archive"))];
+  if (!isBehind(expected.leaderPosition, records)) return [];
+  if (hasOwnLog) return [{ isMade: false, text: createMessage("restore/check.log-behind") }];
+  return [createNote(createMessage("restore/check.archive-behind"))];
+}
+
+function isBehind(leaderPosition: string, records: Records): boolean {
+  const [nextTransaction] = findRecord(records, "next-transaction") ?? [];
+  if (nextTransaction !== undefined) return Number(nextTransaction) < Number(leaderPosition);
+  return lacksTransactions(records, leaderPosition);
+}
+
+function checkSettings(records: Records): Check[] {
+  const names = [...new Set(listRecords(records, "unavailable").flat())];
+  if (names.length === 0) return [];
+  return [createNote(createMessage("restore/check.unavailable", { names: formatNameList(names) }))];
 }
 
 function describeReplay({ wal }: Expectation, records: Records): Check {
@@ -120,35 +139,4 @@ function describeReplay({ wal }: Expectation, records: Records): Check {
     isMade: true,
     text: createMessage(findRecord(records, "live") ? "restore/check.live-log" : "restore/check.log"),
   };
-}
-
-/** The commands are for a shell on the copy's host. */
-function listCommands(
-  { copyId }: BackupCopy,
-  { dialect, account, directory, table, databases }: Expectation,
-  records: Records,
-): BackupCopy["commands"] {
-  const [user = "", client = "", dumper = ""] = findRecord(records, "client") ?? [];
-  const work = `${directory}/evenkeel-copy-${copyId}/work`;
-  const isPostgres = dialect === "postgres";
-  const login = isPostgres
-    ? ["-h", work, "-p", "5432", "-U", user]
-    : ["--no-defaults", "-S", `${work}/mysql.sock`, "-u", user];
-  const format = (program: string, args: readonly string[]): string =>
-    quoteShellArgs(["sudo", "-u", account, program, ...login, ...args]);
-  const tables = listCopyTables(records);
-  const exports = groupBy(tables, ({ database }) => database).map((group) => {
-    const [{ database }] = group;
-    const selection = isPostgres
-      ? [...group.flatMap(({ schema, name }) => ["-t", `${quotePattern(schema)}.${quotePattern(name)}`]), database]
-      : ["--hex-blob", "--skip-add-drop-table", database, ...group.map(({ name }) => name)];
-    const file = `${database}.${table.replace(/.*\./, "")}.sql`.replace(/[^\p{L}\p{N}_.]/gu, "_");
-    return { kind: "export", text: `${format(dumper, selection)} > ${file}` } as const;
-  });
-  const database = tables[0]?.database ?? databases[0] ?? (isPostgres ? "postgres" : "mysql");
-  return [{ kind: "connect", text: format(client, [database]) }, ...exports];
-}
-
-function quotePattern(name: string): string {
-  return /^[a-z\d_]+$/.test(name) ? name : `"${name.replaceAll('"', '""')}"`;
 }

@@ -1,20 +1,60 @@
-// The transactions in a log that removed a table's rows, and which of them is the mistake.
+// The transactions in a log that removed a table's rows.
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { Backup } from "../../contract/model/backups";
 import type { KnownSource } from "./deps";
 import type { LostTable } from "./lost-table";
-import type { ProgramSettings, Records } from "./program";
+import type { ProgramSettings } from "./program";
+import type { Records } from "./records";
 
+/** One transaction, or a series of deletes. */
 export interface Loss {
-  /** `all` and `some` are DELETE statements that were logged as text, without a count. `unnamed` dropped something else, or this table. */
-  readonly kind: "drop" | "truncate" | "rows" | "all" | "some" | "unnamed";
+  /**
+   * `all` and `some` are DELETE statements that were logged as text, without a count. `unnamed` and `database` dropped
+   * something that may include the table.
+   */
+  readonly kind: "drop" | "truncate" | "rows" | "all" | "some" | "unnamed" | "database";
+  /** Its full name if that is known, and otherwise what the user typed. */
+  readonly table: string;
+  /** The first transaction, its commit time and its place in the log. */
   readonly transaction: string;
   readonly atMs: number;
-  readonly rowCount?: number;
-  /** Tells apart the tables that a short name matches. */
-  readonly tableId?: string;
+  readonly place: number;
+  readonly untilMs: number;
+  readonly transactionCount: number;
+  readonly rowCount: number;
+  /** The most rows that one of the transactions deleted. */
+  readonly batchRowCount: number;
   /** The settings that stop a restore just before it. */
   readonly stop: ProgramSettings;
+  /** By setting, the names or IDs from which a copy learns what else it took. */
+  readonly taken: Readonly<
+    Partial<Record<"lost_tables" | "lost_ids" | "lost_files" | "lost_databases", readonly string[]>>
+  >;
+}
+
+type Extent = Pick<Loss, "transaction" | "atMs" | "untilMs" | "transactionCount" | "rowCount" | "batchRowCount">;
+
+/** Parses a time and a transaction, and for a run of series.sh also its rows, transactions, largest batch and last time. */
+export function parseExtent([
+  time,
+  transaction = "",
+  rows = "0",
+  count = "1",
+  largest = "0",
+  lastTime = time,
+]: readonly string[]): Extent {
+  return {
+    transaction,
+    atMs: parseLogTime(time),
+    untilMs: parseLogTime(lastTime),
+    transactionCount: Number(count),
+    rowCount: Number(rows),
+    batchRowCount: Number(largest),
+  };
+}
+
+export function splitList(text = "", separator = ","): readonly string[] {
+  return text.split(separator).filter(Boolean);
 }
 
 export interface SearchPeriod {
@@ -25,7 +65,6 @@ export interface SearchPeriod {
 /** How one family of servers searches its log. */
 export interface LogFormat {
   buildSearch(known: KnownSource, backup: Backup, period: SearchPeriod, table: LostTable | null): ProgramSettings;
-  /** In the order of their commits. */
   listLosses(records: Records, backup: Backup, table: LostTable): readonly Loss[];
   /** Returns the settings that stop a restore where a search until `atMs` stopped. */
   stopAtTime(records: Records, backup: Backup, atMs: number): ProgramSettings;
@@ -40,59 +79,17 @@ export function parseLogTime(text = ""): number {
   return Date.parse(`${text.replace(" ", "T").slice(0, 23)}Z`);
 }
 
-const massDelete = { rows: 10_000, share: 0.2 };
-
-/** Applications delete rows all day. Only a large delete is taken for a mistake, and only if none is far larger. */
-export function listMistakes(losses: readonly Loss[], { present }: LostTable): readonly Loss[] {
-  const leftRows = present.reduce((sum, { rowCount }) => sum + (rowCount ?? 0), 0);
-  const largest = findLargestDelete(losses);
-  const isMass = (count: number): boolean =>
-    count >= largest * massDelete.share && (count >= massDelete.rows || count >= (leftRows + count) * massDelete.share);
-  const hasEmptying = losses.some(({ kind }) => ["drop", "truncate", "all"].includes(kind));
-  return losses.filter(({ kind, rowCount = 0 }) => {
-    // What is left of an emptied table says nothing about its size at an earlier delete.
-    if (kind === "rows") return isMass(rowCount) && (!hasEmptying || rowCount >= massDelete.rows);
-    return kind !== "some" && kind !== "unnamed";
-  });
-}
-
-function findLargestDelete(losses: readonly Loss[]): number {
-  return losses.reduce((largest, { rowCount = 0 }) => Math.max(largest, rowCount), 0);
-}
-
-/** Statistics are published late and cached, and the clocks may differ. */
-export const markerSlackMs = 120_000;
-
-/** Rows may have been deleted in batches, so this is the first loss in the marker's period. */
-function findMarkedLoss(losses: readonly Loss[], { marker }: LostTable): Loss | undefined {
-  if (marker === undefined) return undefined;
-  const near = losses.filter(({ kind, atMs }) => {
-    const fits = marker.kind === "table-dropped" ? kind === "drop" : kind !== "unnamed";
-    return fits && atMs >= marker.sinceMs - markerSlackMs && atMs <= marker.atMs + markerSlackMs;
-  });
-  const emptying = near.filter(({ kind }) => kind !== "rows" && kind !== "some");
-  const minRows = Math.max(findLargestDelete(near) / 2, emptying.length > 0 ? massDelete.rows : 0);
-  const large = near.filter((one) => emptying.includes(one) || (one.rowCount ?? -1) >= minRows);
-  const within = large.find(({ atMs }) => atMs >= marker.sinceMs && atMs <= marker.atMs);
-  return within ?? large.findLast(({ atMs }) => atMs <= marker.atMs) ?? large[0];
-}
-
-/** Returns nothing if the log does not show which it is. A DELETE without a count qualifies only if it is the only one. */
-export function chooseLoss(losses: readonly Loss[], table: LostTable): Loss | undefined {
-  const latest = table.isMarkerChosen ? undefined : listMistakes(losses, table).at(-1);
-  const only = losses.length === 1 ? losses.find(({ kind }) => kind === "some") : undefined;
-  return latest ?? findMarkedLoss(losses, table) ?? only;
-}
-
-/** `time` is exact, so that it can be given back as the moment of another copy. */
-export function describeLoss(code: "restore/title.before" | "restore/other-loss", loss: Loss, table: string): Message {
-  const { kind, transaction, atMs, rowCount = 0 } = loss;
+export function describeLoss(code: "restore/title.before" | "restore/other-loss", loss: Loss): Message {
+  const { kind, table, transaction, atMs, rowCount, transactionCount } = loss;
+  const variant = transactionCount > 1 ? `${kind}-series` : kind;
+  const time = new Date(atMs).toISOString();
   return createMessage(code, {
-    loss: `restore/loss.${kind}`,
+    loss: `restore/loss.${variant}`,
     table,
     transaction,
     rowCount,
+    transactionCount,
     atMs,
-    time: new Date(atMs).toISOString(),
+    time,
   });
 }

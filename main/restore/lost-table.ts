@@ -1,11 +1,10 @@
 // Works out which table the user means, from production's tables and the markers of Activity.
 import { createMessage } from "../../contract/i18n/message";
-import { formatNameList } from "../../contract/logic/verdicts";
 import { activityRetentionMs, type ActivityMarker } from "../../contract/model/activity";
 import type { Cluster } from "../../contract/model/inventory";
 import type { RestoreMoment } from "../../contract/model/restore";
 import { Refusal, type RestoreDeps } from "./deps";
-import { formatTableName, type ProductionTable } from "./production-tables";
+import { formatTableName, type ProductionCatalog, type ProductionTable } from "./production-tables";
 
 export type LossMarker = ActivityMarker & { readonly table: string; readonly sinceMs: number };
 
@@ -40,35 +39,41 @@ export function unquote(name: string): string {
   return name.replace(/["`]/g, "");
 }
 
+/** A table or partition, with the full name of the table that it belongs to. */
+export type PresentTable = ProductionTable & { readonly root: string };
+
 export interface LostTable {
-  /** Its full name if that is known, and otherwise what the user typed. */
+  /** As the user typed it. A namesake that has survived must not complete it. */
   readonly name: string;
-  /** The table of that name in production, followed by its partitions. */
-  readonly present: readonly ProductionTable[];
+  /** The tables of that name in production, each followed by its partitions. */
+  readonly present: readonly PresentTable[];
   /** Null if no server could be asked. */
-  readonly production: readonly ProductionTable[] | null;
-  readonly marker: LossMarker | undefined;
-  readonly isMarkerChosen: boolean;
+  readonly production: ProductionCatalog | null;
+  /** Those of tables of that name, newest first. */
+  readonly markers: readonly LossMarker[];
+  readonly chosenMarker: LossMarker | undefined;
 }
 
 export function identifyTable(
   { table, markerAtMs }: Extract<RestoreMoment, { kind: "before" }>,
-  markers: readonly LossMarker[],
-  production: readonly ProductionTable[] | null,
+  allMarkers: readonly LossMarker[],
+  production: ProductionCatalog | null,
 ): LostTable {
-  const tables = production ?? [];
-  const known = new Set([...markers.map((one) => one.table), ...tables.map(formatTableName)]);
-  const matches = [...known].filter((name) => `.${name}`.endsWith(`.${unquote(table)}`));
-  if (matches.length > 1) throw new Refusal(createMessage("restore/ambiguous", { tables: formatNameList(matches) }));
-  const name = matches[0] ?? unquote(table);
-  const marker = markers.find((one) => one.table === name && one.atMs === (markerAtMs ?? one.atMs));
-  if (markerAtMs !== undefined && marker === undefined) throw new Refusal(createMessage("restore/marker-unknown"));
+  const name = unquote(table);
+  const isNamed = (fullName: string): boolean => `.${fullName}`.endsWith(`.${name}`);
+  const markers = allMarkers.filter((one) => isNamed(one.table));
+  const chosenMarker = markers.find(({ atMs }) => atMs === markerAtMs);
+  if (markerAtMs !== undefined && chosenMarker === undefined)
+    throw new Refusal(createMessage("restore/marker-unknown"));
+  const tables = production?.tables ?? [];
   const addPartitions = (parent: ProductionTable): readonly ProductionTable[] => [
     parent,
     ...tables
       .filter(({ database, ids }) => database === parent.database && ids && ids.parent === parent.ids?.table)
       .flatMap(addPartitions),
   ];
-  const present = tables.filter((one) => formatTableName(one) === name).flatMap(addPartitions);
-  return { name, present, production, marker, isMarkerChosen: markerAtMs !== undefined };
+  const present = tables
+    .filter((one) => isNamed(formatTableName(one)))
+    .flatMap((one) => addPartitions(one).map((part) => ({ ...part, root: formatTableName(one) })));
+  return { name, present, production, markers, chosenMarker };
 }

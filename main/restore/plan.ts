@@ -16,10 +16,14 @@ import {
   listCandidateHosts,
   type Placement,
 } from "./choose";
-import { catchRefusal, readValue, Refusal, type KnownSource, type RestoreDeps } from "./deps";
+import { catchRefusal, Question, readValue, Refusal, type KnownSource, type RestoreDeps } from "./deps";
 import type { CopyJob } from "./job";
-import { findTarget, requireBackup, type RestoreTarget } from "./moment";
-import { buildProgramCommand, createProgramProbe, findCommandProblem, findRecord, type Records } from "./program";
+import { unquote } from "./lost-table";
+import { findDataTimeMs, findTarget } from "./moment";
+import { readProductionSettings } from "./production-settings";
+import { buildProgramCommand, createProgramProbe, findCommandProblem } from "./program";
+import { findRecord, type Records } from "./records";
+import { requireBackup, type RestoreTarget } from "./search";
 import type { Expectation } from "./store";
 
 export interface CopyDraft {
@@ -36,29 +40,55 @@ const directoryPattern = /^(?=.{2,60}$)(?:\/\w[\w.-]*)+$/;
 const workingBytes = 128 * 2 ** 20;
 
 /** Throws Refusal with the reasons of every source and host that was tried. */
-export function draftCopy(deps: RestoreDeps, cluster: Cluster, request: RestoreRequest): Promise<CopyDraft> {
+export async function draftCopy(deps: RestoreDeps, cluster: Cluster, request: RestoreRequest): Promise<CopyDraft> {
   const directory = (request.directory ?? defaultCopyDirectory).replace(/\/+$/, "");
   if (!directoryPattern.test(directory)) throw new Refusal(createMessage("restore/bad-directory"));
   const { tracker } = deps.backups;
   const reference = tracker.getReference(cluster.clusterId);
   const dialect = deps.getEngineForCluster(cluster).open(({ backups }) => backups?.dialect);
   const site = { directory, isTest: request.purpose.kind === "test", fleet: deps.inventory.read() };
+  const production = await readProductionSettings(deps, { cluster, reference, dialect });
   return tryInTurn(selectSources(tracker.listStatuses(cluster), request), async ({ source, reading, problem }) => {
     // An earlier reading will do, because the source's own host may be the one that was lost.
     if (reading === null) throw new Refusal(problem ?? createMessage("backup/not-read"));
-    const listed = { cluster, source, reading, reference, dialect };
-    const known = site.isTest ? includeDefectiveBackup(listed) : listed;
+    const listed = { cluster, source, reading, reference, dialect, production };
+    const known = site.isTest ? includeDefectiveBackup(listed) : narrowToDatabase(listed, request.purpose);
     const nodes = request.node === undefined ? listCandidateHosts(known) : [request.node];
     const newest = requireBackup(known);
-    const survey = await tryInTurn(nodes, (node) => surveyHost(deps, known, { ...site, node }, newest));
-    return draftOnHost(deps, known, survey, request.purpose);
+    const survey = (node: string): Promise<HostSurvey> => surveyHost(deps, known, { ...site, node }, newest);
+    const isLeaderLost = reference.leaderNode === undefined && !site.isTest && restoreReach[source.tool] === "log";
+    return draftOnHost(deps, known, await (isLeaderLost ? findNewestLog : tryInTurn)(nodes, survey), request);
   });
+}
+
+/** Of MySQL's dumps, only that of the named database is needed, and it can be rolled forward alone. */
+function narrowToDatabase(known: KnownSource, purpose: RestoreRequest["purpose"]): KnownSource {
+  const { reading, source, dialect } = known;
+  if (purpose.kind !== "copy" || source.tool !== "dump" || dialect !== "mysql") return known;
+  const [database = ""] = unquote(purpose.moment.table ?? "").split(".");
+  const backups = reading.backups.filter(({ databases }) => databases?.includes(database));
+  return backups.length === 0 ? known : { ...known, reading: { ...reading, backups } };
+}
+
+/** Without a primary, the last commits are on the host whose own log was written last. */
+async function findNewestLog(
+  nodes: readonly string[],
+  survey: (node: string) => Promise<HostSurvey>,
+): Promise<HostSurvey> {
+  const results = await Promise.all(nodes.map((node) => catchRefusal(() => survey(node))));
+  const getWriteTime = (result: HostSurvey | Refusal): number =>
+    result instanceof Refusal ? -1 : Number(findRecord(result.records, "own-log")?.[0] ?? 0);
+  const newestFirst = results.toSorted((one, other) => getWriteTime(other) - getWriteTime(one));
+  return tryInTurn(newestFirst, (result) =>
+    result instanceof Refusal ? Promise.reject(result) : Promise.resolve(result),
+  );
 }
 
 async function tryInTurn<T, R>(choices: readonly T[], attempt: (choice: T) => Promise<R>): Promise<R> {
   const reasons: Message[] = [];
   for (const choice of choices) {
     const result = await catchRefusal(() => attempt(choice));
+    if (result instanceof Question) throw result;
     if (!(result instanceof Refusal)) return result;
     reasons.push(...result.reasons);
   }
@@ -82,7 +112,10 @@ function selectSources(
       }),
     );
   const withLog = supported.filter(({ source }) => restoreReach[source.tool] === "log");
-  return withLog.length > 0 ? withLog : supported;
+  const usable = withLog.length > 0 ? withLog : supported;
+  if (purpose.kind !== "copy" || purpose.moment.kind !== "latest") return usable;
+  const getPoint = ({ reading }: BackupStatus): number => reading?.recoveryPointAt ?? 0;
+  return usable.toSorted((one, other) => getPoint(other) - getPoint(one));
 }
 
 interface HostSurvey {
@@ -128,11 +161,11 @@ async function draftOnHost(
   deps: RestoreDeps,
   known: KnownSource,
   first: HostSurvey,
-  purpose: CopyDraft["purpose"],
+  { purpose, transaction }: RestoreRequest,
 ): Promise<CopyDraft> {
   const { placement } = first;
   const target = await findTarget(
-    { deps, known, placement },
+    { deps, known, placement, transaction },
     purpose.kind === "copy" ? purpose.moment : { kind: "latest" },
   );
   const survey = target.backup === first.backup ? first : await surveyHost(deps, known, placement, target.backup);
@@ -148,10 +181,10 @@ async function draftOnHost(
 
 function buildExpectation(
   known: KnownSource,
-  { node, directory }: Placement,
-  { backup, stop, table }: RestoreTarget,
+  { node, directory, isTest }: Placement,
+  { backup, extent, table, mayFollowLoss }: RestoreTarget,
 ): Expectation {
-  const { dialect, source, reading } = known;
+  const { dialect, source, reading, reference, production } = known;
   const set = listBackupSet(known, backup);
   const hasUnnamedDatabase = source.tool === "dump" && set.some(({ databases }) => databases === undefined);
   const segmentBytes = reading.server?.segmentBytes ?? defaultSegmentBytes;
@@ -160,7 +193,11 @@ function buildExpectation(
     dialect,
     directory,
     account: chooseAccount(known, node),
-    backupAt: backup.at,
+    backupAt: findDataTimeMs(known, backup),
+    hasUnnamedDatabase,
+    mayFollowLoss,
+    ...(extent === "latest" &&
+      !isTest && { leaderPosition: String(production.nextTransaction ?? reference.leaderPosition ?? "") }),
     defect: known.defect,
     databases: set.flatMap(({ databases = [] }) => databases),
     table: hasUnnamedDatabase
@@ -170,7 +207,7 @@ function buildExpectation(
           .join(".")
       : table,
     ...(wal &&
-      Object.keys(stop).length === 0 && {
+      extent === "latest" && {
         wal: { segmentBytes, reachedBytes: wal.reachedBytes, missing: wal.missing },
       }),
   };
@@ -186,7 +223,7 @@ function buildJob(
   const { node } = survey.placement;
   const settings = {
     ...buildSettings(known, survey.placement, target.backup),
-    ...target.stop,
+    ...target.settings,
     table,
     unique_id: uniqueIdPlaceholder,
     needed_bytes: survey.space.neededBytes,
@@ -208,7 +245,7 @@ function buildJob(
       [],
       target.title,
       ...target.notes,
-      ...listNotes(known, survey),
+      ...listNotes(known, survey, target),
       describeLifetime(purpose),
       describeRecurrence(purpose),
     ),
@@ -226,7 +263,11 @@ function describeRecurrence(purpose: CopyDraft["purpose"]): Message | null {
     : null;
 }
 
-function listNotes(known: KnownSource, { placement, backup, records, space }: HostSurvey): readonly (Message | null)[] {
+function listNotes(
+  known: KnownSource,
+  { placement, backup, records, space }: HostSurvey,
+  target: RestoreTarget,
+): readonly (Message | null)[] {
   const { node: copyNode, directory, fleet } = placement;
   const [memoryBytes = 0, cpuCount = 0] = findRecord(records, "limits")?.map(Number) ?? [];
   const served = fleet.filter(({ members }) => members.some(({ node }) => node === copyNode)).map(({ name }) => name);
@@ -237,11 +278,22 @@ function listNotes(known: KnownSource, { placement, backup, records, space }: Ho
   return [
     createMessage("restore/plan.backup", { labels, name: known.source.name }),
     known.defect ?? null,
-    backup.wal && !known.reading.server ? createMessage("restore/plan.own-timeline") : null,
+    ...(target.extent === "backup" ? [] : listReplayNotes(known, backup, copyNode)),
     served.length > 0 ? createMessage(sharing, { copyNode, clusters: served.join(", ") }) : null,
-    createMessage("restore/plan.space", { ...space, directory }),
-    createMessage("restore/plan.isolation", { memoryBytes, cpuCount }),
-    findRecord(records, "remote") ? createMessage("restore/plan.remote") : null,
-    findRecord(records, "no-memory-controller") ? createMessage("restore/plan.no-controller", { copyNode }) : null,
+    findRecord(records, "remote") && target.extent !== "backup"
+      ? createMessage(known.dialect === "mysql" ? "restore/plan.source-log" : "restore/plan.remote", { copyNode })
+      : null,
+    createMessage("restore/plan.limits", { ...space, directory, memoryBytes, cpuCount }),
+  ];
+}
+
+function listReplayNotes(known: KnownSource, { wal }: Backup, copyNode: string): readonly (Message | null)[] {
+  const { reading, reference, production, dialect, source } = known;
+  const timeline = reading.lastTimeline ?? 0;
+  const isTimelineAssumed = reference.postgres === undefined && timeline > (wal?.timeline ?? Infinity);
+  return [
+    isTimelineAssumed ? createMessage("restore/plan.newest-timeline", { timeline }) : null,
+    dialect === "mysql" && production.zone === undefined ? createMessage("restore/plan.own-zone", { copyNode }) : null,
+    source.tool === "xtrabackup" ? createMessage("restore/plan.untested-tool") : null,
   ];
 }

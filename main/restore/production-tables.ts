@@ -3,7 +3,7 @@ import { createMessage } from "../../contract/i18n/message";
 import type { Cluster } from "../../contract/model/inventory";
 import type { BackupReference } from "../engine/api/backups";
 import { parseSqlRows, type SqlRow } from "../probe/parse/rows";
-import type { MysqlCall, PostgresCall } from "../probe/probe";
+import type { MysqlCall, PostgresCall, PostgresLogin } from "../probe/probe";
 import { readValue, Refusal, type RestoreDeps } from "./deps";
 
 /** MySQL has no schemas, so `schema` is empty there. */
@@ -23,6 +23,13 @@ export interface ProductionTable extends TableName {
   readonly ids?: Readonly<Record<"database" | "schema" | "table" | "file" | "parent", string>>;
 }
 
+export interface ProductionCatalog {
+  readonly tables: readonly ProductionTable[];
+  readonly views: readonly ProductionTable[];
+  /** Each has an empty `name`. MySQL has one for each database. */
+  readonly schemas: readonly ProductionTable[];
+}
+
 export function formatTableName({ database, schema, name }: TableName): string {
   return [database, schema, name].filter(Boolean).join(".");
 }
@@ -34,13 +41,17 @@ WHERE datallowconn AND NOT datistemplate AND datconnlimit <> -2 AND has_database
 const postgresSql = `SELECT current_database() AS db, nspname, relname AS name, pg_stat_get_live_tuples(c.oid) AS row_count,
  pg_relation_filepath(c.oid) AS path, (SELECT oid FROM pg_database WHERE datname = current_database()) AS db_id,
  extract(epoch FROM least(pg_stat_get_last_autoanalyze_time(c.oid), pg_stat_get_last_analyze_time(c.oid))) AS existed,
- relnamespace, c.oid, relfilenode, (SELECT min(inhparent) FROM pg_inherits WHERE inhrelid = c.oid) AS parent
-FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'p', 'm') AND relispopulated
- AND relpersistence <> 't' AND c.oid >= 16384`;
+ relnamespace, c.oid, relfilenode, (SELECT min(inhparent) FROM pg_inherits WHERE inhrelid = c.oid) AS parent,
+ CASE relkind WHEN 'v' THEN 'view' ELSE 'table' END AS kind
+FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'p', 'm', 'v') AND relispopulated
+ AND relpersistence <> 't' AND c.oid >= 16384
+UNION ALL SELECT current_database(), nspname, '', NULL, NULL, (SELECT oid FROM pg_database WHERE datname = current_database()),
+ NULL, oid, 0, 0, NULL, 'schema' FROM pg_namespace WHERE nspname !~ '^pg_(toast_)?temp'`;
 
 const mysqlSql = `SELECT table_schema AS db, '' AS nspname, table_name AS name, table_rows AS row_count,
- CONCAT(table_schema, '/', table_name, '.ibd') AS path, UNIX_TIMESTAMP(create_time) + 1 AS existed FROM information_schema.tables
-WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN ('mysql', 'sys', 'performance_schema')`;
+ CONCAT(table_schema, '/', table_name, '.ibd') AS path, UNIX_TIMESTAMP(create_time) + 1 AS existed, 'table' AS kind FROM information_schema.tables
+WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN ('mysql', 'sys', 'performance_schema')
+UNION ALL SELECT schema_name, '', '', NULL, NULL, NULL, 'schema' FROM information_schema.schemata`;
 
 function parseTable(row: SqlRow): ProductionTable {
   const existedSeconds = row.numberOrNull("existed");
@@ -63,37 +74,35 @@ function parseTable(row: SqlRow): ProductionTable {
   };
 }
 
-/** Throws Refusal if they cannot be read. */
-export async function listProductionTables(
-  deps: RestoreDeps,
-  { postgres, mysql }: BackupReference,
-): Promise<readonly ProductionTable[]> {
-  const select = (node: string, ask: PostgresCall | MysqlCall): Promise<readonly SqlRow[]> =>
-    readValue(deps, node, {
-      ask,
-      deadlineMs: 60_000,
-      maxBytes: 64 << 20,
-      parse: (text) => parseSqlRows("the tables", text),
-    });
+/** Throws Refusal if the statement fails. */
+export function selectRows(deps: RestoreDeps, node: string, ask: PostgresCall | MysqlCall): Promise<readonly SqlRow[]> {
+  const parse = (text: string): readonly SqlRow[] => parseSqlRows("production's tables", text);
+  return readValue(deps, node, { ask, deadlineMs: 60_000, maxBytes: 64 << 20, parse });
+}
+
+/** An open session would keep its database from being dropped. */
+export function buildDatabaseCall(login: PostgresLogin, database: string, statement: string): PostgresCall {
+  const isShared = database === login.database;
+  return { kind: "postgres", login: { ...login, database }, statement, ...(!isShared && { endsSession: true }) };
+}
+
+/** Throws Refusal if it cannot be read. */
+export async function readProductionCatalog(deps: RestoreDeps, reference: BackupReference): Promise<ProductionCatalog> {
+  const rows = await selectCatalogRows(deps, reference);
+  const list = (kind: string): readonly ProductionTable[] =>
+    rows.filter((row) => row.text("kind") === kind).map(parseTable);
+  return { tables: list("table"), views: list("view"), schemas: list("schema") };
+}
+
+async function selectCatalogRows(deps: RestoreDeps, { postgres, mysql }: BackupReference): Promise<readonly SqlRow[]> {
   if (mysql !== undefined)
-    return (
-      await select(mysql.node, { kind: "mysql", login: mysql.login, statement: mysqlSql, endsSession: true })
-    ).map(parseTable);
+    return selectRows(deps, mysql.node, { kind: "mysql", login: mysql.login, statement: mysqlSql, endsSession: true });
   if (postgres === undefined) throw new Refusal(createMessage("restore/no-server"));
+  const { node, login } = postgres;
   const lists: (readonly SqlRow[])[] = [];
-  for (const row of await select(postgres.node, { kind: "postgres", login: postgres.login, statement: databasesSql })) {
-    const login = { ...postgres.login, database: row.text("datname") };
-    const isShared = login.database === postgres.login.database;
-    lists.push(
-      await select(postgres.node, {
-        kind: "postgres",
-        login,
-        statement: postgresSql,
-        ...(!isShared && { endsSession: true }),
-      }),
-    );
-  }
-  return lists.flat().map(parseTable);
+  for (const row of await selectRows(deps, node, { kind: "postgres", login, statement: databasesSql }))
+    lists.push(await selectRows(deps, node, buildDatabaseCall(login, row.text("datname"), postgresSql)));
+  return lists.flat();
 }
 
 const statScript = `cd "$1" || exit; while IFS= read -r path; do stat -c '%.3W %.3Y' "./$path" 2>/dev/null || echo; done`;

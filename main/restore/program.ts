@@ -1,4 +1,4 @@
-// Assembles the program that a host runs for a copy, and parses its records.
+// Assembles the program that a host runs for a copy.
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { redact } from "../../contract/logic/redact";
 import type { BackupTool } from "../../contract/model/backups";
@@ -8,6 +8,8 @@ import { ValueUnavailableError, type Probe } from "../probe/probe";
 import type { Command } from "../ssh/access";
 import { quoteShellArgs } from "../ssh/quote";
 import { loadScript } from "../ssh/script";
+import { findProblem } from "./problems";
+import { parseRecords, type Records } from "./records";
 
 const common = loadScript(new URL("./host/common.sh", import.meta.url));
 const confine = loadScript(new URL("./host/confine.sh", import.meta.url));
@@ -25,18 +27,23 @@ const walArchive = loadScript(new URL("./host/wal-archive.sh", import.meta.url))
 const mysql = loadScript(new URL("./host/mysql.sh", import.meta.url));
 const mysqlDump = loadScript(new URL("./host/mysql-dump.sh", import.meta.url));
 const mariadbBackup = loadScript(new URL("./host/mariadb-backup.sh", import.meta.url));
+const xtrabackup = loadScript(new URL("./host/xtrabackup.sh", import.meta.url));
+const series = loadScript(new URL("./host/series.sh", import.meta.url));
+const binaryLogEvents = loadScript(new URL("./host/binary-log-events.sh", import.meta.url));
 const binaryLogs = loadScript(new URL("./host/binary-logs.sh", import.meta.url));
 const redis = loadScript(new URL("./host/redis.sh", import.meta.url));
 const etcd = loadScript(new URL("./host/etcd.sh", import.meta.url));
 
 /** Together, a source's scripts define `find_backup`, `fetch_backup`, `find_programs`, `restore` and `check`. */
 function listSourceScripts({ tool, dialect }: Program): readonly string[] {
+  const replaying = [mysql, series, binaryLogEvents, binaryLogs];
   const scripts: Partial<Record<BackupTool, readonly string[]>> = {
     pgbackrest: [postgres, postgresReplay, pgBackRest],
     barman: [postgres, postgresReplay, baseBackup, barman],
     "wal-archive": [postgres, postgresReplay, baseBackup, walArchive],
-    "mariadb-backup": [mysql, binaryLogs, mariadbBackup],
-    dump: dialect === "postgres" ? [files, postgres, postgresDump] : [files, mysql, mysqlDump],
+    "mariadb-backup": [...replaying, mariadbBackup],
+    xtrabackup: [...replaying, mariadbBackup, xtrabackup],
+    dump: dialect === "postgres" ? [files, postgres, postgresDump] : [files, ...replaying, mysqlDump],
     "redis-snapshot": [files, redis],
     "etcd-snapshot": [files, etcd],
   };
@@ -59,6 +66,8 @@ export const stateDirectory = "/run/evenkeel-copies";
 export const copyIdLength = 8;
 export const maxRestoreMs = 48 * 3_600_000;
 const maxSearchMs = 10 * 60_000;
+/** Deletes that follow each other within this time are one series. */
+export const seriesGapMs = 120_000;
 
 /** The program is kept in a variable, because each confined part runs it again. */
 export function buildProgramCommand(program: Program, verb: "survey" | "search" | "start"): Command {
@@ -66,6 +75,7 @@ export function buildProgramCommand(program: Program, verb: "survey" | "search" 
     ...program.settings,
     state_directory: stateDirectory,
     copy_id_length: copyIdLength,
+    series_gap_seconds: seriesGapMs / 1_000,
     max_restore_seconds: maxRestoreMs / 1_000,
     max_keep_seconds: maxKeepDays * 86_400,
     max_search_seconds: (verb === "start" ? maxRestoreMs : maxSearchMs) / 1_000,
@@ -73,90 +83,12 @@ export function buildProgramCommand(program: Program, verb: "survey" | "search" 
   const assignments = Object.entries(settings).map(([name, value]) =>
     typeof value === "object" ? `${name}=(${quoteShellArgs(value)})` : `${name}=${quoteShellArgs([String(value)])}`,
   );
-  const ofVerb = { survey: [], search: program.dialect === "postgres" ? [searchWal] : [], start: [job] }[verb];
+  const ofVerb = { survey: [], search: program.dialect === "postgres" ? [series, searchWal] : [], start: [job] }[verb];
   return {
     argv: ["/bin/bash", "-c", 'program=$(cat); (eval "$program") 3>&1; echo "exit $?"', "evenkeel-copy", verb],
     stdin: [...assignments, common, confine, inspect, ...listSourceScripts(program), ...ofVerb, '"$@"'].join("\n"),
     runAs: "root",
   };
-}
-
-/** Each line that a program reported, as its kind followed by its fields. */
-export type Records = readonly (readonly string[])[];
-
-export function parseRecords(text: string): Records {
-  return text.split("\n").map((line) => line.split("\t"));
-}
-
-export function listRecords(records: Records, kind: string): Records {
-  return records.filter(([own]) => own === kind).map((fields) => fields.slice(1));
-}
-
-export function findRecord(records: Records, kind: string): readonly string[] | undefined {
-  return listRecords(records, kind).at(-1);
-}
-
-/** The problems that a program reports. One that is true shows that the backup is at fault. */
-const blamesBackup = {
-  error: true,
-  "cut-short": true,
-  "not-reached": true,
-  "live-link": true,
-  directory: false,
-  expired: false,
-  format: false,
-  "host-lacks": false,
-  isolation: false,
-  "linked-directory": false,
-  "little-memory": false,
-  "log-order": false,
-  "long-search": false,
-  memory: false,
-  "new-tablespace": false,
-  "no-account": false,
-  "no-program": false,
-  "no-systemd": false,
-  "not-started": false,
-  "old-postgres": false,
-  reserve: false,
-  socket: false,
-  "too-long": false,
-  unseen: false,
-  "used-directory": false,
-  writable: false,
-} as const;
-type ProblemKind = keyof typeof blamesBackup;
-
-/** Errors of the tools and servers that a sound backup can also cause. */
-const hostErrors: readonly (readonly [RegExp, ProblemKind])[] = [
-  [/No space left|Disk quota exceeded/, "reserve"],
-  [/out of memory|Cannot allocate memory/i, "memory"],
-  [/FATAL: +(directory ".*" does not exist|could not set permissions on directory)/, "new-tablespace"],
-  [
-    /\$libdir|extension .*not available|extension control file|preload|locale|unsupported version|unrecognized config/,
-    "host-lacks",
-  ],
-  [/Unknown (storage engine|collation)|encryption (key|plugin)|RDB format version|module (type|data)/i, "host-lacks"],
-  [/Permission denied|terminated unexpectedly \[255]|unable to (connect|get address)/, "unseen"],
-];
-
-function isProblemKind(kind: string): kind is ProblemKind {
-  return Object.hasOwn(blamesBackup, kind);
-}
-
-export interface CopyProblem {
-  readonly reason: Message;
-  readonly blamesBackup: boolean;
-}
-
-/** The first problem is the cause of the later ones. */
-export function findProblem(records: Records, copyNode: string): CopyProblem | undefined {
-  const [[reported, said = ""] = []] = listRecords(records, "problem");
-  if (reported === undefined) return undefined;
-  const ofError = hostErrors.find(([pattern]) => pattern.test(said))?.[1] ?? "error";
-  const kind = reported !== "error" && isProblemKind(reported) ? reported : ofError;
-  const reason = createMessage(`restore/problem.${kind}`, { copyNode, said: redact(said.trim()) });
-  return { reason, blamesBackup: blamesBackup[kind] };
 }
 
 /** Returns why a command of `buildProgramCommand` did not succeed. */

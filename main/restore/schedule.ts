@@ -26,7 +26,11 @@ export function summarizeTests(stored: StoredRestores, owner: Owner, nowMs: numb
   const isRunning = tests.some((one) => isCopyOnHost(one) && one.problem === undefined);
   const waitedMs = nowMs - Math.max(last?.endedAt ?? 0, schedule?.approvedAt ?? 0);
   const isOverdue = schedule !== undefined && !isRunning && waitedMs > schedule.everyMs * overdueIntervals;
-  return { last, schedule, isOverdue, notRun: ended[0] === last ? undefined : ended[0] };
+  const later = ended.slice(0, last === undefined ? undefined : ended.indexOf(last));
+  // The reason for which a test could not run may be damage that Evenkeel does not recognize.
+  const doubt = later.find(({ problem }) => problem?.code !== "restore/problem.cancelled");
+  const stands = last?.state === "failed" || doubt === undefined;
+  return { last: stands ? last : undefined, schedule, isOverdue, notRun: doubt ?? later[0] };
 }
 
 /** A host runs one scheduled test at a time. A test whose plan was refused is tried again each hour. */

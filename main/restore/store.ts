@@ -15,10 +15,32 @@ const expectationSchema = z.object({
   defect: messageSchema.optional(),
   databases: z.array(z.string()),
   table: z.string(),
+  /** Set if the dump does not name its database, which has another name in production. */
+  hasUnnamedDatabase: z.boolean().optional(),
+  /** Set for a dump that was chosen for a loss of rows, and may have been taken after it. */
+  mayFollowLoss: z.boolean().optional(),
+  /** For a copy of the latest data, how far the primary was at the plan: its GTIDs, or PostgreSQL's next transaction ID. */
+  leaderPosition: z.string().optional(),
   /** Set for a replay to the end of a WAL archive. */
   wal: z.object({ reachedBytes: z.number(), segmentBytes: z.number(), missing: z.string().nullable() }).optional(),
 });
 export type Expectation = z.infer<typeof expectationSchema>;
+
+/** What production had of a copy's tables when the copy became ready. All names are the copy's. */
+const productionRowsSchema = z.object({
+  /** `laterRowCount` of the rows were written after the copy's moment. */
+  tables: z.array(
+    z.object({
+      name: z.string(),
+      rowCount: z.number().nullable(),
+      isEstimate: z.boolean(),
+      laterRowCount: z.number().optional(),
+    }),
+  ),
+  missingSchemas: z.array(z.string()),
+  missingDatabases: z.array(z.string()),
+});
+export type ProductionRows = z.infer<typeof productionRowsSchema>;
 
 /** The whole source is kept, because a later source may get its name. */
 const ownerShape = { clusterId: z.string(), source: backupSourceSchema };
@@ -28,6 +50,8 @@ const storedCopySchema = z.object({
   copy: backupCopySchema,
   /** Absent for a scheduled test whose plan was refused. */
   expected: expectationSchema.optional(),
+  /** Null if no server could be asked. */
+  production: productionRowsSchema.nullish(),
   missed: z.object({ atMs: z.number(), names: z.array(z.string()) }).optional(),
 });
 export type StoredCopy = z.infer<typeof storedCopySchema>;

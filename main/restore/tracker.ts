@@ -9,10 +9,13 @@ import { quoteShellArgs } from "../ssh/quote";
 import type { JsonDocument } from "../store/durable-file";
 import { logStoreFailure } from "../store/store-error";
 import { diffTables, listLackingTables } from "./compare-tables";
+import { listCopyTables } from "./copy-tables";
 import { catchRefusal, readValue, Refusal, type RestoreDeps } from "./deps";
-import { judgeCopy, listCopyTables } from "./judge-copy";
-import { addFileTimes, formatTableName, listProductionTables } from "./production-tables";
-import { findRecord, listRecords, maxRestoreMs, parseRecords, stateDirectory, type Records } from "./program";
+import { judgeCopy } from "./judge-copy";
+import { readProductionRows } from "./production-rows";
+import { addFileTimes, formatTableName, readProductionCatalog } from "./production-tables";
+import { maxRestoreMs, stateDirectory } from "./program";
+import { findRecord, parseRecords, type Records } from "./records";
 import { listTests, summarizeTests } from "./schedule";
 import { openRestoreStore, putCopy, type Expectation, type StoredCopy, type StoredRestores } from "./store";
 
@@ -94,7 +97,12 @@ async function readCopy(deps: RestoreDeps, stored: StoredRestores, entry: Stored
   if (findRecord(records, "closed"))
     return judgeUnread(entry, createMessage("restore/other-login"), deps.clock.nowMs());
   if (findRecord(records, "absent")) return judgeAbsent(entry, deps.clock.nowMs());
-  const judged = { ...entry, copy: judgeCopy(copy, expected, records) };
+  const judged = { ...entry, copy: judgeCopy(copy, expected, records, entry.production ?? null) };
+  if (judged.copy.state === "ready" && expected.table !== "" && entry.production === undefined) {
+    const reference = deps.backups.tracker.getReference(entry.clusterId);
+    const production = await readProductionRows(deps, reference, expected, records);
+    return { ...entry, production, copy: judgeCopy(copy, expected, records, production) };
+  }
   const isComparable = judged.copy.state === "passed" && expected.dialect !== undefined;
   return isComparable ? compareWithProduction(deps, stored, judged, expected, records) : judged;
 }
@@ -114,15 +122,6 @@ function judgeAbsent(entry: StoredCopy, nowMs: number): StoredCopy {
   return { ...entry, copy: { ...copy, state, problem, endedAt: nowMs, checks: [], commands: [] } };
 }
 
-/** A dump has the tables of its start, which is when its file was created, unless each run overwrites the same file. */
-function findBackupStartMs({ source }: StoredCopy, { backupAt }: Expectation, records: Records): number {
-  const starts = listRecords(records, "written").map((fields) => {
-    const [createdMs = 0, modifiedMs = 0] = fields.map((seconds) => Number(seconds) * 1_000);
-    return modifiedMs - createdMs < source.everyMs / 2 ? Math.min(createdMs, modifiedMs) : modifiedMs;
-  });
-  return starts.length === 0 ? backupAt : Math.min(...starts);
-}
-
 async function compareWithProduction(
   deps: RestoreDeps,
   stored: StoredRestores,
@@ -134,15 +133,15 @@ async function compareWithProduction(
   const cluster = deps.findCluster(clusterId);
   if (cluster === null) return entry;
   const reference = deps.backups.tracker.getReference(clusterId);
-  const production = await catchRefusal(() => listProductionTables(deps, reference));
+  const production = await catchRefusal(() => readProductionCatalog(deps, reference));
   if (production instanceof Refusal) {
     const text = quoteReason("restore/check.not-compared", production.sentence);
     return { ...entry, copy: { ...copy, checks: [...copy.checks, { isMade: false, text }] } };
   }
-  const difference = diffTables(listCopyTables(records), production, expected.databases);
+  const difference = diffTables(listCopyTables(records), production.tables, expected.databases);
   const missing = await addFileTimes(deps, cluster, reference, difference.missing);
   const earlier = listTests(stored, entry).find(({ missed }) => missed !== undefined)?.missed;
-  const lacking = listLackingTables({ ...difference, missing }, findBackupStartMs(entry, expected, records), earlier);
+  const lacking = listLackingTables({ ...difference, missing }, expected.backupAt, earlier);
   const missed = { atMs: deps.clock.nowMs(), names: missing.map(formatTableName) };
   return { ...entry, missed, copy: addComparison(copy, lacking, missed.names) };
 }

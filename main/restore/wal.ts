@@ -4,9 +4,11 @@ import { createMessage } from "../../contract/i18n/message";
 import type { Backup } from "../../contract/model/backups";
 import { defaultSegmentBytes, parseLsn } from "../backups/wal-chain";
 import { Refusal } from "./deps";
-import { formatLogTime, parseLogTime, type LogFormat, type Loss } from "./losses";
+import { formatLogTime, parseExtent, splitList, type LogFormat, type Loss } from "./losses";
 import type { LostTable } from "./lost-table";
-import { findRecord, listRecords, type ProgramSettings, type Records } from "./program";
+import { formatTableName } from "./production-tables";
+import type { ProgramSettings } from "./program";
+import { findRecord, listRecords, type Records } from "./records";
 
 /** A DELETE is logged while it runs, which can be long before its commit. */
 const longTransactionMs = 3_600_000;
@@ -17,37 +19,30 @@ const partitionedFile = "0";
 const firstPublicSchemaId = "2200";
 
 export const walFormat: LogFormat = {
-  buildSearch: ({ reading: { server } }, { wal, label }, { fromMs, untilMs }, table) => {
+  buildSearch: ({ reading: { server, lastTimeline } }, { wal, label }, { fromMs, untilMs }, table) => {
     if (wal === undefined) throw new Refusal(createMessage("restore/no-position", { label }));
     const segmentBytes = server?.segmentBytes ?? defaultSegmentBytes;
     return {
       segment_bytes: segmentBytes,
       first_segment: Math.floor(wal.startBytes / segmentBytes),
       last_segment: Math.floor(wal.reachedBytes / segmentBytes),
-      last_timeline: Math.max(wal.timeline, server?.timeline ?? 0),
+      last_timeline: Math.max(wal.timeline, lastTimeline ?? server?.timeline ?? 0),
       since: formatLogTime(fromMs && fromMs - (table === null ? 0 : longTransactionMs)),
       from: formatLogTime(fromMs),
       until: formatLogTime(untilMs),
-      files: (table === null ? [] : listKnownIds(table)).map(({ database, file }) => `${database}/${file}`).join(" "),
+      files: table === null ? "" : formatFiles(listKnownIds(table)),
       name_pattern: table === null ? "" : buildNamePattern(table),
     };
   },
   listLosses: (records, backup, table) => {
-    const unlinks = classifyUnlinks(records, table);
     const found = [
-      ...listRecords(records, "unlink").map((fields, index) => ({ fields, loss: unlinks[index] ?? null })),
-      ...listRecords(records, "delete").map((fields) => ({
-        fields,
-        loss: { kind: "rows", rowCount: Number(fields[3]) } as const,
-      })),
+      ...classifyUnlinks(records, table),
+      ...listRecords(records, "deletes").map((fields) => parseDeletes(fields, table)),
+      ...listRecords(records, "database").map((fields) => parseDatabaseDrop(fields, table)),
     ];
     return found
-      .sort((one, other) => parseLsn(one.fields[0]) - parseLsn(other.fields[0]))
-      .flatMap(({ fields: [lsn = "", time, transaction = ""], loss }) =>
-        loss !== null && isAfter(lsn, backup)
-          ? { ...loss, transaction, atMs: parseLogTime(time), stop: stopAtLsn(lsn, "off") }
-          : [],
-      );
+      .filter(({ lsn }) => isAfter(lsn, backup))
+      .map(({ lsn, ...loss }) => ({ ...loss, place: parseLsn(lsn), stop: stopAtLsn(lsn, "off") }));
   },
   // A target time would replay on to the next commit, and DROP DATABASE removes its files before it commits.
   stopAtTime: (records, backup) => {
@@ -57,6 +52,28 @@ export const walFormat: LogFormat = {
       : { recovery_target: ["recovery_target = immediate"] };
   },
 };
+
+type FoundLoss = Omit<Loss, "place" | "stop"> & { readonly lsn: string };
+
+/** A table is known in the search by the place of its first file in this list. */
+function formatFiles(ids: readonly StorageId[]): string {
+  const numberTable = (name: string): number => ids.findIndex((one) => one.name === name);
+  return ids.map(({ database, file, name }) => `${database}/${file}=${numberTable(name)}`).join(" ");
+}
+
+function parseDeletes([number, lsn = "", ...fields]: readonly string[], lost: LostTable): FoundLoss {
+  const table = listKnownIds(lost)[Number(number)]?.name ?? lost.name;
+  return { kind: "rows", table, lsn, ...parseExtent(fields), taken: { lost_files: splitList(fields[6]) } };
+}
+
+/** The record has the OIDs of the database and its tablespace, in an order that depends on the version. */
+function parseDatabaseDrop(
+  [lsn = "", time = "", transaction = "", ids]: readonly string[],
+  { name }: LostTable,
+): FoundLoss {
+  const taken = { lost_databases: splitList(ids, "/") };
+  return { kind: "database", table: name, lsn, ...parseExtent([time, transaction]), taken };
+}
 
 function isAfter(lsn: string, { wal }: Backup): boolean {
   return parseLsn(lsn) >= (wal?.endBytes ?? 0);
@@ -72,42 +89,48 @@ function buildNamePattern({ name, present }: LostTable): string {
   return `${bytes.toString("hex").replace(/../g, "\\x$&")}\\x00{${nameBytes - bytes.length}}`;
 }
 
-type StorageId = Readonly<Record<"database" | "table" | "file", string>>;
+/** `name` is that of the whole table, in full if production has its database and schema. */
+type StorageId = Readonly<Record<"database" | "table" | "file" | "name", string>>;
 
-function listKnownIds({ present, marker }: LostTable): readonly StorageId[] {
-  const [database, table = "", file = ""] = marker?.storageId?.split("/") ?? [];
-  return [...present.flatMap(({ ids }) => ids ?? []), ...(database === undefined ? [] : [{ database, table, file }])];
+function listKnownIds({ present, markers }: LostTable): readonly StorageId[] {
+  const marked = markers.flatMap(({ storageId, table: name }) => {
+    const [database, table = "", file = ""] = storageId?.split("/") ?? [];
+    return database === undefined ? [] : { database, table, file, name };
+  });
+  return [...present.flatMap(({ ids, root }) => (ids === undefined ? [] : { ...ids, name: root })), ...marked];
 }
 
 /** A row of pg_class in the log counts unless production shows that it is in another database or schema. */
 function listLoggedIds(classes: Records, database: string, { name, production }: LostTable): readonly StorageId[] {
-  const [, wantedSchema, wantedDatabase] = name.split(".").reverse();
-  const tables = production ?? [];
-  if (wantedDatabase && tables.some((one) => (one.ids?.database === database) !== (one.database === wantedDatabase)))
+  const [bareName = "", wantedSchema, wantedDatabase] = name.split(".").reverse();
+  const all = production?.schemas ?? [];
+  if (wantedDatabase && all.some((one) => (one.ids?.database === database) !== (one.database === wantedDatabase)))
     return [];
-  const neighbours = tables.filter(({ ids }) => ids?.database === database);
-  const mayBeWanted = (schemaId: string | undefined): boolean =>
-    !wantedSchema ||
-    (wantedSchema === "public" && schemaId === firstPublicSchemaId) ||
-    neighbours.every(({ ids, schema }) => (ids?.schema === schemaId) === (schema === wantedSchema));
-  return classes
-    .filter(([, schemaId]) => mayBeWanted(schemaId))
-    .map(([table = "", , file = ""]) => ({ database, table, file }));
+  const schemas = all.filter(({ ids }) => ids?.database === database);
+  return classes.flatMap(([table = "", schemaId, file = ""]) => {
+    const home = schemas.find(({ ids, schema }) =>
+      schemaId === firstPublicSchemaId ? schema === "public" : ids?.schema === schemaId,
+    );
+    if (home === undefined) return { database, table, file, name };
+    const isWanted = home.schema === (wantedSchema ?? home.schema);
+    return isWanted ? { database, table, file, name: formatTableName({ ...home, name: bareName }) } : [];
+  });
 }
 
 /** A transaction that unlinked files. Paths are like `base/5/16384`, and locked tables like `5/16384`. */
 interface Unlink {
+  readonly lsn: string;
+  readonly extent: ReturnType<typeof parseExtent>;
   readonly removed: readonly string[];
   readonly locked: readonly string[];
   readonly created: readonly string[];
   readonly hasUncatalogued: boolean;
 }
 
-type FoundLoss = Pick<Loss, "kind" | "tableId"> | null;
-
 function parseUnlink(fields: readonly string[]): Unlink {
-  const [removed = [], locked = [], created = []] = fields.slice(3, 6).map((list) => list.split(" ").filter(Boolean));
-  return { removed, locked, created, hasUncatalogued: Number(fields[6]) > 0 };
+  const [removed = [], locked = [], created = []] = fields.slice(3, 6).map((list) => splitList(list, " "));
+  const extent = parseExtent(fields.slice(1, 3));
+  return { lsn: fields[0] ?? "", extent, removed, locked, created, hasUncatalogued: Number(fields[6]) > 0 };
 }
 
 /** Returns, for each transaction, which of the table's identities it concerns. The table is followed into its new files. */
@@ -140,15 +163,36 @@ function classifyUnlinks(records: Records, lost: LostTable): readonly FoundLoss[
   const classes = listRecords(records, "class");
   const transientFiles = new Set(listRecords(records, "transient").map(([, , file]) => file));
   const matches = matchUnlinks(unlinks, classes, lost);
-  return unlinks.map(({ removed, created, hasUncatalogued }, index): FoundLoss => {
+  const isRewrite = ({ created }: Unlink): boolean => created.some((path) => transientFiles.has(posix.basename(path)));
+  const classify = (unlink: Unlink, index: number): Loss["kind"] | null => {
+    const { removed, created, hasUncatalogued } = unlink;
     const match = matches[index];
-    if (match === undefined) return created.length === 0 && lost.present.length === 0 ? { kind: "unnamed" } : null;
+    if (match === undefined) return created.length === 0 && lost.present.length === 0 ? "unnamed" : null;
     const staysInPlace = created.some((path) => removed.some((old) => posix.dirname(old) === posix.dirname(path)));
-    if (!hasUncatalogued && created.length > 0) return staysInPlace ? { kind: "truncate" } : null;
-    const isSame = (id: StorageId | undefined): boolean => id?.database === match.database && id.table === match.table;
-    const livesOn = matches.findLastIndex(isSame) > index || lost.production?.some(({ ids }) => isSame(ids));
-    if (livesOn || created.some((path) => transientFiles.has(posix.basename(path)))) return null;
-    const schema = classes.find(([table]) => table === match.table)?.[1];
-    return { kind: "drop", ...(schema !== undefined && { tableId: `${match.database}/${schema}` }) };
+    if (!hasUncatalogued && created.length > 0) return staysInPlace ? "truncate" : null;
+    const isSame = (id: Omit<StorageId, "name"> | undefined): boolean =>
+      id?.database === match.database && id.table === match.table;
+    const livesOn = matches.findLastIndex(isSame) > index || lost.production?.tables.some(({ ids }) => isSame(ids));
+    return livesOn || isRewrite(unlink) ? null : "drop";
+  };
+  return unlinks.flatMap((unlink, index) => {
+    const kind = classify(unlink, index);
+    if (kind === null) return [];
+    const table = matches[index]?.name ?? lost.name;
+    return { kind, table, lsn: unlink.lsn, ...unlink.extent, taken: listTaken(unlink, matches[index], lost) };
   });
+}
+
+/** A transaction also locks tables that it only refers to, so a lock counts only if production has lost its relation. */
+function listTaken(
+  { removed, locked }: Unlink,
+  match: StorageId | undefined,
+  { production }: LostTable,
+): Loss["taken"] {
+  const formatId = (id: Pick<StorageId, "database" | "table"> | undefined): string => `${id?.database}/${id?.table}`;
+  const kept = production && new Set([...production.tables, ...production.views].map(({ ids }) => formatId(ids)));
+  return {
+    lost_ids: locked.filter((id) => (kept === null ? id === formatId(match) : !kept.has(id))),
+    lost_files: removed.map((path) => path.split("/").slice(-2).join("/")),
+  };
 }

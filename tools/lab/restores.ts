@@ -4,7 +4,7 @@ import type { BackupSourceSettings } from "../../contract/model/backups";
 import type { BackupCopy, RestoreMoment, RestoreRequest } from "../../contract/model/restore";
 import type { LabConsole } from "./console";
 
-type Site = Pick<RestoreRequest, "source" | "node" | "directory">;
+type Site = Pick<RestoreRequest, "source" | "node" | "directory" | "transaction">;
 
 /** Makes copies and restore tests of a console's cluster. */
 export async function openRestores(console: LabConsole) {

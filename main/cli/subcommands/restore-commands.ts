@@ -1,12 +1,13 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { createMessage } from "../../../contract/i18n/message";
-import { describeCopyState, isCopyOnHost, measureRecoveryMs } from "../../../contract/logic/restore";
+import { describeCopyState, isCopyOnHost, isIncomplete, measureRecoveryMs } from "../../../contract/logic/restore";
 import {
   defaultKeepMs,
   maxKeepDays,
   maxTestIntervalDays,
   restorePhases,
+  transactionPattern,
   type BackupCopy,
   type RestoreMoment,
   type RestoreRequest,
@@ -42,7 +43,7 @@ export const restoreCommands: readonly CliCommandUsingBackend[] = [
   {
     name: "restore",
     arguments: "<cluster>",
-    options: ["before", "since", "at", "table", "for", ...sharedOptions],
+    options: ["before", "since", "transaction", "at", "table", "for", ...sharedOptions],
     examples: [
       "restore orders --before invoices",
       'restore orders --at "2025-03-01 14:30" --table invoices --host backup-1',
@@ -108,10 +109,13 @@ function parseTime(text: string): number {
   return parseRestoreTime(text, Date.now()) ?? rejectInvalidValue("--at", text, "restore/expected.time");
 }
 
-function parseMoment({ before, since, at, table }: ParsedCliOptions): RestoreMoment {
+function parseMoment({ before, since, transaction, at, table }: ParsedCliOptions): RestoreMoment {
+  if (transaction !== undefined && !transactionPattern.test(transaction))
+    rejectInvalidValue("--transaction", transaction, "restore/expected.transaction");
   if (before === undefined) {
-    if (since !== undefined)
-      throw new UsageError([createMessage("restore/cli.needs", { one: "--since", other: "--before" })]);
+    const one = since === undefined ? "--transaction" : "--since";
+    if ((since ?? transaction) !== undefined)
+      throw new UsageError([createMessage("restore/cli.needs", { one, other: "--before" })]);
     return at === undefined ? { kind: "latest", table } : { kind: "time", atMs: parseTime(at), table };
   }
   if (at !== undefined || table !== undefined)
@@ -155,9 +159,9 @@ async function restore(
   checkApprovalOptions(options);
   await requireWritableJournal(context);
   const clusterId = await resolveClusterId(context, cluster);
-  const { source, host: node, directory } = options;
+  const { source, host: node, directory, transaction } = options;
   deps.showProgress?.(translate(createMessage("restore/planning")));
-  const reply = await context.core.handle("restore:plan", { clusterId, source, node, directory, purpose });
+  const reply = await context.core.handle("restore:plan", { clusterId, source, node, directory, transaction, purpose });
   deps.showProgress?.(null);
   if (!reply.ok) return failCommand(context, reply.sentence);
   if (reply.value.state === "refused") return printPlanRefusalReasons(context, reply.value.objections);
@@ -186,9 +190,10 @@ async function restore(
   return getExitCode(copy);
 }
 
-function getExitCode({ state, checks }: BackupCopy): number {
-  if (state === "ready") return checks.every(({ isMade }) => isMade) ? 0 : 2;
-  return { passed: 0, failed: 2, removed: 2, "not-run": 3, restoring: 3 }[state];
+function getExitCode(copy: BackupCopy): number {
+  return isIncomplete(copy)
+    ? 2
+    : { ready: 0, passed: 0, failed: 2, removed: 2, "not-run": 3, restoring: 3 }[copy.state];
 }
 
 async function followCopy(
@@ -227,8 +232,8 @@ function printCopy({ deps, translate, language }: CommandContext, copy: BackupCo
     deps.out(`  ${translate(createMessage("restore/point", { pointAt }))}`);
   }
   for (const { text } of checks) deps.out(`  ${translate(text)}`);
-  for (const { kind, text } of commands) {
-    deps.out(translate(createMessage(`restore/command.${kind}`, { copyNode })));
+  for (const [index, { kind, text }] of commands.entries()) {
+    if (kind !== commands[index - 1]?.kind) deps.out(translate(createMessage(`restore/command.${kind}`, { copyNode })));
     deps.out(`  ${text}`);
   }
 }
@@ -272,6 +277,7 @@ async function listCopies(context: CommandContext, cluster: string): Promise<num
 function toCopyJson(context: CommandContext, copy: BackupCopy): object {
   return {
     ...copy,
+    isIncomplete: isIncomplete(copy),
     recoveryMs: copy.pointAt === undefined ? null : measureRecoveryMs(copy),
     title: addTranslatedText(context, copy.title),
     problem: copy.problem === undefined ? null : addTranslatedText(context, copy.problem),

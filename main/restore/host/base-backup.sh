@@ -65,3 +65,12 @@ get_archived_wal() {
   done < <(list_wal_paths "$1")
   false
 }
+# pg_receivewal, which Barman runs too, keeps the newest commits in an unfinished segment.
+find_partial_wal() {
+  local path
+  while IFS= read -r path; do
+    [ -s "$path.partial" ] || continue
+    echo "$path.partial"
+    return
+  done < <(list_wal_paths "$1")
+}

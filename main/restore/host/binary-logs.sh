@@ -1,13 +1,33 @@
-# shellcheck shell=bash disable=SC2154,SC2016
-# Follows MariaDB's binary logs from a backup. Files and offsets differ between servers, so GTIDs decide.
+# shellcheck shell=bash disable=SC2154,SC2034
+# Follows the binary logs from a backup, whose `read_backup_position` sets `position` or `start_file` and `start_offset`.
+# Files and offsets differ between servers, so GTIDs decide where there are any.
 
-# binlog_pos = filename 'binlog.000002', position '1021', GTID of the last change '0-171-9'
-read_backup_position() {
-  if [ -d "$1" ]; then cat "$1"/*backup_info /dev/null; else unpack "$1"; fi |
-    tail -c 1000000 | sed -n "s/^binlog_pos = .*GTID of the last change '\([0-9,-]*\)'.*/\1/p" | tail -n 1
+# A replica's own logs may be behind, or lack what it applied. Its replication account can read its source's.
+needs_network() {
+  [ -s "$replica_file" ]
+}
+# The lines of master.info are: a count, the source's log, an offset, host, user, password, port, retry, TLS, CA, CA path,
+# certificate, cipher and key. `confine` has opened it as root.
+log_in_to_source() {
+  local line
+  mapfile -t line <&6
+  [ "${line[1]-}" ] && [ "${line[3]-}" ] || return
+  source_log=${line[1]}
+  source_login=(--read-from-remote-server "--host=${line[3]}" "--user=${line[4]}" "--port=${line[6]}")
+  export MYSQL_PWD=${line[5]}
+  [ "${line[8]-}" != 1 ] || source_login+=(--loose-ssl ${line[9]:+"--ssl-ca=${line[9]}"} ${line[11]:+"--ssl-cert=${line[11]}" "--ssl-key=${line[13]}"})
 }
 decode_log() {
-  unpack "$1" | "$log_reader" --no-defaults --verify-binlog-checksum --base64-output=decode-rows --skip-annotate-row-events -
+  local options=(--verify-binlog-checksum --base64-output=decode-rows --verbose)
+  [ -z "$is_mariadb" ] || options[2]=--skip-annotate-row-events
+  if [[ $1 == /* ]]; then
+    unpack "$1" | "$log_reader" --no-defaults "${options[@]}" -
+  else
+    "$log_reader" --no-defaults "${source_login[@]}" "${options[@]}" "$1"
+  fi
+}
+get_log_number() {
+  [[ ${1##*/} =~ \.([0-9]{6,})(\.[a-z][a-z0-9]*)?$ ]] && echo $((10#${BASH_REMATCH[1]}))
 }
 # Lists the files that are named like the newest one, in order.
 list_logs() {
@@ -16,112 +36,86 @@ list_logs() {
     sort -n | sed -nE '$s/^[^ ]+ (.*)\.[0-9]{6}.*/\1/p')
   [ -z "$newest" ] || printf '%s\n' "$newest".[0-9]* | grep -E '\.[0-9]+(\.(gz|bz2|xz|zst|lz4))?$' | sort -V
 }
-# Sets `logs` to the files from the last one that begins at or before the backup, in the first directory that has one.
+name_source_log() {
+  printf '%s.%06d\n' "${source_log%.*}" "$1"
+}
+has_source_log() {
+  [[ $(timeout 20 "$log_reader" --no-defaults "${source_login[@]}" "$(name_source_log "$1")" 2>/dev/null | head -n 30 | tr -d '\0') == *Start:* ]]
+}
+# The account may not list the logs, so this tries the numbers around the one that the replica was reading.
+list_source_logs() {
+  local first last
+  first=$(get_log_number "$source_log") && has_source_log "$first" || return
+  last=$first
+  while has_source_log $((last + 1)); do last=$((last + 1)); done
+  until is_first_log "$(name_source_log "$first")" || ! has_source_log $((first - 1)); do first=$((first - 1)); done
+  for (( ; first <= last; first++)); do name_source_log "$first"; done
+}
+is_first_log() {
+  if [ "$position" ]; then
+    [[ $(decode_log "$1" 2>/dev/null | head -n 200 | summarize_events) == begins* ]]
+  else
+    [[ ${1##*/} == "$start_file" || ${1##*/} == "$start_file".* ]]
+  fi
+}
+# Keeps the files of `logs` from the last one that begins at or before the backup.
+trim_logs() {
+  local index
+  for ((index = ${#logs[@]} - 1; index >= 0; index--)); do
+    is_first_log "${logs[index]}" || continue
+    logs=("${logs[@]:index}")
+    return 0
+  done
+  false
+}
+# An offset holds only on the server that it is of, which `position_host` names as `own` or `source`.
 choose_logs() {
-  local directory index
+  local directory own_log=$live_log
   log_reader=$(pick mariadb-binlog mysqlbinlog) || exit
-  for directory in "$live_log" "$archived_log"; do
+  if [[ $position || $position_host == source ]] && log_in_to_source; then
+    mapfile -t logs < <(list_source_logs)
+    if trim_logs; then
+      put live source
+      return
+    fi
+  fi
+  [[ $position || ($position_host == own && $is_source_host) ]] || own_log=
+  for directory in "$own_log" "$archived_log"; do
     [ "$directory" ] || continue
     [ -d "$directory" ] || fail unseen "$directory"
     mapfile -t logs < <(list_logs "$directory")
-    for ((index = ${#logs[@]} - 1; index >= 0; index--)); do
-      [[ $(decode_log "${logs[index]}" 2>/dev/null | head -n 200 | summarize_events) == begins* ]] || continue
-      logs=("${logs[@]:index}")
-      [ "$directory" != "$live_log" ] || put live "$directory"
-      return
-    done
+    trim_logs || continue
+    [ "$directory" != "$own_log" ] || put live "$directory"
+    return
   done
-  put gap "GTID $position"
+  if [ "$own_log$archived_log" ]; then put gap "${position:+GTID }${position:-$start_file}"; else put no-logs; fi
   false
 }
 decode_logs() {
-  local file
+  local file number next=
   for file in "${logs[@]}"; do
     [ "$SECONDS" -lt "$max_search_seconds" ] || fail long-search
+    number=$(get_log_number "$file")
+    [[ $position || ${next:-$number} == "$number" ]] || echo "evenkeel-damage $(printf '%s.%06d' "${start_file%.*}" "$next")"
+    next=$((number + 1))
     echo "evenkeel-file $file" || return
-    decode_log "$file" 2>/dev/null || echo evenkeel-damage
+    decode_log "$file" 2>/dev/null || echo "evenkeel-damage $file"
   done
-}
-# Prints the range to replay, and what removed rows of `table`. Statements hold values, so only names leave this program.
-#   #250301 14:32:07 server id 171  end_log_pos 299 CRC32 0x1c0a77e2 	Gtid list [0-171-8]
-#   #250301 14:32:07 server id 171  end_log_pos 1063 CRC32 0x4f3c1a77 	GTID 0-171-9 trans
-#   #250301 14:32:07 server id 171  end_log_pos 1170 CRC32 0x0b9d41c3 	Table_map: `shop`.`orders` mapped to number 18
-summarize_events() {
-  wanted=$table awk -v OFS='\t' -v position="$position" -v stop_gtid="$stop_gtid" -v until="$until" -v from="$from" '
-    function is_new(gtid,  part) { split(gtid, part, "-"); return part[3] + 0 > reached[part[1]] + 0 }
-    function reach(gtid,  part) { split(gtid, part, "-"); reached[part[1]] = part[3] }
-    function check_list(text,  all, i) {
-      gsub(/.*\[|\].*|[# ]/, "", text)
-      for (i = split(text, all, ","); i > 0; i--) if (is_new(all[i])) { print "gap", "GTID " all[i]; exit }
-      print "begins"; list = ""; files = files "file" OFS file "\n"
-    }
-    function note(kind, name, rows) {
-      gsub(/[`"]/, "", name)
-      if (name !~ /\./) name = database "." name
-      if (gtid == "" || time < from || (name != wanted && substr(name, index(name, ".") + 1) != wanted)) return
-      if (kind == "rows") { deleted += rows; deleted_from = name }
-      else if (kind == "some") print kind, gtid, time, name | latest
-      else print kind, gtid, time, name
-    }
-    function note_names(kind, text,  name) {
-      while (match(text, /^(`[^`]*`|[^ ,;(`])+/)) {
-        name = substr(text, 1, RLENGTH); text = substr(text, RLENGTH + 1); note(kind, name)
-        if (!sub(/^ ?, ?/, "", text)) return
-      }
-    }
-    function read_statement(text,  lower, name) {
-      gsub(/\/\*([^*]|\*[^\/])*\*\//, " ", text); gsub(/[ \t\r]+/, " ", text); sub(/^ /, "", text); lower = tolower(text)
-      if (match(lower, /^(drop|create or replace) table (if exists )?/)) note_names("drop", substr(text, RLENGTH + 1))
-      else if (match(lower, /^truncate (table )?/)) note_names("truncate", substr(text, RLENGTH + 1))
-      else if (match(lower, /^delete (low_priority |quick |ignore )*from /)) note_names(lower ~ / (where|limit|using)/ ? "some" : "all", substr(text, RLENGTH + 1))
-      else if (match(lower, /^drop (database|schema) (if exists )?/)) {
-        name = substr(text, RLENGTH + 1); gsub(/`| +$/, "", name)
-        if (index(wanted, name ".") == 1) note("drop", wanted)
-      }
-    }
-    function finish() { if (deleted) print "rows", gtid, time, deleted_from, deleted | largest; deleted = 0 }
-    BEGIN {
-      wanted = ENVIRON["wanted"]; largest = "sort -s -t \"\t\" -k 5,5nr | sed -n 1,50p >largest"; latest = "tail -n 50 >latest"
-      for (i = split(position, held, ","); i > 0; i--) reach(held[i])
-    }
-    /^evenkeel-file / { file = substr($0, 15); next }
-    /^evenkeel-damage$/ { print "gap", file; exit }
-    list != "" { list = list $0; if (/\]/) check_list(list); next }
-    /^#[0-9]+ +[0-9:]+ server id [0-9]+ +end_log_pos / {
-      word = $8 == "CRC32" ? 10 : 8; type = $word; statement = ""
-      if (type == "Start:") next
-      if (type == "Gtid") { list = $0; if (/\]/) check_list(list) }
-      if (type == "GTID" && !is_new($(word + 1)) && gtid != "") { print "problem", "log-order", $(word + 1); exit }
-      if (type == "GTID" && is_new($(word + 1))) {
-        finish()
-        now = "20" substr($1, 2, 2) "-" substr($1, 4, 2) "-" substr($1, 6, 2) " " (length($2) < 8 ? "0" : "") $2
-        if ($(word + 1) == stop_gtid || (until != "" && now >= substr(until, 1, 19))) { print "later"; exit }
-        if (gtid == "") { print "start", offset; files = "file" OFS file "\n" }
-        gtid = $(word + 1); time = now; reach(gtid)
-      }
-      if (type == "Table_map:") { name = id = $0; gsub(/.*Table_map: | mapped to number.*/, "", name); sub(/.* number /, "", id); tables[id + 0] = name }
-      if (type ~ /^Delete_.*rows/) deleting = deleting SUBSEP tables[$(word + 3) + 0]
-      if ($7 > 0 && list == "") offset = $7
-      next
-    }
-    /^# Number of rows: / {
-      split("", counted)
-      for (i = split(deleting, names, SUBSEP); i > 1; i--) if (!counted[names[i]]++) note("rows", names[i], $5)
-      deleting = ""
-    }
-    /^use `.*`\/\*!\*\/;$/ { database = substr($0, 6, length($0) - 12) }
-    type !~ /^Query/ || wanted == "" { next }
-    $0 == "/*!*/;" { read_statement(statement); statement = "" }
-    !/\/\*!\*\/;$|^ *(--|#)/ && length(statement) < 20000 { statement = statement " " substr($0, 1, 20000) }
-    END { finish(); close(largest); close(latest); if (gtid != "") print files "stop", offset "\nlast", gtid, time }'
 }
 # Writes the summary of the logs after the backup $1 to `found`. Fails if there are none to read.
 follow_logs() {
-  position=$(read_backup_position "$1")
-  [ "$position" ] && [ "$live_log$archived_log" ] && choose_logs || return
+  position='' start_file='' start_offset='' position_host=''
+  [ "$follows_logs" ] || return
+  find_programs
+  read_backup_position "$1"
+  if [ -z "$position$start_file" ]; then
+    put no-position
+    return 1
+  fi
+  choose_logs || return
   : >largest
   : >latest
-  decode_logs | summarize_events >found
+  decode_logs | summarize_events "${2-}" >found
   [ "${PIPESTATUS[1]}" = 0 ] || fail error awk
 }
 search_log() {
@@ -131,21 +125,38 @@ read_found() {
   sed -n "s/^$1\t//p" found
 }
 fetch_logs() {
-  local file count=1000000
+  local file files count=1000000
   touch found
-  follow_logs "$1"
-  grep -E '^(gap|problem)' found >&3
+  follow_logs "$1" reads-on
+  grep -E '^(gap|problem|later-writes|reached)' found >&3
   if grep -q ^problem found; then exit 1; fi
-  if [ "$stop_gtid" ] && ! grep -q ^later found; then fail not-reached; fi
+  if [ "$stop_gtid" ] && ! grep -q ^later$ found; then fail not-reached; fi
   [ "$(read_found last)" ] || return 0
   put point "$(date -d "$(read_found last | cut -f 2)" +%s)"
   must mkdir logs
-  while IFS= read -r file; do
-    must unpack_to "$file" "logs/$((count++))"
-  done < <(read_found file)
+  mapfile -t files < <(read_found file)
+  if [[ ${files[0]} != /* ]]; then
+    must print_range "${source_login[@]}" --result-file=source.sql "${files[@]}"
+    return
+  fi
+  for file in "${files[@]}"; do must unpack_to "$file" "logs/$((count++))"; done
+}
+print_range() {
+  local options=("--start-position=$(read_found start)" "--stop-position=$(read_found stop)")
+  [ "$is_mariadb" ] || options+=(--skip-gtids)
+  "$log_reader" --no-defaults "${options[@]}" "$@"
+}
+print_replay() {
+  log_reader=$(pick mariadb-binlog mysqlbinlog) || exit
+  if [ -e source.sql ]; then cat source.sql; else print_range logs/*; fi
+}
+apply_logs() {
+  print_replay | apply_sql --local-infile
 }
 replay_logs() {
-  log_reader=$(pick mariadb-binlog mysqlbinlog) || exit
-  "$log_reader" --no-defaults --start-position="$(read_found start)" --stop-position="$(read_found stop)" logs/* |
-    apply_sql --local-infile
+  [ -d logs ] || return 0
+  begin_phase replay
+  must apply_logs
+  rm -rf logs source.sql
+  regain_access
 }

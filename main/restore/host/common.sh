@@ -21,8 +21,12 @@ pause() {
   [ "${empty_pipe-}" ] || exec {empty_pipe}<> <(:)
   read -r -t "$1" -u "$empty_pipe" || :
 }
+# The Rust coreutils ignore the width in %3N.
+read_time_ms() {
+  echo $(($(date +%s%N) / 1000000))
+}
 begin_phase() {
-  put phase "$1" "$(date +%s%3N)"
+  put phase "$1" "$(read_time_ms)"
 }
 # An error may end with a row's value, which Evenkeel's own filter would not recognise once it is cut short.
 find_error() {
@@ -51,18 +55,19 @@ pick() {
 unpack() {
   local unpacker
   case $(od -An -tx1 -N4 "$1" | tr -d ' ') in
-    1f8b*) unpacker=gzip ;;
-    425a68*) unpacker=bzip2 ;;
-    fd377a58) unpacker=xz ;;
-    28b52ffd) unpacker=zstd ;;
-    04224d18) unpacker=lz4 ;;
+    1f8b*) unpacker=(gzip -dc) ;;
+    425a68*) unpacker=(bzip2 -dc) ;;
+    fd377a58) unpacker=(xz -dc) ;;
+    28b52ffd) unpacker=(zstd -dc) ;;
+    04224d18) unpacker=(lz4 -dc) ;;
+    ff060000) unpacker=(python3 -m snappy -d) ;;
     *)
       cat "$1"
       return
       ;;
   esac
-  need "$unpacker"
-  "$unpacker" -dc <"$1"
+  need "${unpacker[0]}"
+  "${unpacker[@]}" <"$1"
 }
 unpack_to() {
   unpack "$1" >"$2"

@@ -1,13 +1,13 @@
 # shellcheck shell=bash disable=SC2154,SC2016
 # Runs a function in namespaces of its own, without root. A `reader` sees the host's files, and has a network only for a
-# remote repository. A `server` runs what is in the backup, so production's directories are hidden from it too.
+# remote repository or log. A `server` runs what is in the backup, so production's directories are hidden from it too.
 confine() {
-  local stage=$1 network=--net
-  if [ "$stage" = reader ] && needs_network; then network=; fi
+  local stage=$1 network=--net login=/dev/null
+  if [ "$stage" = reader ] && needs_network; then network='' login=${replica_file:-/dev/null}; fi
   env -i program="$program" stage="$stage" work="$work" network="$network" sockets="$(list_sockets)" \
     host_namespaces="$(readlink /proc/self/ns/{mnt,ipc,net})" memory_bytes="$memory_bytes" \
     "$(type -P unshare)" --mount --propagation private --ipc --pid --fork --kill-child --mount-proc $network \
-    /bin/bash -c 'eval "$program"' evenkeel-copy enter "$2" </dev/null
+    /bin/bash -c 'eval "$program"' evenkeel-copy enter "$2" </dev/null 6<"$login"
 }
 
 # A private network does not block a socket that has a path.
@@ -59,8 +59,11 @@ hide_production() {
   done <<<"$sockets"
 }
 
+may_read_all() {
+  [ "$stage" = reader ] && [ "$reads_as_root" ]
+}
 enter() {
-  local path capabilities=-all identity
+  local path identity
   has_own_namespace mnt || fail isolation "mount namespace"
   identity=(--reuid "$(id -u "$account")" --regid "$(id -g "$account")" --groups "$(id -G "$account" | tr ' ' ,)")
   HOME=$(getent passwd "$account" | cut -d : -f 6)
@@ -70,16 +73,18 @@ enter() {
   mount -n --bind "$work" "$work" || fail isolation "mount $work"
   hide_production
   list_writable_mounts | while read -r path; do mount -n -o remount,bind,ro "$path"; done
-  if [ "$stage" = reader ] && [ "$reads_as_root" ]; then capabilities+=,+dac_read_search; fi
+  # Before util-linux 2.37, `-all` fails on a newer kernel. That no other capability is left is tested inside.
+  if may_read_all; then identity+=(--inh-caps +dac_read_search --ambient-caps +dac_read_search); fi
   [ "$stage" = reader ] || HOME=$work
   export HOME TMPDIR=$work USER=$account
-  exec setpriv "${identity[@]}" --no-new-privs --inh-caps "$capabilities" --ambient-caps "$capabilities" \
-    /bin/bash -c 'eval "$program"' evenkeel-copy run_if_isolated "$1"
+  exec setpriv "${identity[@]}" --no-new-privs /bin/bash -c 'eval "$program"' evenkeel-copy run_if_isolated "$1"
 }
 
 # Tests the result from inside, instead of trusting the commands that set it up.
 run_if_isolated() {
-  local path
+  local path allowed=0
+  ! may_read_all || allowed=4
+  grep -qE "^CapPrm:[[:space:]]+0+$allowed\$" /proc/self/status || fail isolation capabilities
   [ $$ = 1 ] || fail isolation "PID namespace"
   [ "$EUID" != 0 ] || fail isolation "UID 0"
   has_own_namespace ipc || fail isolation "IPC namespace"

@@ -8,9 +8,11 @@ find_backup() {
   done
 }
 fetch_backup() {
+  copy_files
+}
+copy_files() {
   local index
   for index in "${!backups[@]}"; do
-    put written "$(stat -Lc %.3W "${backups[index]}")" "$(stat -Lc %.3Y "${backups[index]}")"
     copy_tree "${backups[index]}" "backup.$index"
   done
 }

@@ -55,6 +55,7 @@ survey() {
   put limits "$memory_bytes" "$cpu_count"
   has_controller memory || put no-memory-controller
   ! needs_network || put remote
+  [ -z "$live_log" ] || put own-log "$(find -H "$live_log" -maxdepth 1 -type f -exec stat -c %Y {} + 2>/dev/null | sort -n | tail -n 1)"
 }
 search() {
   choose_limits

@@ -114,5 +114,5 @@ clean_up() {
   exec 3>>"$state/records"
   remove_files || put left "$copy"
   rm -f "$state/program" "$state/size"
-  put ended "$(date +%s%3N)" "${SERVICE_RESULT-}"
+  put ended "$(read_time_ms)" "${SERVICE_RESULT-}"
 }

@@ -4,8 +4,24 @@
 
 # A member on this host has the segment that is not archived yet. A test gets no `live_log`, because it tests the archive.
 get_wal() {
+  local partial
   get_archived_wal "$1" "$2" && return
+  partial=$(find_partial_wal "$1")
+  if [ "$partial" ] && [[ ! $live_log || $partial -nt $live_log/$1 ]]; then
+    complete_segment "$partial" "$2" && return
+  fi
   [ "$live_log" ] && cp "$live_log/$1" "$2" 2>/dev/null && put live "$1"
+}
+# A source replaces this if it can receive WAL by streaming.
+find_partial_wal() {
+  :
+}
+# A compressed stream breaks off in its last block. The header of a segment gives its size.
+complete_segment() {
+  local size_bytes
+  unpack "$1" >"$2" 2>/dev/null
+  size_bytes=$(od -An -tu4 -j 32 -N 4 "$2" 2>/dev/null | tr -d ' ')
+  [ "${size_bytes:-0}" -gt 0 ] && truncate -s "$size_bytes" "$2"
 }
 fetch_backup() {
   fetch_files
@@ -58,4 +74,5 @@ restore() {
   put asked "$(grep -v history wal.asked | sort -k 1.9 | tail -n 1)"
   must find_superuser
   put point "$(run_sql template1 -c 'SELECT extract(epoch FROM pg_last_xact_replay_timestamp())')"
+  put next-transaction "$(run_sql template1 -c 'SELECT txid_snapshot_xmax(txid_current_snapshot())')"
 }

@@ -24,6 +24,7 @@ read_control_value() {
 # Without hot_standby, recovery does not require the primary's limits on connections and workers. No library is
 # preloaded and no worker can start, so neither subscriptions nor job schedulers run.
 write_configuration() {
+  local setting
   echo 'local all all trust' >hba.conf
   : >ident.conf
   : >data/postgresql.auto.conf
@@ -50,6 +51,13 @@ restart_after_crash = off
 jit = off
 log_line_prefix = ''
 END
+  for setting in "${server_options[@]}"; do
+    if "$bin/postgres" -C port -D data -c "config_file=$work/postgresql.conf" -c "$setting" >/dev/null 2>&1; then
+      echo "${setting%%=*} = '${setting#*=}'" >>postgresql.conf
+    else
+      put unavailable "${setting#*=}"
+    fi
+  done
 }
 start_server() {
   link_server "$bin/postgres"
@@ -63,21 +71,40 @@ run_sql() {
     PGDATABASE=$1 "$bin/psql" -XAt -F $'\t' -h "$work" -U "$superuser" -v ON_ERROR_STOP=1 -v VERBOSITY=terse "${@:2}"
 }
 
-# A prepared transaction would keep its locks. COPY reads the values that are stored out of line, which count(*) skips.
+# A table is taken if the mistake removed its OID, its file or its database. After a drop, only such a table has the wanted name.
+# A prepared transaction would keep its locks. COPY reads the values that are stored out of line, which count(*) skips,
+# and in SQL_ASCII it converts none.
 read_tables() {
-  run_sql "$1" -v "wanted=$table" -v "is_test=$((keep_seconds == 0))" <<'END' |
+  run_sql "$1" -v "wanted=$table" -v "is_test=$((keep_seconds == 0))" -v "ids= ${lost_ids[*]} " -v "files= ${lost_files[*]} " \
+    -v "databases= ${lost_databases[*]} " -v "is_drop=$is_drop" -v "is_loaded=${is_loaded:-0}" <<'END' |
 SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts WHERE database = current_database() \gexec
-WITH tables AS (
-  SELECT c.oid, relkind, nspname, relname, concat_ws('.', '', current_database(), nspname, relname) AS path
-  FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-  WHERE relkind IN ('r', 'p', 'm') AND relispopulated AND relpersistence <> 't' AND c.oid >= 16384
-), wanted AS (SELECT oid FROM tables WHERE right(path, length(:'wanted') + 1) = '.' || :'wanted')
-SELECT format('SELECT ''reading'', %L, %L, %L', current_database(), nspname, relname),
-  format('COPY (SELECT * FROM ONLY %I.%I) TO ''/dev/null''', nspname, relname)
-FROM tables WHERE :is_test = 1 OR oid IN (SELECT oid FROM wanted UNION SELECT relid FROM wanted, pg_partition_tree(oid))
-ORDER BY path \gexec
+WITH relations AS (
+  SELECT c.oid, relkind, nspname, relname, concat_ws('.', '', datname, nspname, relname) AS path,
+    :'wanted' IN (datname, nspname, datname || '.' || nspname) AND (:is_drop = 1 OR :is_loaded = 1) AS is_in_wanted,
+    strpos(:'ids', format(' %s/%s ', d.oid, c.oid)) + strpos(:'files', format(' %s/%s ', d.oid, relfilenode))
+      + strpos(:'databases', format(' %s ', d.oid)) > 0 AS is_taken,
+    CASE WHEN :is_loaded = 1 AND relowner = 10 THEN 'unowned' WHEN :is_loaded = 0 AND relpersistence = 'u' THEN 'unlogged' END AS flag
+  FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_database d ON datname = current_database()
+  WHERE relkind IN ('r', 'p', 'm', 'v') AND relispopulated AND relpersistence <> 't' AND c.oid >= 16384
+), roots AS (
+  SELECT oid, relname FROM relations
+  WHERE relkind <> 'v' AND right(path, length(:'wanted') + 1) = '.' || :'wanted' AND (is_taken OR :is_drop = 0)
+), wanted AS (
+  SELECT oid, relname FROM roots UNION SELECT relid, relname FROM roots, pg_partition_tree(oid)
+  UNION SELECT oid, relname FROM relations WHERE is_in_wanted AND (is_taken OR :is_drop = 0) AND NOT EXISTS (SELECT FROM roots)
+), commands AS (
+  SELECT path, format('SELECT ''reading'', %L, %L, %L, %L, %L', current_database(), nspname, r.relname, coalesce(w.relname, '-'), flag) AS report,
+    format('COPY (SELECT * FROM ONLY %I.%I) TO ''/dev/null'' (ENCODING ''SQL_ASCII'')', nspname, r.relname) AS reading
+  FROM relations r LEFT JOIN wanted w USING (oid) WHERE relkind <> 'v' AND (:is_test = 1 OR is_taken OR w.oid IS NOT NULL)
+  UNION ALL
+  SELECT path, format('SELECT ''view'', %L, %L, %L', current_database(), nspname, relname), NULL FROM relations WHERE relkind = 'v' AND is_taken
+  UNION ALL
+  SELECT path, format('SELECT ''referrer'', %L, %L', substr(path, 2), conname), NULL
+  FROM relations r JOIN pg_constraint ON conrelid = r.oid
+  WHERE :is_drop = 1 AND NOT is_taken AND confrelid IN (SELECT oid FROM relations WHERE is_taken)
+) SELECT report, reading FROM commands ORDER BY path \gexec
 END
-    awk '/^reading\t/ { print } /^COPY [0-9]+$/ { print "rows\t" $2 }' >&3
+    awk '/^(reading|view|referrer)\t/ { print } /^COPY [0-9]+$/ { print "rows\t" $2 }' >&3
 }
 list_databases() {
   run_sql template1 -c "SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate AND datconnlimit <> -2" >databases

@@ -68,50 +68,69 @@ dump_log() {
 # rmgr: Heap len (rec/tot): 54/ 54, tx: 741, lsn: 0/05000028, prev 0/04000110, desc: DELETE off 1 …, blkref #0: rel 1663/5/16390 blk 0
 # rmgr: Standby … desc: LOCK xid 742 db 5 rel 16384
 # rmgr: Transaction … desc: COMMIT 2025-03-01 14:32:07.118204 UTC; rels: base/5/16384 base/5/16387; subxacts: 743; inval msgs: …
+# `files` has the wanted tables' files, each like `5/16390=0` with the number of its table.
+# DROP DATABASE marks its row of pg_database invalid in place, deletes the row and removes the files, all before its commit.
 summarize_transactions() {
-  awk -v OFS='\t' -v until="$until" -v from="$from" -v files=" $files " '
+  awk -v OFS='\t' -v until="$until" -v from="$from" -v files="$files" -v chosen="$transaction" -v gap_seconds="$series_gap_seconds" \
+    "$run_functions"'
     function after(label, pattern) { return match($0, label pattern) ? substr($0, RSTART + length(label), RLENGTH - length(label)) : "" }
-    function finish(is_commit,  ids, count, i, id, rows, locked, created, uncatalogued, removed, time) {
+    function collect_deletes(id, totals,  list, i) {
+      for (i = split(touched[id], list, " "); i > 0; i--) { totals[list[i]] += deletes[id, list[i]]; delete deletes[id, list[i]] }
+    }
+    function report_deletes(totals, time, id,  file, rows, all, table) {
+      for (file in totals) { all = all "," file; if (file in tables) rows[tables[file]] += totals[file] }
+      for (table in rows) add_delete(table, length(rows[table] ""), lsn, time, id, rows[table], all)
+    }
+    function finish(is_commit,  ids, count, i, id, totals, locked, created, uncatalogued, removed, time) {
+      time = after(" ", "[0-9]+-[0-9]+-[0-9]+ [0-9:.]+")
+      if (is_commit && until != "" && time >= until) { for (id in last_intact) last = last_intact[id]; print "later"; exit }
       count = split(($0 ~ /_PREPARED/ ? after("_PREPARED ", "[0-9]+") : xid) after("subxacts:", "[ 0-9]+"), ids, " ")
+      split("", totals)
+      for (i = 1; i <= count; i++) if (ended == "" || (ids[i] - ended + 2 ^ 32) % 2 ^ 32 < 2 ^ 31) ended = ids[i]
       for (i = 1; i <= count; i++) {
-        id = ids[i]; rows += deletes[id]; locked = locked locks[id]; created = created creates[id]; uncatalogued += catalog[id]
-        if (id in databases) removed = "database"
-        delete deletes[id]; delete locks[id]; delete creates[id]; delete catalog[id]; delete databases[id]
+        id = ids[i]; collect_deletes(id, totals); locked = locked locks[id]; created = created creates[id]; uncatalogued += catalog[id]
+        if (is_commit && time >= from && id in last_intact) print "database", drop_lsn[id], time, id, databases[id]
+        delete touched[id]; delete locks[id]; delete creates[id]; delete catalog[id]; delete databases[id]; delete last_intact[id]
       }
       if (!is_commit) return
-      time = after(" ", "[0-9]+-[0-9]+-[0-9]+ [0-9:.]+")
-      if (until != "" && time >= until) { print "later"; exit }
       last = lsn OFS time
       if (time < from) return
-      removed = removed after("rels:", "[^;]+")
+      removed = after("rels:", "[^;]+")
       if (removed != "") print "unlink", lsn, time, ids[1], removed, locked, created, uncatalogued
-      if (rows) print "delete", lsn, time, ids[1], rows | largest
+      report_deletes(totals, time, ids[1])
     }
-    BEGIN { largest = "sort -s -t \"\t\" -k 5,5nr | sed -n 1,50p >deletes" }
-    $2 !~ /^(Heap|Transaction|Standby|Storage|Database)$/ || ($2 == "Heap" && !/desc: DELETE/) { next }
+    function note_database_row(  row, is_marked) {
+      match($0, / off:? [0-9]+/); row = substr($0, RSTART, RLENGTH); row = row " " after(" blk ", "[0-9]+")
+      if (/desc: INPLACE/) { marked_row = row; marked_at = NR; marked_lsn = lsn; last_unmarked = last; return }
+      is_marked = row == marked_row && NR - marked_at < 1000
+      drop_lsn[xid] = is_marked ? marked_lsn : lsn; last_intact[xid] = is_marked ? last_unmarked : last
+    }
+    BEGIN { for (i = split(files, entries, " "); i > 0; i--) { split(entries[i], entry, "="); tables[entry[1]] = entry[2] } }
+    $2 !~ /^(Heap|Transaction|Standby|Storage|Database)$/ || ($2 == "Heap" && !/desc: (DELETE|INPLACE)/) { next }
     {
       lsn = after("lsn: ", "[0-9A-F/]+"); position = sprintf("x%17s", lsn)
       if (position <= seen) next
       seen = position; xid = after("tx:", " *[0-9]+"); sub(/ +/, "", xid)
     }
-    $2 == "Heap" {
-      split(after(": rel ", "[0-9/]+"), file, "/")
+    $2 == "Heap" && / rel 1664\/0\/1262 / { note_database_row() }
+    $2 == "Heap" && /desc: DELETE/ {
+      split(after(": rel ", "[0-9/]+"), file, "/"); name = file[2] "/" file[3]
       if (file[3] < 16384) catalog[xid] = 1
-      else if (index(files, " " file[2] "/" file[3] " ")) deletes[xid]++
+      else if (!deletes[xid, name]++) touched[xid] = touched[xid] " " name
     }
     /desc: LOCK / && xid != "0" { locks[xid] = locks[xid] " " after(" db ", "[0-9]+") "/" after(" rel ", "[0-9]+") }
     $2 == "Storage" && /desc: CREATE / { creates[xid] = creates[xid] " " $NF }
-    $2 == "Database" && /desc: DROP / { databases[xid] }
+    $2 == "Database" && /desc: DROP / { databases[xid] = $NF }
     $2 == "Transaction" && /desc: (COMMIT|ABORT)/ { finish($0 ~ /desc: COMMIT/) }
-    END { close(largest); if (last != "") print "last", last; print "" >"enough" }'
+    END { close_runs(); if (last != "") print "last", last; if (ended != "") print "ended-transaction", ended; print "" >"enough" }'
 }
 search_log() {
   find_programs
   need "$bin/pg_waldump"
   must mkdir wal
   [ "$timeline" = current ] || get_wal "$(printf %08X.history "$timeline")" "$work/timelines"
-  touch timelines deletes
+  touch timelines largest
   [ -z "$since" ] || skip_earlier_segments
   dump_log | summarize_transactions >found
-  [ "${PIPESTATUS[1]}" = 0 ] && cat found deletes >&3
+  [ "${PIPESTATUS[1]}" = 0 ] && cat found largest >&3
 }

@@ -2,7 +2,7 @@ import { Button, Loader, Modal } from "@mantine/core";
 import { IconCheck, IconCircleCheck, IconMinus } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import { formatValueWithUnit } from "../../../contract/i18n/format";
-import { describeCopyState, isCopyOnHost } from "../../../contract/logic/restore";
+import { describeCopyState, isCopyOnHost, isIncomplete } from "../../../contract/logic/restore";
 import type { BackupStatus } from "../../../contract/model/backups";
 import { defaultKeepMs, restorePhases, type BackupCopy } from "../../../contract/model/restore";
 import { request } from "../../api";
@@ -19,7 +19,9 @@ interface CopyProps {
   readonly changed: () => void;
 }
 
-export function CopyIcon({ copy: { state, problem } }: Pick<CopyProps, "copy">): ReactElement {
+export function CopyIcon({ copy }: Pick<CopyProps, "copy">): ReactElement {
+  const { state, problem } = copy;
+  if (isIncomplete(copy)) return <HealthLevelIcon level="degraded" size={16} />;
   if (state === "failed") return <HealthLevelIcon level="critical" size={16} />;
   if (problem !== undefined || state === "not-run") return <HealthLevelIcon level="unknown" size={16} />;
   if (state === "restoring") return <Loader size={14} aria-hidden />;
@@ -135,11 +137,12 @@ function CopyResult({ copy }: Pick<CopyProps, "copy">): ReactElement {
       {(state === "ready" || state === "passed") && pointAt !== undefined && (
         <p className="dim">{t("restore/point", { pointAt })}</p>
       )}
-      {checks.map(({ isMade, text }) => {
-        const Icon = isMade ? IconCheck : IconMinus;
+      {checks.map(({ isMade, isNote, text }, index) => {
+        const isPassed = isMade && isNote !== true;
+        const Icon = isPassed ? IconCheck : IconMinus;
         return (
-          <p key={text.code} className="row">
-            <Icon className="sign" data-level={isMade ? "ok" : "unknown"} size={16} aria-hidden />
+          <p key={index} className="row">
+            <Icon className="sign" data-level={isPassed ? "ok" : "unknown"} size={16} aria-hidden />
             {translateMessage(text)}
           </p>
         );

@@ -17,7 +17,7 @@ interface DialogProps {
 
 /** Asks for a copy or a test, and shows its plan for approval. */
 export function RestoreDialog({ assessment, start, close }: DialogProps): ReactElement {
-  const { t, translateMessage } = useTranslator();
+  const { t } = useTranslator();
   const { clusterId, takenAt } = assessment;
   const [fields, setFields] = useState(() => fillFields(start, takenAt));
   const [plan, setPlan] = useState<Plan | null>(null);
@@ -26,14 +26,14 @@ export function RestoreDialog({ assessment, start, close }: DialogProps): ReactE
   const purpose = buildPurpose(fields, start, takenAt);
   const action = start.tested ? "restore/test" : "restore/copy";
 
-  async function requestPlan(): Promise<void> {
+  async function requestPlan(transaction?: string): Promise<void> {
     if (purpose === null) return;
     const [source, node, directory] = [fields.source, fields.node, fields.directory].map(
       (text) => text.trim() || undefined,
     );
     setRefusals([]);
     setPlanning(true);
-    const reply = await request("restore:plan", { clusterId, source, node, directory, purpose });
+    const reply = await request("restore:plan", { clusterId, source, node, directory, transaction, purpose });
     setPlanning(false);
     if (!reply.ok) setRefusals([reply.sentence]);
     else if (reply.value.state === "refused") setRefusals(reply.value.objections);
@@ -68,7 +68,7 @@ export function RestoreDialog({ assessment, start, close }: DialogProps): ReactE
           {refusals.length > 0 && (
             <Alert color="orange">
               {refusals.map((one, at) => (
-                <p key={at}>{translateMessage(one)}</p>
+                <RefusalLine key={at} reason={one} choose={(transaction) => void requestPlan(transaction)} />
               ))}
             </Alert>
           )}
@@ -83,6 +83,24 @@ export function RestoreDialog({ assessment, start, close }: DialogProps): ReactE
         </form>
       )}
     </Modal>
+  );
+}
+
+interface RefusalProps {
+  readonly reason: Message;
+  readonly choose: (transaction: string) => void;
+}
+
+function RefusalLine({ reason, choose }: RefusalProps): ReactElement {
+  const { t, translateMessage } = useTranslator();
+  if (reason.code !== "restore/other-loss") return <p>{translateMessage(reason)}</p>;
+  return (
+    <div className="row between" style={{ marginTop: 6 }}>
+      <span>{t("restore/ui.choice", reason.facts)}</span>
+      <Button variant="default" size="xs" onClick={() => choose(String(reason.facts["transaction"]))}>
+        {t("restore/ui.choose")}
+      </Button>
+    </div>
   );
 }
 

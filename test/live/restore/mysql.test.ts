@@ -28,7 +28,7 @@ describe.skipIf(why !== null)(`Restores of MariaDB ${why ?? ""}`, options, () =>
       "ma2",
       `set -e; mariadb -e "do master_gtid_wait('${await sql("select @@gtid_binlog_pos")}')"; cd /srv\n${script}`,
     );
-  const [inDump, justBefore] = [{}, {}];
+  const justBefore = {};
 
   beforeAll(async () => {
     await sql(
@@ -46,10 +46,9 @@ mariadb-dump -A --events --master-data --apply-slave-statements --flush-privileg
       emptied: "set binlog_format = statement; delete\nfrom lab.emptied",
     };
     for (const [table, mistake] of Object.entries(mistakes)) {
-      const sums = await sql(
-        `create user ${table}; checksum table ${table}; insert into ${table} values (0, 'late'); checksum table ${table}; ${mistake}`,
+      justBefore[table] = await sql(
+        `create user ${table}; insert into ${table} values (0, 'late'); checksum table ${table}; ${mistake}`,
       );
-      [inDump[table], justBefore[table]] = sums.split("\n");
       await onReplica("mariadb -e 'flush local binary logs'");
     }
   }, 300_000);
@@ -62,7 +61,7 @@ mariadb-dump -A --events --master-data --apply-slave-statements --flush-privileg
     const listReplicas = () => sql("select id from information_schema.processlist where command = 'Binlog Dump'");
     const before = [await readProduction(), await listReplicas()];
     for (const table of ["dropped", "deleted"])
-      await expectTable(site, name, { kind: "before", table }, (name === "dump" ? inDump : justBefore)[table]);
+      await expectTable(site, name, { kind: "before", table }, justBefore[table]);
     expect([await readProduction(), await listReplicas()]).toEqual(before);
   });
 
@@ -130,14 +129,14 @@ mariadb-backup --backup --target-dir=/srv/copies/2 2>&1; ${buildDamageScript("co
 describe.skipIf(why !== null)(`Restores of MySQL ${why ?? ""}`, options, () => {
   const site = useCluster("mysql", "mysql");
 
-  it("brings back a dropped table and a mass delete from a dump of all databases", async () => {
+  it("rolls a dump of all databases forward to just before a drop", async () => {
     const run = async (script) => (await site.lab.run("my1", `set -e; ${script}`)).trim();
     await run(
       `mysql lab -e '${fill("dropped")}${fill("deleted")}'; mysqldump -A --single-transaction --source-data --flush-privileges >/srv/all.sql`,
     );
     await site.addSource({ tool: "dump", node: "my1", location: "/srv/*.sql" });
     const expected = await run(
-      `mysql ${checksum("dropped, lab.deleted")}; mysql lab -e 'drop table dropped; delete from deleted'`,
+      `mysql lab -e 'insert into dropped values (0, now())'; mysql ${checksum("dropped, lab.deleted")}; mysql lab -e 'drop table dropped; delete from deleted'`,
     );
     const copy = await site.copy({}, { kind: "before", table: "dropped" });
     expect(await queryCopy(site, copy, checksum("dropped, lab.deleted"))).toBe(expected);

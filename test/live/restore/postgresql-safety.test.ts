@@ -137,7 +137,7 @@ describe.skipIf(why !== null)(`A copy beside PostgreSQL ${why ?? ""}`, { timeout
       program,
       "[[ $PWD != *evenkeel-copy* || $1 = --version ]] || { echo 'ERROR: injected' >&2; exit 3; }",
     );
-    expect(summarize(await site.test({ node: "p1", source }))).toMatch(/^failed restore\/problem.error/);
+    expect(summarize(await site.test({ node: "p1", source }))).toMatch(/^not-run restore\/problem.error/);
   });
 
   it("can be cancelled or killed during the replay", async () => {

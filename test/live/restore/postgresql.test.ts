@@ -68,7 +68,7 @@ mkdir dumps; pg_dump -Fc -f dumps/shop-1.dump`);
   it("refuses a moment that it cannot reach, and takes no rewrite for a drop", async () => {
     const refuse = (moment) => site.listRefusals({ source: "barman" }, moment);
     expect(await refuse({ kind: "time", atMs: Date.now() - 86_400_000 })).toEqual(["restore/too-early"]);
-    expect(await refuse({ kind: "before", table: "kept" })).toEqual(["restore/not-found", "restore/replica-log"]);
+    expect(await refuse({ kind: "before", table: "kept" })).toEqual(["restore/not-found"]);
     expect(await refuse({ kind: "before", table: "public.gone" })).toContain("restore/not-found");
   });
 
@@ -135,7 +135,6 @@ mkdir dumps; pg_dump -Fc -f dumps/shop-1.dump`);
 psql -q ${checksum("late")} -c 'drop table late'; archive >/dev/null`,
       "p2",
     );
-    await site.console.ask("backups:refresh", { clusterId: site.clusterId });
     await site.lab.run("p2", "systemctl stop postgresql@15-main");
     await site.lab.run("p1", "rm -r /var/lib/postgresql/15/main");
     await expectTable({ source: "barman", node: "p1" }, { kind: "before", table: "late" }, expected);

@@ -4,7 +4,7 @@ import { parseRestoreTime } from "../../../contract/logic/restore-time";
 import { findRoleRefusal } from "../../../main/attach/roles";
 import { listBackupSet } from "../../../main/restore/choose";
 import { diffTables, listLackingTables } from "../../../main/restore/compare-tables";
-import { chooseLoss } from "../../../main/restore/losses";
+import { findProblem } from "../../../main/restore/problems";
 import { isTestDue, summarizeTests } from "../../../main/restore/schedule";
 
 const hourMs = 3_600_000;
@@ -50,25 +50,15 @@ it("restores the newest dump of each database, without the roles and older runs"
   expect(listBackupSet(known, backups[0]).map(({ label }) => label)).toEqual(["/shop2", "/shop1"]);
 });
 
-describe("the mistake", () => {
-  const table = { present: [{ rowCount: 50_000 }] };
-  const deletion = (atMs, rowCount) => ({ kind: "rows", atMs, rowCount });
-
-  it("is no routine delete", () => {
-    expect(chooseLoss([deletion(1, 40_000), deletion(2, 30)], table).atMs).toBe(1);
-    expect(chooseLoss([deletion(2, 30)], table)).toBeUndefined();
-  });
-
-  it("is the first batch of a marked delete", () => {
-    const marker = { kind: "rows-deleted", sinceMs: 10, atMs: 20 };
-    const losses = [deletion(11, 2), deletion(12, 1_000), deletion(13, 1_000)];
-    expect(chooseLoss(losses, { ...table, marker, isMarkerChosen: true }).atMs).toBe(12);
-  });
-
-  it("is not guessed among statements without a count, or drops without a name", () => {
-    expect(chooseLoss([{ kind: "some" }, { kind: "some" }], table)).toBeUndefined();
-    expect(chooseLoss([{ kind: "unnamed" }], table)).toBeUndefined();
-  });
+it.each([
+  ['ERROR:  could not create unique index "locales_pkey"', true],
+  ["ERROR: Table 'shop.preloads' doesn't exist in engine", true],
+  ["gzip: stdin: unexpected end of file", true],
+  ['ERROR:  extension "checksum" is not available', false],
+  ["ERROR:  could not read block 7: No space left on device", false],
+  ["/usr/bin/python3: No module named snappy", false],
+])("blames a backup only for a known sign of damage: %s", (said, isBlamed) => {
+  expect(findProblem([["problem", "error", said]], "p1").blamesBackup).toBe(isBlamed);
 });
 
 describe("a backup lacks", () => {
@@ -103,6 +93,15 @@ describe("a daily test", () => {
       false,
       true,
     ]);
+  });
+
+  it("loses its pass when it cannot run, unless it was cancelled", () => {
+    const findLast = (problem) => {
+      const later = test("not-run", 27);
+      return summarizeTests(store({ ...later, copy: { ...later.copy, problem } }, test("passed", 3)), entry, 0).last;
+    };
+    expect(findLast({ code: "restore/problem.error" })).toBeUndefined();
+    expect(findLast({ code: "restore/problem.cancelled" })).toMatchObject({ state: "passed" });
   });
 
   it("stays failed and becomes overdue while it cannot run", () => {

@@ -1,0 +1,87 @@
+import { expect, it } from "vitest";
+import { lacksTransactions } from "../../../main/restore/binary-log";
+import { joinSeries, listFittingLosses } from "../../../main/restore/mistakes";
+
+const name = "shop.public.orders";
+const table = { present: [{ root: name, rowCount: 50_000 }], production: {}, markers: [] };
+const dropped = { ...table, present: [] };
+
+function loss(kind, second, more = {}) {
+  const atMs = second * 1_000;
+  const counts = { transactionCount: 1, rowCount: 0, batchRowCount: 0 };
+  return {
+    kind,
+    table: name,
+    transaction: `${second}`,
+    place: second,
+    atMs,
+    untilMs: atMs,
+    taken: {},
+    ...counts,
+    ...more,
+  };
+}
+
+function deletes(second, batchRowCount, transactionCount = 1, lastSecond = second) {
+  const rowCount = batchRowCount * transactionCount;
+  return loss("rows", second, { untilMs: lastSecond * 1_000, transactionCount, batchRowCount, rowCount });
+}
+
+const listFitting = (losses, lost = table) => listFittingLosses(joinSeries(losses), lost).map(({ place }) => place);
+
+it("takes no routine delete for the mistake, even if those of a day add up", () => {
+  expect(listFitting([deletes(1, 40_000), deletes(2, 3)])).toEqual([1]);
+  expect(listFitting([deletes(2, 30)])).toEqual([]);
+  expect(listFitting([deletes(0, 2, 40_000, 80_000), deletes(5_000, 20_000)])).toEqual([5_000]);
+});
+
+it("joins batches of different sizes, and begins with the first", () => {
+  const runs = [
+    deletes(0, 2, 900, 2_000),
+    deletes(990, 37),
+    deletes(991, 1_000, 60, 1_050),
+    deletes(992, 980, 50, 1_051),
+  ];
+  expect(listFittingLosses(joinSeries(runs), table)).toMatchObject([
+    { place: 990, rowCount: 109_037, transactionCount: 111 },
+  ]);
+});
+
+it("lists several mistakes, and a namesake's", () => {
+  expect(listFitting([deletes(1, 30_000), deletes(4_000, 20_000)])).toEqual([1, 4_000]);
+  const namesake = { present: [{ root: "shop.staging.orders" }], production: {}, markers: [] };
+  expect(listFitting([loss("truncate", 1, { table: "shop.staging.orders" }), loss("drop", 2)], namesake)).toEqual([
+    1, 2,
+  ]);
+});
+
+it("explains a missing table only by its last drop", () => {
+  expect(listFitting([loss("drop", 1), loss("truncate", 2), loss("drop", 3)], dropped)).toEqual([3]);
+  expect(listFitting([loss("truncate", 2)], dropped)).toEqual([]);
+});
+
+it("does not pass over a later DELETE whose size is not logged", () => {
+  expect(listFitting([loss("some", 1), loss("truncate", 2), loss("some", 3)])).toEqual([2, 3]);
+});
+
+it("does not guess among statements without a count, or drops without a name", () => {
+  expect(listFitting([loss("some", 1), loss("some", 2)])).toEqual([]);
+  expect(listFitting([loss("unnamed", 1)], dropped)).toEqual([]);
+  expect(listFitting([loss("database", 1)], dropped)).toEqual([1]);
+});
+
+it("takes the series of a chosen marker, however small", () => {
+  const chosenMarker = { kind: "rows-deleted", sinceMs: 10_000, atMs: 20_000 };
+  expect(
+    listFitting([deletes(11, 2), deletes(12, 1_000, 2), deletes(900, 40_000)], { ...table, chosenMarker }),
+  ).toEqual([12]);
+});
+
+it.each([
+  ["0-171-9", "0-172-9", false],
+  ["0-171-9", "0-171-9,1-172-1", true],
+  ["3e11fa47-71ca-11e1-9e33-c80aa9429562:9", "3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5:7-10", true],
+  ["3e11fa47-71ca-11e1-9e33-c80aa9429562:batch:2", "3e11fa47-71ca-11e1-9e33-c80aa9429562:batch:1-2", false],
+])("knows whether logs that end at %s lack some of %s", (reached, gtids, isBehind) => {
+  expect(lacksTransactions([["reached", reached]], gtids)).toBe(isBehind);
+});
