@@ -76,5 +76,8 @@ function checkSavedRole<S>(
 ): readonly Message[] {
   if (start.wrongRole === undefined || start.hasUnsavedRole || !isStopped(engine, snapshot, member)) return [];
   const facts = engine.safety?.describeStart(snapshot, member, lookUp);
-  return facts?.isSavedAsLeader === true ? [createMessage("patch/saved-as-leader", { member })] : [];
+  if (facts?.isSavedAsLeader !== true) return [];
+  // The saved role may have gone with the data, as when its file system is not mounted. That is then the cause.
+  const missingData = facts.data.kind === "present" ? [] : (assessStart(facts).blockers ?? []);
+  return missingData.length > 0 ? missingData : [createMessage("patch/saved-as-leader", { member })];
 }
