@@ -50,7 +50,8 @@ export async function findMistake(
   sinceMs: number | undefined,
 ): Promise<RestoreTarget> {
   const { known, transaction } = search;
-  let { fromMs, untilMs } = choosePeriod(search, table, sinceMs);
+  const { fromMs, untilMs: lastMs } = choosePeriod(search, table, sinceMs);
+  let untilMs = lastMs;
   let searchedFromMs = requireBackup(known, untilMs).at;
   const seen: Loss[] = [];
   const endings: Message[] = [];

@@ -65,6 +65,7 @@ export async function draftCopy(deps: RestoreDeps, cluster: Cluster, request: Re
 function narrowToDatabase(known: KnownSource, purpose: RestoreRequest["purpose"]): KnownSource {
   const { reading, source, dialect } = known;
   if (purpose.kind !== "copy" || source.tool !== "dump" || dialect !== "mysql") return known;
+  if (purpose.moment.kind === "latest") return known;
   const [database = ""] = unquote(purpose.moment.table ?? "").split(".");
   const backups = reading.backups.filter(({ databases }) => databases?.includes(database));
   return backups.length === 0 ? known : { ...known, reading: { ...reading, backups } };
