@@ -68,6 +68,17 @@ mariadb-dump -A --events --master-data --apply-slave-statements --flush-privileg
   it("finds a DELETE that was logged as a statement", () =>
     expectTable(site, source, { kind: "before", table: "emptied" }, justBefore.emptied));
 
+  it("replays statements in the primary's time zone, from logs that the replica has not applied", async () => {
+    await onReplica("mariadb -e 'stop slave'");
+    const expected = await sql(`set binlog_format = statement; create table bookings (made datetime default now(), due timestamp);
+insert into bookings (due) values ('2027-03-01 09:00'); select made, unix_timestamp(due) from bookings; drop table bookings`);
+    const copy = await site.copy({ source }, { kind: "before", table: "bookings" });
+    await site.lab.run("ma2", "mariadb -e 'start slave'");
+    expect(await site.lab.run("ma2", "date +%z")).not.toBe(await site.lab.run("ma1", "date +%z"));
+    expect(await queryCopy(site, copy, "-Ne 'select made, unix_timestamp(due) from bookings'")).toBe(expected);
+    await site.remove(copy);
+  });
+
   it("knows the range that the servers' logs cover", async () => {
     const { readAt, backups } = (await site.console.read()).backups.sources[0].reading;
     expect(backups.map(({ replaysUntil }) => replaysUntil)).toEqual([readAt, readAt]);

@@ -47,7 +47,7 @@ function runSql({ lab, site }: Scene, database: string, statements: string): Pro
 }
 
 async function takeBackup({ lab, evenkeel }: Scene, { words, script }: Source, database: string): Promise<void> {
-  await lab.run(words[1], `set -eo pipefail; DB=${database}; ${script}`);
+  await lab.run(words[1], `DB=${database} bash -eo pipefail <<'SCRIPT'\n${script}\nSCRIPT`);
   const added = await evenkeel.runWithExitCode("backups", "add", "c", ...words);
   if (added.code === 3) throw new Error(added.text);
 }
@@ -71,7 +71,7 @@ async function loadExport({ lab, site }: Scene, copy: NonNullable<Answer["copy"]
   const target = /--create|--databases/.test(text) ? site.adminDatabase : database;
   await lab.run(
     site.primary,
-    `set -o pipefail; cd /; base64 -d <<'END' | gunzip | ${site.client} ${target}\n${packed}END`,
+    `cd /; base64 -d <<'END' | gunzip | ${site.client} ${target}\n${packed}END`,
   );
 }
 
