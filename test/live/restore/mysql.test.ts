@@ -70,7 +70,8 @@ mariadb-dump -A --events --master-data --apply-slave-statements --flush-privileg
 
   it("replays statements in the primary's time zone, from logs that the replica has not applied", async () => {
     await onReplica("mariadb -e 'stop slave'");
-    const expected = await sql(`set binlog_format = statement; create table bookings (made datetime default now(), due timestamp);
+    const expected =
+      await sql(`set binlog_format = statement; create table bookings (made datetime default now(), due timestamp);
 insert into bookings (due) values ('2027-03-01 09:00'); select made, unix_timestamp(due) from bookings; drop table bookings`);
     const copy = await site.copy({ source }, { kind: "before", table: "bookings" });
     await site.lab.run("ma2", "mariadb -e 'start slave'");

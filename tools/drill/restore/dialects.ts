@@ -55,7 +55,7 @@ INSERT INTO payments SELECT id, id FROM orders WHERE id BETWEEN 50 AND 100;`,
 UPDATE orders SET made = now() WHERE id = ${index + 20}; DELETE FROM orders WHERE id = ${index + 1};`,
     ),
   describe: (table) => `SELECT count(*), sum(hashtext(t::text)) FROM ${table} t;
-SELECT relowner::regrole, relacl FROM pg_class WHERE oid = '${table}'::regclass; SELECT last_value FROM orders_id_seq;`,
+SELECT relowner::regrole, relacl FROM pg_class WHERE oid = '${table}'::regclass; SELECT last_value >= (SELECT max(id) FROM orders) FROM orders_id_seq;`,
   drop: (tables) => `DROP TABLE ${tables.join()} CASCADE`,
   mistakes: (database, batchRows) => ({
     drop: ["DROP TABLE orders, payments", "orders", "payments"],

@@ -69,10 +69,7 @@ async function loadExport({ lab, site }: Scene, copy: NonNullable<Answer["copy"]
   const file = text.replace(/.* > /, "");
   const packed = await lab.run(copy.copyNode, `set -e; cd /var/tmp; ${text}; gzip <${file} | base64; rm ${file}`);
   const target = /--create|--databases/.test(text) ? site.adminDatabase : database;
-  await lab.run(
-    site.primary,
-    `cd /; base64 -d <<'END' | gunzip | ${site.client} ${target}\n${packed}END`,
-  );
+  await lab.run(site.primary, `cd /; base64 -d <<'END' | gunzip | ${site.client} ${target}\n${packed}END`);
 }
 
 export async function playRound(scene: Scene, seed: number): Promise<RoundResult> {
@@ -106,7 +103,7 @@ export async function playRound(scene: Scene, seed: number): Promise<RoundResult
     choice === undefined ? first : await restore(scene, ...words, "--transaction", choice);
   const said = [...blockers, ...(copy?.problem ? [copy.problem] : []), ...(copy?.checks ?? [])].map(({ text }) => text);
   const result = {
-    source: source.script.replace(/\s+/g, " ").slice(-70),
+    source: `${source.words[0]} ${site.sources.indexOf(source) + 1}`,
     mistake,
     settings,
     hasAsked: choice !== undefined,

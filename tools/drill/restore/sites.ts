@@ -41,13 +41,12 @@ const postgresBase = {
 const createRoles = `psql -c "CREATE ROLE app; CREATE ROLE reader"`;
 const psql = "psql -XqAt -v ON_ERROR_STOP=1";
 
+/** A fresh file that the host's own pg_restore cannot read may still be growing, so the dump is made a little older. */
 function listPostgresDumps(host: string, root: string, path = ""): readonly Source[] {
-  return ["pg_dump $DB | gzip", "pg_dump -Fc $DB"].map((command) => ({
+  const commands = { "sql.gz": "pg_dump $DB | gzip", dump: "pg_dump -Fc $DB" };
+  return Object.entries(commands).map(([suffix, command]) => ({
     words: ["dump", host, `${root}/dumps`],
-    script: asPostgres(
-      `rm -f ${root}/dumps/*; ${command} >${root}/dumps/$DB${command.endsWith("gzip") ? ".sql.gz" : ".dump"}`,
-      path,
-    ),
+    script: asPostgres(`cd ${root}/dumps; rm -f ./*; ${command} >$DB.${suffix}; touch -d "-2 min" ./*`, path),
     isStatic: true,
   }));
 }
