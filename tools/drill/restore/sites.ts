@@ -138,7 +138,9 @@ function buildSingleMysql(version: string, hasGtids: boolean): Site {
   const bin = `/opt/builds/mysql-${version}/bin`;
   const gtids = hasGtids ? ["gtid_mode = ON", "enforce_gtid_consistency = ON"] : [];
   const options = [
+    `basedir = /opt/builds/mysql-${version}`,
     "datadir = /srv/data",
+    "socket = /tmp/mysql.sock",
     "user = mysql",
     "log_bin = bin",
     "server_id = 1",
@@ -153,8 +155,9 @@ function buildSingleMysql(version: string, hasGtids: boolean): Site {
     setUp: {
       a1: `${addMysqlAccountScript}
 rm -rf /etc/mysql /usr/{bin,sbin}/{maria,mysql,my_print}*; cp -a /opt/builds/mysql-${version}-data /srv/data; chown -R mysql: /srv/data
-printf '%s\\n' '[mysqld]' ${[...options, ...gtids, ...smallMysqlOptions].map((one) => `'${one}'`).join(" ")} >/etc/my.cnf
-systemd-run -q -u mysqld ${bin}/mysqld; until ${bin}/mysql -e '${createOther}' 2>/dev/null; do sleep 1; done`,
+printf '%s\\n' '[client]' 'socket = /tmp/mysql.sock' '[mysqld]' ${[...options, ...gtids, ...smallMysqlOptions].map((one) => `'${one}'`).join(" ")} >/etc/my.cnf
+chmod 644 /etc/my.cnf; setsid ${bin}/mysqld --defaults-file=/etc/my.cnf --daemonize </dev/null >/srv/start.log 2>&1 || cat /srv/start.log /srv/data/error.log
+${bin}/mysql -S /tmp/mysql.sock -e '${createOther}'`,
     },
     client: `${bin}/mysql -N --default-character-set=utf8mb4`,
     sources: [`${dump} $DB`, `${dump} --set-gtid-purged=OFF --databases $DB other`].map((one) =>
