@@ -40,6 +40,8 @@ const errorKinds: readonly (readonly [RegExp, ProblemKind])[] = [
   [/out of memory|Cannot allocate memory/i, "memory"],
   [/FATAL: +(directory +does not exist|could not set permissions on directory)/, "new-tablespace"],
   [/Permission denied/, "unseen"],
+  // InnoDB's 1877 is ER_TABLE_CORRUPT.
+  [/Got error 1877|marked as crashed/, "damage"],
   [/checksum|corrupt|crc error|expected sha256|integrity check|short read|bad data format/i, "damage"],
   [
     /unexpected (end of (file|input)|EOF)|invalid compressed data|could not uncompress|(lz4|zstd?|zlib|bz2) (threw )?error/i,

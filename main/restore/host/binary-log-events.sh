@@ -155,10 +155,12 @@ find_relevant_error() {
       }
     }
     /^#[0-9]+ +[0-9:]+ server id / {
-      if (/\t(Anonymous_)?GTID/) settle()
+      if (!is_open) settle()
       is_query = is_first = /\t(Query|Execute_load)/
       if (/\tTable_map: / && is_mentioned($0)) is_relevant = 1
     }
+    /^(BEGIN|START TRANSACTION|XA START .*)$/ { is_open = 1 }
+    /^(COMMIT|ROLLBACK|XA PREPARE .*)(\/\*!\*\/;)?$/ { is_open = 0 }
     NR in errors && error == "" { error = errors[NR] }
     /^use `.*`\/\*!\*\/;$/ { database = substr($0, 6, length($0) - 12) }
     is_query && !/\/\*!\*\/;$|^#|^(BEGIN|COMMIT|START TRANSACTION)?$/ {

@@ -113,7 +113,7 @@ insert into bookings (due) values ('2027-03-01 09:00'); select made, unix_timest
   it("catches a damaged data file", async () => {
     await onReplica(`rm -r copies/*; mariadb -e 'flush local tables lab.kept for export; unlock tables; set global innodb_max_dirty_pages_pct = 0; do sleep(3)'
 mariadb-backup --backup --target-dir=/srv/copies/2 2>&1; ${buildDamageScript("copies/2/lab/kept.ibd", 10 * 16_384 + 500)}`);
-    expect(summarize(await site.test({ source }))).toMatch(/^failed .*(kept|corrupt)/i);
+    expect(summarize(await site.test({ source }))).toMatch(/^failed .*(kept|corrupt|1877)/i);
   });
 
   it("restores a compressed stream", async () => {
