@@ -40,7 +40,11 @@ END
     --loose-skip-slave-start --loose-skip-replica-start --event-scheduler=OFF --server-id=4294967295 --secure-file-priv="$work" \
     --max-allowed-packet=1G --innodb-flush-log-at-trx-commit=2 --init-file="$work/init.sql" >server.log 2>&1 3>&- &
   server_pid=$!
-  wait_for_server grep -q 'ready for connections' server.log
+  wait_for_server is_answering
+}
+# A server that has not found its messages does not log that it is ready. The client's own errors are numbered from 2000.
+is_answering() {
+  [ -S mysql.sock ] && [[ $(run_sql -e 'DO 1' 2>&1) != 'ERROR 2'* ]]
 }
 # A dump or a log can replace the accounts.
 regain_access() {
