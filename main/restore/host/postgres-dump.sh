@@ -21,7 +21,7 @@ convert_archive() {
 # superuser. The load reports a role that could not be created.
 create_roles() {
   local name='("([^"]|"")+"|[a-z_][a-z0-9_$]*)'
-  print_script "$1" --schema-only 2>/dev/null | grep -aE '^(ALTER|GRANT|REVOKE|CREATE POLICY|CREATE USER MAPPING|SET SESSION) ' |
+  print_script "$1" --create --schema-only 2>/dev/null | grep -aE '^(ALTER|GRANT|REVOKE|CREATE POLICY|CREATE USER MAPPING|SET SESSION) ' |
     grep -aoE " (TO|FROM|FOR ROLE|MAPPING FOR|AUTHORIZATION) $name(, $name)*" | grep -aoE "$name" | sort -u |
     sed 's/.*/CREATE ROLE & SUPERUSER;/' | run_sql template1 -q -v ON_ERROR_STOP=0 -c "SET client_encoding = '$2'" -f - >/dev/null 2>&1
 }
@@ -32,12 +32,26 @@ DROP DATABASE IF EXISTS :"name";
 CREATE DATABASE :"name" TEMPLATE template0 ENCODING :'encoding' LC_COLLATE :'collation' LC_CTYPE :'ctype'
 END
 }
-# A dump is in its database's encoding, unless it was asked for one that only clients have, such as GBK.
+# Prints what a dump says before its first object. An archive describes its database there, and a plain dump does not.
+#   SET client_encoding = 'UTF8';
+#   CREATE DATABASE shop WITH TEMPLATE = template0 ENCODING = 'UTF8' LOCALE = 'en_US.UTF-8';
+#   ALTER DATABASE shop OWNER TO app;
+read_preamble() {
+  print_script "$1" --create --schema-only 2>/dev/null | sed -E '/^(\\connect|COPY|INSERT) /q; 100q'
+}
+# $3 is production's locale. A dump may have been asked for an encoding that only clients have, such as GBK.
 create_database() {
-  local locale=${3:-C/C}
-  try_database "$1" "$2" "${locale%/*}" "${locale#*/}" 2>/dev/null && return
-  [ "$locale" = C/C ] || put unavailable "${locale%/*}"
-  try_database "$1" "$2" C C 2>/dev/null || try_database "$1" UTF8 C C
+  local preamble encoding=UTF8 collation=${3%/*} ctype=${3#*/}
+  preamble=$(read_preamble "$1")
+  [[ ! $preamble =~ client_encoding\ =\ \'([A-Za-z0-9_]+)\' ]] || encoding=${BASH_REMATCH[1]}
+  [[ ! $preamble =~ \ LOCALE\ =\ \'([^\']+)\' ]] || collation=${BASH_REMATCH[1]} ctype=${BASH_REMATCH[1]}
+  [[ ! $preamble =~ LC_COLLATE\ =\ \'([^\']+)\'\ LC_CTYPE\ =\ \'([^\']+)\' ]] || collation=${BASH_REMATCH[1]} ctype=${BASH_REMATCH[2]}
+  [ -z "$(env LC_ALL="${collation:-C}" locale 2>&1 >/dev/null)" ] || put unavailable "$collation"
+  try_database "$2" "$encoding" "${collation:-C}" "${ctype:-C}" || try_database "$2" "$encoding" C C || try_database "$2" UTF8 C C || return
+  create_roles "$1" "$encoding"
+  creates_databases "$1" && return
+  sed -n 's/^ALTER DATABASE .* OWNER TO /ALTER DATABASE :"name" OWNER TO /p' <<<"$preamble" |
+    run_sql template1 -q -v "name=$2" -c "SET client_encoding = '$encoding'" -f -
 }
 # An empty server lacks the tablespaces that a dump refers to, and what `--clean` drops. Any other error counts.
 #   ERROR:  tablespace "fast" does not exist
@@ -62,7 +76,7 @@ creates_databases() {
   [ -f "$1" ] && grep -aqE '^(\\connect |-- PostgreSQL database cluster dump)' < <(unpack "$1" | head -c 65536)
 }
 restore() {
-  local index database encoding
+  local index database
   superuser=evenkeel_copy
   must "$bin/initdb" -D data -U "$superuser" -A trust -E UTF8 --locale=C --no-sync
   must write_configuration
@@ -70,9 +84,7 @@ restore() {
   for index in "${!backups[@]}"; do
     database=${databases[index]}
     if creates_databases "backup.$index"; then database=evenkeel_copy_$index; fi
-    encoding=$(print_script "backup.$index" --schema-only 2>/dev/null | sed -n "s/^SET client_encoding = '\([A-Za-z0-9_]*\)';/\1/p;100q" | head -n 1)
-    must create_database "$database" "${encoding:-UTF8}" "${collations[index]}"
-    create_roles "backup.$index" "${encoding:-UTF8}"
+    must create_database "backup.$index" "$database" "${collations[index]}"
     must load_dump "backup.$index" "$database"
     [ -s complete ] || fail cut-short "${backups[index]}"
     rm -r "backup.$index"

@@ -41,5 +41,7 @@ it.runIf(process.platform === "linux")("reads a backup source in which one name 
   const options = { dataDirectory: "/", segmentBytes: 0, inspectionSeconds: 30, deadlineSeconds: 60, inspected: [] };
   const { argv, stdin } = buildListingCommand(dumpReader, { location, account: "" }, options);
   const listing = parseListing(execFileSync(argv[0], argv.slice(1), { input: stdin, encoding: "utf8" }));
-  expect(dumpReader.parse(listing, { everyMs: 86_400_000 }).map(({ label }) => label)).toEqual([join(location, "a b.sql")]);
+  expect(dumpReader.parse(listing, { everyMs: 86_400_000 }).map(({ label }) => label)).toEqual([
+    join(location, "a b.sql"),
+  ]);
 });

@@ -81,13 +81,14 @@ export async function playRound(scene: Scene, seed: number): Promise<RoundResult
   const source = choose("source", site.sources);
   const settings = site.settings.map((values, index) => choose(`setting ${index}`, values));
   const rowCount = 1_000 + roll("rows", 3_000);
+  const createDatabase = dialect.createDatabase(database, roll("encoding", 4));
   const mistakes = Object.entries(dialect.mistakes(database, Math.floor(rowCount / 10)));
   const [mistake, [statements, ...taken]] = choose("mistake", mistakes);
   // Without a log, Evenkeel cannot know what else a mistake took.
   const compared = source.isStatic ? ["orders"] : taken;
   const describe = (): Promise<string> => sql(compared.map(dialect.describe).join("\n"));
 
-  await runSql(scene, adminDatabase, [...settings, dialect.createDatabase(database, roll("encoding", 4))].join(";\n"));
+  await runSql(scene, adminDatabase, [...settings, createDatabase].join(";\n"));
   await sql(`${dialect.createTables}\n${dialect.fill(rowCount)}`);
   await takeBackup(scene, source, database);
   const inBackup = await describe();
@@ -110,7 +111,9 @@ export async function playRound(scene: Scene, seed: number): Promise<RoundResult
     said,
   };
   const isReady = copy != null && copy.state === "ready" && !copy.isIncomplete;
-  const problem = isReady ? await compareAfterLoad(scene, copy, { database, mistake, expected, describe }) : null;
+  const problem = isReady
+    ? await compareAfterLoad(scene, copy, { database, createDatabase, mistake, expected, describe })
+    : null;
   if (copy != null) await evenkeel.run("restore", "remove", "c", copy.copyId);
   await runSql(scene, adminDatabase, `DROP DATABASE IF EXISTS ${database}`);
   if (!isReady) return { ...result, verdict: "refused" };
@@ -119,6 +122,7 @@ export async function playRound(scene: Scene, seed: number): Promise<RoundResult
 
 interface Comparison {
   readonly database: string;
+  readonly createDatabase: string;
   readonly mistake: string;
   readonly expected: string;
   readonly describe: () => Promise<string>;
@@ -127,15 +131,18 @@ interface Comparison {
 async function compareAfterLoad(
   scene: Scene,
   copy: NonNullable<Answer["copy"]>,
-  { database, mistake, expected, describe }: Comparison,
+  { database, createDatabase, mistake, expected, describe }: Comparison,
 ): Promise<string | null> {
   try {
     const exported = ["payments", "orders"].filter((table) => copy.commands[1].text.includes(table));
     if (!mistake.startsWith("drop")) await runSql(scene, database, scene.site.dialect.drop(exported));
+    // A plain dump does not name its database, so no export of it can create that.
+    if (mistake === "drop-database" && copy.commands[1].text.includes(" restored "))
+      await runSql(scene, scene.site.adminDatabase, createDatabase);
     await loadExport(scene, copy, database);
     const found = await describe();
     return found === expected ? null : `expected ${expected}, found ${found}`;
   } catch (error) {
-    return String(error).slice(-400);
+    return String(error).slice(-200);
   }
 }
