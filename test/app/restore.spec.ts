@@ -53,6 +53,16 @@ test("a restore is tested, and a dropped table comes back from its marker", asyn
     await click("Remove…");
     await click("Remove the copy");
     await expect(page.getByText("rows in the copy")).toBeHidden(patient);
+
+    await runSql("insert into imports values (1), (2)", "truncate imports", "insert into imports values (3)");
+    await click("Restore a copy…");
+    await page.getByLabel("Restore to", { exact: true }).selectOption("before");
+    await page.getByRole("textbox", { name: "Table" }).fill("imports");
+    await click("Show the plan");
+    await inspect("question", "Several mistakes fit imports");
+    await page.getByRole("button", { name: "Stop before this" }).last().click();
+    await click("Start");
+    await inspect("chosen", "imports has 2 rows in the copy, and 1 in production");
     await click("End the schedule");
     await expect(page.getByText("Not scheduled")).toBeVisible(patient);
   } finally {
