@@ -8,7 +8,15 @@ import { describeLoss, type Loss, type SearchPeriod } from "./losses";
 import type { LostTable } from "./lost-table";
 import { joinSeries, listFittingLosses, listMistakes, markerSlackMs } from "./mistakes";
 import { seriesGapMs } from "./program";
-import { explainLogEnd, getFormat, requireBackup, searchLog, type RestoreTarget, type Search } from "./search";
+import {
+  explainLogEnd,
+  getFormat,
+  NotInLog,
+  requireBackup,
+  searchLog,
+  type RestoreTarget,
+  type Search,
+} from "./search";
 
 const maxListedLosses = 8;
 /** How far back each further search looks for the start of a series. */
@@ -85,7 +93,7 @@ export async function findMistake(
   }
   const code = transaction === undefined ? "restore/not-found" : "restore/transaction-unknown";
   const notFound = createMessage(code, { table: table.name, transaction: transaction ?? "", atMs: searchedFromMs });
-  throw new Refusal(notFound, ...endings, ...listChoices(rankUnlikely(seen)));
+  throw new NotInLog(notFound, ...endings, ...listChoices(rankUnlikely(seen)));
 }
 
 function mayBeginEarlier({ loss, searchedFromMs }: Finding): boolean {

@@ -111,6 +111,8 @@ function listTestChecks(expected: Expectation, records: Records): Check[] {
 function checkLog(expected: Expectation, records: Records): Check[] {
   const gap = findGap(expected, records);
   if (gap !== undefined) return [{ isMade: false, text: gap }];
+  if ((findRecord(records, "no-logs") ?? findRecord(records, "no-position")) !== undefined)
+    return [{ isMade: false, text: createMessage("restore/check.not-replayed") }];
   const hasOwnLog = findRecord(records, "live") !== undefined;
   if (expected.leaderPosition === undefined) return [];
   if (expected.leaderPosition === "") return hasOwnLog ? [] : [createNote(createMessage("restore/check.only-archive"))];

@@ -4,7 +4,7 @@ import { restoreReach } from "../../contract/logic/restore";
 import type { Backup } from "../../contract/model/backups";
 import type { RestoreMoment } from "../../contract/model/restore";
 import { findLiveLog, findReplicaFile, listBackupSet, listRestorable } from "./choose";
-import { catchRefusal, Refusal, type KnownSource } from "./deps";
+import { catchRefusal, Question, Refusal, type KnownSource } from "./deps";
 import { findMistake } from "./find-mistake";
 import { identifyTable, listLossMarkers, unquote, type LostTable } from "./lost-table";
 import { readProductionCatalog } from "./production-tables";
@@ -12,7 +12,7 @@ import {
   explainLogEnd,
   findLastCommitMs,
   getFormat,
-  NoLog,
+  NotInLog,
   requireBackup,
   searchLog,
   type RestoreTarget,
@@ -57,15 +57,12 @@ async function replayOrLoad(
   if (restoreReach[known.source.tool] === "log") return replay();
   if (known.dialect !== "mysql") return load();
   const obstacle = explainUnreplayable(known);
-  const target = obstacle === null ? await catchRefusal(replay) : new NoLog(obstacle);
+  const target = obstacle === null ? await catchRefusal(replay) : new Refusal(obstacle);
   if (!(target instanceof Refusal)) return target;
-  if (!(target instanceof NoLog) && !target.reasons.some(({ code }) => code === "restore/gap")) throw target;
+  const defects = target instanceof NotInLog ? target.gaps : target.reasons;
+  if (target instanceof Question || defects.length === 0) throw target;
   const loaded = load();
-  return { ...loaded, notes: [...target.reasons.filter(isAboutLog), ...loaded.notes] };
-}
-
-function isAboutLog({ code }: Message): boolean {
-  return code !== "restore/not-found" && code !== "restore/unreachable" && code !== "restore/other-loss";
+  return { ...loaded, notes: [...defects, ...loaded.notes] };
 }
 
 /** The data of several dumps is as old as the first. */
@@ -110,7 +107,7 @@ function chooseDumpBefore(known: KnownSource, { name, markers, chosenMarker }: L
 async function reachTime(search: Search, backup: Backup, atMs: number, table: string): Promise<RestoreTarget> {
   const records = await searchLog(search, backup, { fromMs: atMs, untilMs: atMs }, null);
   const ending = explainLogEnd(search, records, backup);
-  if (ending !== undefined) throw new Refusal(createMessage("restore/unreachable", { atMs }), ending);
+  if (ending !== undefined) throw new NotInLog(createMessage("restore/unreachable", { atMs }), ending);
   return {
     backup,
     table,

@@ -30,8 +30,10 @@ export interface RestoreTarget {
   readonly mayFollowLoss?: boolean;
 }
 
-/** The backup has no place in the binary logs, or the host has none. A dump can still be restored as it is. */
-export class NoLog extends Refusal {}
+/** The log was read, and does not have the moment. */
+export class NotInLog extends Refusal {
+  readonly gaps = this.reasons.filter(({ code }) => code === "restore/gap");
+}
 
 /** Returns the newest backup that ended by `atMs`. */
 export function requireBackup(known: KnownSource, atMs = Infinity): Backup {
@@ -65,8 +67,8 @@ export async function searchLog(
     createProgramProbe({ tool: source.tool, dialect, node, settings }, "search"),
   );
   if (findRecord(records, "no-position"))
-    throw new NoLog(createMessage("restore/no-log-position", { label: backup.label }));
-  if (findRecord(records, "no-logs")) throw new NoLog(createMessage("restore/no-binary-logs", { copyNode: node }));
+    throw new Refusal(createMessage("restore/no-log-position", { label: backup.label }));
+  if (findRecord(records, "no-logs")) throw new Refusal(createMessage("restore/no-binary-logs", { copyNode: node }));
   return records;
 }
 

@@ -82,7 +82,7 @@ choose_logs() {
   [[ $position || ($position_host == own && $is_source_host) ]] || own_log=
   for directory in "$own_log" "$archived_log"; do
     [ "$directory" ] || continue
-    [ -d "$directory" ] || fail unseen "$directory"
+    [[ -d $directory && -r $directory ]] || fail unseen "$directory"
     mapfile -t logs < <(list_logs "$directory")
     trim_logs || continue
     [ "$directory" != "$own_log" ] || put live "$directory"

@@ -54,3 +54,11 @@ describe.skipIf(process.platform !== "linux")("the WAL after a backup", () => {
     expect(judge("1/0/FE.partial 1/0/FF", {}).state).toBe("broken");
   });
 });
+
+it("follows the archive's newest timeline when no server responds, but not one that was stray", () => {
+  const listing = parseListing(
+    "now\t10\nwal\t000000010000000000000001\t000000010000000000000002\t5\nhistory\t00000002\nend",
+  );
+  expect(buildWalChain(listing, null)).toMatchObject({ lastTimeline: 2, strayTimeline: null });
+  expect(buildWalChain(listing, null, 2)).toMatchObject({ lastTimeline: 1, strayTimeline: 2 });
+});
