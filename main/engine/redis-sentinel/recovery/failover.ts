@@ -185,7 +185,9 @@ function planHandover(
           },
         }),
         withinMs: failoverStartWindowMs,
-        preconditions: [...isSafe, all],
+        preconditions: [...isSafe, conditions.goodReplica({ allowedBytes: maxFailoverLagBytes })],
+        // A paused master still sends PING to its replicas, so a poll can find it a few bytes ahead of them.
+        awaited: [all],
         postconditions: [conditions.anotherMaster(target)],
       },
       {

@@ -56,6 +56,22 @@ describe("a manual failover", () => {
     expect(listWaits(outdated)).toEqual([{ code: "redis-sentinel/replica-role-outdated", facts: { member: "s2" } }]);
   });
 
+  it("waits, instead of giving up, when a PING has moved the paused master's offset", () => {
+    const snapshot = buildSentinelSnapshot(
+      replayCase(parts, "healthy", (raw) =>
+        raw.includes("role:master")
+          ? raw.replace(/(master_repl_offset:)(\d+)/, (_, key, bytes) => `${key}${Number(bytes) + 14}`)
+          : raw,
+      ),
+    );
+    const { steps } = sentinelFailoverAction.plan(snapshot, listMasters(snapshot)[0].member);
+    const { preconditions, awaited = [] } = steps.find(({ title }) => title.code === "redis-sentinel/step.failover");
+    const listUnmet = (conditions) =>
+      codes(conditions.flatMap(({ code, facts }) => redisSentinelEvaluators[code](snapshot, facts) ?? []));
+    expect(listUnmet(preconditions)).toEqual([]);
+    expect(listUnmet(awaited)).toEqual(["redis-sentinel/preferred-behind"]);
+  });
+
   it("is refused while a sentinel has not seen the last failover, because its result would be overruled", () => {
     const healthy = recorded("healthy");
     const behind = withSentinelView(healthy, ({ configEpoch }, node) => ({
