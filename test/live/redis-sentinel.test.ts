@@ -372,6 +372,8 @@ describe.skipIf(why !== null)(`Redis Sentinel on the lab ${why ?? ""}`, () => {
     });
     expect(seen.tolerances[0]).toMatchObject({ needs: 2, has: 1, tolerates: -1 });
     await recordCase("no-quorum", "Two of three sentinels were killed.");
+    // The master comes back from its snapshot below, and would otherwise lose the keys of earlier tests.
+    await cli(master, "save");
     await killAndKeepDown(master, redis);
     await console.until((now) => has("NoMaster")(now) && offered("failover-after-loss", at(data, master))(now));
     await recordCase("no-quorum-master-killed", "Two of three sentinels and the master were killed.");
