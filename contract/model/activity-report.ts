@@ -2,6 +2,7 @@
 import { z } from "zod";
 import { messageSchema } from "../i18n/message";
 import { activityRetentionMs, activitySourceSchema, waitKinds } from "./activity";
+import { healthLevelSchema } from "./health";
 import { timeIntervalSchema } from "./history/event-history";
 import { metricUnitSchema } from "./metric";
 
@@ -75,6 +76,8 @@ export type ActivityChange = z.infer<typeof changeSchema>;
 export const activityReportSchema = z.object({
   /** `suffering`: requests are still slow or failing. `unread`: nothing was recorded, or the record has stopped. */
   state: z.enum(["suffering", "suffered", "served", "unread"]),
+  /** The level of the finding for which clients are refused now, so that the report has the colour of Health. */
+  level: healthLevelSchema.optional(),
   headline: messageSchema,
   details: z.array(messageSchema),
   /** The servers that have a record, and the one that is shown. */

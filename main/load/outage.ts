@@ -1,7 +1,7 @@
 // Adds to a period's figures the problem that they do not show. A server counts no request that it refuses or never finishes.
 import { createMessage } from "../../contract/i18n/message";
 import { getDiagnosis, isProved, quoteCause } from "../../contract/logic/diagnoses";
-import { getShortFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
+import { getShortFindingMessage, getShownLevel, listRootCauseFindings } from "../../contract/logic/findings";
 import { refusesClients } from "../../contract/logic/service";
 import { hasFindingTrait } from "../../contract/logic/traits";
 import type { ActivityReport } from "../../contract/model/activity-report";
@@ -23,13 +23,14 @@ export function addOutage(
   // In an outage every client waits, so the busiest of them is no cause.
   const isSettled = isMeasured ? cause !== undefined : diagnosis !== null;
   const details = report.details.filter(({ code }) => !isSettled || code !== "load/likely-cause");
-  if (isMeasured) return { ...report, details: [...details, ...causes] };
+  const leveled = isOngoing ? { ...report, level: getShownLevel(root) } : report;
+  if (isMeasured) return { ...leveled, details: [...details, ...causes] };
 
   const title = getShortFindingMessage(root, has);
   const period = report.period && hideIdleFailures(report.period);
-  if (report.state !== "served") return { ...report, period, details: [...details, title, ...causes] };
+  if (report.state !== "served") return { ...leveled, period, details: [...details, title, ...causes] };
   return {
-    ...report,
+    ...leveled,
     period,
     state: isOngoing ? "suffering" : "suffered",
     headline: title,

@@ -38,7 +38,7 @@ export function ActivityBanner({ report, assessment, findings }: BannerProps): R
   const told = state === "suffering" ? findings.filter((one) => findSufferingMember([one]) === source?.member) : [];
   const untold = findings.find((one) => !told.includes(one));
   const [finding] = told;
-  const level = finding?.level ?? levelByState[state];
+  const level = (state === "suffering" ? report.level : undefined) ?? finding?.level ?? levelByState[state];
   return (
     <section className="incident verdict" data-level={level} aria-label={t("ui/now")}>
       <StateIcon state={state} level={level} />

@@ -250,6 +250,11 @@ describe("the activity of a server", () => {
     ]);
   });
 
+  it("has the level of an outage only while that lasts", () => {
+    const levels = [true, false].map((isOngoing) => addOutage(report, [refusal("a")], { isOngoing, has }).level);
+    expect(levels).toEqual(["critical", undefined]);
+  });
+
   it("says nothing of another server's refusals", () => {
     expect(addOutage(report, [refusal("b")], { isOngoing: true, has })).toBe(report);
   });
