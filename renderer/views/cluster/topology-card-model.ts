@@ -1,4 +1,4 @@
-import { listDownMembers } from "../../../contract/logic/findings";
+import { isSideEffect, listDownMembers } from "../../../contract/logic/findings";
 import { compareSeverity } from "../../../contract/logic/level";
 import { hasRecoveryTrait, hasRoleTrait, hasTrait } from "../../../contract/logic/traits";
 import type { Assessment } from "../../../contract/model/assessment";
@@ -11,6 +11,7 @@ import { findPlannedStop } from "../../../contract/logic/platform";
 /** Lists the servers with what is known of an outage. Only a host that its peers have lost too counts as probably down. */
 export function listTopologyMembers({ members, nodes, findings }: Assessment): readonly TopologyMember[] {
   const down = new Set(listDownMembers(findings));
+  const unexplained = new Set(listDownMembers(findings.filter((one) => !isSideEffect(one))));
   const isPlannedStop = findPlannedStop(findings) !== undefined;
   const lostHosts = new Set(
     findings.flatMap(({ subject, isCorroborated }) =>
@@ -23,7 +24,7 @@ export function listTopologyMembers({ members, nodes, findings }: Assessment): r
   return members.map(({ member, node, role, roleTraits, level, lastLeaderRole }): TopologyMember => {
     const server = { member, role, roleTraits, level, lastLeaderRole };
     if (isPlannedStop && hasRoleTrait(server, "stopped")) return { ...server, outage: "stopped-on-purpose" };
-    if (down.has(member)) return { ...server, outage: "down" };
+    if (down.has(member)) return { ...server, outage: unexplained.has(member) ? "down" : "stopped-on-purpose" };
     if (lostHosts.has(node)) return { ...server, outage: "probably-down" };
     if (unreachableHosts.has(node)) return { ...server, outage: "unreachable" };
     return role.state === "missing" ? { ...server, outage: "unread" } : server;

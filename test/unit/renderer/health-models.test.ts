@@ -95,6 +95,15 @@ describe("the topology", () => {
     expect(listOutages([lost])).toEqual(["probably-down"]);
   });
 
+  it("does not draw a server that a run has stopped as down", () => {
+    const assessment = read("postgresql/standby-stopped");
+    const expected = { during: "run", work: { code: "ui/patch", facts: {} } };
+    const listOutages = (findings) =>
+      listTopologyMembers({ ...assessment, findings }).flatMap((one) => getServerOutage(one) ?? []);
+    expect(listOutages(assessment.findings)).toEqual(["down"]);
+    expect(listOutages(assessment.findings.map((one) => ({ ...one, expected })))).toEqual(["stopped-on-purpose"]);
+  });
+
   it("does not draw the servers of a planned stop as down", () => {
     const assessment = read("patroni/all-stopped");
     const stop = { ...assessment.findings[0], code: plannedStopCode, level: "watch" };
