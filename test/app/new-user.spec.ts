@@ -120,7 +120,7 @@ async function checkPreflight(page: Page, capture: (step: string) => Promise<voi
   await page.getByRole("navigation").getByRole("button", { name: "Readiness" }).click();
   await page.getByRole("button", { name: /^Recovery would work/ }).click(patient);
   const dialog = page.getByRole("dialog", { name: /Recovery would work/ });
-  await dialog.getByRole("button", { name: "Run doctor" }).click();
+  await dialog.getByRole("button", { name: "Check the recoveries" }).click();
   await expect(dialog.getByRole("listitem").first()).toBeVisible(patient);
   await capture("3-preflight");
   for (const name of ["Fail over", "Rejoin as standby"])

@@ -66,8 +66,8 @@ test("search finds doctor, which lists what would work", async () => {
   const { page } = world();
   await page.keyboard.press("Control+k");
   await page.getByRole("dialog").getByRole("textbox").fill("doctor");
-  await page.getByText(/^Doctor: /).click();
-  await page.getByRole("button", { name: "Run doctor" }).click(patient);
+  await page.getByText(/^Which recoveries would work on /).click();
+  await page.getByRole("button", { name: "Check the recoveries" }).click(patient);
   await expect(page.getByRole("listitem", { name: "Fail over", exact: true })).toContainText("Would work", patient);
   await saveScreenshot(page, "repair-doctor");
 });

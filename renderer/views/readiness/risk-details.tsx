@@ -6,6 +6,7 @@ import { AcceptButton } from "../../components/accept-button";
 import { CommandBlock } from "../../components/command-block";
 import { NeedsRole } from "../../components/needs-role";
 import { useTranslator } from "../../i18n/translator";
+import { reachControl } from "../../state/reach-control";
 import { navigate } from "../../state/store";
 import { readLastResults } from "./use-readiness";
 
@@ -80,12 +81,18 @@ export function FixButton({
   readonly opens: NonNullable<ReadinessFix["opens"]>;
 }): ReactElement {
   const { t } = useTranslator();
-  if (opens.kind === "tab")
+  if (opens.kind === "tab") {
+    const open = (): void => {
+      navigate({ kind: "cluster", clusterId, page: opens.tab });
+      // Stored fixes name the settings by the tab that used to have them.
+      if (opens.tab === "servers") reachControl(["settings"], true);
+    };
     return (
-      <Button variant="default" flex="none" onClick={() => navigate({ kind: "cluster", clusterId, page: opens.tab })}>
+      <Button variant="default" flex="none" onClick={open}>
         {t(`ui/readiness.open.${opens.tab}`)}
       </Button>
     );
+  }
   const wanted =
     opens.kind === "plan" ? { wanted: { action: opens.action, target: opens.target } } : { rehearses: true as const };
   return (
