@@ -121,7 +121,7 @@ test("a failover is done by keyboard alone at 200% zoom, and its receipt says wh
   const { page, lab } = world();
   await lab.killPrimary();
   await press(page.getByRole("region", { name: "demo" }).getByRole("button", { name: "Open" }));
-  await expect.soft(page.getByText(/before the failure was seen; later writes are unknown/)).toBeVisible();
+  await expect.soft(page.getByText("No replica had less lag.")).toBeVisible();
   await press(page.getByRole("button", { name: "Plan: Fail over to keel-2" }));
   await tabTo(page, page.getByLabel("Confirmation"));
   await page.keyboard.type("demo");

@@ -89,7 +89,7 @@ async function addCluster(page: Page, host: string): Promise<void> {
 }
 
 /** What an operator reads from the alarm to the healthy cluster, on a laptop's screen. A repeated line counts each time. */
-const maxWords = 500;
+const maxWords = 400;
 const laptop = { width: 1366, height: 768 };
 
 /** Approves the plan that a recommended button has opened. A refusal shows no plan, and so fails the test. */

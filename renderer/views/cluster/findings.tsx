@@ -414,8 +414,8 @@ function ActionRow({ act, isBest, clusterId }: ActionRowProps): ReactElement {
 }
 
 /**
- * Shows what a recovery is expected to cost: the replication lag of the replica to be promoted, and how long this
- * recovery took last time.
+ * Shows why a replica is the one to promote, its lag, and how long this recovery took last time. A lag of zero adds
+ * nothing to that reason, so it is left to the plan.
  */
 function RecoveryCost({
   clusterId,
@@ -438,10 +438,11 @@ function RecoveryCostDetails({
   const lag = useFailoverTargetLagText(assessment, act, assessment.takenAt);
   const { translateMessage } = useTranslator();
   const choice = explainCandidate(assessment, act);
+  const wasBehind = assessment.members.find(({ member }) => member === act.target)?.lastLag?.bytes !== 0;
   const lastTime = useLastRunDuration(assessment.clusterId, act.action);
   return (
     <>
-      {[lag, choice && translateMessage(choice), lastTime].map(
+      {[choice === null || wasBehind ? lag : null, choice && translateMessage(choice), lastTime].map(
         (text) =>
           text !== null && (
             <div key={text} className="dim small">

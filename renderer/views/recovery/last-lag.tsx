@@ -32,7 +32,7 @@ export function useFailoverTargetLagText(
   const history = useMetricHistory(assessment.clusterId, series, lookbackMs);
   if (offer === undefined || metrics.length === 0) return null;
   const formatLag = ({ bytes, ms }: ReplicationLag): string =>
-    ms === null ? formatValueWithUnit(bytes, "bytes", language) : t("ui/lag-both", { bytes, ms });
+    ms === null || ms === 0 ? formatValueWithUnit(bytes, "bytes", language) : t("ui/lag-both", { bytes, ms });
   const now = untilMs >= assessment.takenAt ? getCurrentLag(metrics) : null;
   if (now !== null) return t("ui/lag-now", { member, lag: formatLag(now) });
   // A working leader hands over all of its writes, so an earlier lag says nothing about the result.

@@ -7,12 +7,13 @@ import {
   IconInfoCircle,
 } from "@tabler/icons-react";
 import type { ReactElement } from "react";
+import type { Message } from "../../../contract/i18n/message";
 import { listPlanFacts, rankWarnings, type PlanFact } from "../../../contract/logic/plan-facts";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Plan } from "../../../contract/model/recovery";
 import { FoldedLine } from "../../components/folded-line";
 import { useActionLabels } from "../../i18n/action-labels";
-import { useTranslator } from "../../i18n/translator";
+import { useTranslator, type Translator } from "../../i18n/translator";
 import { useFailoverTargetLagText } from "./last-lag";
 import { useLastRunDuration } from "./last-run-duration";
 import { foldMessage, foldWarnings, type FoldedText } from "./lines-model";
@@ -39,12 +40,18 @@ export function PlanFacts({
     interruption: useLastRunDuration(assessment.clusterId, plan.action),
     undo: null,
   };
-  const explain = ({ name, detail }: PlanFact): FoldedText | null => {
-    if (detail !== null && name === "undo") return foldMessage(translator, detail);
+  const explain = ({ name, level, detail }: PlanFact): FoldedText | null => {
+    if (detail !== null && name === "undo") return explainUndo(translator, detail, level);
     const line = detail === null ? measured[name] : translateMessage(detail);
     return line === null ? null : { line, details: [] };
   };
   return <FactList facts={facts} explain={explain} />;
+}
+
+/** "No" is the whole answer, so its reason is folded. Any other answer needs the way back. */
+function explainUndo(translator: Translator, detail: Message, level: PlanFact["level"]): FoldedText {
+  if (level === "ok") return foldMessage(translator, detail);
+  return { line: translator.t("ui/plan.why"), details: [translator.translateMessage(detail)] };
 }
 
 export function FactList({
@@ -91,7 +98,6 @@ export function PlanWarnings({ plan }: { readonly plan: Plan }): ReactElement | 
   if (shown.length === 0) return null;
   return (
     <section className="card plan-warnings" aria-label={t("ui/plan.before-start")}>
-      <h2>{t("ui/plan.before-start")}</h2>
       <ul className="plain-list">
         {shown.map(({ level, line, details }) => {
           const Icon = warningIcons[level];

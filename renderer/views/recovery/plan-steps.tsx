@@ -10,16 +10,18 @@ import { StepCommand } from "./step-command";
 
 /** A laptop's screen has room for this many. */
 const maxShownSteps = 7;
+/** A link in the place of fewer steps would save no reading. */
+const minFoldedSteps = 3;
 
-/** Of a long plan, selects the steps that cannot be undone or, if it has none, the first ones. */
+/** Selects the steps that cannot be undone, because the approval is about them. A long plan without any shows its first ones. */
 function selectKeySteps(steps: readonly PlanStep[]): readonly PlanStep[] {
-  if (steps.length <= maxShownSteps) return steps;
-  return steps.some(isPermanentStep) ? steps.filter(isPermanentStep) : steps.slice(0, maxShownSteps - 2);
+  const key = steps.some(isPermanentStep) ? steps.filter(isPermanentStep) : steps.slice(0, maxShownSteps - 2);
+  return steps.length - key.length < minFoldedSteps ? steps : key;
 }
 
 interface PlanStepsProps {
   readonly steps: readonly PlanStep[];
-  /** Opens a long plan with its key steps only. */
+  /** Opens the plan with its key steps only. */
   readonly startsShort?: boolean;
 }
 
