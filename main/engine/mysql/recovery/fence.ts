@@ -9,7 +9,7 @@ import { type MysqlServer, isRunning } from "../snapshot";
 import { conditions } from "./conditions";
 import { findDataFiles, isKeptDown } from "./history";
 import { buildDataDirectoryCommand, fileNames, getHostDataDirectory } from "./host-files";
-import { declareIrreversible, processSteps } from "./steps";
+import { processSteps } from "./steps";
 import { buildFlushCommand, directoryOwner } from "../../shared/control/portable-shell";
 
 const fenceText =
@@ -57,7 +57,7 @@ function buildOperation(
 
 /** Builds the step that prevents a server from starting, however the start is attempted. It does not stop the server. */
 export function buildFenceStep(server: MysqlServer, preconditions: readonly Condition[]): Step {
-  const undo = declareIrreversible("mysql/no-undo.fenced", server.member);
+  const undo = describeUnfencing(server.member);
   return { ...buildOperation(server, "fence", preconditions), changes: true, undo };
 }
 
@@ -82,12 +82,12 @@ export function buildFinalStopStep(server: MysqlServer, preconditions: readonly 
     deadlineMs,
     preconditions,
     postconditions: [conditions.stopped(server.member)],
-    undo: {
-      kind: "none",
-      reason: createMessage("mysql/no-undo.fenced", { member: server.member }),
-      isReversible: true,
-    },
+    undo: describeUnfencing(server.member),
   };
+}
+
+function describeUnfencing(member: string): Step["undo"] {
+  return { kind: "none", reason: createMessage("mysql/no-undo.fenced", { member }), isReversible: true };
 }
 
 const maxAcknowledgementWaitMs = 60_000;
