@@ -13,9 +13,10 @@ const maxShownSteps = 7;
 /** A link in the place of fewer steps would save no reading. */
 const minFoldedSteps = 3;
 
-/** Selects the steps that cannot be undone, because the approval is about them. A long plan without any shows its first ones. */
+/** Selects the step after which there is no way back, because the approval is about it. A long plan without one shows its first steps. */
 function selectKeySteps(steps: readonly PlanStep[]): readonly PlanStep[] {
-  const key = steps.some(isPermanentStep) ? steps.filter(isPermanentStep) : steps.slice(0, maxShownSteps - 2);
+  const final = steps.find(isPermanentStep);
+  const key = final === undefined ? steps.slice(0, maxShownSteps - 2) : [final];
   return steps.length - key.length < minFoldedSteps ? steps : key;
 }
 
