@@ -1,7 +1,8 @@
+import { readdirSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { findMachineFiles } from "../../../tools/setup/test-files";
-import { findArea, listAffectedAreas } from "../../../tools/setup/tiers/areas";
+import { findArea, findAreaRule, listAffectedAreas } from "../../../tools/setup/tiers/areas";
 import type { SelectableTest } from "../../../tools/setup/tiers/catalogue";
 import { findRequiredTests, findStaleCoreRows, packagedStartFile } from "../../../tools/setup/tiers/core-scenarios";
 import { sumSeconds } from "../../../tools/setup/tiers/durations";
@@ -51,9 +52,21 @@ it.each([
   ["tools/lab/layers/hadoop/make.sh", ["hdfs", "yarn"]],
   ["main/engine/shared/etcd-status.ts", [...engines, "core"]],
   ["renderer/app.tsx", ["app"]],
+  ["main/patch/start.ts", ["patch"]],
   ["new-folder/file.ts", expect.arrayContaining([...engines, "ssh", "app"])],
 ])("a change to %s affects its areas", (path, areas) => {
   expect(listAffectedAreas(path, engines)).toEqual(areas);
+});
+
+it("every folder of main has a rule, so that its changes do not share their budget with all areas", () => {
+  const folders = readdirSync("main", { withFileTypes: true }).filter((one) => one.isDirectory());
+  expect(folders.length).toBeGreaterThan(30);
+  expect(folders.map(({ name }) => name).filter((name) => !findAreaRule(`main/${name}/any.ts`)?.length)).toEqual([]);
+});
+
+it("the tests of patches and restores belong to their feature, whichever engine they use", () => {
+  const tests = ["patch", "restore"].flatMap((folder) => defineFile(`${folder}/etcd`, "etcd", ["x"]));
+  expect(tests.map((test) => findArea(test, [], engines))).toEqual(["patch", "restore"]);
 });
 
 it("scenarios of several engines belong to none of them if they share a cluster", () => {

@@ -1,7 +1,9 @@
 // Ties changed files to tests. Every test belongs to one area, which is an engine or one of `commonAreas`.
 import { parseEngineAndRow, type LabScenario } from "./scenario";
 
-const commonAreas = ["core", "ssh", "probe", "import", "app", "packaging", "tools"];
+/** Features whose lab tests, in the folder of that name, are too long to share a budget with others. */
+const featureAreas = ["patch", "restore"];
+const commonAreas = ["core", "ssh", "probe", "import", "app", "packaging", "tools", ...featureAreas];
 
 /** Other words by which file names refer to engines. The first match counts, and an engine's own ID comes before all. */
 const enginesByAlias: Readonly<Record<string, readonly string[]>> = {
@@ -21,23 +23,35 @@ const areasByPath: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^main\/engine\/shared\/(hadoop|daemons|yarn-applications)\//, ["hdfs", "yarn", "flink", "spark", "hbase", "hive"]],
   // The template of `npm run new-engine` implements this interface.
   [/^main\/engine\/api\//, ["engines", "core", "tools"]],
-  [/^main\/(engine|assess|backups|discover|investigate|load|logs|verify)\//, ["engines", "core"]],
+  [/^main\/patch\//, ["patch"]],
+  [/^main\/restore\//, ["restore"]],
+  [/^main\/backups\//, ["engines", "core", "restore"]],
+  [/^main\/jobs\//, ["yarn", "spark", "flink", "core"]],
   [
-    /^main\/(recovery|monitor|core|automatic|credentials|inventory|ipc|leaders|maintenance|operation|platform|preflight|problems|team)\//,
+    /^main\/(engine|assess|client-check|discover|investigate|limits|load|logs|readiness|rehearsal|verify)\//,
+    ["engines", "core"],
+  ],
+  [/^main\/(recovery|operation)\//, ["engines", "core", "ssh", "app", ...featureAreas]],
+  [
+    /^main\/(monitor|core|automatic|credentials|inventory|ipc|leaders|maintenance|platform|preflight|problems|team)\//,
     ["engines", "core", "ssh", "app"],
   ],
   [/^main\/probe\//, ["engines", "core", "probe"]],
-  [/^main\/ssh\//, ["ssh", "core", "probe", "import", "app"]],
-  [/^main\/import\//, ["import", "app"]],
-  [/^main\/(cli|alerts|attach|incidents|report|store)\//, ["core", "app"]],
+  [/^main\/ssh\//, ["ssh", "core", "probe", "import", "app", ...featureAreas]],
+  [/^main\/(import|files)\//, ["import", "app"]],
+  [/^main\/(cli|acceptance|alerts|attach|config|incidents|report|store)\//, ["core", "app"]],
   [/^main\/electron\//, ["app", "packaging"]],
   [/^(renderer|preload|tools\/(demo|gallery))\//, ["app"]],
   [/^packaging\/|^electron-builder\.yml$/, ["packaging"]],
   [/^tools\/new-engine\//, ["tools"]],
 ];
 
+export function findAreaRule(path: string): readonly string[] | undefined {
+  return areasByPath.find(([pattern]) => pattern.test(path))?.[1];
+}
+
 export function listAffectedAreas(path: string, engines: readonly string[]): readonly string[] {
-  const areas = areasByPath.find(([pattern]) => pattern.test(path))?.[1] ?? ["engines", ...commonAreas];
+  const areas = findAreaRule(path) ?? ["engines", ...commonAreas];
   const owner = /^(?:main\/engine|tools\/lab\/(?:clusters|layers))\/([^/]+)/.exec(path)?.[1] ?? "";
   const owners = findNamedEngines(owner, engines);
   if (areas.length > 0 && owners.length > 0) return owners;
@@ -49,6 +63,7 @@ export function findArea(test: LabScenario, companions: readonly LabScenario[], 
   const [, suite, folder = ""] = test.file.split("/");
   if (suite === "integration") return commonAreas.includes(folder) ? folder : "tools";
   if (suite === "app") return /packaged|npm-install/.test(folder) ? "packaging" : "app";
+  if (featureAreas.includes(folder)) return folder;
   // These cases stand for the runner, whichever engine they use.
   if (folder.startsWith("fail-every-step") && test.tags.includes("core")) return "core";
   const titled = new Set([test, ...companions].flatMap((one) => parseEngineAndRow(one)?.engine ?? []));
