@@ -25,9 +25,7 @@ it.skipIf(checkLabRequirements("redis-replication") !== null)(
     await evenkeel.run("add", "g1", "--name", "cache");
     await evenkeel.startWatch();
     const listFired = () =>
-      receiver.requests
-        .flatMap(({ json }) => json.events)
-        .filter(({ type, code }) => type === "firing" && !code.startsWith("linux/"));
+      receiver.requests.flatMap(({ json }) => json.events).filter(({ type }) => type === "firing");
     const readHealth = async () => JSON.parse(await evenkeel.run("status", "cache", "--json")).clusters[0].health;
 
     await pause(pollsMs);

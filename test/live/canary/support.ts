@@ -43,11 +43,7 @@ export async function openCanaryLab(recipe, firstHost, { prepare, addOptions = [
     readStatus,
     readCanary,
     expectWriting,
-    /** Lists the alerts that have fired, apart from those about the load of this machine. */
-    listFired: () =>
-      receiver.requests
-        .flatMap(({ json }) => json.events)
-        .filter(({ type, code }) => type === "firing" && !code.startsWith("linux/")),
+    listFired: () => receiver.requests.flatMap(({ json }) => json.events).filter(({ type }) => type === "firing"),
     installAndWatch: async () => {
       expect(await approve("clients", "install-canary", "c")).toMatchObject({ outcome: "done" });
       await evenkeel.startWatch();

@@ -17,8 +17,6 @@ export const sharedTargets = [
   refereeTargets.postgresql,
   { ...refereeTargets["redis-sentinel"], hosts: sharedHosts, prepare: async () => {} },
 ];
-/** These are about the machine that runs the lab. */
-const machineNoise = /LoadHigh|LatencyHigh|IoStalled|MemoryStalled|OutOfMemoryKill/;
 
 /** A lab host powers off when it reboots. Those in the returned set stay off. */
 export function keepPowered(lab) {
@@ -72,7 +70,7 @@ export async function openNight(recipes, targets, prepare = async (_lab) => {}) 
     vi.waitFor(
       async () => {
         const findings = (await ask("status")).clusters.flatMap((one) => one.findings);
-        const faults = findings.filter(({ level, code }) => level !== "watch" && !machineNoise.test(code));
+        const faults = findings.filter(({ level }) => level !== "watch");
         expect(faults.map(({ text }) => text)).toEqual([]);
       },
       { ...patient, interval: 8_000 },
@@ -92,7 +90,7 @@ export async function openNight(recipes, targets, prepare = async (_lab) => {}) 
     listEvents: (type) =>
       receiver.requests
         .flatMap(({ json }) => json.events)
-        .filter((one) => one.type === type && !machineNoise.test(one.code))
+        .filter((one) => one.type === type)
         .map(({ level, title }) => `${level} ${title}`),
     expectNoWriteLost: async () => {
       for (const client of clients) {

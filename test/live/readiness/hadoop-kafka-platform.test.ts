@@ -54,9 +54,7 @@ describe.skipIf(why !== null)(`readiness of a platform ${why ?? ""}`, { timeout:
       const listProblems = async () => {
         await app.ask("cluster:refresh", { clusterId });
         const { findings } = await app.ask("cluster:read", { clusterId });
-        return findings
-          .filter(({ level, code }) => level !== "watch" && !code.startsWith("linux/"))
-          .map(({ code }) => code);
+        return findings.filter(({ level }) => level !== "watch").map(({ code }) => code);
       };
       await expect.poll(listProblems, { timeout: 180_000, interval: 2_000 }).toEqual([]);
     }

@@ -43,6 +43,13 @@ if [ -d "$directory/room/lxcfs/proc" ]; then
     mount --bind "$directory/room/lxcfs/proc/$file" "$root/proc/$file"
   done
 fi
+# Likewise its stalls and its count of OOM kills, which its control groups keep in the same format.
+for part in cpu io memory; do
+  [ ! -e "$root/proc/pressure/$part" ] || mount --bind "$root/sys/fs/cgroup/$part.pressure" "$root/proc/pressure/$part"
+done
+kills=$root/sys/fs/cgroup/memory.events
+[ -e "$kills" ] || kills=$(sed -n 's/^memory //p' "$directory/cgroups")/$name/memory.oom_control
+mount --bind "$kills" "$root/proc/vmstat"
 # Kernel settings belong to the machine.
 for path in sys sysrq-trigger; do
   [ -e "$root/proc/$path" ] || continue
